@@ -81,7 +81,7 @@ extension Fleet {
   /// What the servers said at their start that the last power cut had taken.
   fileprivate var losses: [Fact] {
     processes.withLock { processes in
-      zip(servers, processes).flatMap { server, process in
+      zip(1..., processes).flatMap { server, process in
         process.lines.filter { $0.hasPrefix("A power cut took ") }.map { Fact("S\(server)", $0) }
       }
     }
