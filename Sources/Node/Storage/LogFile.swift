@@ -7,6 +7,8 @@ public import Raft
 ///
 /// A file that is only appended to. Each save adds a frame that holds what has changed, and returns
 /// when the disk has it. Used by one thread at a time; `Saver` sees to that.
+///
+/// A snapshot stands in a file beside it. With each new one, the log's file is written anew.
 public final class LogFile {
   /// The version of the file's format.
   public static let version: UInt32 = 3
@@ -19,7 +21,8 @@ public final class LogFile {
   public private(set) var size: Int
 
   private let lock: FileLock
-  private let file: DurableFile
+  private var file: DurableFile
+  private let id: ServerID
   /// Set once a save has failed: what the file's end is like is unknown from then on.
   private var failure: (any Error)?
 
@@ -29,13 +32,16 @@ public final class LogFile {
   ///   system or the disk does not do its part.
   public init(_ folder: URL, of id: ServerID) throws {
     lock = try FileLock.ofServer(in: folder)
+    self.id = id
+    let snapshot = try Snapshot.stored(in: folder)
     let name = folder.appendingPathComponent("log")
     let present = try DurableFile(name)
     let bytes = try present.contents()
-    let reading = try LogReading(bytes, of: id, path: name.path)
+    let reading = try LogReading(bytes, of: id, path: name.path, after: snapshot)
     state = reading.state
     repair = reading.repair
-    if reading.isWorthRewriting {
+    // New entries must not stand behind old ones that a snapshot has made invalid.
+    if reading.isWorthRewriting || snapshot != nil {
       (file, size) = try Self.rewrite(state, of: id, in: folder)
     } else {
       (file, size) = (present, reading.end)
@@ -47,8 +53,12 @@ public final class LogFile {
   }
 
   /// Goes on with a file whose contents are known: so that a test may hand in a disk that is full.
-  init(_ file: DurableFile, size: Int, holding state: PersistentState, lock: FileLock) {
+  init(
+    _ file: DurableFile, of id: ServerID = 1, size: Int, holding state: PersistentState,
+    lock: FileLock
+  ) {
     self.file = file
+    self.id = id
     self.size = size
     self.state = state
     self.lock = lock
@@ -63,8 +73,14 @@ public final class LogFile {
   @discardableResult
   public func save(_ next: PersistentState) throws -> Bool {
     if let failure { throw failure }
-    let frames = Self.frames(from: state, to: next)
+    let snapshot = next.snapshot == state.snapshot ? nil : next.snapshot
+    let frames = snapshot == nil ? Self.frames(from: state, to: next) : []
     do {
+      if let snapshot {
+        let folder = URL(fileURLWithPath: file.path).deletingLastPathComponent()
+        try snapshot.store(in: folder)
+        (file, size) = try Self.rewrite(next, of: id, in: folder)
+      }
       for changes in frames {
         let frame = StoredFrame.encode(changes, at: size)
         guard frame.count <= StoredFrame.most else { throw StorageError.tooLarge(file: file.path) }
@@ -77,7 +93,7 @@ public final class LogFile {
       throw error
     }
     state = next
-    return !frames.isEmpty
+    return snapshot != nil || !frames.isEmpty
   }
 
   /// Writes a file that holds the state and nothing else, and puts it in the old one's place.
@@ -89,7 +105,9 @@ public final class LogFile {
     var bytes = LogReading.header(of: id)
     try file.append(bytes)
     var size = bytes.count
-    for changes in frames(from: PersistentState(), to: state) {
+    // Even without entries, the file says where the log begins: then a lost snapshot is noticed.
+    let base: [[Change]] = state.snapshot == nil ? [] : [[.entries([], after: state.log.baseIndex)]]
+    for changes in base + frames(from: PersistentState(), to: state) {
       bytes = StoredFrame.encode(changes, at: size)
       try file.append(bytes)
       size += bytes.count

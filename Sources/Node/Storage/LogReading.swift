@@ -24,9 +24,13 @@ struct LogReading {
   static let headerSize = 20
 
   /// - Throws: `StorageError` where the bytes are another server's, or damaged.
-  init(_ bytes: [UInt8], of id: ServerID, path: String) throws(StorageError) {
+  init(_ bytes: [UInt8], of id: ServerID, path: String, after snapshot: Snapshot? = nil)
+    throws(StorageError)
+  {
     let isNew = try Self.checkHeader(bytes, of: id, path: path)
-    var replay = Replay()
+    // The log is begun before any snapshot is written, and has the server's vote.
+    if isNew, snapshot != nil { throw .missing(file: path) }
+    var replay = Replay(after: snapshot)
     var end = isNew ? 0 : Self.headerSize
     var repair: String?
     while end < bytes.count, !isNew {
