@@ -89,14 +89,6 @@ import Testing
       shortest.path == Path(start: Start(servers: 3), events: [Ask(0, in: 4), Ask(1, in: 4)]))
   }
 
-  @Test func `a later chapter puts another clause in the place of one`() {
-    let clauses = ReplicationClauses.advancing
-    let own = Clause<Advance>("5.8.own-disk", "§10.2.1", "The leader counts what its disk has.")
-    let changed = clauses.replacing("4.6.majority", with: own)
-    #expect(changed.map(\.rule).filter { $0 == own.rule }.count == 1)
-    #expect(!changed.contains { $0.rule.id == "4.6.majority" })
-  }
-
   @Test func `a log is shown by its terms, and by its ends where no screen can show it`() {
     func log(_ count: Int) -> Log {
       Log(Array(repeating: LogEntry(term: 1, command: "x"), count: count))

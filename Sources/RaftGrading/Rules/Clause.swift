@@ -219,18 +219,6 @@ struct Breach: Sendable {
 // MARK: - Specifications
 
 extension Array {
-  /// The same clauses, with others in the place of those that have this id.
-  package func replacing<Got>(
-    _ id: String, with clauses: Clause<Got>...
-  ) -> Self where Element == Clause<Got> {
-    guard let place = firstIndex(where: { $0.rule.id == id }) else {
-      preconditionFailure("There is no clause \(id) to replace.")
-    }
-    var rest = filter { $0.rule.id != id }
-    rest.insert(contentsOf: clauses, at: place)
-    return rest
-  }
-
   /// The first clause up to that step that applies and does not hold.
   func breach<Got>(
     by turn: Turn<Got>, upTo step: Int

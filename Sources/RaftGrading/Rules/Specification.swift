@@ -8,32 +8,21 @@ internal import Simulator
 /// of it.
 package struct Specification<Server: RaftServer>: Sendable {
   /// One rule of a server.
-  struct Part<Got: Call>: SpecifiedPart {
+  struct Part<Got: Call>: Sendable {
     let clauses: [Clause<Got>]
     /// The step in which a learner writes it; 0 for what is written before the chapter begins.
-    fileprivate(set) var step: @Sendable (Turn<Got>) -> Int
+    let step: @Sendable (Turn<Got>) -> Int
     /// The learner's functions that decide what comes of it, where that is not the step's first.
     let functions: [String]
     let make: @Sendable (Got, isolated Server) -> Got.Said
-
-    var written: any SpecifiedPart {
-      var part = self
-      part.step = { _ in 0 }
-      return part
-    }
   }
 
   private let chapter: Int
-  private var parts: [ObjectIdentifier: any SpecifiedPart] = [:]
+  private var parts: [ObjectIdentifier: any Sendable] = [:]
   /// What the clauses demand, each rule once, in the order in which they are checked.
   private(set) var rules: [Rule] = []
 
-  /// - Parameter earlier: the specification of the chapter that this one continues. Its servers
-  ///   have those rules already, and keep them, but for those that `with` replaces.
-  package init(of chapter: Int, continuing earlier: Self? = nil) {
-    self.chapter = chapter
-    parts = earlier?.parts.mapValues { $0.written } ?? [:]
-  }
+  package init(of chapter: Int) { self.chapter = chapter }
 
   /// The same specification with one rule of the server more, or with another in its place.
   ///
@@ -79,11 +68,6 @@ package struct Specification<Server: RaftServer>: Sendable {
   func part<Got: Call>(for _: Got.Type) -> Part<Got>? {
     parts[ObjectIdentifier(Got.self)] as? Part<Got>
   }
-}
-
-protocol SpecifiedPart: Sendable {
-  /// The same as something that an earlier chapter has asked for.
-  var written: any SpecifiedPart { get }
 }
 
 /// A turn of any rule, with what its clauses say of it.
