@@ -130,7 +130,7 @@ let ownTests: [Target] = [
     name: "GradingTests",
     dependencies: [
       "Habits", "Curriculum", "RaftGrading", "Clusters", "Grading", "Simulator", "Traces",
-      "Contracts", "Raft", "Platform",
+      "Contracts", "Raft", "Platform", "Solution10",
     ] + dependencies(on: "Curriculum", of: allChapters)),
   .testTarget(
     name: "NodeTests",

@@ -1,0 +1,84 @@
+import Clusters
+import Contracts
+import Curriculum
+import Raft
+import Solution10
+import Testing
+
+@testable import Curriculum04
+@testable import Curriculum05
+@testable import Curriculum08
+@testable import Habits
+@testable import RaftGrading
+
+/// The scenarios of earlier chapters accuse no right server whose log begins after a snapshot.
+@Suite struct LogBaseTests {
+  private func play<Plain: ClusterScenario>(
+    _ scenario: Plain, on member: ClusterMember, seeds: ClosedRange<UInt64>
+  ) throws {
+    for seed in seeds {
+      let count = min(scenario.sizes.lowerBound + 2, scenario.sizes.upperBound)
+      let members = Array(repeating: member, count: count)
+      let result = try ScenarioRun(Cut(plain: scenario), members: members, seed: seed)
+        .play(tracing: false)
+      #expect(result.problem?.happened == nil)
+      #expect(result.remarks.last == "cut")
+    }
+  }
+
+  @Test(arguments: ReplicationScenario.allCases)
+  func `chapter 4, with a model that takes a snapshot after every entry`(
+    _ scenario: ReplicationScenario
+  ) throws {
+    try play(scenario, on: .server(NodeWith<TakesSnapshots>.self), seeds: 0...1)
+  }
+
+  // The model has no files, and never steps down by itself. The last chapter's reference does both.
+
+  @Test(arguments: DisksScenario.allCases) func `chapter 5`(_ scenario: DisksScenario) throws {
+    try play(scenario, on: .server(Solution10.State.self), seeds: 1...2)
+  }
+
+  @Test(arguments: ReadsScenario.allCases) func `chapter 8`(_ scenario: ReadsScenario) throws {
+    try play(scenario, on: .server(Solution10.State.self), seeds: 1...2)
+  }
+}
+
+/// A scenario whose hosts ask for a snapshot after every entry. With seed 0, logs that would be
+/// empty begin after index 100.
+private struct Cut<Plain: ClusterScenario>: ClusterScenario {
+  let plain: Plain
+
+  init(plain: Plain) { self.plain = plain }
+  init?(rawValue: String) {
+    guard let plain = Plain(rawValue: rawValue) else { return nil }
+    self.plain = plain
+  }
+
+  static var chapter: Int { Plain.chapter }
+  static var none: Self { Self(plain: .none) }
+  static var allCases: [Self] { Plain.allCases.map(Self.init(plain:)) }
+  var rawValue: String { plain.rawValue }
+
+  func setting(servers count: Int, seed: UInt64) -> ClusterSetting {
+    var setting = plain.setting(servers: count, seed: seed)
+    setting.options.snapshotEvery = 1
+    guard seed == 0, setting.disks.isEmpty else { return setting }
+    let snapshot = Snapshot(
+      lastIncludedIndex: 100, lastIncludedTerm: 1, servers: (1...count).map { ServerID($0) },
+      contents: KeyValue.Store().contents)
+    let disk = PersistentState(currentTerm: 1, log: Log([], after: 100, of: 1), snapshot: snapshot)
+    setting.disks = Array(repeating: disk, count: count)
+    return setting
+  }
+
+  func plan(servers count: Int, seed: UInt64) -> FaultPlan {
+    plain.plan(servers: count, seed: seed)
+  }
+
+  func play(in scene: ClusterScene<Plain.Promise>, _ plan: FaultPlan) async throws -> [String] {
+    let remarks = try await plain.play(in: scene, plan)
+    let isCut = scene.servers.contains { scene.cluster.situation(of: $0)?.log.baseIndex ?? 0 > 0 }
+    return remarks + [isCut ? "cut" : "no log was cut"]
+  }
+}
