@@ -69,10 +69,11 @@ extension State {
   /// Puts a command into this leader's log.
   func append(_ command: Command) -> Proposal {
     let isFirst = commitIndex == log.lastIndex || log.lastTerm != currentTerm
+    let known = peers
     log.append(LogEntry(term: currentTerm, command: command))
-    // New: another list may have servers of which nothing is known.
+    // New: another list may have new peers. What they had in an earlier term does not count.
     if command.servers != nil { newcomer = nil }
-    for peer in peers where matchIndex[peer] == nil {
+    for peer in peers where !known.contains(peer) {
       (nextIndex[peer], matchIndex[peer]) = (1, 0)
     }
     advanceCommitIndex()
@@ -83,7 +84,7 @@ extension State {
   /// Whether a change may begin. A newcomer has to catch up first. Until then, whoever wants the
   /// change asks again.
   private func takes(_ new: [ServerID]) -> Bool {
-    guard Set(new).count == new.count, mayChange(to: new) else { return false }
+    guard next.isEmpty, Set(new).count == new.count, mayChange(to: new) else { return false }
     guard let newcomer = new.first(where: { !servers.contains($0) }) else { return true }
     // A leader that was removed is about to leave. Another one may take it in again.
     return newcomer != id && teach(newcomer)
@@ -116,10 +117,11 @@ extension State {
 
   /// Puts everything that is applied into a snapshot, and takes these entries out of the log.
   public func takeSnapshot() {
-    // New: a snapshot has one list, so it waits while two of them count.
-    guard next.isEmpty, lastApplied > log.baseIndex, let term = log.term(at: lastApplied) else {
-      return
-    }
+    guard lastApplied > log.baseIndex, let term = log.term(at: lastApplied) else { return }
+    // New: a snapshot has one list, so it cannot end where two of them count (10.10).
+    let applied = log.entries.prefix(lastApplied.number - log.baseIndex.number).map(\.command)
+    let change = applied.last { $0.servers != nil || $0.bothLists != nil }
+    guard change?.bothLists == nil else { return }
     // New: the servers are those of the snapshot's last entry. The log may name others already.
     let servers = servers(upTo: lastApplied)
     snapshot = Snapshot(
@@ -135,6 +137,8 @@ extension State {
     // New: for the extra step.
     if !next.isEmpty { goOnWithNewServers() }
     await withDiscardingTaskGroup { group in
+      // New: the leader's own entries need its disk, too, and no client has them saved.
+      if log != saved.log { group.addTask { try? await self.save() } }
       for peer in peers {
         if let request = snapshot(for: peer) {
           group.addTask {

@@ -47,11 +47,12 @@ extension State {
   /// Keeps `servers` up to date. It looks through the whole log only if that has lost entries.
   func noteServers(since earlier: Log) {
     let change = log.baseIndex == earlier.baseIndex ? log.changes(since: earlier) : nil
-    var commands = log.entries.map(\.command)
+    let commands: [Command]
     if let change, change.kept == earlier.lastIndex {
       commands = change.appended.map(\.command)
       servers = commands.compactMap(\.servers).last ?? servers
     } else {
+      commands = log.entries.map(\.command)
       servers = servers(upTo: log.lastIndex)
       next = []
     }
@@ -115,7 +116,7 @@ public struct SessionStore: StateMachine {
       return answer
     case nil:
       // The cluster has other servers now, and the store need not know.
-      if command.servers != nil { return .done }
+      if command.servers != nil || command.bothLists != nil { return .done }
       return KeyValue.Operation(command).map { apply($0) } ?? .notUnderstood
     }
   }

@@ -39,10 +39,13 @@ extension SnapshotsChapter {
   public func deliverOfSnapshots(_ request: AnyMessage) -> AnyMessage? {
     switch request.base {
     case let request as AppendEntries:
-      AnyMessage(
-        receive(request.prevLogIndex < report.log.baseIndex ? withoutCompacted(request) : request))
-    case let request as InstallSnapshot: (try? receive(request)).map { AnyMessage($0) }
-    default: deliverOfFigure2(request)
+      // After a power cut, a snapshot may be of a later term than the server knows. The entries of
+      // a leader from before that term may be others, so its message is not made to fit.
+      let log = report.log
+      let isKnown = request.prevLogIndex < log.baseIndex && request.term >= log.baseTerm
+      return AnyMessage(receive(isKnown ? withoutCompacted(request) : request))
+    case let request as InstallSnapshot: return (try? receive(request)).map { AnyMessage($0) }
+    default: return deliverOfFigure2(request)
     }
   }
 

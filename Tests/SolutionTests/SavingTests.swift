@@ -29,6 +29,17 @@ import Testing
     #expect(saved.baseIndex == 6 && saved.lastIndex == 8)
   }
 
+  @Test func `a leader from before the snapshot's term puts nothing behind it`() async {
+    let server = makeServer(State.self, WatchedFolder())
+    // The power failed when the disk had a leader's snapshot, and not yet its term.
+    await server.visit { ($0.currentTerm, $0.log) = (2, Log([], after: 3, of: 5)) }
+    let entries = Array(repeating: LogEntry(term: 2, command: "no-op"), count: 4)
+    let reply = await server.deliver(
+      AnyMessage(AppendEntries(term: 2, leaderID: 2, entries: entries)))
+    #expect((reply?.base as? AppendEntries.Reply)?.success == false)
+    #expect(await server.log.isEmpty)
+  }
+
   /// Made through the protocol, as hosts do it.
   private func makeServer<Server: RaftServer>(_: Server.Type, _ folder: any DataFolder) -> Server {
     Server(

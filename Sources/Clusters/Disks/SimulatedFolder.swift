@@ -35,8 +35,8 @@ public final class SimulatedFolder: DataFolder, @unchecked Sendable {
   public var onTrouble: (Trouble) -> Void = { _ in }
   /// Called when an operation that writes or syncs begins, and when it has done its part.
   public var onOperation: (_ operation: String, _ isDone: Bool) -> Void = { _, _ in }
-  /// Whether the disk can be read. Where it cannot, `read` throws.
-  public var isReadable = true
+  /// Whether a file can be read. Where it cannot, `read` throws.
+  public var isReadable: (_ file: String) -> Bool = { _ in true }
   /// How long a sync takes, in microseconds.
   public var syncTime = 500...4_000
   private var isOff = false
@@ -67,7 +67,7 @@ public final class SimulatedFolder: DataFolder, @unchecked Sendable {
   nonisolated(nonsending) public func read(_ file: String) async throws -> [UInt8]? {
     let bytes = contents[file]
     try await wait(20...200)
-    if !isReadable { throw Failure(operation: "reading \(file)") }
+    if !isReadable(file) { throw Failure(operation: "reading \(file)") }
     return bytes
   }
 

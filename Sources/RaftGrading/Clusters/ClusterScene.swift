@@ -97,20 +97,24 @@ extension ClusterScene {
   /// One server still hears the old leader. It and just enough others for a majority can talk to
   /// each other, and the rest can talk to that one server only. So it takes four servers or more:
   /// among three, a leader with one follower has its majority.
-  package func cutPartly(_ old: ServerID) async throws {
+  ///
+  /// - Parameter isStar: whether all others can talk to that one server only.
+  package func cutPartly(_ old: ServerID, isStar: Bool = false) async throws {
     var random = SeededGenerator(seed: seed)
     let others = others(than: old).shuffled(using: &random)
     let (between, term) = (others[0], cluster.liveness.highestTerm)
-    let rest = others[cluster.quorum.size...].map { [between, $0] }
-    cluster.apply(.partition([[old, between], Array(others[..<cluster.quorum.size])] + rest))
+    let size = isStar ? 1 : cluster.quorum.size
+    let rest = others[size...].map { [between, $0] }
+    cluster.apply(.partition([[old, between], Array(others[..<size])] + rest))
     let isThere = await cluster.wait(atMost: electionBound * 2) {
       $0.liveness.agreement.map { $0.term > term } ?? false
     }
     if isThere { return }
     throw Problem(
       promise: .elects,
-      happened: "\(old) could reach one server only, a majority could reach each other, and there "
-        + "was no leader of a later term.", facts: ends)
+      happened: "\(old) could reach one server only, "
+        + (isStar ? "\(between) could reach all" : "a majority could reach each other")
+        + ", and there was no leader of a later term.", facts: ends)
   }
 }
 
@@ -268,6 +272,10 @@ extension ClusterScene {
     try await rest()
     await clients.readEverything()
     let counts = clients.history.counts
+    // Without any answer, there is nothing that could be wrong.
+    guard counts.ok > 0 else {
+      throw Problem(promise: .agrees, happened: "No client ever got an answer.", facts: ends)
+    }
     let pace = (Double(counts.ok) / seconds * 10).rounded() / 10
     let summary =
       "\(load.clients) clients: \(counts.ok) commands answered, \(Messages.trimmed(pace)) per "

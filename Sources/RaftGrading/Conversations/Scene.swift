@@ -11,12 +11,13 @@ extension CheckRuns {
   ///
   /// - Parameters:
   ///   - disk: what is on the server's own disk; nil where its host saves for it.
+  ///   - founders: the servers with which the cluster began; nil for all.
   ///   - seeds: under how many seeds; nil for once, in the plain order of arrival.
   ///   - script: what its peers answer. Where none is given, none can be reached.
   package func play<State: RaftServer>(
     _: State.Type, servers: Int = 3, id: ServerID = 1,
     saved: PersistentState = PersistentState(), disk: DiskContents? = nil,
-    seeds: UInt64? = nil,
+    founders: [ServerID]? = nil, seeds: UInt64? = nil,
     peers script: @escaping ScriptedPeers.Script = { _, _ in .unreachable() },
     _ body: @escaping @Sendable (Scene<State>) async throws -> Void
   ) throws {
@@ -24,7 +25,9 @@ extension CheckRuns {
       let seed = UInt64(simulation.chance(1 << 30))
       let folder = disk.map { SimulatedFolder($0, in: simulation, seed: seed) }
       try await body(
-        Scene(simulation, servers: servers, id: id, saved: saved, folder: folder, script))
+        Scene(
+          simulation, servers: servers, id: id, saved: saved, folder: folder, founders: founders,
+          script))
     }
     if let seeds { try self.seeds(seeds, play) } else { try once(play) }
   }
@@ -60,7 +63,7 @@ package struct Scene<State: RaftServer>: Sendable {
   package init(
     _ simulation: Simulation, servers: Int, id: ServerID = 1,
     saved: PersistentState = PersistentState(), folder: SimulatedFolder? = nil,
-    lease: Duration? = nil, _ script: @escaping ScriptedPeers.Script
+    lease: Duration? = nil, founders: [ServerID]? = nil, _ script: @escaping ScriptedPeers.Script
   ) {
     self.simulation = simulation
     self.id = id
@@ -73,7 +76,7 @@ package struct Scene<State: RaftServer>: Sendable {
       ServerSetup(
         id: id, peers: peers, network: network, electionTimer: timers.election,
         heartbeatTimer: timers.heartbeat, saved: saved, folder: folder,
-        lease: lease.map { Lease(duration: $0) { simulation.now } }))
+        lease: lease.map { Lease(duration: $0) { simulation.now } }, founders: founders))
     recorder.started(id, from: saved)
     for peer in peers { recorder.started(peer) }
   }

@@ -186,7 +186,7 @@ extension DisksChecks {
           _ files: [String: [UInt8]], isReadable: Bool = true, _ happened: String
         ) async throws {
           let next = DiskScene<State>(simulation, on: DiskContents(files))
-          next.folder.isReadable = isReadable
+          next.folder.isReadable = { _ in isReadable }
           let isRefused = await Result.awaiting { try await next.server.open() }.isFailure
           let isUntouched = next.folder.contents.files.allSatisfy { files[$0.name] == $0.bytes }
           try runs.expect(

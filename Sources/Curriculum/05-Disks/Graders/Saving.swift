@@ -40,6 +40,14 @@ extension DisksChecks {
             "S1 had saved \(number) entries, one after the other, and then the power was cut.",
             await scene.facts(place), reference: scene.known[place].told)
         }
+        // A save whose caller is cancelled may throw. If it returns, it has saved.
+        let place = await scene.learn(AppendEntries(term: 15, leaderID: 2))
+        let cancelled = Task { try await scene.server.save() }
+        cancelled.cancel()
+        guard case .success = await cancelled.result, await !scene.isSaved(place) else { return }
+        throw runs.broken(
+          "A cancelled task called save, which returned. Then the power was cut.",
+          await scene.facts(place), reference: scene.known[place].told)
       }
     }
   }

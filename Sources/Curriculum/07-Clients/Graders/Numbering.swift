@@ -123,7 +123,7 @@ extension ClientsChecks {
         _ = await scene.client.call(put(9))
         for number in 1...2 { simulation.spawn { _ = await scene.client.call(put(number)) } }
         await scene.wait(atMost: .milliseconds(10))
-        for number in 3...5 { _ = await scene.client.call(put(number)) }
+        for number in 10...300 { _ = await scene.client.call(put(number)) }
         // Long enough for the client to send the first two again.
         await scene.wait(atMost: .milliseconds(250))
         guard let problem = scene.servers.awaited else { return }

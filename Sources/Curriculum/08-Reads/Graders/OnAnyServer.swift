@@ -12,6 +12,7 @@ extension ReadsChecks {
       noIndex, sinceTheCall("8.6.since-the-call", call, by: 3) { $0.indexIsGiven },
       noLonger("8.6.no-longer", "an old index is given") { $0.oldIndexIsGiven }, index, present,
       applied, busyFollower, ends, terms,
+      sinceTheCall("8.6.old-question", "isStillLeader()") { $0.leadsByOldQuestion },
     ]
   }
 
@@ -251,45 +252,5 @@ extension ReadsChecks {
         }
       }
     }
-  }
-}
-
-extension Scene where State: ReadsChapter {
-  /// S3 asks for the read index: whether it is given one.
-  fileprivate var indexIsGiven: Asked<Bool> {
-    Asked(self, "receive(ReadIndex(…))") { await $0.indexForS3() != nil }
-  }
-
-  /// The same for an index that may be too low. One that S1 gives as the leader of a new term is
-  /// right: S1 may have asked its peers anew.
-  fileprivate var oldIndexIsGiven: Asked<Bool> {
-    Asked(self, "receive(ReadIndex(…))") { server in
-      guard let index = await server.indexForS3() else { return false }
-      let report = await server.report
-      return report.role != .leader || report.log.term(at: index) != report.currentTerm
-    }
-  }
-
-  fileprivate func readAsFollower() -> Asked<Contracts.Outcome> {
-    Asked(self, "readAsFollower(\"a\")") { await $0.readAsFollower("a") }
-  }
-
-  /// S1 gets entries of S2, which leads term 1, and applies them.
-  ///
-  /// - Returns: the index of the last one.
-  fileprivate func follow(from first: Int, to last: Int) async -> Int {
-    let entries = (first..<last).map { LogEntry(term: 1, command: Command("put a \($0 + 1)")) }
-    await hear(
-      AppendEntries(
-        term: 1, leaderID: 2, prevLogIndex: LogIndex(first), prevLogTerm: first == 0 ? 0 : 1,
-        entries: entries, leaderCommit: LogIndex(last)))
-    return last
-  }
-}
-
-extension ReadsChapter {
-  /// S3 asks in this server's term.
-  fileprivate func indexForS3() async -> LogIndex? {
-    await receive(ReadIndex(term: report.currentTerm, readerID: 3)).index
   }
 }

@@ -101,9 +101,10 @@ extension ReadsChecks {
   ///
   /// - Parameter lacking: a peer that never takes any.
   static func beforeCommit(
-    _ simulation: Simulation, servers: Int, refusals: Int, lacking: ServerID? = nil
+    _ simulation: Simulation, servers: Int, refusals: Int, lacking: ServerID? = nil,
+    commands: [Command] = (1...40).map { Command("put a \($0)") }, committed: LogIndex = 0
   ) async -> Scene<State> {
-    let saved = (1...40).map { LogEntry(term: 1, command: Command("put a \($0)")) }
+    let saved = commands.map { LogEntry(term: 1, command: $0) }
     let sent = Answers<Int>()
     let scene = Scene<State>(
       simulation, servers: servers, saved: PersistentState(currentTerm: 1, log: Log(saved))
@@ -111,6 +112,9 @@ extension ReadsChecks {
       sent[peer.number] = (sent[peer.number] ?? 0) + 1
       let takes = peer != lacking && sent[peer.number] ?? 0 > refusals
       return .heartbeat(success: takes, after: .milliseconds(5))
+    }
+    if committed > 0 {
+      await scene.hear(AppendEntries(term: 1, leaderID: 2, entries: saved, leaderCommit: committed))
     }
     await scene.lead()
     return scene
@@ -131,6 +135,22 @@ extension ReadsChecks {
             "The leader before S1 had put a to 40. S1 has just won, and its peers lack its entries "
               + "at first.", [Fact("read", read.told)],
             reference: "value \"40\", once it is applied")
+        }
+      }
+      for (last, value) in [
+        (.delete(key: "a"), nil), (.compareAndSet(key: "a", expected: "1", value: "2"), "2"),
+      ] as [(KeyValue.Operation, String?)] {
+        try runs.once { simulation in
+          let commands = Array(repeating: "put a 1", count: 9) + [last.command]
+          let scene = await beforeCommit(
+            simulation, servers: 3, refusals: 3, commands: commands, committed: 9)
+          let (read, right) = (scene.read(), Contracts.Outcome.applied(.value(value)))
+          await scene.run(until: .milliseconds(800))
+          try runs.expect(
+            read.answer == right,
+            "S1 has just won. It has applied “put a 1”, and not yet “\(last.command)”, which the "
+              + "leader before it may have committed.", [Fact("read", read.told)],
+            reference: right.told)
         }
       }
     }

@@ -7,7 +7,7 @@ internal import Simulator
 extension SnapshotsChapter {
   /// Everything that a new server could know from the files on a disk: one state for each snapshot,
   /// or none, with each log that fits it.
-  fileprivate func states(on contents: DiskContents) -> [PersistentState] {
+  func states(on contents: DiskContents) -> [PersistentState] {
     let files = contents.files.map(\.bytes)
     let snapshots = files.compactMap { try? snapshot(in: $0) }
     let logs = files.compactMap { try? records(in: $0).changes }
@@ -53,6 +53,15 @@ extension DiskContents {
   init(of files: [(name: String, bytes: [UInt8])]) {
     self.init(Dictionary(uniqueKeysWithValues: files.map { ($0.name, $0.bytes) }))
   }
+
+  /// What a power cut may leave: of the names that were given since the folder was synced, the disk
+  /// may know any one, and not the others.
+  var withOneNewName: [DiskContents] {
+    let old = afterPowerCut()
+    return withNames.afterPowerCut().files.filter { old[$0.name] != $0.bytes }.map { new in
+      DiskContents(of: old.files.filter { $0.name != new.name } + [new])
+    }
+  }
 }
 
 extension Scene where State: SnapshotsChapter {
@@ -77,7 +86,10 @@ extension Scene where State: SnapshotsChapter {
 
   /// Another life of S1, which has opened these files.
   func restarted(on disk: DiskContents) async throws -> Scene {
-    let folder = SimulatedFolder(disk, in: simulation, seed: 7)
+    try await restarted(in: SimulatedFolder(disk, in: simulation, seed: 7))
+  }
+
+  func restarted(in folder: SimulatedFolder) async throws -> Scene {
     let scene = Scene(simulation, servers: peers.count + 1, folder: folder) { _, _ in
       .unreachable()
     }

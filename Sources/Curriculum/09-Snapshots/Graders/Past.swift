@@ -4,8 +4,8 @@ internal import Grading
 internal import Raft
 internal import RaftGrading
 
-/// The log of a cluster in which S2 leads: entries put values at four keys, and every fifth one
-/// registers a client. So it shows if an entry is carried out twice.
+/// The log of a cluster in which S2 leads. Its entries put values, delete one, register clients,
+/// and have a client's numbers. So it shows in the store if one is left out, or carried out twice.
 enum Past {
   /// S2 leads in this term. The entries are older.
   static let present: Term = 9
@@ -14,33 +14,45 @@ enum Past {
 
   static func entry(_ index: Int) -> LogEntry {
     let put = KeyValue.Operation.put(key: "k\(index % 5)", value: "\(index)")
-    let command = index % 5 == 0 ? ClientRequest.register.command : put.command
+    let command =
+      switch index % 10 {
+      case 0, 5: ClientRequest.register.command
+      case 6: KeyValue.Operation.delete(key: "k1").command
+      case 7: once(1, index, put)
+      default: put.command
+      }
     return LogEntry(term: term(at: index), command: command)
   }
 
-  /// What the store has once the entries up to `last` are applied, as `toldStore` says it.
-  static func store(upTo last: Int) -> String {
-    let values = (1...4).map { key in
-      let index = last - (last - key + 5) % 5
-      return "k\(key) " + (index > 0 ? "\(index)" : "nothing")
-    }
-    return values.joined(separator: ", ") + ", \(last / 5) clients"
+  static func once(_ client: Int, _ number: Int, _ operation: KeyValue.Operation) -> Command {
+    let command = NumberedCommand(client: client, number: number, firstAwaited: number, operation)
+    return ClientRequest.command(command).command
   }
+
+  /// A store to which the entries up to `last` were applied.
+  static func store<Store: StateMachine>(upTo last: Int, of _: Store.Type) -> Store {
+    var store = Store()
+    for index in stride(from: 1, through: last, by: 1) { _ = store.apply(entry(index).command) }
+    return store
+  }
+
+  /// A snapshot whose contents no store has made.
+  static let unreadable = Snapshot(
+    lastIncludedIndex: 6, lastIncludedTerm: term(at: 6), servers: [1, 2, 3],
+    contents: [UInt8](repeating: 0xFF, count: 50))
 
   /// A snapshot of S2's, with a store of this type.
   static func snapshot<Store: SnapshotMachine>(
     upTo last: Int, term: Term? = nil, of _: Store.Type
   ) -> Snapshot {
-    var store = Store()
-    for index in stride(from: 1, through: last, by: 1) { _ = store.apply(entry(index).command) }
-    return Snapshot(
+    Snapshot(
       lastIncludedIndex: LogIndex(last), lastIncludedTerm: term ?? Self.term(at: last),
-      servers: [1, 2, 3], contents: store.contents)
+      servers: [1, 2, 3], contents: store(upTo: last, of: Store.self).contents)
   }
 }
 
 extension StateMachine {
-  /// What a client would read at each of the four keys, and how many clients have registered.
+  /// What a client would read at each of the four keys, and what it knows of clients.
   var toldStore: String {
     var copy = self
     let values = (1...4).map { key in
@@ -51,7 +63,9 @@ extension StateMachine {
       if case .registered(let client) = copy.apply(ClientRequest.register.command) { client } else {
         0
       }
+    let isNew = copy.apply(Past.once(1, 7, .get(key: "none"))) == .value(nil)
     return values.joined(separator: ", ") + ", \(next - 1) clients"
+      + (isNew ? "" : ", an answer for client 1")
   }
 }
 
@@ -65,8 +79,10 @@ extension CheckRuns {
   }
 
   /// Expects a store to which the entries up to `last` were applied, each of them once.
-  func expect(_ happened: String, _ store: (some StateMachine)?, upTo last: LogIndex) throws {
-    let (told, right) = (store?.toldStore ?? "not to be read", Past.store(upTo: last.number))
+  func expect<Store: StateMachine>(_ happened: String, _ store: Store?, upTo last: LogIndex) throws
+  {
+    let told = store?.toldStore ?? "not to be read"
+    let right = Past.store(upTo: last.number, of: Store.self).toldStore
     try expect(told == right, happened, [Fact("its store has", told)], reference: right)
   }
 }

@@ -16,10 +16,10 @@ extension SnapshotsChecks {
       + [
         led(
           "9.7.snapshot", "A peer that lacks entries which are in the snapshot gets the snapshot.",
-          followersHave: [0, 3, 9]),
+          followersHave: [0, 3, 11]),
         led(
-          "9.7.entries", "A peer that has everything gets new entries, and no snapshot.",
-          followersHave: [20]),
+          "9.7.entries", "A peer that lacks only what the log has gets entries, and no snapshot.",
+          followersHave: [20, 15, 12]),
         ownTerm,
       ].calling("heartbeatIntervalElapsed()", section: "§7")
   }
@@ -27,19 +27,21 @@ extension SnapshotsChecks {
   /// Kills: a message that is made when another server leads already.
   private static var ownTerm: Check {
     Check("9.7.own-term", "What a leader sends is of the term that it leads.") { runs in
-      try runs.everySchedule { simulation in
-        let scene = Scene<State>(simulation, servers: 3) { _, _ in
-          .heartbeat(success: true, after: .milliseconds(1))
+      try runs.play(State.self, disk: DiskContents(), seeds: 100) { scene in
+        await scene.follow(upTo: 20, applying: 18)
+        await scene.takeSnapshot()
+        for _ in 10...11 {
+          await scene.lead()
+          await scene.refuseEntries()
         }
-        await scene.lead()
         scene.heartbeatInterval()
-        simulation.spawn { await scene.candidateOfTermFive() }
-        await scene.wait(until: .milliseconds(10))
-        for (peer, sent) in scene.sentEntries {
+        scene.simulation.spawn { await scene.hear(RequestVote(term: 15, candidateID: 3)) }
+        await scene.wait(until: .milliseconds(50))
+        for sent in scene.network.sendings {
           try runs.expect(
-            sent.request.term == 1,
-            "S1 led in term 1, and S3 opened term 5 while the heartbeats went out.",
-            [Fact("\(peer) was sent", sent.request.toldInFull)], reference: "term 1, or nothing")
+            sent.message.term == 11,
+            "S1 led terms 10 and 11, and S3 opened term 15 while the heartbeats went out.",
+            [Fact("\(sent.peer) was sent", sent.message.told)], reference: "term 11, or nothing")
         }
       }
     }
@@ -72,6 +74,7 @@ extension SnapshotsChecks {
         } _: { scene in
           await scene.follow(upTo: 20, applying: 12)
           await scene.takeSnapshot()
+          await scene.follow(upTo: 20, applying: 16)
           let base = await scene.log.baseIndex
           await scene.lead()
           // Long enough for a leader that goes back one entry at a time.
@@ -115,6 +118,18 @@ extension SnapshotsChecks {
           : "a piece of S1's log")
     }
     let snapshots = scene.network.sendings.filter { $0.message.base is InstallSnapshot }
+    for request in snapshots.compactMap({ $0.message.base as? InstallSnapshot }) {
+      let last = request.snapshot.lastIncludedIndex
+      try runs.expect(
+        request.term == Past.present.next && request.leaderID == 1
+          && (last > 20 || request.snapshot.lastIncludedTerm == Past.term(at: last.number)),
+        happened, [Fact("S1 sent", AnyMessage(request).told)],
+        reference: "its term, its name and its snapshot")
+      guard last <= 20 else { continue }
+      try runs.expect(
+        happened + " S1 sent a snapshot up to \(last).",
+        try? State.Store(contents: request.snapshot.contents), upTo: last)
+    }
     let times = scene.network.sendings.filter { $0.peer == 2 }.map(\.time)
     let pause = zip(times, times.dropFirst()).map { $1 - $0 }.max() ?? .zero
     try runs.expect(
@@ -145,6 +160,7 @@ extension SnapshotsChecks {
       },
       answered("9.9.later-term", "A reply from a later term ends the leader's own.") {
         scene, request, _ in
+        await scene.reply(to: request, in: request.term)
         await scene.reply(to: request, in: 99)
         return nil
       },
@@ -153,6 +169,8 @@ extension SnapshotsChecks {
         await scene.hear(RequestVote(term: 20, candidateID: 3))
         await scene.lead()
         await scene.reply(to: request, in: request.term)
+        // A peer that refuses the old request replies from the present term.
+        await scene.reply(to: request, in: 21)
         return (0, 1...21)
       },
       answered("9.9.never-back", "A reply that comes late takes nothing back.") {
@@ -200,7 +218,8 @@ extension SnapshotsChecks {
         }
         try runs.expect(
           match == right.match && right.next.contains(next) && report.role == .leader,
-          "S1 leads term \(report.currentTerm). S2 replied to a snapshot that ends with entry 12.",
+          "S1 leads term \(report.currentTerm). S2 replied to what S1 sent in term \(term): a "
+            + "snapshot up to \(max(12, right.match)).",
           [Fact("of S2 it notes", "matchIndex \(match), nextIndex \(next)")],
           reference: "matchIndex \(right.match), nextIndex \(right.next.lowerBound) or more")
       }

@@ -15,25 +15,21 @@ extension SnapshotsChecks {
     [
       Check("9.5.saved", "When `save` returns, the disk has the snapshot, and the log after it.") {
         runs in
-        try runs.play(State.self, disk: DiskContents()) { scene in
-          for last in [6, 9, 12] {
-            await scene.follow(upTo: last + 2, applying: last)
-            if last != 9 { await scene.takeSnapshot() }
-            let state = await scene.persistent
-            try await scene.server.save()
-            let isSaved = await scene.isSaved(state)
-            let report = await scene.server.report
+        try runs.play(State.self, disk: DiskContents(), seeds: 60) { scene in
+          try await scene.live { happened, state in
+            let disk = scene.folder?.contents.withNames.afterPowerCut(leaving: .nothing)
+            let saved = await scene.server.states(on: disk ?? DiskContents())
             try runs.expect(
-              isSaved, "S1 saved, and then it lost its power. Not all that it knew is on its disk.",
-              [Fact("S1 knew", report.toldWithSnapshot), scene.files],
-              reference: "all of that")
+              saved.contains(where: state.isLike), happened,
+              [scene.files, Fact("these have", saved.last?.promised ?? "no log that fits")],
+              reference: state.promised)
           }
         }
       },
       trouble(
         "9.5.order", .powerCut, "Until the snapshot is on the disk, the old log stays there."),
       trouble("9.5.failed", .fails, "If the snapshot cannot be saved, the log stays as it is."),
-      atOnce, commits,
+      atOnce, commits, ownDisk, onlyNews,
       staysShort("9.5.takes-it", "A server that saves takes a snapshot where one is due.") {
         try await $0.server.save()
       },
@@ -55,6 +51,50 @@ extension SnapshotsChecks {
         try runs.expect(
           index == 2, "S1 leads alone. It saved its second entry together with a snapshot.",
           [Fact("its commitIndex", "\(index)")], reference: "2")
+      }
+    }
+  }
+
+  private static var onlyNews: Check {
+    Check("9.5.once", "A snapshot that the disk has is not written again.") { runs in
+      try runs.play(State.self, disk: DiskContents()) { scene in
+        try await scene.saveSnapshot(andEntriesUpTo: 8, applying: 3)
+        await scene.follow(upTo: 9, applying: 3)
+        let done = Answers<String>()
+        scene.folder?.onOperation = { name, _ in
+          if name.hasPrefix("writing snapshot") { done[1] = name }
+        }
+        try await scene.server.save()
+        try runs.expect(
+          done[1] == nil, "S1 had saved its snapshot. Then it saved one more entry.",
+          [Fact("its disk was", done[1] ?? "")], reference: "writing only the log")
+      }
+    }
+  }
+
+  private static var ownDisk: Check {
+    Check("9.5.own-disk", "While it saves, a leader counts itself only for what its disk has.") {
+      runs in
+      for isCut in [true, false] {
+        try runs.play(State.self, disk: DiskContents()) { scene in
+          try await scene.saveSnapshot(andEntriesUpTo: 8, applying: 6)
+          await scene.lead()
+          await scene.looking(at: "propose") { _ = $0.propose("put k1 new") }
+          if isCut { await scene.takeSnapshot() }
+          let (state, request) = (await scene.persistent, await scene.server.entries(for: 2))
+          scene.simulation.spawn { try? await scene.server.save() }
+          for _ in 1...500 where await scene.server.report.commitIndex == 6 {
+            await scene.wait(until: scene.simulation.now + .microseconds(100))
+            await scene.server.receive(
+              AppendEntries.Reply(term: request.term, success: true), from: 2, to: request)
+          }
+          let isSaved = await scene.isSaved(state)
+          try runs.expect(
+            isSaved,
+            "S1 leads three servers. While it saved a new entry\(isCut ? " and a snapshot" : ""), "
+              + "S2 confirmed the entry, and S1 committed it.",
+            [Fact("it was on", "S2's disk only")], reference: "two disks")
+        }
       }
     }
   }
@@ -86,7 +126,10 @@ extension SnapshotsChecks {
             // It may have been over by then.
             guard ends[1] ?? .max >= start + operation, folder.operations >= start + operation
             else { return }
-            let isThere = await scene.isSaved(before, leaving: remains)
+            var isThere = await scene.isSaved(before, leaving: remains)
+            for disk in folder.contents.withOneNewName where isThere {
+              isThere = await scene.server.states(on: disk).contains { $0.has(before) }
+            }
             try runs.expect(
               isThere && !answers.inOrder.contains(true),
               "S1 had saved eight entries. Then it saved a snapshot up to 6, and at operation "

@@ -15,6 +15,7 @@ extension SnapshotsChecks {
         let keys = odd + odd.map { "of " + $0 }
         return (
           keys.map { KeyValue.Operation.put(key: $0, value: "value " + $0).command }
+            + odd.map { KeyValue.Operation.put(key: "of " + $0, value: $0).command }
             + [KeyValue.Operation.delete(key: "0").command],
           (keys + ["missing"]).map { KeyValue.Operation.get(key: $0).command }
         )
@@ -23,28 +24,52 @@ extension SnapshotsChecks {
         "9.1.answers",
         "What clients were answered is in the bytes: a command that comes again is not carried out."
       ) { _ in
-        let swap = once(2, 1, .compareAndSet(key: "x", expected: "1", value: "two words"))
-        let get = once(3, 7, .get(key: "x"))
+        let swap = Past.once(2, 1, .compareAndSet(key: "x", expected: "1", value: "two words"))
+        let get = Past.once(3, 7, .get(key: "x"))
         return (
-          [register, register, register, once(1, 1, .put(key: "x", value: "1")), swap, get],
-          [swap, once(1, 1, .put(key: "x", value: "1")), get, once(2, 2, .get(key: "x"))]
+          [register, register, register, Past.once(1, 1, .put(key: "x", value: "1")), swap, get],
+          [swap, Past.once(1, 1, .put(key: "x", value: "1")), get, Past.once(2, 2, .get(key: "x"))]
         )
       },
       restored("9.1.clients", "A client that registers later gets a number that no other has.") {
         _ in ([register, register, register], [register])
       },
       restored("9.1.all", "Whatever has happened to a store, all of it is in the bytes.") { run in
-        (commands(40, seed: run), commands(40, seed: run + 1_000))
+        // Each command comes once more, the last one first.
+        let before = run == 30 ? many : commands(2 * Int(run) - 2, seed: run)
+        return (before, before.reversed() + commands(60, seed: run + 1_000))
+      },
+      Check("9.1.no-store", "If the bytes are not those of a store, `init` throws.") { runs in
+        try runs.once { _ in
+          var others = [
+            (Past.unreadable.contents, "fifty times 255"),
+            (bytes(of: ["these", "are", "words"]), "those of three words"),
+          ]
+          // Only where a store writes a key and its value as two texts.
+          if let own = try? texts(in: Past.store(upTo: 1, of: State.Store.self).contents),
+            own.suffix(2) == ["k1", "1"]
+          {
+            others.append((bytes(of: own.dropLast()), "its own, but the last key had no value"))
+          }
+          for (bytes, name) in others {
+            try runs.expect(
+              (try? State.Store(contents: bytes)) == nil, "The bytes were \(name).",
+              [Fact("`init`", "made a store")], reference: "throws")
+          }
+        }
       },
     ].calling("Store(contents: store.contents)", section: "§7")
   }
 
-  private static func once(
-    _ client: Int, _ number: Int, _ operation: KeyValue.Operation
-  ) -> Command {
-    let command = NumberedCommand(
-      client: client, number: number, firstAwaited: number, operation)
-    return ClientRequest.command(command).command
+  /// More clients and keys than one byte can count, and a value longer than two bytes can.
+  private static var many: [Command] {
+    (1...300).flatMap { client in
+      let value = String(repeating: "v", count: client == 7 ? 70_000 : client)
+      return [
+        register, Past.once(client, 70_000, .put(key: "k\(client)", value: value)),
+        KeyValue.Operation.get(key: "k\(client)").command,
+      ]
+    }
   }
 
   /// So many commands of four clients at three keys; some come again.
@@ -57,10 +82,10 @@ extension SnapshotsChecks {
       if chance(8) == 0 { return register }
       if chance(4) > 0 { numbers[client] += 1 }
       let operations: [KeyValue.Operation] = [
-        .put(key: key, value: "\(place)"), .get(key: key), .delete(key: key),
+        .put(key: key, value: place % 7 == 0 ? "" : "\(place)"), .get(key: key), .delete(key: key),
         .compareAndSet(key: key, expected: chance(2) == 0 ? nil : "\(place - 3)", value: "s"),
       ]
-      return once(client + 1, max(1, numbers[client]), operations[chance(4)])
+      return Past.once(client + 1, max(1, numbers[client]), operations[chance(4)])
     }
   }
 

@@ -5,7 +5,7 @@ internal import Raft
 internal import RaftGrading
 internal import Simulator
 
-/// 9.2 to 9.4: a snapshot of one moment, and a log that begins after it.
+/// 9.2 and 9.3: a snapshot of one moment, and when it is due.
 extension SnapshotsChecks {
   // MARK: - 9.2
 
@@ -36,12 +36,14 @@ extension SnapshotsChecks {
         }
       },
       Check("9.2.rest", "The log keeps what is not applied yet, each entry at its index.") { runs in
-        try snapshot(runs, 30, 12) { report, _ in
-          try runs.expect(
-            report.log.lastIndex == 30 && report.firstWrong(after: 12, upTo: 30) == nil
-              && report.log.baseTerm == Past.term(at: report.log.baseIndex.number),
-            "S1 had 30 entries, applied 12 of them, and took a snapshot.", report,
-            reference: "entries 13 to 30, and the term of entry 12")
+        for last in [30, 13, 1_500] {
+          try snapshot(runs, last, 12) { report, _ in
+            try runs.expect(
+              report.log.lastIndex.number == last && report.firstWrong(after: 12, upTo: last) == nil
+                && report.log.baseTerm == Past.term(at: report.log.baseIndex.number),
+              "S1 had \(last) entries, applied 12 of them, and took a snapshot.", report,
+              reference: "entries 13 to \(last), and the term of entry 12")
+          }
         }
       },
       Check("9.2.drops", "What is in the snapshot leaves the log.") { runs in
@@ -53,7 +55,7 @@ extension SnapshotsChecks {
             reference: "none, or a few")
         }
       },
-      again,
+      again, onALeader,
     ].calling("takeSnapshot()", section: "§7")
   }
 
@@ -103,6 +105,27 @@ extension SnapshotsChecks {
     }
   }
 
+  private static var onALeader: Check {
+    Check("9.2.leader", "A leader takes snapshots, too. It learns nothing of its peers by that.") {
+      runs in
+      try runs.play(State.self) { scene in
+        let entries = Array(repeating: LogEntry(term: 1, command: "get k1"), count: 9)
+        await scene.hear(AppendEntries(term: 1, leaderID: 2, entries: entries, leaderCommit: 6))
+        await scene.lead()
+        await scene.takeSnapshot()
+        let report = await scene.server.report
+        let happened = "S1 leads, and has applied six gets. It was to take a snapshot."
+        try runs.expect(
+          report.persistent.snapshot?.lastIncludedIndex == 6, happened, report,
+          reference: "a snapshot up to 6")
+        let match = report.matchIndex[2] ?? 0
+        try runs.expect(
+          match == 0, happened, [Fact("matchIndex of S2", "\(match)")],
+          reference: "0: S2 has not answered")
+      }
+    }
+  }
+
   // MARK: - 9.3
 
   static var whenItIsDue: [Check] {
@@ -114,13 +137,14 @@ extension SnapshotsChecks {
         runs in
         try runs.play(State.self) { scene in
           var taken = 0
+          await scene.follow(upTo: 2_000, applying: 0)
           for last in 1...2_000 {
-            await scene.follow(upTo: last, applying: last)
+            await scene.follow(upTo: 2_000, applying: last)
             if await scene.takeDueSnapshot() { taken += 1 }
             if last % 100 == 0 { await Task.yield() }
           }
           try runs.expect(
-            taken <= 100, "S1 applied 2,000 entries, one after the other.",
+            taken <= 100, "S1 had 2,000 entries, and applied one after the other.",
             [Fact("it took", "\(taken) snapshots")], reference: "one in a hundred entries, or fewer"
           )
         }
@@ -137,7 +161,7 @@ extension SnapshotsChecks {
       try runs.play(State.self, disk: DiskContents()) { scene in
         var most = 0
         for last in stride(from: 1_000, through: 60_000, by: 1_000) {
-          await scene.follow(upTo: last, applying: last)
+          await scene.follow(upTo: last + 2, applying: last)
           try await keep(scene)
           let log = await scene.log
           most = max(most, log.lastIndex.number - log.baseIndex.number)
@@ -146,56 +170,20 @@ extension SnapshotsChecks {
         let bytes = scene.disk().files.reduce(0) { $0 + $1.bytes.count }
         try runs.expect(
           most <= 25_000 && bytes < 600_000,
-          "S1 applied 60,000 entries, which put values at four keys.",
+          "S1 applied 60,000 entries about four keys. Two more were always not committed yet.",
           [Fact("its log had", "\(most) of them at once, and its files \(bytes) bytes in the end")],
           reference: "far fewer")
-      }
-    }
-  }
-
-  // MARK: - 9.4
-
-  static var aLogThatBeginsLater: [Check] {
-    [
-      overlap(
-        "9.4.overlap", "Of a message that begins too early, only the new entries count.",
-        [(4, 12, 12), (1, 9, 9), (7, 11, 11), (2, 30, 20)]),
-      overlap(
-        "9.4.old", "A message of old entries alone is right, and changes nothing.",
-        [(1, 3, 3), (4, 6, 6), (6, 6, 6), (1, 0, 0), (3, 2, 8)]),
-      overlap(
-        "9.4.keeps-rest", "A late message does not remove what has come since.",
-        [(1, 7, 7), (5, 6, 6), (7, 7, 7), (8, 8, 8)]),
-    ].calling("withoutCompacted(request)", section: "§7")
-  }
-
-  /// S1 has a snapshot up to 6, and two entries after it. Then an older message comes: from its
-  /// first entry to its last, and up to where the leader had committed.
-  private static func overlap(
-    _ id: String, _ sentence: String, _ messages: [(first: Int, last: Int, commit: Int)]
-  ) -> Check {
-    Check(id, sentence) { runs in
-      for (first, last, commit) in messages {
-        try runs.play(State.self) { scene in
-          await scene.follow(upTo: 6, applying: 6)
-          await scene.takeSnapshot()
-          await scene.follow(upTo: 8, applying: 6)
-          let reply = await scene.hear(first, to: last, applying: commit)
-          let report = await scene.server.report
-          let end = max(8, last)
-          let committed = max(6, min(commit, last))
-          try runs.expect(
-            reply?.success == true && report.log.lastIndex.number == end
-              && report.firstWrong(after: 6, upTo: end) == nil
-              && report.commitIndex.number == committed,
-            "S1 had a snapshot up to 6, and the entries 7 and 8. Then its leader sent "
-              + (last < first
-                ? "no entries, after index \(first - 1)." : "it \(first) to \(last)."),
-            [
-              Fact("it said", reply.map { "success \($0.success)" } ?? "nothing"),
-              Fact("S1 has", report.toldWithSnapshot),
-            ], reference: "success, entries 7 to \(end), committed to \(committed)")
+        for last in stride(from: 61_000, through: 86_000, by: 1_000) {
+          await scene.follow(upTo: last, applying: last)
+          await Task.yield()
         }
+        await scene.lead()
+        try await keep(scene)
+        let report = await scene.server.report
+        try runs.expect(
+          report.log.baseIndex > 61_000,
+          "S1 applied 26,000 more entries. Now it leads, and no peer has answered yet.", report,
+          reference: "a newer snapshot: a peer may be away for ever")
       }
     }
   }

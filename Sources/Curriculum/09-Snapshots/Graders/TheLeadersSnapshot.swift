@@ -9,54 +9,74 @@ internal import Simulator
 extension SnapshotsChecks {
   static var theLeadersSnapshot: [Check] {
     [
-      installed(
-        "9.8.beyond", "A snapshot that ends after the log takes the place of all of it.",
-        [
-          (has: 0, applied: 0, last: 12, other: false), (5, 3, 12, false), (5, 5, 6, false),
-        ]),
-      installed(
-        "9.8.keeps-rest", "What follows the same entry in the own log stays.",
-        [(10, 2, 6, false), (10, 5, 6, false), (10, 0, 9, false), (10, 3, 10, false)]),
+      installed("9.8.beyond", "A snapshot that ends after the log takes the place of all of it.") {
+        has, _, last in last > has
+      },
+      installed("9.8.keeps-rest", "What follows the same entry in the own log stays.") {
+        has, applied, last in last > applied && last <= has
+      },
       installed(
         "9.8.drops-others", "If another entry stands there, nothing in the own log counts.",
-        [(10, 2, 6, true), (10, 0, 10, true)]),
-      installed(
-        "9.8.old", "A snapshot of what is committed already changes nothing.",
-        [(10, 8, 6, false), (10, 8, 8, false), (10, 10, 3, false)]),
+        termsApart: [1, -1]
+      ) { has, applied, last in last > applied + 3 && last <= has },
+      installed("9.8.old", "A snapshot of what is committed already changes nothing.") {
+        _, applied, last in last <= applied
+      },
       goesOn, leaderIsHeard, unreadable,
     ].calling("receive(request)", section: "§7, Figure 13")
   }
 
-  /// S1 has `has` entries, `applied` of them applied, and gets a snapshot up to `last`, which ends
-  /// with S1's own entry there, or with another one.
+  /// S1 has `has` entries, `applied` of them applied, and gets a snapshot up to `last`.
+  ///
+  /// - Parameter termsApart: how much later the snapshot's last term is than S1's at that index.
   private static func installed(
-    _ id: String, _ sentence: String, _ cases: [(has: Int, applied: Int, last: Int, other: Bool)]
+    _ id: String, _ sentence: String, termsApart: [Int] = [0],
+    where applies: @escaping @Sendable (_ has: Int, _ applied: Int, _ last: Int) -> Bool
   ) -> Check {
     Check(id, sentence) { runs in
-      for (has, applied, last, other) in cases {
-        try runs.play(State.self) { scene in
-          await scene.follow(upTo: has, applying: applied)
-          let snapshot = Past.snapshot(
-            upTo: last, term: other ? Past.present : nil, of: State.Store.self)
-          let request = InstallSnapshot(term: Past.present, leaderID: 2, snapshot: snapshot)
-          let reply = await scene.hear(request)
-          let report = await scene.server.report
-          let committed = max(applied, last)
-          let end = other ? last : max(has, last)
-          let happened =
-            "S1 had \(has) entries, \(applied) of them applied. Then came a snapshot up to "
-            + "\(last)" + (other ? ", which ends with another entry than S1 has there." : ".")
-          try runs.expect(
-            reply != nil && report.log.lastIndex.number == end
-              && report.firstWrong(after: max(report.log.baseIndex, LogIndex(last)), upTo: end)
-                == nil
-              && report.commitIndex.number == committed
-              && report.lastApplied.number == committed,
-            happened, report, reference: "everything up to \(end), committed to \(committed)")
-          try runs.expect(happened, await scene.server.store, upTo: LogIndex(committed))
+      for (has, applied, own) in [
+        (0, 0, 0), (5, 3, 0), (5, 5, 0), (10, 2, 0), (10, 0, 0), (10, 8, 0), (10, 5, 3),
+        (10, 8, 8), (10, 10, 6), (1_200, 2, 0),
+      ] {
+        for last in [12, 6, 3, 8, 9, 10, 11] where applies(has, applied, last) {
+          for apart in termsApart {
+            try runs.play(State.self) { scene in
+              await scene.follow(upTo: has, applying: own)
+              await scene.takeSnapshot()
+              await scene.follow(upTo: has, applying: applied)
+              try await install(upTo: last, termsApart: apart, scene, runs)
+            }
+          }
         }
       }
     }
+  }
+
+  private static func install(
+    upTo last: Int, termsApart apart: Int, _ scene: Scene<State>, _ runs: CheckRuns
+  ) async throws {
+    let before = await scene.server.report
+    let term = Term(Past.term(at: last).number + apart)
+    let snapshot = Past.snapshot(upTo: last, term: term, of: State.Store.self)
+    let reply = await scene.hear(
+      InstallSnapshot(term: Past.present, leaderID: 2, snapshot: snapshot))
+    let report = await scene.server.report
+    let (log, committed) = (report.log, max(before.commitIndex, LogIndex(last)))
+    let end = apart != 0 ? last : max(before.log.lastIndex.number, last)
+    let happened =
+      "S1 had \(before.toldWithSnapshot). Then came a snapshot up to \(last)"
+      + (apart != 0 ? ", which ends with another entry than S1 has there." : ".")
+    try runs.expect(
+      reply != nil && log.lastIndex.number == end
+        && report.firstWrong(after: max(log.baseIndex, LogIndex(last)), upTo: end) == nil
+        && log.baseIndex <= report.persistent.snapshot?.lastIncludedIndex ?? 0
+        && report.commitIndex == committed && report.lastApplied == committed,
+      happened, report, reference: "everything up to \(end), committed to \(committed)")
+    let known = log.term(at: LogIndex(last)) ?? term
+    try runs.expect(
+      known == term, happened, [Fact("entry \(last) is", "of term \(known)")],
+      reference: "of term \(term)")
+    try runs.expect(happened, await scene.server.store, upTo: committed)
   }
 
   /// Kills: a log that begins at 1 again; a snapshot that is not the server's own from then on.
@@ -99,9 +119,9 @@ extension SnapshotsChecks {
   private static var leaderIsHeard: Check {
     Check("9.8.leader", "Whoever sends a snapshot leads: S1 follows, and waits once more.") {
       runs in
-      for term in [3, 9, 10, 12] as [Term] {
+      for (term, applied) in [4, 12].flatMap({ [(9, $0), (10, $0), (12, $0)] }) as [(Term, Int)] {
         try runs.play(State.self) { scene in
-          await scene.follow(upTo: 4, applying: 4)
+          await scene.follow(upTo: applied, applying: applied)
           _ = await scene.looking(at: "becomeCandidate") { $0.becomeCandidate() }
           let before = await scene.server.report
           _ = scene.timers.election.take()
@@ -119,7 +139,8 @@ extension SnapshotsChecks {
             : report == before && waited == nil
           try runs.expect(
             right && reply?.term == max(term, before.currentTerm),
-            "S1 was in term \(before.currentTerm). Then S2 sent it a snapshot in term \(term).",
+            "S1 stood in term \(before.currentTerm), and had applied \(applied) entries. Then S2 "
+              + "sent it a snapshot up to 12 in term \(term).",
             [
               Fact("it replied", reply.map { "from term \($0.term)" } ?? "nothing"),
               Fact("its election timer", waited.map { "\($0)" } ?? "left alone"),
@@ -136,19 +157,13 @@ extension SnapshotsChecks {
   /// Kills: an empty store, or a shorter log, where the snapshot cannot be read.
   private static var unreadable: Check {
     Check("9.8.unreadable", "A snapshot that the store cannot read changes nothing.") { runs in
-      let garbage = [UInt8](repeating: 0xFF, count: 50)
-      // Some stores may take any bytes for something.
-      guard (try? State.Store(contents: garbage)) == nil else { return }
       try runs.play(State.self) { scene in
-        await scene.follow(upTo: 8, applying: 4)
+        await scene.follow(upTo: 5, applying: 4)
         let before = await scene.server.report
-        let snapshot = Snapshot(
-          lastIncludedIndex: 12, lastIncludedTerm: Past.present, servers: [1, 2, 3],
-          contents: garbage)
         let reply = await scene.hear(
-          InstallSnapshot(term: Past.present, leaderID: 2, snapshot: snapshot))
+          InstallSnapshot(term: Past.present, leaderID: 2, snapshot: Past.unreadable))
         let report = await scene.server.report
-        let happened = "S1 had 8 entries. Then it got a snapshot whose contents no store has made."
+        let happened = "S1 had 5 entries. Then it got a snapshot whose contents no store has made."
         try runs.expect(
           reply == nil && report.log == before.log && report.lastApplied == 4, happened,
           [

@@ -118,6 +118,14 @@ extension SnapshotsScenario: ClusterScenario {
     let follower = others[Int(scene.seed) % others.count]
     scene.cluster.apply(scene.seed.isMultiple(of: 2) ? .crash(follower) : .isolate(follower))
     try await goOn(scene, without: follower)
+    // Without a snapshot, nothing of this chapter would have been tried.
+    let isTaken = await scene.cluster.wait(atMost: .seconds(1)) { cluster in
+      cluster.servers.contains { cluster.situation(of: $0)?.persistent.snapshot != nil }
+    }
+    if isTaken { return }
+    throw ClusterProblem<Promise>(
+      promise: .catchesUp, happened: "The hosts asked for snapshots, and no server took one.",
+      facts: scene.ends)
   }
 
   private func goOn(_ scene: ClusterScene<Promise>, without server: ServerID) async throws {

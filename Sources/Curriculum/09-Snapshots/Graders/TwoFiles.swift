@@ -43,8 +43,21 @@ extension SnapshotsChecks {
               "S1 had saved a snapshot up to \(applied), entries up to \(more), and a vote.")
           }
         }
+        try runs.play(State.self, disk: DiskContents(), seeds: 40) { scene in
+          try await scene.server.open()
+          try await scene.live { happened, state in
+            // A start writes the file anew, so the second one may find something else.
+            let first = try await scene.restarted(on: scene.disk())
+            for start in [first, try await scene.restarted(on: first.disk())] {
+              let known = await start.persistent
+              try runs.expect(
+                known.isLike(state), happened + " Then it started, twice.",
+                [Fact("S1 has", known.promised)], reference: state.promised)
+            }
+          }
+        }
       },
-      everyMoment, olderLog, missing, synced,
+      everyMoment, olderLog, missing, gaps, synced, killed,
     ].calling("open()", section: "§7; dissertation, §5.1")
   }
 
@@ -92,12 +105,17 @@ extension SnapshotsChecks {
             try await scene.saveSnapshot(andEntriesUpTo: 9, applying: 7)
             let before = await scene.persistent
             await scene.takeSnapshot()
-            folder.troubles[folder.operations + operation] = .powerCut
-            scene.simulation.spawn { try? await scene.server.save() }
-            await scene.wait(until: scene.simulation.now + .milliseconds(200))
+            await scene.stop(folder, at: operation) { try await scene.server.save() }
             try await judge(
               scene.restarted(on: scene.disk(leaving: remains)), before, runs,
               "S1 saved a second snapshot, and at operation \(operation) the power failed.")
+            let starting = SimulatedFolder(scene.disk(), in: scene.simulation, seed: 7)
+            await scene.stop(starting, at: operation) {
+              _ = try await scene.restarted(in: starting)
+            }
+            try await judge(
+              scene.restarted(on: starting.contents.afterPowerCut(leaving: remains)), before, runs,
+              "While S1 started, the power failed at operation \(operation).")
           }
         }
       }
@@ -111,14 +129,14 @@ extension SnapshotsChecks {
       "9.6.other-entries",
       "Where the log has another entry at the end of the snapshot, nothing behind it counts."
     ) { runs in
-      for count in [9, 3] {
+      for (count, term) in [(9, 1), (3, 1), (6, 1), (9, 3)] as [(Int, Term)] {
         try runs.play(State.self, disk: DiskContents()) { scene in
           try await scene.server.open()
-          let others = (1...count).map { LogEntry(term: 1, command: Command("put k1 old\($0)")) }
+          let others = (1...count).map { LogEntry(term: term, command: Command("put k1 old\($0)")) }
           // One record for each entry.
           for place in others.indices {
             await scene.hear(
-              AppendEntries(term: 1, leaderID: 3, entries: Array(others[...place])))
+              AppendEntries(term: term, leaderID: 3, entries: Array(others[...place])))
             try await scene.server.save()
           }
           await scene.hear(RequestVote(term: 5, candidateID: 3, lastLogIndex: 99, lastLogTerm: 4))
@@ -138,8 +156,9 @@ extension SnapshotsChecks {
           let isKept = report.currentTerm == 5 && report.votedFor == 3 || report.currentTerm > 5
           try runs.expect(
             report.log.lastIndex <= 6 && isKept,
-            "On S1's disk were \(count) entries of term 1, and a snapshot up to entry 6, of term "
-              + "\(Past.term(at: 6)).", report, reference: "the snapshot, and no entry after it")
+            "On S1's disk were \(count) entries of term \(term), and a snapshot up to entry 6, "
+              + "of term \(Past.term(at: 6)).", report,
+            reference: "the snapshot, and no entry after it")
           // Kills: new entries that are written behind the old ones, and count no more than these.
           await start.follow(upTo: 8, applying: 6)
           try await start.server.save()
@@ -177,39 +196,45 @@ extension SnapshotsChecks {
     }
   }
 
-  /// Kills: a start with an empty store, or with half of a snapshot.
-  private static var missing: Check {
-    Check("9.6.damage", "Without its snapshot, or with a damaged one, a server does not start.") {
-      runs in
-      try runs.play(State.self, disk: DiskContents()) { scene in
-        try await scene.server.open()
-        await scene.follow(upTo: 8, applying: 6)
-        try await scene.server.save()
-        let old = scene.disk()
-        await scene.takeSnapshot()
-        await scene.follow(upTo: 11, applying: 6)
-        try await scene.server.save()
-        let files = scene.disk().files
-        func judge(_ changed: [(name: String, bytes: [UInt8])], _ happened: String) async throws {
-          let disk = DiskContents(of: changed)
-          guard let report = try? await scene.restarted(on: disk).server.report else { return }
-          // It may have all entries in its log, too.
-          try runs.expect(
-            report.firstWrong(after: 0, upTo: 11) == nil, happened + " And S1 started.", report,
-            reference: "an error")
-        }
-        // Where a new log has a new name, too, it does not show which file has the snapshot.
-        guard let place = files.firstIndex(where: { old[$0.name] == nil }),
-          files.count(where: { old[$0.name] == nil }) == 1
-        else { return }
-        try await judge(
-          files.filter { old[$0.name] != nil }, "The file with S1's snapshot was gone.")
-        for byte in stride(from: 0, to: files[place].bytes.count, by: 7) {
-          var changed = files
-          changed[place].bytes[byte] ^= 4
-          try await judge(changed, "One bit had changed in the file with S1's snapshot.")
+  private static var killed: Check {
+    Check(
+      "9.6.snapshot-first",
+      "At a start, too, the disk knows the snapshot's name before the log gets shorter."
+    ) { runs in
+      for operation in 1...12 {
+        try runs.play(State.self, disk: DiskContents()) { scene in
+          guard let folder = scene.folder else { return }
+          try await scene.server.open()
+          try await scene.saveSnapshot(andEntriesUpTo: 9, applying: 7)
+          let before = await scene.persistent
+          await scene.takeSnapshot()
+          await scene.stop(folder, at: operation) { try await scene.server.save() }
+          for later in 1...8 {
+            let starting = SimulatedFolder(folder.contents, in: scene.simulation)
+            await scene.stop(starting, at: later) { _ = try await scene.restarted(in: starting) }
+            for disk in starting.contents.withOneNewName {
+              let known = try? await scene.restarted(on: disk).persistent
+              try runs.expect(
+                known?.has(before) == true,
+                "S1 was killed while it saved a snapshot. While it started, the power failed.",
+                [Fact("now S1 has", known?.promised ?? "files from which it cannot start")],
+                reference: before.promised)
+            }
+          }
         }
       }
     }
+  }
+}
+
+extension Scene {
+  /// Lets `work` get as far as this operation of a disk, counted from now.
+  fileprivate func stop(
+    _ folder: SimulatedFolder, at operation: Int,
+    _ work: @escaping @Sendable () async throws -> Void
+  ) async {
+    folder.troubles[folder.operations + operation] = .powerCut
+    simulation.spawn { try? await work() }
+    await wait(until: simulation.now + .milliseconds(200))
   }
 }

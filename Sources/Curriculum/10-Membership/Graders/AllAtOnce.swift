@@ -9,22 +9,22 @@ internal import Simulator
 /// 10.10: any number of servers change in one step, for which two lists count together.
 extension MembershipChecks {
   static var allAtOnce: [Check] {
-    [follows, committedFirst, anotherLeader, bothMajorities, commits, atOnce].calling(
-      "goOnWithNewServers()", section: "§6")
+    [follows, committedFirst, anotherLeader, bothMajorities, commits, newServer, oldNotes, atOnce]
+      .calling(
+        "goOnWithNewServers()", section: "§6")
   }
 
   /// S1 to S3 have “servers 1 2 3 then 4 5 6” from S1, or had it from S2 before S1 led.
   private static func change(
     _ runs: CheckRuns, byEarlierLeader isOld: Bool = false, after delay: Int = 3,
-    _ judge: @escaping @Sendable (Scene<State>, LogIndex) async throws -> Void
+    _ judge: @escaping @Sendable (Scene<State>) async throws -> Void
   ) throws {
     let both = Command(servers: [1, 2, 3], then: [4, 5, 6])
     let log = Log(isOld ? [LogEntry(term: 8, command: both)] : [])
     let saved = PersistentState(currentTerm: isOld ? 9 : 0, log: log)
     let followers = Followers([2, 3, 4, 5, 6], saved: [2: saved])
-    try runs.play(State.self, disk: DiskContents()) { message, peer in
-      followers.answer(message, peer, after: .milliseconds(delay), withHints: true)
-    } _: { scene in
+    try runs.play(State.self, disk: DiskContents(), peers: followers.answering(after: delay)) {
+      scene in
       if isOld { await scene.follow([both]) }
       await scene.lead(withVotesOf: [2, 3, 4, 5, 6])
       await scene.run(until: .milliseconds(300))
@@ -32,15 +32,14 @@ extension MembershipChecks {
         _ = await scene.looking(at: "propose") { $0.propose(both) }
         try await scene.server.save()
       }
-      let index = await scene.log.lastIndex
-      try await judge(scene, isOld ? 1 : index)
+      try await judge(scene)
     }
   }
 
   private static var follows: Check {
     Check("10.10.follows", "When both lists are committed, the new one follows by itself.") {
       runs in
-      try change(runs) { scene, both in
+      try change(runs) { scene in
         await scene.run(until: .seconds(2))
         let report = await scene.server.report
         let lists = report.log.entries.compactMap(\.command.servers)
@@ -58,14 +57,15 @@ extension MembershipChecks {
   private static var committedFirst: Check {
     Check("10.10.committed-first", "The new list does not follow before both are committed.") {
       runs in
-      try change(runs, after: 90) { scene, both in
+      try change(runs, after: 90) { scene in
+        await scene.run(until: .milliseconds(320))
+        await scene.propose(1)
         await scene.run(until: .milliseconds(380))
         let report = await scene.server.report
         try runs.expect(
-          report.log.lastIndex == both,
-          "S1 led, and took “servers 1 2 3 then 4 5 6”. Replies take 90 ms, and 80 ms have passed.",
-          [Fact("S1's log ends with", "“\(report.log.entries.last?.command.text ?? "")”")],
-          reference: "both lists")
+          report.log.entries.allSatisfy { $0.command.servers == nil },
+          "S1 led, and took “servers 1 2 3 then 4 5 6” and a command. No reply has come yet.",
+          [Fact("S1's log", "has the new list")], reference: "does not have it yet")
       }
     }
   }
@@ -73,7 +73,7 @@ extension MembershipChecks {
   /// Kills: a leader that finishes only what it has begun itself.
   private static var anotherLeader: Check {
     Check("10.10.another-leader", "A new leader finishes what the old one has begun.") { runs in
-      try change(runs, byEarlierLeader: true) { scene, _ in
+      try change(runs, byEarlierLeader: true) { scene in
         await scene.run(until: .seconds(2))
         let lists = await scene.log.entries.compactMap(\.command.servers)
         try runs.expect(
@@ -90,18 +90,48 @@ extension MembershipChecks {
       "10.10.both", "While two lists count, everything needs a majority of each.",
       calling: "isMajority(servers)"
     ) { runs in
-      for (old, new, voters, right) in [
-        ([1, 2, 3], [4, 5, 6], [1, 2, 3], false), ([1, 2, 3], [4, 5, 6], [4, 5, 6], false),
-        ([1, 2, 3], [4, 5, 6], [1, 2, 4, 5], true), ([1, 2, 3], [4, 5, 6], [1, 4, 5, 6], false),
-        ([1, 2, 3], [3, 4, 5], [3, 4, 5], false), ([1, 2, 3], [3, 4, 5], [1, 3, 4], true),
-        ([1, 2], [1, 2, 3, 4, 5], [1, 2], false), ([1, 2], [1, 2, 3, 4, 5], [1, 2, 5], true),
-      ] as [([ServerID], [ServerID], [ServerID], Bool)] {
+      for new in [[4, 5, 6], [3, 4, 5], [1, 2, 3, 4, 5], [1, 2], [4]] as [[ServerID]] {
         try runs.play(State.self) { scene in
-          await scene.follow([Command(servers: old), Command(servers: old, then: new)])
-          let isMajority = await scene.looking(at: "isMajority") { $0.isMajority(Set(voters)) }
+          let both = Command(servers: [1, 2, 3], then: new)
+          func expect(_ lists: [[ServerID]], _ more: String) async throws {
+            try await expectMajorities(
+              runs, scene, of: lists, among: [1, 2, 3, 4, 5, 6], "S1 got “\(both)”." + more)
+          }
+          await scene.follow([both])
+          try await expect([[1, 2, 3], new], "")
+          await scene.follow([], committing: 1)
+          try await expect([[1, 2, 3], new], " It is committed.")
+          await scene.follow([Command(servers: new)], committing: 1)
+          try await expect([new], " The new list followed.")
+          await scene.takeSnapshot()
+          await scene.followS3(after: 1)
+          try await expect(
+            [[1, 2, 3], new], " The new list followed, and the next leader overwrote that.")
+        }
+      }
+    }
+  }
+
+  /// Kills: a server that only the second list has, and that never stands; questions to one list.
+  private static var newServer: Check {
+    Check(
+      "10.10.elects", "A server of either list may stand, and asks the servers of both.",
+      calling: "electionTimeoutElapsed()"
+    ) { runs in
+      for (old, new) in [([2, 3], [1, 4, 5]), ([1, 2, 3], [4, 5])] as [([ServerID], [ServerID])] {
+        try runs.play(
+          State.self, servers: 5, disk: DiskContents(), founders: old, peers: voters()
+        ) { scene in
+          let both = Command(servers: old, then: new)
+          await scene.follow([both], committing: 1)
+          scene.electionTimeout()
+          await scene.wait(until: .milliseconds(100))
+          let report = await scene.server.report
           try runs.expect(
-            isMajority == right, "S1 has “\(Command(servers: old, then: new))” in its log.",
-            [Fact("isMajority of \(voters.told)", "\(isMajority)")], reference: "\(right)")
+            report.role == .leader,
+            "S1 has “\(both)” in its log. Its election timer elapsed, and all would vote for it.",
+            [Fact("it sent to", scene.receiversInOrder), Fact("S1 has", report.told)],
+            reference: "term 10, leader")
         }
       }
     }
@@ -122,7 +152,7 @@ extension MembershipChecks {
         await scene.confirm([5])
         let late = await scene.server.report
         try runs.expect(
-          early == 0 && late.commitIndex == late.log.lastIndex,
+          early == 0 && late.commitIndex == 2,
           "S1 leads, with “servers 1 2 3 then 4 5 6” in its log. S2, S3 and S4 confirmed all of "
             + "it, and then S5, too.",
           [
@@ -133,9 +163,35 @@ extension MembershipChecks {
     }
   }
 
+  private static var oldNotes: Check {
+    Check(
+      "10.10.old-notes", "What a server confirmed in an earlier term does not count.",
+      calling: "advanceCommitIndex()"
+    ) { runs in
+      try runs.play(State.self, servers: 5, disk: DiskContents()) { scene in
+        await scene.lead([1, 2, 3])
+        _ = await scene.server.teach(4)
+        await scene.propose(9)
+        await scene.confirm([4])
+        _ = await scene.server.teach(5)
+        await scene.followS3(after: 2)
+        await scene.lead()
+        await scene.confirm([2, 3])
+        await scene.looking(at: "propose") { _ = $0.propose("servers 1 2 3 then 4") }
+        await scene.confirm([2, 3])
+        let index = await scene.server.report.commitIndex
+        try runs.expect(
+          index == 4,
+          "S4 once had 11 entries of S1, and most were overwritten. S1 leads again, and its entry "
+            + "5 is “servers 1 2 3 then 4”. Only S2 and S3 have confirmed it.",
+          [Fact("S1 has committed", "up to \(index)")], reference: "up to 4")
+      }
+    }
+  }
+
   private static var atOnce: Check {
     .cluster(
       of: State.self, MembershipPromise.atOnce, [MembershipScenario.atOnce], servers: 2...6,
-      seeds: 3)
+      seeds: 6)
   }
 }

@@ -18,12 +18,36 @@ extension Scene where State: MembershipChapter {
         entries: commands.map { LogEntry(term: 8, command: $0) }, leaderCommit: LogIndex(commit)))
   }
 
+  /// S3 leads the next term, and puts its own entry after `index` in S1's log.
+  func followS3(after index: LogIndex, with command: Command = "no-op") async {
+    let (log, term) = (await log, await server.report.currentTerm.next)
+    await hear(
+      AppendEntries(
+        term: term, leaderID: 3, prevLogIndex: index, prevLogTerm: log.term(at: index) ?? 0,
+        entries: [LogEntry(term: term, command: command)]))
+  }
+
+  func takeSnapshot() async { await looking(at: "takeSnapshot") { $0.takeSnapshot() } }
+
+  /// Clients hand S1 so many commands, each with a key of its own: then no snapshot is due.
+  func propose(_ count: Int) async {
+    // Not all at the same moment: then a server may take its time with what is not committed yet.
+    for first in stride(from: 1, through: count, by: 50) {
+      await looking(at: "propose") { server in
+        for number in first..<min(first + 50, count + 1) {
+          _ = server.propose(Command("put k\(number) 1"))
+        }
+      }
+      if count > 50 { await run(until: simulation.now + .milliseconds(10)) }
+    }
+  }
+
   /// S1 leads a cluster of these servers. What the others had before is committed.
   ///
   /// - Parameter isSettled: whether an entry of S1's own term is committed, too.
   func lead(_ servers: [ServerID], isSettled: Bool = true) async {
     await follow([Command(servers: servers)], committing: 1)
-    await lead()
+    await lead(withVotesOf: servers.filter { $0 != 1 })
     guard isSettled else { return }
     try? await server.save()
     await confirm(servers)
@@ -62,9 +86,28 @@ extension Scene where State: MembershipChapter {
     if case .accepted = proposal { return true }
     return false
   }
+
+  /// Asks for a change every 20 ms, until S1 takes it or the time has come.
+  func ask(for servers: [ServerID], until end: Duration) async -> Bool {
+    while simulation.now < end {
+      await run(until: simulation.now + .milliseconds(20), looking: .milliseconds(5))
+      if await ask(for: servers) { return true }
+    }
+    return false
+  }
 }
 
 extension [ServerID] {
   /// "S1, S2 and S3", or that there is none.
   var told: String { isEmpty ? "no server" : listed }
+
+  /// Every choice among these servers, beginning with none.
+  var subsets: [[ServerID]] { reduce([[]]) { sets, id in sets + sets.map { $0 + [id] } } }
+}
+
+extension Followers {
+  /// They answer everything after so many milliseconds.
+  func answering(after delay: Int = 3) -> ScriptedPeers.Script {
+    { self.answer($0, $1, after: .milliseconds(delay), withHints: true) }
+  }
 }

@@ -9,118 +9,103 @@ internal import Simulator
 extension MembershipChecks {
   static var majorities: [Check] {
     [
-      half, strangers, elected,
+      counted("10.2.more-than-half", "A majority is more than half of the servers.") { $0 },
+      counted("10.2.strangers", "Only servers of the cluster count, whoever else says yes.") { _ in
+        [1, 2, 3, 4, 5, 6]
+      },
       committed(
         "10.2.commits", "An entry is committed when a majority of the servers has it.",
-        [
-          ([1, 2, 3], [2], false, true), ([1, 2, 3, 4], [2], false, false),
-          ([1, 2, 3, 4], [2, 4], false, true), ([1, 2, 3, 4, 5], [2, 3], false, true),
-          ([1, 2, 3, 4, 5], [5], false, false), ([1, 2], [2], false, true), ([1], [], false, true),
-        ]),
+        lists.filter { $0.contains(1) }),
       committed(
         "10.2.removed", "A leader that the last entry has removed does not count itself.",
-        [
-          ([2, 3], [2], false, false), ([2, 3], [2, 3], false, true),
-          ([2, 3, 4], [3], false, false),
-        ]
-      ),
+        lists.filter { !$0.contains(1) }),
       committed(
-        "10.2.newcomer", "A server that only gets the log does not count.",
-        [([1, 2, 3], [4], false, false), ([1, 2, 3], [4, 5], false, false)]),
+        "10.2.newcomer", "A server that only gets the log does not count.", lists, others: [7, 8]),
       committed(
-        "10.2.own-disk", "The leader counts itself for what its own disk has.",
-        [
-          ([1, 2], [2], true, false), ([1, 2, 3], [2], true, false),
-          ([1, 2, 3], [2, 3], true, true),
-        ]
-      ),
-      ownTerm,
+        "10.2.own-disk", "The leader counts itself for what its own disk has.", lists, unsaved: 3),
+      ownTerm, neverBack,
     ].calling("advanceCommitIndex()", section: "dissertation, §4.1")
   }
 
-  private static func isMajority(
-    _ runs: CheckRuns, _ servers: [ServerID], _ voters: [ServerID], _ right: Bool
-  ) throws {
-    try runs.play(State.self) { scene in
-      await scene.follow([Command(servers: servers)])
-      let isMajority = await scene.looking(at: "isMajority") { $0.isMajority(Set(voters)) }
-      try runs.expect(
-        isMajority == right, "The cluster has \(servers.told).",
-        [Fact("isMajority of \(voters.told)", "\(isMajority)")], reference: "\(right)")
-    }
+  /// Clusters of every size, with S1 and without it.
+  private static var lists: [[ServerID]] {
+    [3, 4, 5, 2, 1, 6].map { (1...$0).map { ServerID($0) } } + [
+      [2, 3], [2, 3, 4], [2], [5, 3, 1],
+    ]
   }
 
-  private static var half: Check {
-    Check(
-      "10.2.more-than-half", "A majority is more than half of the servers.",
-      calling: "isMajority(servers)"
-    ) { runs in
-      for count in 1...6 {
-        let servers = (1...count).map { ServerID($0) }
-        for voters in 0...count {
-          try isMajority(runs, servers, Array(servers.suffix(voters)), 2 * voters > count)
-        }
-      }
-    }
-  }
-
-  private static var strangers: Check {
-    Check(
-      "10.2.strangers", "Only servers of the cluster count, whoever else says yes.",
-      calling: "isMajority(servers)"
-    ) { runs in
-      try isMajority(runs, [1, 2, 3], [1, 4, 5], false)
-      try isMajority(runs, [2, 3], [1, 2], false)
-      try isMajority(runs, [2, 3, 4], [1, 2, 3], true)
-      try isMajority(runs, [2, 3, 4, 5], [1, 2, 3], false)
-    }
-  }
-
-  /// Kills: a candidate that counts by the servers that it knew before, or by what is committed.
-  private static var elected: Check {
-    Check(
-      "10.2.elects", "A candidate needs a majority of the servers that its log names last.",
-      calling: "isMajority(servers)"
-    ) { runs in
-      for (servers, voters, leads) in [
-        ([1, 2, 3, 4], [2], false), ([1, 2, 3, 4], [2, 3], true), ([1, 2, 3, 4], [3, 4], true),
-        ([1, 2, 3, 4, 5], [4], false), ([1, 2], [3], false), ([1, 2], [2], true),
-      ] as [([ServerID], [ServerID], Bool)] {
+  /// - Parameter voters: of a cluster's servers, all that may say yes.
+  private static func counted(
+    _ id: String, _ sentence: String, voters: @escaping @Sendable ([ServerID]) -> [ServerID]
+  ) -> Check {
+    Check(id, sentence, calling: "isMajority(voters)") { runs in
+      for servers in lists {
         try runs.play(State.self) { scene in
           await scene.follow([Command(servers: servers)])
-          await scene.lead(withVotesOf: voters)
-          let role = await scene.server.report.role
-          try runs.expect(
-            (role == .leader) == leads,
-            "S1 has “\(Command(servers: servers))” in its log, not committed. It stood, and got "
-              + "the votes of \(([1] + voters).told).",
-            [Fact("S1 is", "a \(role.rawValue)")], reference: "a \(leads ? "leader" : "candidate")")
+          try await expectMajorities(
+            runs, scene, of: [servers], among: voters(servers),
+            "The last list in S1's log has \(servers.told). It is not committed.")
         }
       }
     }
   }
 
-  /// S1 leads a cluster of these servers, and its first entry is on its disk, unless it is new.
-  /// Some servers have it.
+  /// Asks S1 about every choice of voters: a majority has more than half of each list.
+  static func expectMajorities(
+    _ runs: CheckRuns, _ scene: Scene<State>, of lists: [[ServerID]], among all: [ServerID],
+    _ happened: String
+  ) async throws {
+    for voters in all.subsets {
+      let said = await scene.server.isMajority(Set(voters))
+      let right = lists.allSatisfy { 2 * $0.count(where: voters.contains) > $0.count }
+      try runs.expect(
+        said == right, happened, [Fact("isMajority of \(voters.told)", "\(said)")],
+        reference: "\(right)")
+    }
+  }
+
+  /// S1 leads with a list that is not committed, and has entries of its own. Servers confirm some
+  /// of these, as chance wants it.
+  ///
+  /// - Parameters:
+  ///   - others: servers that confirm entries, and are not in the list.
+  ///   - unsaved: how many more entries S1 has that are not on its disk.
   private static func committed(
-    _ id: String, _ sentence: String,
-    _ cases: [(servers: [ServerID], holders: [ServerID], isNew: Bool, right: Bool)]
+    _ id: String, _ sentence: String, _ lists: [[ServerID]], others: [ServerID] = [],
+    unsaved: Int = 0
   ) -> Check {
     Check(id, sentence) { runs in
-      for (servers, holders, isNew, right) in cases {
-        try runs.play(State.self, servers: 5, disk: DiskContents()) { scene in
-          await scene.lead(servers, isSettled: false)
-          if !isNew { try await scene.server.save() }
-          await scene.confirm(holders)
-          let report = await scene.server.report
-          let isCommitted = report.commitIndex == report.log.lastIndex
-          try runs.expect(
-            isCommitted == right && report.role == .leader,
-            "S1 leads a cluster of \(servers.told), and "
-              + (holders.isEmpty ? "no other server has" : "\(holders.told) confirmed")
-              + " its entry. S1's own disk \(isNew ? "does not have it yet" : "has it").",
-            [Fact("it is", isCommitted ? "committed" : "not committed")],
-            reference: right ? "committed" : "not committed")
+      for servers in lists {
+        try runs.play(State.self, servers: 8, disk: DiskContents(), seeds: 8) { scene in
+          let peers = servers.filter { $0 != 1 } + others
+          // At first, its disk has many entries that are overwritten then.
+          await scene.follow(Array(repeating: "no-op", count: 12))
+          try await scene.server.save()
+          await scene.followS3(after: 0, with: Command(servers: servers))
+          await scene.lead(withVotesOf: peers)
+          await scene.propose(3)
+          let saves = unsaved == 0 || scene.simulation.chance(3) > 0
+          if saves { try await scene.server.save() }
+          var held: [ServerID: LogIndex] = [1: saves ? await scene.log.lastIndex : 0]
+          await scene.propose(unsaved)
+          for peer in [1] + peers.reversed() + peers {
+            let index = LogIndex(2 + scene.simulation.chance(4 + unsaved))
+            if peer != 1 { held[peer] = max(held[peer] ?? 0, index) }
+            await scene.confirm([peer], upTo: index)
+            let report = await scene.server.report
+            let right = servers.map { held[$0] ?? 0 }.sorted(by: >)[servers.count / 2]
+            try runs.expect(
+              report.commitIndex == right && report.lastApplied == right,
+              "S1 leads a cluster of \(servers.told). Its entries 2 to \(report.log.lastIndex) are "
+                + "of its own term.",
+              held.sorted { $0.key < $1.key }.map {
+                Fact("\($0)'s disk has", "S1's log up to \($1)")
+              }
+                + [
+                  Fact("committed, applied", "up to \(report.commitIndex), \(report.lastApplied)")
+                ],
+              reference: "both up to \(right)")
+          }
         }
       }
     }
@@ -129,7 +114,7 @@ extension MembershipChecks {
   /// Kills: entries of an earlier term that are committed because a majority has them.
   private static var ownTerm: Check {
     Check(
-      "10.2.own-term", "Entries of earlier terms are committed with one of the leader's term.",
+      "10.2.own-term", "Only a leader counts, and only for an entry of its own term.",
       section: "§5.4.2"
     ) { runs in
       try runs.play(State.self, disk: DiskContents()) { scene in
@@ -147,7 +132,35 @@ extension MembershipChecks {
             Fact("at first, S1 had committed", "up to \(early)"),
             Fact("later", "up to \(late.commitIndex)"),
           ], reference: "nothing at first, and later everything")
+        await scene.propose(1)
+        await scene.confirm([2])
+        await scene.followS3(after: 3)
+        try await scene.server.save()
+        let last = await scene.server.report.commitIndex
+        try runs.expect(
+          last == 3,
+          "S2 had confirmed S1's entry 4. Then S3 led, and S1 saved another entry in its place.",
+          [Fact("S1 has committed", "up to \(last)")], reference: "up to 3")
       }
     }
+  }
+
+  private static var neverBack: Check {
+    Check(
+      "10.2.never-back", "What is committed stays so, also if the next list's majority has less.",
+      preparing: { try $0.play(State.self) { _ = await $0.server.mayChange(to: [1, 3]) } },
+      { runs in
+        try runs.play(State.self, disk: DiskContents()) { scene in
+          await scene.lead([1, 2, 3])
+          await scene.propose(4)
+          try await scene.server.save()
+          await scene.confirm([2])
+          _ = await scene.ask(for: [1, 3])
+          let index = await scene.server.report.commitIndex
+          try runs.expect(
+            index == 6, "S1 and S2 had six entries, and S3 had two. S1 led, and removed S2.",
+            [Fact("S1 has committed", "up to \(index)")], reference: "up to 6")
+        }
+      })
   }
 }

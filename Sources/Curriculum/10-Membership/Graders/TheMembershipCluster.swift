@@ -82,7 +82,7 @@ extension MembershipScenario: ClusterScenario {
   }
 
   func plan(servers count: Int, seed: UInt64) -> FaultPlan {
-    self == .random
+    self == .random || self == .atOnce && seed > 3
       ? .seeded(seed, servers: count, until: .milliseconds(2_500), kinds: [.crashes, .cuts]) : .none
   }
 
@@ -101,11 +101,7 @@ extension MembershipScenario: ClusterScenario {
       case .removedServer: try await removeOne(scene)
       case .partlyCut:
         let old = try await scene.leader("after the start")
-        if scene.seed.isMultiple(of: 2) {
-          try await scene.cutPartly(old)
-        } else {
-          try await cutToOne(old, scene)
-        }
+        try await scene.cutPartly(old, isStar: !scene.seed.isMultiple(of: 2))
         scene.cluster.apply(.heal)
       case .random: await changeByChance(scene, until: plan.end)
       case .none, .run2015: await scene.cluster.run(for: .milliseconds(800))
@@ -152,21 +148,6 @@ extension MembershipScenario: ClusterScenario {
       promise: .undisturbed,
       happened: "\(gone) was removed in term \(term), and went on running. Nothing else was done, "
         + "and a later term began.", facts: scene.ends)
-  }
-
-  /// One server reaches all others, and these reach only that one: a leader, too.
-  private func cutToOne(_ old: ServerID, _ scene: ClusterScene<Promise>) async throws {
-    let between = scene.others(than: old)[Int(scene.seed / 2) % (scene.servers.count - 1)]
-    let term = scene.cluster.liveness.highestTerm
-    scene.cluster.apply(.partition(scene.others(than: between).map { [between, $0] }))
-    let isThere = await scene.cluster.wait(atMost: scene.cluster.options.longestTimeout * 20) {
-      $0.liveness.agreement.map { $0.term > term } ?? false
-    }
-    if isThere { return }
-    throw ClusterProblem<Promise>(
-      promise: .elects,
-      happened: "\(between) could reach all others, and these could reach only \(between). Nothing "
-        + "was healed, and there was no leader of a later term.", facts: scene.ends)
   }
 
   /// Servers join and leave as chance wants it, and nobody waits for it to succeed.

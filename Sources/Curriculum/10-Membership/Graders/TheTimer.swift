@@ -12,15 +12,15 @@ extension MembershipChecks {
       stands, again, stays, forgets, heard, once, outsiders,
       led(
         "10.8.steps-down", "A leader that no majority answers any more steps down.",
-        [(3, 0, false), (5, 1, false), (4, 1, false)]),
+        leads: false),
       led(
         "10.8.leads-on", "A leader that a majority answers goes on leading.",
-        [(3, 1, true), (5, 2, true), (1, 0, true)]),
+        leads: true),
     ].calling("electionTimeoutElapsed()", section: "dissertation, §9.6")
   }
 
   /// All peers answer after so many milliseconds: whether they would vote, and then with a vote.
-  private static func voters(
+  static func voters(
     _ isYes: Bool = true, after delay: Int = 3, votesAfter late: Int = 3
   ) -> ScriptedPeers.Script {
     { message, _ in
@@ -73,19 +73,29 @@ extension MembershipChecks {
     Check("10.8.stays", "A server that would not win opens no new term, and tries again later.") {
       runs in
       try runs.play(State.self, disk: DiskContents(), peers: voters(false)) { scene in
+        await scene.hear(RequestVote(term: 1, candidateID: 2))
         for number in 1...10 {
           scene.electionTimeout()
           await scene.wait(until: .milliseconds(number * 100))
           let isWaiting = scene.timers.election.take() == .restarted
           let report = await scene.server.report
           try runs.expect(
-            report.currentTerm == 0 && scene.voteRequests.isEmpty && isWaiting,
+            report.currentTerm == 1 && report.votedFor == 2 && report.role == .follower
+              && scene.voteRequests.isEmpty && isWaiting,
             "S1's election timer elapsed, and nobody would vote for S1.",
             [
               Fact("S1 has", report.told),
               Fact("its election timer", isWaiting ? "runs again" : "does not run"),
-            ], reference: "term 0, follower, and the timer runs again")
+            ], reference: "term 1, votedFor S2, follower, and the timer runs again")
         }
+        _ = await scene.looking(at: "becomeCandidate") { $0.becomeCandidate() }
+        scene.electionTimeout()
+        await scene.wait(until: .seconds(4))
+        let report = await scene.server.report
+        try runs.expect(
+          report.currentTerm == 2,
+          "S1 stood in term 2. Its timer elapsed again, and nobody would vote for S1.",
+          [Fact("S1 has", report.told)], reference: "term 2")
       }
     }
   }
@@ -93,19 +103,19 @@ extension MembershipChecks {
   /// Kills: a server that waits for a leader for ever.
   private static var forgets: Check {
     Check("10.8.forgets", "A server whose timer has elapsed hears no leader any more.") { runs in
-      try runs.play(State.self, disk: DiskContents(), peers: voters(false)) { scene in
-        await scene.follow(["put x 1"])
+      let pasts = Past.all.filter { $0.servers != [1] }
+      try runs.play(State.self, after: pasts, peers: voters(false)) { scene, past in
         scene.electionTimeout()
         await scene.wait(until: .milliseconds(100))
         let reply = await scene.hear(
-          PreVote(term: 9, candidateID: 3, lastLogIndex: 1, lastLogTerm: 8))
+          PreVote(term: 9, candidateID: 3, lastLogIndex: 9, lastLogTerm: 8))
         let vote = await scene.hear(
-          RequestVote(term: 10, candidateID: 3, lastLogIndex: 1, lastLogTerm: 8))
+          RequestVote(term: 10, candidateID: 3, lastLogIndex: 9, lastLogTerm: 8))
         try runs.expect(
           reply?.voteGranted == true && vote?.voteGranted == true,
-          "S1 had heard S2, and then nothing until its timer elapsed. S3, with the same log, asked "
+          "S1 had heard S2, and then nothing until its timer elapsed. S3, with a longer log, asked "
             + "whether it would get S1's vote, and then for the vote.",
-          [
+          past.facts + [
             Fact("S1 replied", reply?.voteGranted == true ? "yes" : "no"),
             Fact("and then", vote?.voteGranted == true ? "yes" : "no"),
           ], reference: "yes, both times")
@@ -158,6 +168,9 @@ extension MembershipChecks {
           await scene.wait(until: .milliseconds(9))
           // It stands by now, and has no votes yet.
           scene.electionTimeout()
+          await scene.wait(until: .milliseconds(70))
+          // It may have given up the first election when its timer elapsed.
+          guard await scene.server.report.role == .leader else { return }
           await scene.wait(until: .milliseconds(300))
           let report = await scene.server.report
           try runs.expect(
@@ -174,58 +187,54 @@ extension MembershipChecks {
       "10.8.members", "Only members stand, and one that is removed may until that is committed.",
       section: "dissertation, §4.2.2"
     ) { runs in
-      for (lists, commit, right) in [
-        ([[2, 3]], 1, false), ([[1, 2, 3], [2, 3]], 2, false), ([[1, 2, 3], [2, 3]], 1, true),
-        ([[2, 3], [1, 2, 3]], 1, true),
-      ] as [([[ServerID]], Int, Bool)] {
-        try runs.play(State.self, disk: DiskContents(), peers: voters()) { scene in
-          await scene.follow(lists.map { Command(servers: $0) }, committing: commit)
-          _ = scene.timers.election.take()
-          scene.electionTimeout()
-          await scene.wait(until: .milliseconds(100))
-          let hasStood = !scene.voteRequests.isEmpty
-          let entries = lists.map { "“\(Command(servers: $0))”" }.joined(separator: ", then ")
-          try runs.expect(
-            hasStood == right,
-            "S1 has \(entries) in its log, and entry \(commit) is committed. Its election timer "
-              + "elapsed.", [Fact("S1", hasStood ? "stood" : "did not stand")],
-            reference: right ? "stands" : "does not stand")
-        }
+      try runs.play(State.self, after: Past.all, peers: voters()) { scene, past in
+        scene.electionTimeout()
+        await scene.wait(until: .milliseconds(100))
+        let hasStood = await scene.server.report.currentTerm > 9
+        try runs.expect(
+          hasStood == past.isMember, "S1's election timer elapsed, and all would vote for it.",
+          past.facts + [Fact("S1", hasStood ? "stood" : "did not stand")],
+          reference: past.isMember ? "stands" : "does not stand")
       }
     }
   }
 
-  /// S1 leads, and all answer at first. Then only so many of its peers do, and its election timer
-  /// elapses several times.
-  private static func led(
-    _ id: String, _ sentence: String, _ cases: [(servers: Int, answering: Int, leads: Bool)]
-  ) -> Check {
+  /// S1 leads with a list that is not committed, and teaches S6. All answer at first. Then only
+  /// some do, and its election timer elapses several times.
+  private static func led(_ id: String, _ sentence: String, leads: Bool) -> Check {
     Check(id, sentence, section: "dissertation, §6.2") { runs in
-      for (servers, answering, leads) in cases {
-        let isCut = Answers<Bool>()
-        try runs.play(State.self, servers: servers, disk: DiskContents()) { message, peer in
-          message.base is AppendEntries && (isCut[1] == nil || peer.number <= answering + 1)
-            ? .heartbeat(success: true, after: .milliseconds(3))
-            : .unreachable(after: .milliseconds(100))
-        } _: { scene in
-          await scene.lead()
-          await scene.run(until: .milliseconds(20))
-          isCut[1] = true
-          for number in 1...4 {
-            await scene.run(until: .milliseconds(200 * number))
-            scene.electionTimeout()
+      for servers in [[1, 2, 3], [1, 2, 3, 4], [1, 2, 3, 4, 5], [1, 2], [1], [2, 3]] as [[ServerID]]
+      {
+        for answering in ([2, 3, 6] as [ServerID]).filter((servers + [6]).contains).subsets
+        where (2 * servers.count(where: ([1] + answering).contains) > servers.count) == leads {
+          let isCut = Answers<Bool>()
+          try runs.play(State.self, servers: 6, disk: DiskContents()) { message, peer in
+            guard isCut[1] == nil || answering.contains(peer) else { return .unreachable() }
+            // A refusal is an answer, too. With it, a leader that removes itself is not done.
+            return .heartbeat(
+              success: servers.contains(1), term: message.term, after: .milliseconds(3))
+          } _: { scene in
+            await scene.follow([Command(servers: servers)])
+            await scene.lead()
+            if answering.contains(6) { _ = await scene.server.teach(6) }
+            for number in 1...6 {
+              await scene.run(until: .milliseconds(200 * number), looking: .milliseconds(10))
+              isCut[1] = true
+              scene.electionTimeout()
+            }
+            await scene.wait(until: .seconds(2))
+            let report = await scene.server.report
+            let isWaiting = scene.timers.election.take() == .restarted
+            let role: Role = leads ? .leader : .follower
+            try runs.expect(
+              report.role == role && report.currentTerm == 10 && report.votedFor == 1 && isWaiting,
+              "S1 led a cluster of \(servers.told). Of the others, \(answering.told) answered it "
+                + "for a second. Its election timer elapsed every 200 ms.",
+              [
+                Fact("its election timer", isWaiting ? "runs" : "does not run"),
+                Fact("S1 has", report.told),
+              ], reference: "term 10, votedFor S1, \(role.rawValue), and the timer runs")
           }
-          await scene.run(until: .seconds(1))
-          let report = await scene.server.report
-          let isWaiting = scene.timers.election.take() == .restarted
-          try runs.expect(
-            (report.role == .leader) == leads && isWaiting,
-            "S1 led a cluster of \(servers), and \(answering) of its peers answered it for a "
-              + "second. Its election timer elapsed every 200 ms.",
-            [
-              Fact("S1 is", "a \(report.role.rawValue)"),
-              Fact("its election timer", isWaiting ? "runs" : "does not run"),
-            ], reference: "a \(leads ? "leader" : "follower"), and the timer runs")
         }
       }
     }

@@ -1,0 +1,70 @@
+internal import Clusters
+internal import Contracts
+internal import Grading
+internal import Raft
+internal import RaftGrading
+internal import Simulator
+
+/// What can happen to a follower between two saves.
+private enum Move: String, CaseIterable {
+  case votes = "voted in a new term"
+  case writes = "got a put"
+  case reads = "got a get"
+  case replaced = "got a new leader's entry in place of what was not committed"
+  case applies = "applied its log"
+  case cuts = "took a snapshot"
+}
+
+extension Scene where State: SnapshotsChapter {
+  /// S1 lives as chance wants it, and saves now and then. `judge` is called after each save, with
+  /// what has happened since the save before, and with what S1 knew.
+  func live(_ judge: (_ happened: String, PersistentState) async throws -> Void) async throws {
+    await make(.votes)
+    for number in 1...6 {
+      var moves = Move.allCases.filter { _ in simulation.chance(2) == 0 }
+      if moves.isEmpty { moves = [.reads, .applies, .cuts] }
+      for move in moves { await make(move) }
+      let state = await persistent
+      try await server.save()
+      let told = moves.map(\.rawValue).joined(separator: ", ")
+      try await judge(
+        "S1 \(told), and saved\(number > 1 ? " again" : ""). It lost its power.", state)
+    }
+  }
+
+  private func make(_ move: Move) async {
+    let own = await server.report
+    let (term, last) = (own.currentTerm, own.log.lastIndex)
+    func send(_ commands: [Command], in term: Term, after index: LogIndex) async {
+      await hear(
+        AppendEntries(
+          term: term, leaderID: 2, prevLogIndex: index, prevLogTerm: own.log.term(at: index) ?? 0,
+          entries: commands.map { LogEntry(term: term, command: $0) },
+          leaderCommit: commands.isEmpty ? last : own.commitIndex))
+    }
+    switch move {
+    case .votes:
+      await hear(
+        RequestVote(
+          term: term.next, candidateID: 2, lastLogIndex: last, lastLogTerm: own.log.lastTerm))
+    case .writes: await send([Command("put k1 \(last.next)")], in: term, after: last)
+    case .reads: await send(["get k1"], in: term, after: last)
+    case .replaced: await send(["no-op"], in: term.next, after: own.commitIndex)
+    case .applies: await send([], in: term, after: last)
+    case .cuts: await takeSnapshot()
+    }
+  }
+}
+
+extension PersistentState {
+  /// Whether both know the same, wherever their snapshots end.
+  func isLike(_ other: PersistentState) -> Bool {
+    promised == other.promised && log.lastCommonIndex(with: other.log) == log.lastIndex
+  }
+
+  /// The term, the vote, and where the log ends.
+  var promised: String {
+    "term \(currentTerm), votedFor \(votedFor.told), up to entry \(log.lastIndex) of term "
+      + "\(log.lastTerm)"
+  }
+}

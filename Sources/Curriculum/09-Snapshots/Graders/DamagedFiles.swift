@@ -1,0 +1,86 @@
+internal import Clusters
+internal import Contracts
+internal import Grading
+internal import Raft
+internal import RaftGrading
+internal import Simulator
+
+/// 9.6: files from which no server may start.
+extension SnapshotsChecks {
+  static var gaps: Check {
+    Check(
+      "9.6.gap", "Where entries are missing, `replay` throws a Gap.", calling: "replay(changes)"
+    ) {
+      runs in
+      try runs.play(State.self) { scene in
+        await scene.follow(upTo: 5, applying: 5)
+        await scene.takeSnapshot()
+        for (indices, last) in [([8], 5), ([6, 8], 6), ([5, 6, 8], 6)] as [([Int], LogIndex)] {
+          let right = Gap(after: last, before: 8)
+          var said = "returned"
+          do {
+            _ = try await scene.server.replay(
+              indices.map { .entries([Past.entry($0)], after: LogIndex($0 - 1)) })
+          } catch {
+            if error as? Gap == right { continue }
+            said = "threw: \(error)"
+          }
+          throw runs.broken(
+            "S1 has a snapshot up to 5, and the log's file has the entries \(indices).",
+            [Fact("`replay`", said)], reference: "throws: \(right)")
+        }
+      }
+    }
+  }
+
+  /// Kills: a start with an empty store, or with half of a snapshot.
+  static var missing: Check {
+    Check("9.6.damage", "Without its snapshot, or with a damaged one, a server does not start.") {
+      runs in
+      for last in [11, 6] {
+        try runs.play(State.self, disk: DiskContents()) { scene in
+          try await scene.server.open()
+          await scene.follow(upTo: 6, applying: 6)
+          try await scene.server.save()
+          let old = scene.disk()
+          await scene.takeSnapshot()
+          await scene.follow(upTo: last, applying: 6)
+          try await scene.server.save()
+          let files = scene.disk().files
+          func judge(_ changed: [(name: String, bytes: [UInt8])], _ happened: String) async throws {
+            let disk = DiskContents(of: changed)
+            guard let report = try? await scene.restarted(on: disk).server.report else { return }
+            // It may have all entries in its log, too.
+            try runs.expect(
+              report.firstWrong(after: 0, upTo: last) == nil, happened + " And S1 started.", report,
+              reference: "an error")
+          }
+          for name in files.map(\.name) {
+            let folder = SimulatedFolder(scene.disk(), in: scene.simulation)
+            folder.isReadable = { $0 != name }
+            guard let report = try? await scene.restarted(in: folder).server.report else {
+              continue
+            }
+            try runs.expect(
+              report.persistent.isLike(await scene.persistent),
+              "The disk failed to read “\(name)”. And S1 started.", report, reference: "an error")
+          }
+          // Where a new log has a new name, too, it does not show which file has the snapshot.
+          guard let place = files.firstIndex(where: { old[$0.name] == nil }),
+            files.count(where: { old[$0.name] == nil }) == 1
+          else { return }
+          try await judge(
+            files.filter { old[$0.name] != nil }, "The file with S1's snapshot was gone.")
+          for byte in stride(from: 0, to: files[place].bytes.count, by: 7) {
+            var changed = files
+            changed[place].bytes[byte] ^= 4
+            try await judge(changed, "One bit had changed in the file with S1's snapshot.")
+          }
+          var changed = files
+          changed[place].bytes = checksum(Past.unreadable.bytes).bytes + Past.unreadable.bytes
+          try await judge(changed, "The snapshot's file was whole, but its contents were no store.")
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,141 @@
+internal import Clusters
+internal import Contracts
+internal import Grading
+internal import Raft
+internal import RaftGrading
+internal import Simulator
+
+/// 10.4: what a newcomer needs before it joins.
+extension MembershipChecks {
+  static var newcomers: [Check] {
+    [catchesUp, byNow, another, backAgain, underLoad]
+      .calling("teach(newcomer)", section: "dissertation, §4.2.1")
+  }
+
+  /// Asks S1 again and again to take in the last of these servers, whose disk is empty.
+  private static func expectJoining(
+    _ runs: CheckRuns, _ scene: Scene<State>, _ servers: [ServerID], _ followers: Followers,
+    _ happened: String
+  ) async throws {
+    let (new, committed) = (servers[servers.count - 1], await scene.server.report.commitIndex)
+    // Long enough for a leader that goes back through its log one entry at a time.
+    let end = scene.simulation.now + .milliseconds(60 * committed.number + 2_000)
+    let isTaken = await scene.ask(for: servers, until: end)
+    let has = followers.log(of: new).lastIndex
+    try runs.expect(
+      isTaken && has >= committed,
+      happened + " S1 was asked again and again to take in \(new), whose disk was empty.",
+      [
+        Fact("S1 had committed", "up to \(committed)"), Fact("\(new) got", "entries up to \(has)"),
+        Fact("S1", isTaken ? "took it in" : "refused every time"),
+      ], reference: "takes it in when it has what is committed")
+  }
+
+  private static var catchesUp: Check {
+    Check("10.4.catches-up", "A newcomer gets the log, and then it may join.") { runs in
+      for (count, isCut) in [(0, false), (50, false), (1_200, false), (50, true)] {
+        let followers = Followers([2, 3, 4])
+        try runs.play(State.self, disk: DiskContents(), peers: followers.answering()) { scene in
+          await scene.lead()
+          await scene.propose(count)
+          await scene.run(until: .seconds(1))
+          if isCut { await scene.takeSnapshot() }
+          try await expectJoining(
+            runs, scene, [1, 2, 3, 4], followers,
+            isCut ? "S1 leads, and has taken a snapshot." : "S1 leads.")
+        }
+      }
+    }
+  }
+
+  /// Kills: a goal that is set once; a leader whose patience ends.
+  private static var byNow: Check {
+    Check("10.4.waits", "A newcomer does not join while it lacks what is committed by now.") {
+      runs in
+      try runs.play(State.self, disk: DiskContents(), peers: Followers([2, 3]).answering()) {
+        scene in
+        await scene.lead([1, 2, 3])
+        _ = await scene.server.teach(4)
+        await scene.confirm([4])
+        _ = await scene.server.teach(4)
+        await scene.takeSnapshot()
+        await scene.propose(50)
+        for news in ["committed 50 more entries", "was elected again"] {
+          await scene.confirm([2, 3])
+          let isTaken = await scene.ask(
+            for: [1, 2, 3, 4], until: scene.simulation.now + .seconds(3))
+          try runs.expect(
+            !isTaken, "S4 got S1's log, and has not answered since. S1 \(news).",
+            [Fact("asked for S4, S1", "took it in")],
+            reference: "refuses: with S4, it would need three of four")
+          await scene.lead()
+        }
+      }
+    }
+  }
+
+  /// Kills: a leader that teaches the first newcomer for ever.
+  private static var another: Check {
+    Check("10.4.another", "Another newcomer can take the place of one that is given up.") { runs in
+      let followers = Followers([2, 3, 5])
+      try runs.play(State.self, disk: DiskContents(), peers: followers.answering()) { scene in
+        await scene.lead()
+        await scene.propose(10)
+        _ = await scene.ask(for: [1, 2, 3, 4], until: .milliseconds(200))
+        let happened = "S4 was to join, and did not answer."
+        try runs.expect(
+          await scene.server.mayChange(to: [1, 2]), happened,
+          [Fact("mayChange(to: S1 and S2)", "false")], reference: "true: no change has begun")
+        try await expectJoining(runs, scene, [1, 2, 3, 5], followers, happened)
+      }
+    }
+  }
+
+  /// Kills: what the leader knew of a server when it was there before.
+  private static var backAgain: Check {
+    Check("10.4.back-again", "A server that comes back has to catch up like any other.") { runs in
+      let followers = Followers([2, 3, 4])
+      try runs.play(State.self, disk: DiskContents(), peers: followers.answering()) { scene in
+        await scene.lead([1, 2, 3, 4, 5])
+        await scene.propose(9)
+        await scene.confirm([4])
+        await scene.followS3(after: 2)
+        await scene.followS3(after: 3, with: "servers 1 2 3 5")
+        await scene.lead()
+        await scene.confirm([2, 3, 5])
+        try await expectJoining(
+          runs, scene, [1, 2, 3, 5, 4], followers,
+          "S4 once confirmed 11 entries to S1. Another leader removed S4, and now S1 leads again.")
+      }
+    }
+  }
+
+  /// Kills: a newcomer that must have everything at every moment.
+  private static var underLoad: Check {
+    Check("10.4.under-load", "A newcomer may join although new entries come all the time.") {
+      runs in
+      try runs.play(State.self, disk: DiskContents(), peers: Followers([2, 3, 4]).answering()) {
+        scene in
+        await scene.lead()
+        var isTaken = false
+        while !isTaken, scene.simulation.now < .seconds(4) {
+          await scene.run(until: scene.simulation.now + .milliseconds(7))
+          await scene.propose(1)
+          isTaken = await scene.ask(for: [1, 2, 3, 4])
+        }
+        try runs.expect(
+          isTaken, "S1 leads, and gets a command every 7 ms. It was asked for S4 as often.",
+          [Fact("after 4 s, S1", "had refused every time")], reference: "takes it in before long")
+      }
+      try runs.play(State.self, disk: DiskContents()) { scene in
+        await scene.lead([1, 2, 3])
+        _ = await scene.server.teach(4)
+        await scene.propose(2)
+        await scene.confirm([4])
+        try runs.expect(
+          await scene.server.teach(4), "S4 has S1's whole log, also what is not committed yet.",
+          [Fact("teach(S4)", "false")], reference: "true")
+      }
+    }
+  }
+}

@@ -1,0 +1,171 @@
+internal import Clusters
+internal import Contracts
+internal import Grading
+internal import Raft
+internal import RaftGrading
+internal import Simulator
+
+/// 10.6: a server says whether it would vote for another one.
+extension MembershipChecks {
+  /// What S1 is when it is asked.
+  fileprivate enum Standing: String, CaseIterable {
+    case alone = "is in term 10, and hears no leader"
+    case voted = "has voted for S2 in term 10, and hears no leader"
+    case stands = "stands for election in term 10"
+    case follows = "hears S2, which leads term 9"
+    case leads = "leads term 10"
+
+    /// The pasts after which S1 can be that.
+    var pasts: [Past] {
+      Past.all.filter { past in
+        switch self {
+        case .alone, .voted: true
+        case .stands: past.isMember && past.servers != [1]
+        case .follows: past.servers(upTo: past.committed).contains(2)
+        case .leads: past.isMember
+        }
+      }
+    }
+  }
+
+  static var wouldYouVote: [Check] {
+    [
+      onlyAQuestion,
+      answered("10.6.yes", "A server that hears no leader would vote for one with a good log."),
+      answered("10.6.log", "A candidate that lacks entries would not get the vote."),
+      answered("10.6.term", "A candidate of an earlier term would not get the vote."),
+      answered(
+        "10.6.leader", "A server that hears a leader, or leads, would vote for nobody.",
+        [.follows, .leads]),
+      answered(
+        "10.6.anybody", "Who is in the own list does not matter for a vote: lists may be old.",
+        section: "dissertation, §4.1"),
+      deaf,
+    ].calling("receive(request)", section: "dissertation, §9.6")
+  }
+
+  /// Questions of S3 from an earlier, the same and a later term, with worse and better logs.
+  private static func questions(to own: ServerReport) -> [PreVote] {
+    [0, 3, -1].flatMap { later in
+      [(0, 0), (1, 0), (-1, 0), (-1, 1), (5, -1)].compactMap { longer, newer in
+        let (index, last) = (own.log.lastIndex.number + longer, own.log.lastTerm.number + newer)
+        let term = own.currentTerm.number + later
+        guard index > 0 ? (1...term).contains(last) : index == 0 && last == 0 else { return nil }
+        return PreVote(
+          term: Term(term), candidateID: 3, lastLogIndex: LogIndex(index), lastLogTerm: Term(last))
+      }
+    }
+  }
+
+  /// The right answer, and the rule that decides it.
+  private static func decision(
+    on question: PreVote, _ own: ServerReport, _ standing: Standing, _ past: Past
+  ) -> (isYes: Bool, rule: String) {
+    if [.follows, .leads].contains(standing) { return (false, "10.6.leader") }
+    if question.term < own.currentTerm { return (false, "10.6.term") }
+    if (question.lastLogTerm, question.lastLogIndex) < (own.log.lastTerm, own.log.lastIndex) {
+      return (false, "10.6.log")
+    }
+    return (true, Set(past.servers).isSuperset(of: [1, 3]) ? "10.6.yes" : "10.6.anybody")
+  }
+
+  /// Asks S1 all questions that this rule decides.
+  private static func answered(
+    _ id: String, _ sentence: String, _ standings: [Standing] = [.alone, .voted, .stands],
+    section: String = ""
+  ) -> Check {
+    Check(id, sentence, section: section) { runs in
+      for standing in standings {
+        try runs.play(State.self, after: standing.pasts) { scene, past in
+          await scene.begin(as: standing)
+          let own = await scene.server.report
+          // A yes to one server is no reason to say no to the next one.
+          _ = await scene.server.receive(
+            PreVote(term: 10, candidateID: 4, lastLogIndex: 9, lastLogTerm: 9))
+          for question in questions(to: own) {
+            let (right, rule) = decision(on: question, own, standing, past)
+            guard rule == id else { continue }
+            let reply = await scene.server.receive(question)
+            try runs.expect(
+              reply.voteGranted == right && reply.term == own.currentTerm,
+              "S1 \(standing.rawValue). After S4, S3 asked in term \(question.term) whether it "
+                + "would get S1's vote.",
+              past.facts + [
+                Fact("S1's log ends", "at \(own.log.lastIndex), term \(own.log.lastTerm)"),
+                Fact("S3's log ends", "at \(question.lastLogIndex), term \(question.lastLogTerm)"),
+                Fact("S1 replied", "\(reply.voteGranted), term \(reply.term)"),
+              ], reference: "\(right), term \(own.currentTerm)")
+          }
+        }
+      }
+    }
+  }
+
+  /// Kills: a vote, a later term, or a timer that starts anew.
+  private static var onlyAQuestion: Check {
+    Check("10.6.changes-nothing", "It is only a question: whatever the answer, nothing changes.") {
+      runs in
+      for standing in Standing.allCases {
+        for term in [2, 10, 15] as [Term] {
+          try runs.play(State.self) { scene in
+            await scene.follow(["put x 1", "put x 2"])
+            await scene.begin(as: standing)
+            let before = await scene.server.report
+            _ = (scene.timers.election.take(), scene.timers.heartbeat.take())
+            await scene.hear(PreVote(term: term, candidateID: 3, lastLogIndex: 9, lastLogTerm: 9))
+            let after = await scene.server.report
+            let happened =
+              "S1 \(standing.rawValue). S3, in term \(term), asked whether it would get S1's vote."
+            try runs.expect(
+              before == after, happened,
+              [Fact("S1 had", before.told), Fact("now it has", after.told)],
+              reference: "what it had")
+            let timer = scene.timers.election.take() ?? scene.timers.heartbeat.take()
+            try runs.expect(
+              timer == nil, happened, [Fact("S1's timer was", timer.map { "\($0)" } ?? "")],
+              reference: "left alone")
+          }
+        }
+      }
+    }
+  }
+
+  /// Kills: a leader that steps down for whoever comes with a later term.
+  private static var deaf: Check {
+    Check(
+      "10.6.undisturbed", "While a leader is heard, a candidate's later term changes nothing.",
+      section: "dissertation, §4.2.3", calling: "hearsLeader()"
+    ) { runs in
+      for leads in [true, false] {
+        try runs.play(State.self) { scene in
+          await scene.follow(["put x 1"])
+          if leads { await scene.lead() }
+          let before = await scene.server.report
+          let reply = await scene.hear(
+            RequestVote(term: 40, candidateID: 3, lastLogIndex: 90, lastLogTerm: 30))
+          let after = await scene.server.report
+          try runs.expect(
+            reply?.voteGranted == false && before == after,
+            "S1 \(leads ? "leads" : "hears S2, which leads"). S3 stood in term 40. Perhaps it was "
+              + "removed, and does not know.",
+            [Fact("now S1 has", after.told)],
+            reference: "term \(before.currentTerm), \(before.role.rawValue)")
+        }
+      }
+    }
+  }
+}
+
+extension Scene where State: MembershipChapter {
+  fileprivate func begin(as standing: MembershipChecks<State>.Standing) async {
+    switch standing {
+    case .follows: break
+    case .alone: await looking(at: "observe(10)") { $0.observe(10) }
+    case .voted:
+      let request = RequestVote(term: 10, candidateID: 2, lastLogIndex: 9, lastLogTerm: 9)
+      await looking(at: "S2's request for a vote") { _ = $0.receive(request) }
+    case .stands: await looking(at: "becomeCandidate") { _ = $0.becomeCandidate() }
+    case .leads: await lead()
+    }
+  }
+}
