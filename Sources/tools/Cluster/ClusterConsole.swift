@@ -123,9 +123,10 @@ struct ClusterConsole: Sendable {
   }
 
   private var welcome: String {
-    let ports = fleet.clientPorts.map(String.init).joined(separator: ", ")
-    let example = "redis-cli -c -p \(fleet.clientPorts[0]) set colour blue"
-    return "\(fleet.plan.servers) servers run, and take clients at the ports \(ports) of this "
+    let open = fleet.present.map { fleet.clientPorts[$0 - 1] }
+    let ports = open.map(String.init).joined(separator: ", ")
+    let example = "redis-cli -c -p \(open[0]) set colour blue"
+    return "\(open.count) servers run, and take clients at the ports \(ports) of this "
       + "machine (`\(example)`). `help` lists what you can type; `quit` ends it all."
   }
 

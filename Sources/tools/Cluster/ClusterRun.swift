@@ -10,7 +10,7 @@ extension Tools {
     let start = try FleetStart(arguments, chapters: Curriculum.withClusters, for: "cluster")
     let screen = surroundings.screen
     let script = try arguments.values["--script"].map { try ClusterScript(file: $0) }
-    try script?.check(servers: 1...start.servers)
+    try script?.check(servers: 1...start.mostOfServers)
     let isJSON = arguments.has("--json")
     let record = try FleetRecord(arguments, in: surroundings)
     let wantsPage = script == nil && !isJSON && !arguments.has("--no-page")

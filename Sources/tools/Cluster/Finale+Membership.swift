@@ -19,11 +19,14 @@ extension Finale {
     begin("Clients count, and one server after another is replaced")
     let counter = SoakCounter(ports: fleet.clientPorts(ofFirst: 2 * founders.count))
     counter.start()
-    do {
-      for _ in founders { passed(try await replaceOne(of: founders, counter)) }
-    } catch {
-      _ = try? await counter.finish()
-      throw error
+    defer { counter.abandon() }
+    for _ in founders {
+      do {
+        passed(try await replaceOne(of: founders, counter))
+      } catch let trouble as Trouble {
+        throw fleet.breach(
+          "\(trouble)", "A change that is asked for again and again is soon made.", "§6")
+      }
     }
 
     begin("None of the first \(founders.count) is left")

@@ -191,7 +191,9 @@ extension Fleet {
       let view = view(of: server)
       let numbers = [("term", view.term), ("commitIndex", view.commit), ("lastIndex", view.last)]
         .compactMap { name, number in number.map { "\(name) \($0)" } }
-      return Fact("S\(server)", ([view.state] + numbers).joined(separator: ", "))
+      let list = plan.spares > 0 && running.contains(server) ? status(of: server)?.servers : nil
+      let listed = list.map { ["servers" + $0.map { " \($0)" }.joined()] } ?? []
+      return Fact("S\(server)", ([view.state] + numbers + listed).joined(separator: ", "))
     }
   }
 }

@@ -1,5 +1,6 @@
 internal import Commands
 internal import Contracts
+internal import Foundation
 internal import Grading
 internal import Node
 internal import Synchronization
@@ -41,6 +42,7 @@ extension Fleet {
     guard present.count > 1 else { throw Trouble("S\(server) is the last one.") }
     try await change { $0.filter { $0 != server } }
     processes.withLock { $0[server - 1].isRemoved = true }
+    try Data().write(to: plan.folder.appendingPathComponent("removed-\(server)"))
     if [.running, .paused].contains(condition(of: server)) { try await kill(server) }
   }
 
@@ -74,6 +76,21 @@ extension Fleet {
     }
     throw Trouble(
       "The cluster did not change within \(Messages.describe(Self.changeLimit)). \(reason)")
+  }
+}
+
+extension Fleet.Plan {
+  /// The first servers, and those that were added and removed in a run whose folder is kept.
+  var processesSoFar: [Fleet.ServerProcess] {
+    func has(_ name: String) -> Bool {
+      FileManager.default.fileExists(atPath: folder.appendingPathComponent(name).path)
+    }
+    let count = (servers...servers + spares).last { has("S\($0)") } ?? servers
+    return (1...count).map { server in
+      var process = Fleet.ServerProcess()
+      if has("removed-\(server)") { (process.isRemoved, process.condition) = (true, .killed) }
+      return process
+    }
   }
 }
 

@@ -102,7 +102,7 @@ final class Fleet: Sendable {
       throw Trouble("This machine has no \(2 * count) free ports between 20000 and 32000.")
     }
     self.ports = (0..<count).map { (peer: ports[2 * $0], client: ports[2 * $0 + 1]) }
-    processes = Mutex(Array(repeating: ServerProcess(), count: plan.servers))
+    processes = Mutex(plan.processesSoFar)
   }
 
   /// Takes the folder for this fleet, and empties it unless it is to be kept.
@@ -140,7 +140,7 @@ final class Fleet: Sendable {
   ///
   /// - Throws: `Trouble` with the server's own sentence, where one cannot start.
   func start() async throws {
-    let present = servers.dropLast(plan.isLastAbsent ? 1 : 0)
+    let present = present.dropLast(plan.isLastAbsent ? 1 : 0)
     for server in present { launch(server) }
     for server in present { try await waitUntilReady(server) }
   }

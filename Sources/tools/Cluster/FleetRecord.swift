@@ -78,7 +78,7 @@ struct FleetRecord {
 extension Fleet {
   fileprivate func header(seed: UInt64?) -> Trace.Header {
     Trace.Header(
-      chapter: plan.chapter.number, servers: plan.servers, seed: seed,
-      scenario: "\(plan.servers) servers as processes")
+      chapter: plan.chapter.number, servers: servers.count, seed: seed,
+      scenario: "\(servers.count) servers as processes")
   }
 }

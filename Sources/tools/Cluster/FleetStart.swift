@@ -10,8 +10,8 @@ struct FleetStart {
   let subject: Subject
   let servers: Int
 
-  /// How many there may be in the course of time, where servers come and go.
-  private static let mostOfServers = 20
+  /// How many there may be in the course of time.
+  var mostOfServers: Int { Curriculum.withMembership.contains(chapter) ? 20 : servers }
 
   /// - Parameter chapters: those that the command can run.
   init(
@@ -41,7 +41,7 @@ struct FleetStart {
     plan.losesPower = losesPower && Curriculum.withDisks.contains(chapter)
     let isChanging = Curriculum.withMembership.contains(chapter)
     plan.isLastAbsent = isLastAbsent && Curriculum.withSnapshots.contains(chapter) && !isChanging
-    plan.spares = isChanging ? Self.mostOfServers - servers : 0
+    plan.spares = mostOfServers - servers
     return try Fleet(plan, keeps: keeps, tell: tell)
   }
 }

@@ -88,6 +88,7 @@ extension Bench {
     for (chapter, title) in [
       (Self.replication, "3 servers"),
       (Curriculum.withDisks[0], "3 servers with files of their own"),
+      (Curriculum.withSnapshots[0], "3 servers with snapshots"),
     ] {
       let fleet = try await fleet(of: 3, chapter)
       figures += try await fleet.run {

@@ -58,6 +58,9 @@ final class SoakCounter: Sendable {
     }
   }
 
+  /// Does not wait for the clients: a cluster that is broken may never answer them.
+  func abandon() { threads.stop() }
+
   /// Lets every client finish what it has begun, and adds up what they did.
   func finish() async throws -> Count {
     try await threads.finish()

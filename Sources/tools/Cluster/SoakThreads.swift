@@ -20,9 +20,12 @@ final class SoakThreads: Sendable {
     }
   }
 
+  /// No client begins anything more.
+  func stop() { isOver.store(true, ordering: .sequentiallyConsistent) }
+
   /// Lets every client finish what it has begun.
   func finish() async throws {
-    isOver.store(true, ordering: .sequentiallyConsistent)
+    stop()
     while left.load(ordering: .sequentiallyConsistent) > 0 {
       try await Task.sleep(for: .milliseconds(20))
     }
