@@ -43,39 +43,26 @@ let support: [Target] = [
         ["-use-ld=lld", "-Xlinker", "-z", "-Xlinker", "nostart-stop-gc"],
         .when(platforms: [.linux]))
     ]),
-  .target(name: "Traces", dependencies: ["Contracts", "Raft"]),
   .target(name: "Platform"),
-  .target(name: "Simulator", dependencies: ["Traces", "Platform", "Contracts", "Raft"]),
+  .target(name: "Simulator", dependencies: ["Platform", "Contracts", "Raft"]),
+  .target(name: "Lab", dependencies: ["Simulator", "Platform", "Contracts", "Raft"]),
+  .target(name: "RaftLab", dependencies: ["Lab", "Simulator", "Platform", "Contracts", "Raft"]),
   .target(
-    name: "Grading", dependencies: ["Simulator", "Traces", "Platform", "Contracts", "Raft"]),
-  .target(
-    name: "Clusters", dependencies: ["Simulator", "Traces", "Platform", "Contracts", "Raft"]),
-  .target(
-    name: "RaftGrading",
-    dependencies: ["Clusters", "Grading", "Simulator", "Traces", "Contracts", "Raft"]),
-  .target(
-    name: "Curriculum", dependencies: ["Grading", "Simulator", "Contracts", "Raft"],
+    name: "Curriculum", dependencies: ["Lab", "Simulator", "Contracts", "Raft"],
     path: "Sources/Curriculum",
     exclude: allChapters.flatMap { ["\($0)/Graders", "\($0)/Runner.swift"] }),
   .target(
-    name: "Running", dependencies: ["Curriculum", "Grading", "Traces", "Platform", "Contracts"]),
-  .target(name: "Node", dependencies: ["Traces", "Platform", "Contracts", "Raft"]),
+    name: "Running", dependencies: ["Curriculum", "Lab", "Platform", "Contracts"]),
   .target(
-    name: "Dashboard", dependencies: ["Node", "Traces", "Platform", "Contracts"],
-    resources: [
-      .embedInCode("Shared"), .embedInCode("Picture"), .embedInCode("Live"),
-      .embedInCode("Judge"),
-    ]),
-  .target(
-    name: "Hosting",
-    dependencies: ["Dashboard", "Node", "Running", "Grading", "Traces", "Platform", "Contracts"]),
-  .target(name: "Commands", dependencies: ["Curriculum", "Grading", "Platform", "Contracts"]),
+    name: "Live", dependencies: ["Running", "Lab", "Simulator", "Platform", "Contracts", "Raft"],
+    resources: ["Shared", "Picture", "Live", "Judge"].map { .embedInCode("Pages/\($0)") }),
+  .target(name: "Commands", dependencies: ["Curriculum", "Lab", "Platform", "Contracts"]),
   .executableTarget(name: "workbook", dependencies: ["Commands"]),
   .executableTarget(
     name: "tools",
     dependencies: [
-      "Commands", "Dashboard", "Node", "Curriculum", "RaftGrading", "Clusters", "Grading",
-      "Simulator", "Traces", "Platform", "Contracts", "Raft",
+      "Commands", "Live", "Curriculum", "RaftLab", "Lab", "Simulator", "Platform", "Contracts",
+      "Raft",
     ]),
 ]
 
@@ -83,9 +70,8 @@ let support: [Target] = [
 let curriculum = allChapters.map { chapter in
   Target.target(
     name: module("Curriculum", chapter),
-    dependencies: [
-      "Curriculum", "Grading", "Simulator", "Traces", "Platform", "Contracts", "Raft",
-    ] + (hosted.contains(chapter) ? ["RaftGrading", "Clusters"] : [])
+    dependencies: ["Curriculum", "Lab", "Simulator", "Platform", "Contracts", "Raft"]
+      + (hosted.contains(chapter) ? ["RaftLab"] : [])
       + dependencies(on: "Curriculum", of: graded[chapter].map { [$0] } ?? []),
     path: "Sources/Curriculum/\(chapter)/Graders")
 }
@@ -98,14 +84,14 @@ let chapters = allChapters.filter { onlyChapter == nil || Int($0.prefix(2)) == o
 let runners = chapters.map { chapter in
   Target.executableTarget(
     name: module("Runner", chapter),
-    dependencies: ["Running", "Contracts"] + (hosted.contains(chapter) ? ["Hosting"] : [])
+    dependencies: ["Running", "Contracts"] + (hosted.contains(chapter) ? ["Live"] : [])
       + ["Chapter", "Curriculum", "Solution"].flatMap { dependencies(on: $0, of: [chapter]) },
     path: "Sources/Curriculum/\(chapter)", exclude: ["Graders", "Outline"])
 }
 
 let chapterTests = Target.testTarget(
   name: "ChapterTests",
-  dependencies: ["Curriculum", "Grading"] + dependencies(on: "Runner", of: chapters),
+  dependencies: ["Curriculum", "Lab"] + dependencies(on: "Runner", of: chapters),
   exclude: allChapters.filter { !chapters.contains($0) }
     .compactMap { Int($0.prefix(2)) }.map { "Chapter\($0).swift" })
 
@@ -115,41 +101,41 @@ let chapterTests = Target.testTarget(
 let ownTests: [Target] = [
   // Servers that are right or wrong in their own way, for the tests of two modules.
   .target(
-    name: "Habits", dependencies: ["Clusters", "Simulator", "Contracts", "Raft"],
+    name: "Habits", dependencies: ["RaftLab", "Lab", "Simulator", "Contracts", "Raft"],
     path: "Tests/Habits"),
   .testTarget(
     name: "SolutionTests",
-    dependencies: ["Curriculum", "Grading"] + dependencies(on: "Runner", of: allChapters)),
+    dependencies: ["Curriculum", "Lab"] + dependencies(on: "Runner", of: allChapters)),
   .testTarget(name: "RaftTests", dependencies: ["Raft"]),
-  .testTarget(name: "ContractTests", dependencies: ["Clusters", "Simulator", "Contracts", "Raft"]),
-  .testTarget(name: "TraceTests", dependencies: ["Traces", "Raft"]),
+  .testTarget(
+    name: "ContractTests", dependencies: ["RaftLab", "Lab", "Simulator", "Contracts", "Raft"]),
+  .testTarget(name: "TraceTests", dependencies: ["Lab", "Simulator", "Raft"]),
   .testTarget(
     name: "SimulatorTests",
-    dependencies: ["Habits", "Clusters", "Grading", "Simulator", "Traces", "Contracts", "Raft"]),
+    dependencies: ["Habits", "RaftLab", "Lab", "Simulator", "Contracts", "Raft"]),
   .testTarget(
     name: "GradingTests",
     dependencies: [
-      "Habits", "Curriculum", "RaftGrading", "Clusters", "Grading", "Simulator", "Traces",
-      "Contracts", "Raft", "Platform", "Solution10",
+      "Habits", "Curriculum", "RaftLab", "Lab", "Simulator", "Contracts", "Raft", "Platform",
+      "Solution10",
     ] + dependencies(on: "Curriculum", of: allChapters)),
   .testTarget(
     name: "NodeTests",
-    dependencies: ["Node", "Clusters", "Simulator", "Traces", "Platform", "Contracts", "Raft"]
+    dependencies: ["Live", "RaftLab", "Lab", "Simulator", "Platform", "Contracts", "Raft"]
       + dependencies(on: "Runner", of: hosted)),
   .testTarget(
     name: "DashboardTests",
     dependencies: [
-      "tools", "Commands", "Dashboard", "Curriculum", "RaftGrading", "Clusters", "Grading",
-      "Simulator", "Traces", "Platform", "Raft",
+      "tools", "Commands", "Live", "Curriculum", "RaftLab", "Lab", "Simulator", "Platform", "Raft",
     ] + dependencies(on: "Runner", of: hosted)
       + dependencies(on: "Curriculum", of: ["06-Consistency"])),
   .testTarget(
     name: "WorkbookTests",
     dependencies: [
-      "tools", "Commands", "Dashboard", "Curriculum", "Grading", "Node", "Clusters", "Simulator",
-      "Traces", "Platform", "Contracts", "Raft",
+      "tools", "Commands", "Live", "Curriculum", "Lab", "Simulator", "RaftLab", "Platform",
+      "Contracts", "Raft",
     ] + dependencies(on: "Runner", of: hosted)),
-  .testTarget(name: "HouseTests", dependencies: ["Curriculum", "Grading"]),
+  .testTarget(name: "HouseTests", dependencies: ["Curriculum", "Lab"]),
 ]
 let wanted = onlyChapter == nil ? Context.environment["OWN_TESTS"] : nil
 let isOneWanted = ownTests.contains { $0.name == wanted }
@@ -175,15 +161,15 @@ for target in house {
 // hundreds of servers.
 let isOptimized = Context.environment["OPTIMIZED"] != nil
 for target in support + curriculum
-where ["Raft", "Contracts", "Simulator", "Clusters", "Node"].contains(target.name)
-  || isOptimized && (target.name == "Grading" || target.name.hasPrefix("Curriculum"))
+where ["Raft", "Contracts", "Simulator", "RaftLab", "Live"].contains(target.name)
+  || isOptimized && (target.name == "Lab" || target.name.hasPrefix("Curriculum"))
 {
   target.swiftSettings?.append(.unsafeFlags(["-O"]))
 }
 
 // Servers that run as processes are built for release. There, the checks that a variable is not
 // used while it changes took an eighth of a leader's instructions. Tests run with these checks.
-for target in support where ["Platform", "Node"].contains(target.name) {
+for target in support where ["Platform", "Live"].contains(target.name) {
   target.swiftSettings?.append(
     .unsafeFlags(["-enforce-exclusivity=unchecked"], .when(configuration: .release)))
 }

@@ -1,5 +1,5 @@
 internal import Foundation
-internal import Grading
+internal import Lab
 internal import Platform
 
 extension Surroundings {

@@ -1,5 +1,5 @@
-extension Command {
-  static let bench = Command(
+extension Subcommand {
+  static let bench = Subcommand(
     name: "bench", summary: "Measures how fast the workbook is on this machine.",
     usage: ["[--cluster | --all] [--record] [--json]"],
     options: [

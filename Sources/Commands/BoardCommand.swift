@@ -1,9 +1,9 @@
 internal import Foundation
-internal import Grading
+internal import Lab
 
-extension Command {
+extension Subcommand {
   /// The board of many learners, for a mentor. Without a folder, that of this workbook.
-  static let board = Command(
+  static let board = Subcommand(
     name: "board", summary: "Shows where many learners are, one checkout each.",
     usage: ["[DIR …] [--chapters N-M] [--json]", "--watch DIR … [--chapters N-M]"],
     arguments: [.init("DIR", "a learner's copy of the workbook; without any, this one")],
@@ -148,7 +148,7 @@ struct LearnersBoard {
   private func told(_ sentence: String, _ command: String, _ learner: Learner) -> [String] {
     style.wrapped("\(style.bad("✗")) \(sentence)", indent: 2, hanging: 4)
       + style.wrapped(
-        style.quiet(Command.line("\(command) --of \(learner.name)")), indent: 4, hanging: 6)
+        style.quiet(Subcommand.line("\(command) --of \(learner.name)")), indent: 4, hanging: 6)
   }
 }
 

@@ -1,9 +1,9 @@
 internal import Curriculum
 internal import Foundation
-internal import Grading
+internal import Lab
 
-extension Command {
-  static let carry = Command(
+extension Subcommand {
+  static let carry = Subcommand(
     name: "carry", summary: "Takes your own code of an earlier chapter along into a later one.",
     usage: ["4"],
     arguments: [.init("4", "your functions of chapter 3, in place of the solved ones")],
@@ -79,7 +79,7 @@ struct Carry {
 
   private func readable(_ chapter: Chapter) throws -> String {
     let path = chapter.statePath
-    let command = Command.line("check \(chapter.number)")
+    let command = Subcommand.line("check \(chapter.number)")
     guard FileManager.default.fileExists(atPath: surroundings.url(path).path) else {
       throw Trouble(ChapterProblem.missing(path).sentence(for: chapter) + " Nothing was changed.")
     }

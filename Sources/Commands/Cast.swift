@@ -1,4 +1,4 @@
-package import Grading
+package import Lab
 
 /// A run of a simulated cluster, as `simulate` is asked for it.
 package struct Cast {

@@ -1,5 +1,5 @@
-extension Command {
-  static let certify = Command(
+extension Subcommand {
+  static let certify = Subcommand(
     name: "certify",
     summary: "Grades the graders: known mistakes must be found, right answers not.",
     usage: [

@@ -1,8 +1,8 @@
 internal import Foundation
-internal import Grading
+internal import Lab
 
-extension Command {
-  static let check = Command(
+extension Subcommand {
+  static let check = Subcommand(
     name: "check", summary: "Grades one chapter, or one step.",
     usage: ["N", "N.k"].map { "\($0) [--runs R] [--json] [--solution] [--of DIR]" },
     arguments: [.init("N", "a chapter, such as 1"), .init("N.k", "a step, such as 1.3")],

@@ -1,7 +1,7 @@
 internal import Curriculum
 
-extension Command {
-  static let cluster = Command(
+extension Subcommand {
+  static let cluster = Subcommand(
     name: "cluster", summary: "Runs your own servers as processes, and lets you kill them.",
     usage: [
       "[--servers N] [--chapter N] [--solution] [--of DIR] [--keep] [--page PORT | --no-page] "

@@ -3,16 +3,16 @@ internal import Platform
 
 /// Finds the command that a command line means, and runs it.
 package struct CommandLineReader {
-  let commands: [Command]
+  let commands: [Subcommand]
   let screen: Screen
 
-  package init(commands: [Command], screen: Screen) {
+  package init(commands: [Subcommand], screen: Screen) {
     self.commands = commands
     self.screen = screen
   }
 
   /// What a program does that consists of `commands`.
-  package static func main(_ commands: [Command]) async -> Never {
+  package static func main(_ commands: [Subcommand]) async -> Never {
     let environment = ProcessInfo.processInfo.environment
     let screen = Screen.standard(environment: environment)
     Interrupts.endProcess {
@@ -43,7 +43,7 @@ package struct CommandLineReader {
         Array(words.dropFirst(command.name.isEmpty ? 0 : 1)), for: command)
       let surroundings = try surroundings()
       do {
-        guard let learner = arguments.values[Command.Option.learner.name] else {
+        guard let learner = arguments.values[Subcommand.Option.learner.name] else {
           return try await command.run(arguments, surroundings)
         }
         return try await surroundings.visiting(learner) { try await command.run(arguments, $0) }
@@ -73,7 +73,7 @@ package struct CommandLineReader {
     return true
   }
 
-  private func command(named name: String) throws -> Command {
+  private func command(named name: String) throws -> Subcommand {
     if let command = commands.first(where: { $0.name == name }) { return command }
     let known = commands.map(\.name).filter { !$0.isEmpty } + ["help"]
     throw UsageError("There is no command '\(name)'.\(name.hint(among: known))")

@@ -1,7 +1,7 @@
 internal import Curriculum
 
-extension Command {
-  static let compose = Command(
+extension Subcommand {
+  static let compose = Subcommand(
     name: "compose", summary: "Writes a Dockerfile and a compose file for servers in containers.",
     usage: ["N [--output FOLDER] [--chapter N] [--solution]"],
     arguments: [.init("N", "how many servers there are, from 1 to 9")],

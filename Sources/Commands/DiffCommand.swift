@@ -1,7 +1,7 @@
-internal import Grading
+internal import Lab
 
-extension Command {
-  static let diff = Command(
+extension Subcommand {
+  static let diff = Subcommand(
     name: "diff", summary: "Compares your file with the reference, step by step.",
     usage: ["N [--of DIR] [--json]", "N.k [--of DIR] [--json]"],
     arguments: [.init("N", "a chapter, such as 1"), .init("N.k", "a step, such as 1.3")],

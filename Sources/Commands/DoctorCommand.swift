@@ -1,7 +1,8 @@
 internal import Foundation
+internal import Lab
 
-extension Command {
-  static let doctor = Command(
+extension Subcommand {
+  static let doctor = Subcommand(
     name: "doctor", summary: "Says whether this machine is ready for the workbook.",
     usage: ["[--all]"],
     options: [

@@ -1,9 +1,9 @@
 internal import Contracts
 internal import Curriculum
-internal import Grading
+internal import Lab
 
-extension Command {
-  static let explore = Command(
+extension Subcommand {
+  static let explore = Subcommand(
     name: "explore",
     summary: "Shows lost counts, what a consistency model allows, and a command done twice.",
     usage: [

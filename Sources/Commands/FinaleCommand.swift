@@ -1,7 +1,7 @@
 internal import Curriculum
 
-extension Command {
-  static let finale = Command(
+extension Subcommand {
+  static let finale = Subcommand(
     name: "finale", summary: "Your own servers as processes: killed, brought back, and verified.",
     usage: ["[--servers N] [--chapter N] [--solution] [--of DIR] [--trace FILE] [--html FILE]"],
     options: [

@@ -1,8 +1,8 @@
 internal import Foundation
-internal import Grading
+internal import Lab
 
-extension Command {
-  static let hint = Command(
+extension Subcommand {
+  static let hint = Subcommand(
     name: "hint", summary: "Shows the next of three hints for a step.",
     usage: ["N.k [--level L]", "N [--level L]"],
     arguments: [

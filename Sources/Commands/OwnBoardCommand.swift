@@ -1,9 +1,9 @@
 internal import Curriculum
-internal import Grading
+internal import Lab
 
-extension Command {
+extension Subcommand {
   /// Typed without a name: the board of this workbook, which says where you are.
-  static let ownBoard = Command(
+  static let ownBoard = Subcommand(
     name: "", summary: "Shows where you are, and what is next.", usage: [""],
     options: [
       .init("--short", nil, "the short way to Raft, for those who know async: from now on"),
@@ -136,7 +136,7 @@ struct ChapterBoard {
     guard !isPart,
       let step = verdicts.first(where: { $0.status == .passed && !$0.printed.isEmpty })?.step
     else { return [] }
-    return ["  `\(Command.line("check \(step.number)"))` shows what your code printed."]
+    return ["  `\(Subcommand.line("check \(step.number)"))` shows what your code printed."]
   }
 
   /// The chapter in one line.

@@ -1,4 +1,4 @@
-internal import Grading
+internal import Lab
 
 /// Cuts a reference down to what others call: for those who design the state themselves.
 ///

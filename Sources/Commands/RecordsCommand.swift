@@ -1,9 +1,9 @@
 internal import Curriculum
 internal import Foundation
-internal import Grading
+internal import Lab
 
-extension Command {
-  static let records = Command(
+extension Subcommand {
+  static let records = Subcommand(
     name: "records", summary: "Shows what a server of yours has saved, read by your own code.",
     usage: ["FOLDER [--solution]"],
     arguments: [.init("FOLDER", "a server's folder, such as .workbook/cluster/S1")],
@@ -31,7 +31,7 @@ extension Command {
     guard let chapter = chapter(ofServerIn: folder) else {
       throw Trouble(
         "\(path) is no folder of a server that saves by itself. There is one for each server after "
-          + "`\(Command.line("cluster --chapter \(Curriculum.withDisks[0].number)"))`.")
+          + "`\(Subcommand.line("cluster --chapter \(Curriculum.withDisks[0].number)"))`.")
     }
     return try await Storyteller(surroundings).tell(
       ["records", "\(chapter.number)", "--in", folder.path], of: chapter,

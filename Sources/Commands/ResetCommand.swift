@@ -1,9 +1,9 @@
 internal import Curriculum
 internal import Foundation
-internal import Grading
+internal import Lab
 
-extension Command {
-  static let reset = Command(
+extension Subcommand {
+  static let reset = Subcommand(
     name: "reset", summary: "Starts a chapter or a step afresh; your file is kept in a backup.",
     usage: ["N [--empty]", "N.k"],
     arguments: [
@@ -106,7 +106,7 @@ struct Reset {
     for name in names where source.body(of: name) == nil {
       throw Trouble(
         "\(chapter.statePath) has no function \(name) that could be cut back. "
-          + "`\(Command.line("reset \(chapter.number)"))` puts the whole skeleton in place, and "
+          + "`\(Subcommand.line("reset \(chapter.number)"))` puts the whole skeleton in place, and "
           + "keeps your file in a backup.")
     }
     for region in solution.regions where region.step == step.number {

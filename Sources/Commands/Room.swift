@@ -1,5 +1,5 @@
 internal import Foundation
-internal import Grading
+internal import Lab
 internal import Synchronization
 
 /// The learners of a room: what came of grading each, and what has changed since.

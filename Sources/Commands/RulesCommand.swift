@@ -1,7 +1,7 @@
-internal import Grading
+internal import Lab
 
-extension Command {
-  static let rules = Command(
+extension Subcommand {
+  static let rules = Subcommand(
     name: "rules", summary: "Shows the rules that a step is judged by.",
     usage: ["N.k", "N"],
     arguments: [

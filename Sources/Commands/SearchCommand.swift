@@ -1,8 +1,8 @@
 internal import Curriculum
-internal import Grading
+internal import Lab
 
-extension Command {
-  static let search = Command(
+extension Subcommand {
+  static let search = Subcommand(
     name: "search", summary: "Tries everything that can happen to a small cluster of yours.",
     usage: ["N [--seconds S] [--depth D] [--solution]"],
     arguments: [.init("N", "3, your elections, or 4, your replication")],

@@ -1,12 +1,12 @@
 internal import Curriculum
 internal import Foundation
-internal import Grading
+internal import Lab
 
-extension Command {
+extension Subcommand {
   /// "3, 4 or 5".
   private static let clusters = Curriculum.withFaults.numbers
 
-  static let simulate = Command(
+  static let simulate = Subcommand(
     name: "simulate", summary: "Shows your own code at work, in virtual time.",
     usage: [
       "1 [--solution]", "2 [--seed S] [--servers N] [--solution]",

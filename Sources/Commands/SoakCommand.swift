@@ -1,7 +1,7 @@
 internal import Curriculum
 
-extension Command {
-  static let soak = Command(
+extension Subcommand {
+  static let soak = Subcommand(
     name: "soak", summary: "Clients at work while servers are killed: are the answers true?",
     usage: [
       "[--seconds N] [--seed S] [--servers N] [--chapter N] [--solution] [--history FILE] "

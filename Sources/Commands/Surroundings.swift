@@ -1,4 +1,5 @@
 package import Foundation
+internal import Lab
 package import Platform
 
 /// What a command works in: the workbook's folder, a screen, a clock.

@@ -1,4 +1,5 @@
 internal import Curriculum
+internal import Lab
 
 extension Surroundings {
   /// Does something with a learner's code in place of one's own, and follows the learner's files

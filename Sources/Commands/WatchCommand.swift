@@ -1,9 +1,9 @@
 internal import Foundation
-internal import Grading
+internal import Lab
 internal import Platform
 
-extension Command {
-  static let watch = Command(
+extension Subcommand {
+  static let watch = Subcommand(
     name: "watch", summary: "Grades a chapter again each time you save it.",
     usage: ["N", "N.k"],
     arguments: [.init("N", "a chapter, such as 1"), .init("N.k", "a step: only that one")],
@@ -59,7 +59,7 @@ struct Watch {
     guard let height = surroundings.screen.height(), lines.count + end + 1 > height,
       height - end - 2 >= Self.leastRows
     else { return lines }
-    let check = Command.line("check \(target.step?.number ?? "\(target.chapter.number)")")
+    let check = Subcommand.line("check \(target.step?.number ?? "\(target.chapter.number)")")
     return lines.prefix(height - end - 2) + ["  … `\(check)` shows the rest."]
   }
 

@@ -1,5 +1,5 @@
 internal import Curriculum
-internal import Grading
+internal import Lab
 
 /// Which steps a learner has chosen to write: every one, or those of the short way to Raft.
 enum Way: String {

@@ -122,8 +122,10 @@ extension KeyValue.Answer {
 
   /// The answer that a text stands for; nil where it stands for none.
   public init?(text: String) {
-    let (word, rest) = (text.prefix { $0 != " " }, text.firstIndex(of: " "))
-    let value = rest.map { String(text[text.index(after: $0)...]) }
+    // By bytes: a blank and an accent at the beginning of the value would be one character.
+    let parts = text.utf8.split(separator: 0x20, maxSplits: 1, omittingEmptySubsequences: false)
+      .map { String(decoding: $0, as: UTF8.self) }
+    let (word, value) = (parts[0], parts.dropFirst().first)
     switch (word, value) {
     case ("done", nil): self = .done
     case ("value", _): self = .value(value)

@@ -1,4 +1,4 @@
-package import Grading
+package import Lab
 
 /// Everything there is to learn here, in order.
 package enum Curriculum {

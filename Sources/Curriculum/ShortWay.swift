@@ -1,4 +1,4 @@
-package import Grading
+package import Lab
 
 extension Curriculum {
   /// The steps of chapters 1 and 2 that the servers of Raft build on.

@@ -98,7 +98,7 @@ public struct ChildProcess: Sendable {
     // The child watches this pipe: it closes when this process ends, however it ends.
     let lifeline = Children.makePipe()
     process.standardInput = lifeline
-    let timedOut = Flag()
+    let timedOut = Shared(false)
     let (ends, ended) = AsyncStream<Void>.makeStream()
     process.terminationHandler = { _ in ended.finish() }
     let child = try Children.start(process)
@@ -107,7 +107,7 @@ public struct ChildProcess: Sendable {
     let killer = limit.map { limit in
       Task {
         try await Task.sleep(for: limit)
-        timedOut.raise()
+        timedOut.value = true
         ProcessTree(root: child).kill()
       }
     }
@@ -120,7 +120,7 @@ public struct ChildProcess: Sendable {
     try? lifeline.fileHandleForWriting.close()
     // The process may have ended by itself just before its time ran out.
     if process.terminationReason == .exit { return .exited(process.terminationStatus) }
-    return timedOut.isRaised ? .timedOut : .signalled(process.terminationStatus)
+    return timedOut.value ? .timedOut : .signalled(process.terminationStatus)
   }
 
   /// Waits for the end of a stream, also in a task that is cancelled: there a loop over it ends at
@@ -187,14 +187,6 @@ public enum Children {
       for child in running.children { ProcessTree(root: child).kill() }
     }
   }
-}
-
-/// Something that happens once: one task sets it, another reads it.
-private final class Flag: Sendable {
-  private let raised = Atomic(false)
-
-  var isRaised: Bool { raised.load(ordering: .relaxed) }
-  func raise() { raised.store(true, ordering: .relaxed) }
 }
 
 private func systemKill(_ process: Int32, _ signal: Int32) { _ = kill(process, signal) }

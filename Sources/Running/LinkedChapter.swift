@@ -1,6 +1,6 @@
 internal import Contracts
 internal import Foundation
-package import Grading
+package import Lab
 
 /// A chapter's code, and what judges it.
 package struct LinkedChapter: Sendable {

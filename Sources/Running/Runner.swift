@@ -1,9 +1,8 @@
 package import Contracts
 internal import Curriculum
 package import Foundation
-internal import Grading
+package import Lab
 internal import Platform
-package import Traces
 
 /// The program that links a chapter and runs the learner's code: always a child of another.
 ///
@@ -33,8 +32,8 @@ extension ChapterRunner {
     host(words)
     ProcessGuard.endWithParent()
     ProcessGuard.limit(memory: 2 << 30, fileSize: Examiner.outputLimit)
-    guard let request = Request(words) else {
-      fail(Request.usage, code: 64)
+    guard let request = RunnerRequest(words) else {
+      fail(RunnerRequest.usage, code: 64)
     }
     switch request.verb {
     case .check: check(request)
@@ -45,9 +44,9 @@ extension ChapterRunner {
     }
   }
 
-  private static func check(_ request: Request) -> Never {
+  private static func check(_ request: RunnerRequest) -> Never {
     guard let step = request.step, let report = request.options["report"] else {
-      fail(Request.usage, code: 64)
+      fail(RunnerRequest.usage, code: 64)
     }
     let checks = grader(for: request).checks(on: step, runs: request.options.number("runs", or: 0))
     Examination.run(checks, reportPath: report) { trace in
@@ -65,7 +64,7 @@ extension ChapterRunner {
   }
 
   /// Writes the lines of a run that is shown and not judged.
-  private static func tell(_ request: Request) -> Never {
+  private static func tell(_ request: RunnerRequest) -> Never {
     do {
       guard let run = try run(request) else {
         fail("there is nothing to show of chapter \(request.chapter) in this build", code: 69)
@@ -80,7 +79,7 @@ extension ChapterRunner {
   }
 
   /// Writes what the chapter's judge says of the clients of a run, whose history is in a file.
-  private static func judge(_ request: Request) -> Never {
+  private static func judge(_ request: RunnerRequest) -> Never {
     do {
       let file = URL(fileURLWithPath: request.options["history"] ?? "")
       let clients = try JSONDecoder().decode(ClientHistory.self, from: Data(contentsOf: file))
@@ -97,7 +96,7 @@ extension ChapterRunner {
 
   /// Writes each line as soon as it is known, since a search takes long; exits with 1 if it finds a
   /// breach.
-  private static func search(_ request: Request) -> Never {
+  private static func search(_ request: RunnerRequest) -> Never {
     let story = SearchStory(
       depth: request.options["depth"].flatMap(Int.init),
       seconds: request.options.number("seconds", or: 20), width: request.options.width
@@ -113,7 +112,7 @@ extension ChapterRunner {
   }
 
   /// Writes what a step is judged by, or each step of the chapter.
-  private static func rules(_ request: Request) -> Never {
+  private static func rules(_ request: RunnerRequest) -> Never {
     let grader = grader(for: request)
     let steps = Curriculum.chapter(request.chapter)?.steps ?? []
     for step in steps where (request.step ?? step.number) == step.number {
@@ -124,7 +123,7 @@ extension ChapterRunner {
   }
 
   /// What judges and shows the code in question.
-  private static func grader(for request: Request) -> any ChapterGrader.Type {
+  private static func grader(for request: RunnerRequest) -> any ChapterGrader.Type {
     guard let grader = chapter.grader(request.subject) else {
       fail("there is no \(request.subject.rawValue) in this build", code: 69)
     }
@@ -132,7 +131,7 @@ extension ChapterRunner {
   }
 
   /// The run that is wanted, or nil where there is none like that.
-  private static func run(_ request: Request) throws -> ShownRun? {
+  private static func run(_ request: RunnerRequest) throws -> ShownRun? {
     let grader = grader(for: request)
     return switch request.verb {
     case .explore: try grader.explore(request.options)
@@ -162,7 +161,7 @@ extension [Check] {
 }
 
 /// What another program asks this one to do.
-struct Request {
+struct RunnerRequest {
   enum Verb: String { case check, explore, simulate, search, pace, judge, rules }
 
   static let usage = """

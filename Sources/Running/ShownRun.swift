@@ -1,6 +1,5 @@
 internal import Foundation
-internal import Grading
-internal import Traces
+internal import Lab
 
 extension ShownRun {
   /// Writes the files that the options name, and hands back the lines to print.

@@ -41,7 +41,7 @@ public enum SimulationError: Error, Hashable, Sendable, CustomStringConvertible 
 }
 
 /// Something that left the simulation, or tried to.
-public enum Leak: Hashable, Sendable, CustomStringConvertible {
+public enum Leak: Error, Hashable, Sendable, CustomStringConvertible {
   /// A sleep on a clock that was not handed in. It was held in virtual time all the same.
   case realSleep
   /// A task was woken by a thread that the simulation does not run.
@@ -56,7 +56,7 @@ public enum Leak: Hashable, Sendable, CustomStringConvertible {
 }
 
 /// One thing that happened, and when, in virtual time.
-public struct TraceEvent: Hashable, Codable, Sendable {
+public struct TaskNote: Hashable, Codable, Sendable {
   public let time: Duration
   public let lane: String
   public let text: String

@@ -1,6 +1,5 @@
 internal import Platform
 internal import Synchronization
-public import Traces
 
 /// Runs ordinary Swift concurrency on one thread, in virtual time, and exactly again by schedule.
 ///
@@ -40,10 +39,10 @@ public final class Simulation: @unchecked Sendable {
   public private(set) var leaks: [Leak] = []
 
   /// What happened, as recorded by the objects that the simulated code was handed.
-  public private(set) var trace: [TraceEvent] = []
+  public private(set) var trace: [TaskNote] = []
 
-  /// Events of servers, for a picture, where a check noted them.
-  public private(set) var events: [Trace.Event] = []
+  /// Events of servers, for a picture, where a check noted them. `Lab` knows their type.
+  public private(set) var attachments: [any Sendable] = []
 
   public init(schedule: Schedule, seed: UInt64 = 0, limits: Limits = Limits()) {
     chooser = Chooser(schedule)
@@ -65,16 +64,16 @@ public final class Simulation: @unchecked Sendable {
   /// Adds an event to the trace; `lane` is whose event it is, such as "task 1" or "S2".
   public func record(_ lane: String, _ text: String) {
     guard !isOver else { return }
-    trace.append(TraceEvent(time: now, lane: lane, text: text))
+    trace.append(TaskNote(time: now, lane: lane, text: text))
   }
 
   /// Begins the events of servers anew: one run may play several scenes.
-  public func forgetEvents() { events = [] }
+  public func forgetEvents() { attachments = [] }
 
   /// Adds an event of servers, for a picture.
-  public func note(_ event: Trace.Event) {
+  public func attach(_ event: any Sendable) {
     guard !isOver else { return }
-    events.append(event)
+    attachments.append(event)
   }
 
   /// Notes something that a simulation cannot hold; one of each kind is enough.

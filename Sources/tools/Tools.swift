@@ -15,11 +15,11 @@ extension Result where Failure == any Error {
   static func main() async { await CommandLineReader.main(commands) }
 
   /// Every command: those of `workbook`, too.
-  static let commands = Command.all.map { command in
+  static let commands = Subcommand.all.map { command in
     runs[command.name].map(command.done) ?? command
   }
 
-  private static let runs: [String: Command.Run] = [
+  private static let runs: [String: Subcommand.Run] = [
     "bench": bench, "certify": certify, "cluster": cluster, "compose": compose, "finale": finale,
     "simulate": simulate, "soak": soak,
   ]
@@ -27,7 +27,7 @@ extension Result where Failure == any Error {
   private static func simulate(
     _ arguments: Arguments, _ surroundings: Surroundings
   ) async throws -> Int32 {
-    try await Command.simulate(arguments, surroundings) { cast, port, opens in
+    try await Subcommand.simulate(arguments, surroundings) { cast, port, opens in
       try await LiveSimulation(cast, in: surroundings).serve(port: port, opening: opens)
     }
   }

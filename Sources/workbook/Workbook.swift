@@ -2,5 +2,5 @@ internal import Commands
 
 /// The learner's command line. It links no chapter, so that it works when none compiles.
 @main struct Workbook {
-  static func main() async { await CommandLineReader.main(Command.all) }
+  static func main() async { await CommandLineReader.main(Subcommand.all) }
 }

@@ -1,6 +1,6 @@
 import Curriculum
 import Foundation
-import Grading
+import Lab
 import Testing
 
 /// Whether a verdict on a chapter is wanted.

@@ -1,9 +1,9 @@
-import Dashboard
 import Foundation
+import Lab
+import Live
 import Platform
 import Synchronization
 import Testing
-import Traces
 
 /// A browser without a window, where this machine has one.
 enum Browser {

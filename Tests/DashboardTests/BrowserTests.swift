@@ -1,7 +1,7 @@
 import Foundation
+import Lab
 import Raft
 import Testing
-import Traces
 
 /// The page in a real browser, driven by its keys.
 @Suite(Browser.isThere, .serialized) struct BrowserTests {

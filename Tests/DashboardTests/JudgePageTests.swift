@@ -1,7 +1,7 @@
 import Contracts
 import Curriculum06
-import Dashboard
 import Foundation
+import Live
 import Testing
 
 /// The page on which the ends of operations can be moved, in a real browser.

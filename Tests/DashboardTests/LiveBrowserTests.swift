@@ -1,10 +1,10 @@
 import Curriculum
 import Foundation
-import Grading
+import Lab
 import Testing
 
 @testable import Commands
-@testable import Dashboard
+@testable import Live
 @testable import tools
 
 /// The live page in a real browser, on real processes of the reference.

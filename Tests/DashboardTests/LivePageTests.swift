@@ -3,7 +3,7 @@ import Platform
 import Simulator
 import Testing
 
-@testable import Dashboard
+@testable import Live
 
 /// Who may look at the live page, and who may do something with it.
 @Suite struct LivePageTests {

@@ -1,7 +1,7 @@
 import Platform
 import Testing
 
-@testable import Dashboard
+@testable import Live
 
 /// A live page, and a browser in which a script drives it from within. What the script notes goes
 /// out as a command that the visit keeps to itself.

@@ -1,18 +1,18 @@
-import Clusters
 import Foundation
+import Lab
 import Raft
+import RaftLab
 import Simulator
 import Testing
-import Traces
 
-@testable import Dashboard
+@testable import Live
 
 /// A run of servers on a network that loses, repeats and delays, with two commands.
 func trace(
   servers: Int = 3, seconds: Int = 1, seed: UInt64 = 1, plan: FaultPlan = .none
 ) throws -> Trace {
   var options = ClusterOptions()
-  options.trace = .all
+  options.isTraced = true
   options.conditions = .rough
   let outcome = try ClusterRun(
     Array(repeating: .server(ModelNode.self), count: servers), seed: seed, plan: plan,
@@ -26,7 +26,7 @@ func trace(
     await cluster.run(for: .seconds(seconds))
   }
   let header = Trace.Header(chapter: 4, servers: servers, seed: seed, scenario: "none")
-  return Trace(outcome.events, header: header)
+  return Trace(header: header, events: outcome.events)
 }
 
 private func page(of trace: Trace) -> String {

@@ -1,13 +1,11 @@
-import Clusters
 import Foundation
 import Simulator
 import Synchronization
 import Testing
-import Traces
 
-@testable import Dashboard
-@testable import Grading
-@testable import RaftGrading
+@testable import Lab
+@testable import Live
+@testable import RaftLab
 
 /// The pages of a simulated run, and of messages on their way, in a real browser.
 @Suite(Browser.isThere, .serialized) struct SimulationBrowserTests {

@@ -1,8 +1,8 @@
+import Lab
 import Raft
 import Testing
-import Traces
 
-@testable import Dashboard
+@testable import Live
 
 /// How pages show logs whose first entries are in a snapshot.
 @Suite(Browser.isThere, .serialized) struct SnapshotPageTests {

@@ -1,9 +1,8 @@
 import Foundation
-import Grading
+import Lab
 import Platform
 import Raft
 import Testing
-import Traces
 
 /// The pictures in the chapters' texts.
 @Suite struct StillTests {

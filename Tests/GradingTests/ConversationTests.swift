@@ -1,13 +1,11 @@
-import Clusters
 import Contracts
 import Raft
-import RaftGrading
+import RaftLab
 import Simulator
 import Testing
-import Traces
 
 @testable import Curriculum04
-@testable import Grading
+@testable import Lab
 
 /// The conversations of chapter 4, on a server that was written apart from the reference: where it
 /// differs rightly it passes, and where it leaves something out the verdict names that.

@@ -4,7 +4,7 @@ import Testing
 
 @testable import Curriculum
 @testable import Curriculum02
-@testable import Grading
+@testable import Lab
 
 /// The racy counter, and the orders that chapter 2's predictions are derived from.
 @Suite struct CounterTests {

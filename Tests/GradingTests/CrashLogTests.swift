@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Grading
+@testable import Lab
 
 /// What is read from the output of a child that crashed.
 @Suite struct CrashLogTests {

@@ -2,7 +2,7 @@ import Contracts
 import Curriculum
 import Testing
 
-@testable import Grading
+@testable import Lab
 
 /// Steps, rules and checks fit each other.
 @Suite struct CurriculumTests {

@@ -1,8 +1,8 @@
-import Clusters
 import Contracts
 import Foundation
-import Grading
+import Lab
 import Raft
+import RaftLab
 import Simulator
 import Testing
 
@@ -13,7 +13,7 @@ import Testing
     var options = ClusterOptions()
     options.savesPromises = saving
     options.checksInvariants = false
-    options.trace = .all
+    options.isTraced = true
     let plan = FaultPlan([
       (.milliseconds(300), .isolate(1)),
       (.milliseconds(400), .command(KeyValue.Operation.put(key: "x", value: "1").command)),

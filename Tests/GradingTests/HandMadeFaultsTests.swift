@@ -1,14 +1,12 @@
-import Clusters
 import Curriculum
 import Raft
-import RaftGrading
+import RaftLab
 import Simulator
 import Testing
-import Traces
 
 @testable import Curriculum03
 @testable import Curriculum04
-@testable import Grading
+@testable import Lab
 
 /// What a person does to a simulated cluster by hand.
 @Suite struct HandMadeFaultsTests {

@@ -1,7 +1,7 @@
 import Platform
 import Testing
 
-@testable import Grading
+@testable import Lab
 
 @Suite struct HandedInTests {
   @Test(arguments: [

@@ -1,4 +1,3 @@
-import Clusters
 import Contracts
 import Curriculum
 import Raft
@@ -9,7 +8,7 @@ import Testing
 @testable import Curriculum05
 @testable import Curriculum08
 @testable import Habits
-@testable import RaftGrading
+@testable import RaftLab
 
 /// The scenarios of earlier chapters accuse no right server whose log begins after a snapshot.
 @Suite struct LogBaseTests {

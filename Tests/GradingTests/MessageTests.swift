@@ -1,5 +1,5 @@
 import Curriculum
-import Grading
+import Lab
 import Simulator
 import Testing
 
@@ -44,9 +44,9 @@ import Testing
       facts: [Fact("it got", "three files of 1 s"), Fact("it took", "3 s")], reference: "1 s",
       replay: "swift run workbook explore 1.2 --seed 4")
     finding.trace = [
-      TraceEvent(time: .zero, lane: "a", text: "asked for"),
-      TraceEvent(time: .seconds(1), lane: "a", text: "there"),
-      TraceEvent(time: .seconds(1), lane: "b", text: "asked for"),
+      TaskNote(time: .zero, lane: "a", text: "asked for"),
+      TaskNote(time: .seconds(1), lane: "a", text: "there"),
+      TaskNote(time: .seconds(1), lane: "b", text: "asked for"),
     ]
     let verdict = Verdict(
       step: step, status: .failed, finding: finding, place: place, printed: ["reading a"])
@@ -126,7 +126,7 @@ import Testing
 /// Traces as tables.
 @Suite struct TraceTableTests {
   private let events = (0..<30).map {
-    TraceEvent(
+    TaskNote(
       time: .milliseconds($0), lane: $0.isMultiple(of: 2) ? "task 1" : "task 2",
       text: "does step \($0)")
   }
@@ -140,7 +140,7 @@ import Testing
 
   @Test func `task 1 stands before task 2, whichever came first`() {
     let reversed = [(0, "task 2"), (1, "task 10"), (2, "you"), (3, "task 1")].map {
-      TraceEvent(time: .milliseconds($0), lane: $1, text: "x")
+      TaskNote(time: .milliseconds($0), lane: $1, text: "x")
     }
     #expect(TraceTable(reversed, width: 80).lines[0] == "time   task 1   task 2   task 10   you")
   }
@@ -155,7 +155,7 @@ import Testing
 
   @Test func `a round that comes again and again is shown once, if there is no room for all`() {
     let beats = (0..<20).map { number in
-      TraceEvent(
+      TaskNote(
         time: .milliseconds(30 + number), lane: "task \(number % 2 + 1)",
         text: number.isMultiple(of: 2) ? "asks" : "answers")
     }

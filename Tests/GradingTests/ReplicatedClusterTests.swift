@@ -1,4 +1,3 @@
-import Clusters
 import Contracts
 import Curriculum
 import Foundation
@@ -6,11 +5,10 @@ import Raft
 import Simulator
 import Synchronization
 import Testing
-import Traces
 
 @testable import Curriculum04
-@testable import Grading
-@testable import RaftGrading
+@testable import Lab
+@testable import RaftLab
 
 /// The scenarios of chapter 4, on servers that differ from the reference: they send at heartbeats
 /// alone, and step back one entry at a time.

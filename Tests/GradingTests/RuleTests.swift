@@ -1,4 +1,3 @@
-import Clusters
 import Contracts
 import Raft
 import Simulator
@@ -6,9 +5,9 @@ import Testing
 
 @testable import Curriculum03
 @testable import Curriculum04
-@testable import Grading
 @testable import Habits
-@testable import RaftGrading
+@testable import Lab
+@testable import RaftLab
 
 /// A server's rules beside the specification: what is found, at which rule, and what is accepted.
 @Suite struct RuleTests {
@@ -79,7 +78,7 @@ import Testing
     let path = Path(
       start: Start(servers: 3),
       events: [
-        Observe(term: 1), Message(leader: 1, term: 2), Stand(), Ask(0, in: 4), Observe(term: 3),
+        Observe(term: 1), LeaderSends(leader: 1, term: 2), Stand(), Ask(0, in: 4), Observe(term: 3),
         Ask(1, in: 4),
       ])
     let found = try #require(await lockstep.run(path))
@@ -110,14 +109,14 @@ import Testing
   }
 
   @Test func `there is one leader a term`() async {
-    let first = Message(leader: 0, term: 1)
+    let first = LeaderSends(leader: 0, term: 1)
     #expect(await happens(first, servers: 3, after: [first]))
-    #expect(await !happens(Message(leader: 1, term: 1), servers: 3, after: [first]))
+    #expect(await !happens(LeaderSends(leader: 1, term: 1), servers: 3, after: [first]))
   }
 
   @Test func `a leader had the votes of a majority`() async {
     // Of two servers, S2 cannot lead without S1's vote.
-    let message = Message(leader: 0, term: 1)
+    let message = LeaderSends(leader: 0, term: 1)
     #expect(await !happens(message, servers: 2, after: [Stand()]))
     #expect(await happens(message, servers: 2, after: [Ask(0, in: 1)]))
   }

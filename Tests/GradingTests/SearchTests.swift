@@ -1,4 +1,3 @@
-import Clusters
 import Contracts
 import Raft
 import Simulator
@@ -6,9 +5,9 @@ import Testing
 
 @testable import Curriculum03
 @testable import Curriculum04
-@testable import Grading
 @testable import Habits
-@testable import RaftGrading
+@testable import Lab
+@testable import RaftLab
 
 /// A search tries everything near a start, without knowing what to look for.
 @Suite struct SearchTests {

@@ -1,15 +1,13 @@
-import Clusters
 import Contracts
 import Curriculum
 import Raft
 import Simulator
 import Testing
-import Traces
 
 @testable import Curriculum03
-@testable import Grading
 @testable import Habits
-@testable import RaftGrading
+@testable import Lab
+@testable import RaftLab
 
 /// The report of a failing run has as few faults and messages as can be found.
 @Suite struct ShrinkingTests {
@@ -55,9 +53,7 @@ import Traces
     let lost = smallest.lost.numbers.count
     #expect(lost > 0)
     #expect(less.outcome.liveness.messages + 5 * lost < more.outcome.liveness.messages)
-    let dropped = less.outcome.events.compactMap { event -> Int? in
-      if case .lost(let envelope, .dropped) = event.kind { envelope.number } else { nil }
-    }
+    let dropped = less.outcome.events.filter { $0.word == "dropped" }.compactMap(\.number)
     #expect(Set(dropped) == smallest.lost.numbers)
     #expect(smallest.cast.hasSuffix(lost == 1 ? ", 1 message lost" : ", \(lost) messages lost"))
     #expect(smallest.command.hasSuffix(" --faults many-elections --lose \(smallest.lost)"))

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Grading
+@testable import Lab
 
 /// A learner's file, read without a compiler.
 @Suite struct SourceTests {

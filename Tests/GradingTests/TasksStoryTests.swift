@@ -2,7 +2,7 @@ import Contracts
 import Testing
 
 @testable import Curriculum01
-@testable import Grading
+@testable import Lab
 
 /// The pictures of a `State` reading files.
 @Suite struct TasksStoryTests {
@@ -41,7 +41,7 @@ import Testing
   }
 
   @Test func `there are no other parts`() {
-    #expect(throws: NoSuchPart(name: "more")) { try Story.lines(part: "more", width: 80) }
+    #expect(throws: Trouble("there is no part 'more'")) { try Story.lines(part: "more", width: 80) }
   }
 }
 

@@ -3,7 +3,7 @@ import Foundation
 import Platform
 import Testing
 
-@testable import Grading
+@testable import Lab
 
 /// What a child left behind, made into a verdict.
 @Suite struct VerdictTests {
@@ -96,14 +96,14 @@ import Testing
       let text = "Swift/x.swift:1: Fatal error: Range requires lowerBound <= upperBound\n"
       return verdict([checking], text: text + lines.joined(separator: "\n"), end: .signalled(4))
     }
-    let own = ended(in: "Sources/Grading/Replication/X.swift", "Chapters/01-Tasks/State.swift")
+    let own = ended(in: "Sources/Lab/Replication/X.swift", "Chapters/01-Tasks/State.swift")
     #expect(own.status == .crashed)
-    #expect(own.place == Place(file: "Sources/Grading/Replication/X.swift", line: 12))
+    #expect(own.place == Place(file: "Sources/Lab/Replication/X.swift", line: 12))
     #expect(own.finding?.rule.id == "grader.crashed")
     #expect(own.finding?.happened.hasPrefix("The grader crashed, and not your code: Range") == true)
     // A value that a learner's code hands to Raft's types is that code's mistake.
     for first in ["Chapters/01-Tasks/State.swift", "Sources/Raft/Log.swift"] {
-      let other = ended(in: first, "Chapters/01-Tasks/State.swift", "Sources/Grading/X.swift")
+      let other = ended(in: first, "Chapters/01-Tasks/State.swift", "Sources/Lab/X.swift")
       #expect(other.finding?.rule == rule)
       #expect(other.place == Place(file: "Chapters/01-Tasks/State.swift", line: 12))
     }

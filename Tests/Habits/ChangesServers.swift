@@ -1,6 +1,6 @@
-import Clusters
 import Contracts
 import Raft
+import RaftLab
 import Simulator
 
 // Servers that are replaced while the cluster runs: an entry in the log says which ones there are.

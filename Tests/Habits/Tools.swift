@@ -1,5 +1,5 @@
-import Clusters
 import Raft
+import RaftLab
 import Simulator
 
 // What habits are written with.

@@ -1,6 +1,6 @@
-import Clusters
 import Contracts
 import Raft
+import RaftLab
 import Simulator
 
 // Servers that keep or compare logs wrongly, and those that apply them wrongly.

@@ -1,6 +1,6 @@
-import Clusters
 import Contracts
 import Raft
+import RaftLab
 import Simulator
 
 // Servers that are wrong about snapshots.

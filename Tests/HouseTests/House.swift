@@ -1,5 +1,5 @@
 import Foundation
-import Grading
+import Lab
 import Testing
 
 /// The workbook's folder and the files in it, as the tests of its order see them.

@@ -2,7 +2,7 @@ import Curriculum
 import Foundation
 import Testing
 
-@testable import Grading
+@testable import Lab
 
 /// The rules of the project's layout. Where a text differs from the floors here, these count.
 @Suite struct HouseTests {
@@ -21,26 +21,22 @@ import Testing
 
   /// What each module may import of this house: what stands on lower floors.
   private static let floors: [String: Set<String>] = [
-    "Curriculum": ["Grading", "Simulator", "Contracts", "Raft"],
+    "Curriculum": ["Lab", "Simulator", "Contracts", "Raft"],
     "Raft": [],
     "Contracts": ["Raft"],
-    "Traces": ["Contracts", "Raft"],
     "Platform": [],
     "Solutions": ["Contracts", "Raft"],
-    "Simulator": ["Traces", "Platform", "Contracts", "Raft"],
-    "Grading": ["Simulator", "Traces", "Platform", "Contracts", "Raft"],
-    "Clusters": ["Simulator", "Traces", "Platform", "Contracts", "Raft"],
-    "RaftGrading": ["Clusters", "Grading", "Simulator", "Traces", "Contracts", "Raft"],
-    "Dashboard": ["Node", "Traces", "Platform", "Contracts"],
-    "Node": ["Traces", "Platform", "Contracts", "Raft"],
-    "Running": ["Curriculum", "Grading", "Traces", "Platform", "Contracts"],
-    "Hosting": ["Dashboard", "Node", "Running", "Grading", "Traces", "Platform", "Contracts"],
-    "Runner": ["Hosting", "Running", "Contracts"],
-    "Commands": ["Curriculum", "Grading", "Platform", "Contracts"],
+    "Simulator": ["Platform", "Contracts", "Raft"],
+    "Lab": ["Simulator", "Platform", "Contracts", "Raft"],
+    "RaftLab": ["Lab", "Simulator", "Platform", "Contracts", "Raft"],
+    "Running": ["Curriculum", "Lab", "Platform", "Contracts"],
+    "Live": ["Running", "Lab", "Simulator", "Platform", "Contracts", "Raft"],
+    "Runner": ["Live", "Running", "Contracts"],
+    "Commands": ["Curriculum", "Lab", "Platform", "Contracts"],
     "workbook": ["Commands"],
     "tools": [
-      "Commands", "Dashboard", "Node", "Curriculum", "RaftGrading", "Clusters", "Grading",
-      "Simulator", "Traces", "Platform", "Contracts", "Raft",
+      "Commands", "Live", "Curriculum", "RaftLab", "Lab", "Simulator", "Platform", "Contracts",
+      "Raft",
     ],
   ]
 
@@ -51,8 +47,7 @@ import Testing
     else { return nil }
     let continued = chapter.continued.flatMap(Curriculum.chapter)
     return Set(continued.map { ["Curriculum\($0.digits)"] } ?? []).union([
-      "Curriculum", "RaftGrading", "Clusters", "Grading", "Simulator", "Traces", "Platform",
-      "Contracts", "Raft",
+      "Curriculum", "RaftLab", "Lab", "Simulator", "Platform", "Contracts", "Raft",
     ])
   }
 
@@ -65,7 +60,7 @@ import Testing
 
   /// The modules that live in the real world.
   private static let outside: Set<String> = [
-    "Platform", "Commands", "workbook", "tools", "Running", "Hosting", "Runner",
+    "Platform", "Commands", "workbook", "tools", "Running", "Runner",
   ]
 
   @Test func `an import only goes down`() {
@@ -138,12 +133,12 @@ import Testing
       "Sources/Contracts/TaskHost.swift": ["handed-in.time"],
       "Sources/Simulator/RuntimeHooks.swift": ["isolation.walls"],
       // Only to find what is the same, within one process.
-      "Sources/Clusters/Search/ClusterSearch.swift": ["handed-in.chance"],
-      "Sources/Clusters/Search/SearchLives.swift": ["handed-in.chance"],
+      "Sources/RaftLab/Search/ClusterSearch.swift": ["handed-in.chance"],
+      "Sources/RaftLab/Search/SearchLives.swift": ["handed-in.chance"],
       "Sources/Simulator/Watchdog.swift": ["handed-in.time", "handed-in.threads"],
-      "Sources/Grading/Child/Examination.swift": ["isolation.ending"],
-      "Sources/Grading/Parent/Examiner.swift": ["handed-in.chance"],
-      "Sources/Grading/Parent/Examiner+Tests.swift": ["handed-in.chance"],
+      "Sources/Lab/Checks/Examination.swift": ["isolation.ending"],
+      "Sources/Lab/Examiner/Examiner.swift": ["handed-in.chance"],
+      "Sources/Lab/Examiner/Examiner+Tests.swift": ["handed-in.chance"],
       "Sources/Curriculum/02-Counter/Outline/RealThreads.swift": ["handed-in.threads"],
       "Sources/Contracts/Todo.swift": ["isolation.ending"],
       // It calls a scenario of that name, and draws nothing itself.
@@ -152,14 +147,14 @@ import Testing
       ],
     ]
     let files = House.swiftFiles(in: "Sources", "Solutions")
-      .filter { !Self.outside.contains($0.module) }
+      .filter { !Self.outside.contains($0.module) && !$0.path.contains("/Live/Process/") }
     let declared = Set(files.flatMap { SourceFile($0.text).functions.map(\.name) })
     for file in files {
       for call in Forbidden.calls(in: SourceFile(file.text).tokens, declared: declared) {
         // One thread alone touches what is unchecked there: the simulation's, or an event loop's.
         let isConfined =
           call.rule.id == "isolation.walls"
-          && ["Simulator", "Clusters", "Node", "Dashboard"].contains(file.module)
+          && file.path.contains(#/Simulator/|RaftLab/(Cluster|Clients|Disks|Search)/|Live//#)
         #expect(
           isConfined || exceptions[file.path]?.contains(call.rule.id) == true,
           "\(file.path):\(call.line) \(call.text)")

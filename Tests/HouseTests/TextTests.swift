@@ -2,7 +2,7 @@ import Curriculum
 import Foundation
 import Testing
 
-@testable import Grading
+@testable import Lab
 
 /// What the texts tell people to type is tried by the scripts in `.ci`.
 @Suite struct TextTests {
@@ -23,7 +23,7 @@ import Testing
   }
 
   @Test func `a rule that a text names is one of the graders'`() throws {
-    let sources = House.swiftFiles(in: "Sources/Curriculum", "Sources/RaftGrading").map(\.text)
+    let sources = House.swiftFiles(in: "Sources/Curriculum", "Sources/RaftLab").map(\.text)
       .joined()
     for text in try texts() {
       for match in text.text.matches(of: /`(\d+\.\d+)\.([a-z-]+)`/) {

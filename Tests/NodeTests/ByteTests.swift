@@ -1,7 +1,7 @@
 import Contracts
 import Testing
 
-@testable import Node
+@testable import Live
 
 /// Numbers and texts come out as they went in, and nothing else does.
 @Suite struct ByteTests {

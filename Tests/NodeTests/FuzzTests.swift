@@ -2,7 +2,7 @@ import Foundation
 import Raft
 import Testing
 
-@testable import Node
+@testable import Live
 
 /// What stands in a log's file.
 @Suite struct FuzzTests {

@@ -1,6 +1,7 @@
-import Clusters
 import Contracts
+import Lab
 import Raft
+import RaftLab
 import Simulator
 import Testing
 
@@ -22,7 +23,7 @@ func isEverywhere(_ index: LogIndex) -> @Sendable (Cluster) -> Bool {
     _ body: @escaping @Sendable (Cluster) async throws -> Void
   ) throws -> ClusterOutcome {
     var options = options
-    options.trace = .all
+    options.isTraced = true
     let outcome = try ClusterRun(
       replicas(count), seed: seed, duration: .zero, options: options, disks: disks
     ).outcome(body)
@@ -48,11 +49,9 @@ func isEverywhere(_ index: LogIndex) -> @Sendable (Cluster) -> Bool {
       #expect(await cluster.wait(atMost: .seconds(1), until: isEverywhere(5)))
     }
     for id in 1...count {
-      let read = outcome.events.compactMap { event -> Commit? in
-        if case .applied(ServerID(id), let commit) = event.kind { commit } else { nil }
-      }
-      #expect(read.map(\.command.text) == (1...5).map { "x = \($0)" })
-      #expect(read.map(\.index) == (1...5).map { LogIndex($0) })
+      let read = outcome.events.filter { $0.kind == .applied && $0.server == ServerID(id) }
+      #expect(read.compactMap(\.command) == (1...5).map { "x = \($0)" })
+      #expect(read.compactMap(\.index) == (1...5).map { LogIndex($0) })
     }
   }
 
@@ -125,7 +124,7 @@ func isEverywhere(_ index: LogIndex) -> @Sendable (Cluster) -> Bool {
       }
       #expect(await cluster.wait(atMost: .milliseconds(1), until: isEverywhere(20)))
     }
-    #expect(outcome.events.count { $0.kind == .consumerBlocked(1) } == 1)
+    #expect(outcome.events.count { $0.kind == .consumerBlocked && $0.server == 1 } == 1)
   }
 
   @Test func `a slow consumer takes its time over each commit`() throws {

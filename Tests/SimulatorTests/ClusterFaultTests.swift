@@ -1,6 +1,7 @@
-import Clusters
 import Contracts
+import Lab
 import Raft
+import RaftLab
 import Simulator
 import Testing
 
@@ -13,7 +14,7 @@ import Testing
     _ body: @escaping @Sendable (Cluster) async throws -> Value
   ) throws -> ClusterOutcome {
     var options = ClusterOptions()
-    options.trace = .all
+    options.isTraced = true
     let outcome = try ClusterRun(
       sketches(count), seed: seed, duration: .zero, options: options
     ).outcome { _ = try await body($0) }
@@ -91,11 +92,9 @@ import Testing
       await cluster.run(for: .seconds(2))
       #expect(cluster.liveness.agreement == nil)
     }
-    let delivered = outcome.events.compactMap { event -> Envelope? in
-      if case .delivered(let envelope) = event.kind { envelope } else { nil }
-    }
-    #expect(delivered.contains { $0.from == 2 })
-    #expect(!delivered.contains { $0.from == 1 })
+    let delivered = outcome.events.filter { $0.kind == .delivered }
+    #expect(delivered.contains { $0.peer == 2 })
+    #expect(!delivered.contains { $0.peer == 1 })
   }
 
   @Test(arguments: 1...12)

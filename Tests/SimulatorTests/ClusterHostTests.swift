@@ -1,44 +1,45 @@
-import Clusters
 import Contracts
+import Lab
 import Raft
+import RaftLab
 import Simulator
 import Testing
-import Traces
 
 /// Hosts do what the contract promises, as the trace of many runs shows.
 @Suite struct ClusterHostTests {
   private static func outcome(_ seed: UInt64, _ count: Int = 5) throws -> ClusterOutcome {
     var options = ClusterOptions()
     options.conditions = .rough
-    options.trace = .all
+    options.isTraced = true
     return try ClusterRun(
       sketches(count), seed: seed, plan: .seeded(seed, servers: count, until: .seconds(5)),
       duration: .seconds(6), options: options
     ).outcome()
   }
 
-  /// What each server's host has saved, event by event.
-  private static func follow(
-    _ events: [ClusterEvent], _ look: (ClusterEvent.Kind, [ServerID: PersistentState]) -> Void
-  ) {
-    var disks: [ServerID: PersistentState] = [:]
-    for event in events {
-      if case .saved(let id, let state) = event.kind { disks[id] = state }
-      look(event.kind, disks)
+  /// A run's events. Where a message arrives, they have what was sent, too.
+  private static func events(_ seed: UInt64) throws -> [Trace.Event] {
+    var sent: [Int?: Trace.Event] = [:]
+    return try outcome(seed).events.map { event in
+      var event = event
+      if event.kind == .sent { sent[event.number] = event }
+      if event.kind == .delivered, let sent = sent[event.number] {
+        (event.message, event.answers) = (sent.message, sent.answers)
+      }
+      return event
     }
   }
 
   @Test func `what a message promises is saved before it leaves`() throws {
     for seed in 0..<10 as Range<UInt64> {
-      Self.follow(try Self.outcome(seed).events) { kind, disks in
-        guard case .sent(let envelope) = kind else { return }
-        let disk = disks[envelope.from] ?? PersistentState()
-        #expect(disk.currentTerm >= envelope.message.term)
-        if let reply = envelope.message.base as? RequestVote.Reply,
-          let request = envelope.request?.base as? RequestVote, reply.voteGranted,
-          disk.currentTerm == request.term
-        {
-          #expect(disk.votedFor == request.candidateID)
+      var disks: [ServerID?: Trace.State] = [:]
+      for event in try Self.events(seed) {
+        if event.kind == .saved { disks[event.server] = event.after }
+        guard event.kind == .sent, let message = event.message else { continue }
+        let disk = try #require(disks[event.server])
+        #expect(disk.term >= message.term)
+        if (message.base as? RequestVote.Reply)?.voteGranted == true, disk.term == message.term {
+          #expect(disk.votedFor == event.peer)
         }
       }
     }
@@ -47,10 +48,14 @@ import Traces
   @Test func `a server starts again from what was saved`() throws {
     var restarts = 0
     for seed in 0..<10 as Range<UInt64> {
-      Self.follow(try Self.outcome(seed).events) { kind, disks in
-        guard case .started(let id, let life, let situation) = kind, life > 1 else { return }
+      var disks: [ServerID?: Trace.State] = [:]
+      for event in try Self.events(seed) {
+        if event.kind == .saved { disks[event.server] = event.after }
+        guard event.kind == .started, event.time > 0 else { continue }
         restarts += 1
-        #expect(situation.persistent == disks[id] ?? PersistentState())
+        var state = try #require(event.after)
+        (state.role, state.commitIndex, state.lastApplied) = (nil, nil, nil)
+        #expect(state == disks[event.server] ?? Trace.State(PersistentState()))
       }
     }
     #expect(restarts > 0)
@@ -58,14 +63,13 @@ import Traces
 
   @Test func `nothing is delivered to a server that is down or stands still`() throws {
     for seed in 0..<10 as Range<UInt64> {
-      var absent: Set<ServerID> = []
-      for event in try Self.outcome(seed).events {
+      var absent: Set<ServerID?> = []
+      for event in try Self.events(seed) {
         switch event.kind {
-        case .crashed(let id), .paused(let id): absent.insert(id)
-        case .started(let id, _, _), .resumed(let id): absent.remove(id)
-        case .delivered(let envelope): #expect(!absent.contains(envelope.to))
-        case .timerElapsed(let id, _, _), .called(let id, _, _, _), .unreachable(let id, _, _):
-          #expect(!absent.contains(id))
+        case .crashed, .paused: absent.insert(event.server)
+        case .started, .resumed: absent.remove(event.server)
+        case .delivered, .timerElapsed, .called, .unreachable:
+          #expect(!absent.contains(event.server))
         default: break
         }
       }
@@ -75,15 +79,13 @@ import Traces
   @Test func `a reply to a life that is over is dropped`() throws {
     var unawaited = 0
     for seed in 0..<20 as Range<UInt64> {
-      var asked: [Int: ServerID] = [:]
-      for event in try Self.outcome(seed).events {
+      var asked: [Int?: ServerID] = [:]
+      for event in try Self.events(seed) {
         switch event.kind {
-        case .sent(let envelope) where envelope.answers == nil:
-          asked[envelope.number] = envelope.from
-        case .crashed(let id): asked = asked.filter { $0.value != id }
-        case .delivered(let envelope):
-          if let request = envelope.answers { #expect(asked[request] == envelope.to) }
-        case .lost(_, .unawaited): unawaited += 1
+        case .sent where event.answers == nil: asked[event.number] = event.server
+        case .crashed: asked = asked.filter { $0.value != event.server }
+        case .delivered where event.answers != nil: #expect(asked[event.answers] == event.server)
+        case .lost where event.word == "unawaited": unawaited += 1
         default: break
         }
       }
@@ -93,17 +95,15 @@ import Traces
 
   @Test func `a timer elapses only when it is due, and no more once it is stopped`() throws {
     for seed in 0..<10 as Range<UInt64> {
-      var due: [String: Duration] = [:]
-      for event in try Self.outcome(seed).events {
+      var due: [ServerID?: [TimerKind?: Int64]] = [:]
+      for event in try Self.events(seed) {
         switch event.kind {
-        case .timerSet(let id, let kind, let time): due["\(id) \(kind)"] = time
-        case .timerFired(let id, let kind): due["\(id) \(kind)"] = event.time
-        case .timerStopped(let id, let kind): due["\(id) \(kind)"] = nil
-        case .crashed(let id):
-          for kind in TimerKind.allCases { due["\(id) \(kind)"] = nil }
-        case .timerElapsed(let id, let kind, _):
-          let time = due.removeValue(forKey: "\(id) \(kind)")
-          #expect(time != nil && time! <= event.time)
+        case .timerSet, .timerStopped: due[event.server, default: [:]][event.timer] = event.due
+        case .timerFired: due[event.server, default: [:]][event.timer] = event.time
+        case .crashed: due[event.server] = nil
+        case .timerElapsed:
+          let time = due[event.server]?.removeValue(forKey: event.timer) ?? .max
+          #expect(time <= event.time)
         default: break
         }
       }
@@ -113,57 +113,41 @@ import Traces
   @Test func `votes of an election long over still arrive`() throws {
     var stale = 0
     for seed in 0..<20 as Range<UInt64> {
-      var terms: [ServerID: Term] = [:]
-      for event in try Self.outcome(seed).events {
-        switch event.kind {
-        case .changed(let id, _, let after), .called(let id, _, _, let after):
-          terms[id] = after.currentTerm
-        case .delivered(let envelope):
-          if envelope.message.base is RequestVote.Reply, let request = envelope.request,
-            request.term < terms[envelope.to] ?? 0
-          {
-            stale += 1
-          }
-        default: break
-        }
+      var terms: [ServerID?: Term] = [:]
+      for event in try Self.events(seed) {
+        if let after = event.after { terms[event.server] = after.term }
+        guard event.kind == .delivered, let reply = event.message?.base as? RequestVote.Reply
+        else { continue }
+        if reply.term < terms[event.server] ?? 0 { stale += 1 }
       }
     }
     #expect(stale > 0)
   }
 
   @Test func `election timeouts are drawn anew at each restart`() throws {
-    var drawn: Set<Duration> = []
-    for event in try Self.outcome(1).events {
-      if case .timerSet(_, .election, let due) = event.kind {
-        drawn.insert(due - event.time)
-        #expect((.milliseconds(150) ... .milliseconds(300)).contains(due - event.time))
-      }
-    }
+    let set = try Self.events(1).filter { $0.kind == .timerSet && $0.timer == .election }
+    let drawn = Set(set.map { ($0.due ?? 0) - $0.time })
+    #expect(drawn.allSatisfy { (150_000_000...300_000_000).contains($0) })
     #expect(drawn.count > 50)
   }
 
   @Test func `the network loses, repeats, delays and reorders`() throws {
-    var sent: [Int: Duration] = [:]
-    var losses: Set<Loss> = []
-    var isRepeated = false
-    var isSlow = false
-    var isReordered = false
-    var latest: [String: Int] = [:]
-    for event in try Self.outcome(3).events {
-      switch event.kind {
-      case .sent(let envelope): sent[envelope.number] = event.time
-      case .duplicated: isRepeated = true
-      case .lost(_, let loss): losses.insert(loss)
-      case .delivered(let envelope):
-        let way = "\(envelope.from) \(envelope.to)"
-        isSlow = isSlow || event.time - (sent[envelope.number] ?? event.time) > .milliseconds(300)
-        isReordered = isReordered || envelope.number < latest[way] ?? 0
-        latest[way] = max(latest[way] ?? 0, envelope.number)
-      default: break
-      }
+    let events = try Self.events(3)
+    var sent: [Int: Int64] = [:]
+    var (isSlow, isReordered) = (false, false)
+    var latest: [[ServerID?]: Int] = [:]
+    for event in events {
+      guard let number = event.number else { continue }
+      if event.kind == .sent { sent[number] = event.time }
+      guard event.kind == .delivered, let start = sent[number] else { continue }
+      let way = [event.peer, event.server]
+      isSlow = isSlow || event.time - start > 300_000_000
+      isReordered = isReordered || number < latest[way] ?? 0
+      latest[way] = max(latest[way] ?? 0, number)
     }
-    #expect(isRepeated && isSlow && isReordered)
-    #expect(losses.isSuperset(of: [.dropped, .cut, .down, .unawaited]))
+    #expect(events.contains { $0.kind == .duplicated } && isSlow && isReordered)
+    let losses = Set(events.filter { $0.kind == .lost }.map(\.word))
+    #expect(losses.isSuperset(of: ["dropped", "cut", "down", "unawaited"]))
   }
 
   @Test func `a client's answer comes after the save`() throws {

@@ -1,6 +1,6 @@
-import Clusters
 import Contracts
 import Raft
+import RaftLab
 import Simulator
 import Testing
 

@@ -1,21 +1,20 @@
-import Clusters
 import Contracts
+import Lab
 import Raft
-import Simulator
+import RaftLab
 import Testing
-import Traces
 
 @testable import Simulator
 
 /// The same seed gives the same run, and a run costs no more than what it keeps.
 @Suite struct ClusterReplayTests {
   private func run(
-    _ members: [ClusterMember] = sketches(5), seed: UInt64, keeping: TraceKeeping = .all,
+    _ members: [ClusterMember] = sketches(5), seed: UInt64, isTraced: Bool = true,
     seconds: Int = 5
   ) throws -> ClusterOutcome {
     var options = ClusterOptions()
     options.conditions = .rough
-    options.trace = keeping
+    options.isTraced = isTraced
     return try ClusterRun(
       members, seed: seed,
       plan: .seeded(seed, servers: members.count, until: .seconds(seconds - 1)),
@@ -32,7 +31,7 @@ import Traces
     func play() throws -> ClusterOutcome {
       var options = ClusterOptions()
       options.conditions = .rough
-      options.trace = .all
+      options.isTraced = true
       let end = Duration.seconds(3)
       return try ClusterRun(
         replicas(5), seed: 6, plan: .seeded(6, servers: 5, until: end), duration: end,
@@ -46,10 +45,10 @@ import Traces
   }
 
   @Test func `a message that is lost leaves chance as it was for all others`() throws {
-    func events(losing lost: Set<Int>) throws -> [ClusterEvent] {
+    func events(losing lost: Set<Int>) throws -> [Trace.Event] {
       var options = ClusterOptions()
       options.conditions = .rough
-      options.trace = .all
+      options.isTraced = true
       options.lostMessages = lost
       return try ClusterRun(sketches(5), seed: 3, duration: .seconds(1), options: options)
         .outcome().events
@@ -73,18 +72,11 @@ import Traces
   @Test func `a run that keeps no trace takes the same course`() throws {
     for seed in 0..<10 as Range<UInt64> {
       let told = try run(seed: seed)
-      let silent = try run(seed: seed, keeping: .off)
+      let silent = try run(seed: seed, isTraced: false)
       #expect(silent.events.isEmpty)
       #expect(silent.liveness == told.liveness)
       #expect(silent.steps == told.steps)
     }
-  }
-
-  @Test func `the last events are kept, and not many more`() throws {
-    let all = try run(seed: 8).events
-    let last = try run(seed: 8, keeping: .last(100)).events
-    #expect((100..<200).contains(last.count))
-    #expect(Array(all.suffix(last.count)) == last)
   }
 
   @Test func `servers of several kinds elect together`() throws {
@@ -133,13 +125,13 @@ private final class Weakly: @unchecked Sendable {
   init(_ cluster: Cluster) { self.cluster = cluster }
 }
 
-extension ClusterEvent {
+extension Trace.Event {
   /// The number of the message that arrives.
   fileprivate var arrival: Int? {
-    if case .delivered(let envelope) = kind { envelope.number } else { nil }
+    kind == .delivered ? number : nil
   }
 
   fileprivate func isLost(_ number: Int) -> Bool {
-    if case .lost(let envelope, .dropped) = kind { envelope.number == number } else { false }
+    word == "dropped" && self.number == number
   }
 }

@@ -1,6 +1,7 @@
-import Clusters
 import Contracts
+import Lab
 import Raft
+import RaftLab
 import Simulator
 import Testing
 
@@ -12,7 +13,7 @@ import Testing
     -> [String]
   {
     var options = ClusterOptions()
-    options.trace = .all
+    options.isTraced = true
     let outcome = try ClusterRun(
       sketches(count), seed: seed, plan: FaultPlan(script), duration: duration, options: options
     ).outcome()
@@ -59,7 +60,7 @@ import Testing
 
   @Test func `a long sentence goes on below its beginning`() {
     let misuse = Misuse(server: 3, kind: .flood(count: 2_000), time: .milliseconds(1_204))
-    let event = ClusterEvent(time: .milliseconds(1_204), kind: .misuse(misuse))
+    let event = Trace.Event(at: 1_204_000_000, .misuse, 3) { $0.sentence = misuse.sentence }
     #expect(
       ClusterStory.lines([event], width: 40) == [
         " 1.204 s  S3 sent more than 2000", "          messages within a second, and",

@@ -1,6 +1,6 @@
-import Clusters
 import Contracts
 import Raft
+import RaftLab
 import Simulator
 import Testing
 
@@ -14,7 +14,7 @@ func sketches(_ count: Int) -> [ClusterMember] {
   @Test(arguments: 1...5)
   func `a cluster of any size elects a leader, and keeps it`(_ count: Int) throws {
     var options = ClusterOptions()
-    options.trace = .all
+    options.isTraced = true
     let outcome = try ClusterRun(
       sketches(count), seed: 7, duration: .seconds(10), options: options
     ).outcome()

@@ -1,5 +1,5 @@
-import Clusters
 import Contracts
+import RaftLab
 import Testing
 
 /// The search beside one that simply tries every order, and under load.

@@ -1,9 +1,9 @@
-import Clusters
 import Contracts
 import Foundation
+import Lab
+import RaftLab
 import Simulator
 import Testing
-import Traces
 
 /// An operation of client `client` on the key "x", or on `key`.
 func operation(

@@ -1,6 +1,7 @@
-import Clusters
 import Contracts
+import Lab
 import Raft
+import RaftLab
 import Simulator
 import Testing
 
@@ -12,7 +13,7 @@ import Testing
     _ count: Int, seed: UInt64, _ body: @escaping @Sendable (Cluster) async throws -> Void
   ) throws -> ClusterOutcome {
     var options = ClusterOptions()
-    options.trace = .all
+    options.isTraced = true
     return try ClusterRun(replicas(count), seed: seed, duration: .zero, options: options)
       .outcome(body)
   }
@@ -72,7 +73,7 @@ import Testing
 
   @Test func `snapshots that are taken, sent and installed`() throws {
     var options = ClusterOptions()
-    options.trace = .all
+    options.isTraced = true
     let outcome = try ClusterRun(
       Array(repeating: .server(NodeWith<TakesSnapshots>.self), count: 3), seed: 7, duration: .zero,
       options: options

@@ -5,7 +5,7 @@ import Testing
 /// The same schedule gives the same run; another seed gives another.
 @Suite struct ReplayTests {
   @Test func `one seed gives one trace, however often`() throws {
-    var traces: Set<[TraceEvent]> = []
+    var traces: Set<[TaskNote]> = []
     for _ in 0..<200 {
       let simulation = Simulation(schedule: .seeded(42))
       try simulation.run(everything)
@@ -37,7 +37,7 @@ import Testing
     let alone = Simulation(schedule: .seeded(9))
     try alone.run(everything)
     let trace = alone.trace
-    await withTaskGroup(of: [TraceEvent].self) { group in
+    await withTaskGroup(of: [TaskNote].self) { group in
       for _ in 0..<8 {
         group.addTask {
           let simulation = Simulation(schedule: .seeded(9))

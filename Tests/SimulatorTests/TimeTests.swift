@@ -94,7 +94,7 @@ import Testing
       try await simulation.clock.sleep(for: .seconds(1))
     }
     #expect(sleeper.wasCancelled.withLock { $0 })
-    #expect(simulation.trace == [TraceEvent(time: .zero, lane: "body", text: "begins")])
+    #expect(simulation.trace == [TaskNote(time: .zero, lane: "body", text: "begins")])
   }
 }
 

@@ -1,10 +1,9 @@
-import Clusters
 import Contracts
-import Grading
+import Lab
 import Raft
+import RaftLab
 import Simulator
 import Testing
-import Traces
 
 @testable import Habits
 
@@ -14,14 +13,14 @@ private func run(
 ) throws -> (trace: Trace, broken: InvariantBroken?) {
   var options = ClusterOptions()
   options.conditions = .rough
-  options.trace = .all
+  options.isTraced = true
   let end = Duration.seconds(4)
   let outcome = try ClusterRun(
     Array(repeating: .server(kind), count: count), seed: seed,
     plan: .seeded(seed, servers: count, until: end), duration: .zero, options: options
   ).outcome { await load($0, until: end) }
   let header = Trace.Header(chapter: 4, servers: count, seed: seed, scenario: "test")
-  return (Trace(outcome.events, header: header), outcome.broken.first)
+  return (Trace(header: header, events: outcome.events), outcome.broken.first)
 }
 
 /// The trace of the first run that breaks the invariant called `name`, and the breach in it.

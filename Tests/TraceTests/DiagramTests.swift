@@ -1,6 +1,6 @@
+import Lab
 import Raft
 import Testing
-import Traces
 
 @Suite struct DiagramTests {
   private func state(_ term: Term, _ role: Role, last: LogIndex = 0) -> Trace.State {

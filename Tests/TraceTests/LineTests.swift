@@ -1,7 +1,7 @@
 import Foundation
+import Lab
 import Raft
 import Testing
-import Traces
 
 /// Traces as files, and the ends of them.
 @Suite struct LineTests {

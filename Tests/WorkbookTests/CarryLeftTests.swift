@@ -1,5 +1,5 @@
 import Foundation
-import Grading
+import Lab
 import Testing
 
 @testable import Commands

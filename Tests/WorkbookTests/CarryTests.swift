@@ -1,6 +1,6 @@
 import Curriculum
 import Foundation
-import Grading
+import Lab
 import Testing
 
 @testable import Commands

@@ -1,5 +1,5 @@
 import Curriculum
-import Grading
+import Lab
 import Testing
 
 @testable import Commands

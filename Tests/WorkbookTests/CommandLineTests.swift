@@ -1,6 +1,6 @@
 import Curriculum
 import Foundation
-import Grading
+import Lab
 import Testing
 
 @testable import Commands
@@ -118,14 +118,14 @@ import Testing
     let folder = try Folder()
     defer { folder.remove() }
     for line in ["help", "--help", "-h"] { #expect(await folder.type(line) == 0) }
-    for command in Command.all where !command.name.isEmpty {
+    for command in Subcommand.all where !command.name.isEmpty {
       #expect(folder.output.text.contains("\n  \(command.name) "))
       #expect(folder.output.text.contains(command.summary))
     }
     #expect(folder.errors.text == "")
   }
 
-  @Test(arguments: Command.all.map(\.name).filter { !$0.isEmpty })
+  @Test(arguments: Subcommand.all.map(\.name).filter { !$0.isEmpty })
   func `every command explains itself`(_ name: String) async throws {
     for line in ["help \(name)", "\(name) --help", "\(name) -h", "--help \(name)"] {
       let folder = try Folder()
@@ -138,8 +138,8 @@ import Testing
   }
 
   @Test func `a help text fits a narrow screen`() throws {
-    let help = Help(commands: Command.all, style: Style(width: 40, isColoured: false))
-    for command in Command.all {
+    let help = Help(commands: Subcommand.all, style: Style(width: 40, isColoured: false))
+    for command in Subcommand.all {
       for line in help.text(of: command) + help.overview {
         #expect(line.count <= 40, "\(line)")
       }
@@ -147,7 +147,7 @@ import Testing
   }
 
   @Test func `a value stands after a space or after an equals sign`() throws {
-    let command = try #require(Command.all.first { $0.name == "hint" })
+    let command = try #require(Subcommand.all.first { $0.name == "hint" })
     let spaced = try Arguments(["1.1", "--level", "2"], for: command)
     let joined = try Arguments(["--level=2", "1.1"], for: command)
     #expect(spaced == joined)
@@ -159,7 +159,7 @@ import Testing
     ("chekc", "check"), ("hnit", "hint"), ("rest", "reset"), ("dif", "diff"), ("wacth", "watch"),
   ])
   func `a suggestion forgives two letters`(_ word: String, _ meant: String) {
-    #expect(word.nearest(among: Command.all.map(\.name) + ["help"]) == meant)
+    #expect(word.nearest(among: Subcommand.all.map(\.name) + ["help"]) == meant)
   }
 
   @Test func `a suggestion does not guess`() {

@@ -1,5 +1,5 @@
 import Curriculum
-import Grading
+import Lab
 import Testing
 
 @testable import Commands
@@ -45,7 +45,7 @@ import Testing
   @Test func `what a chapter is judged with has a fingerprint, and no more than that`() throws {
     let folder = try Folder()
     defer { folder.remove() }
-    try folder.write("let one = 1", to: "Sources/Grading/One.swift")
+    try folder.write("let one = 1", to: "Sources/Lab/One.swift")
     try folder.write("## Mutants\n", to: "Tests/Mutants/01-Tasks.md")
     let (tasks, counter) = (Curriculum.chapters[0], Curriculum.chapters[1])
     func fingerprints() throws -> [String] {
@@ -65,7 +65,7 @@ import Testing
       let new = try fingerprints()
       #expect(new[0] != old[0] && new[1] == old[1], "\(path)")
     }
-    try folder.write("let one = 2", to: "Sources/Grading/One.swift")
+    try folder.write("let one = 2", to: "Sources/Lab/One.swift")
     let after = try fingerprints()
     #expect(after[0] != before[0] && after[1] != before[1])
   }

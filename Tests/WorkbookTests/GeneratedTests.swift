@@ -1,6 +1,6 @@
 import Curriculum
 import Foundation
-import Grading
+import Lab
 import Testing
 
 @testable import Commands
@@ -138,12 +138,12 @@ import Testing
 
   @Test func `a sample depends on its seed and keeps the order`() throws {
     let all = try GeneratedMutant.all(of: tasks, solution: Folder.solution(of: tasks))
-    let drawn = Sample(count: 10, seed: 7).drawn(from: all).map(\.id)
+    let drawn = EntrySample(count: 10, seed: 7).drawn(from: all).map(\.id)
     #expect(drawn.count == 10)
-    #expect(drawn == Sample(count: 10, seed: 7).drawn(from: all).map(\.id))
-    #expect(drawn != Sample(count: 10, seed: 8).drawn(from: all).map(\.id))
+    #expect(drawn == EntrySample(count: 10, seed: 7).drawn(from: all).map(\.id))
+    #expect(drawn != EntrySample(count: 10, seed: 8).drawn(from: all).map(\.id))
     #expect(drawn == all.map(\.id).filter(drawn.contains))
-    #expect(Sample(count: 1_000, seed: 1).drawn(from: all).count == all.count)
+    #expect(EntrySample(count: 1_000, seed: 1).drawn(from: all).count == all.count)
   }
 
   @Test func `every mutant that is listed as right is one that is made`() throws {

@@ -1,8 +1,7 @@
 import Curriculum
 import Foundation
-import Grading
+import Lab
 import Testing
-import Traces
 
 @testable import Commands
 @testable import tools

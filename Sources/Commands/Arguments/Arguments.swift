@@ -1,5 +1,5 @@
 internal import Curriculum
-package import Grading
+package import Lab
 
 /// The words after a command, sorted into places, flags and values.
 package struct Arguments: Hashable {
@@ -10,7 +10,7 @@ package struct Arguments: Hashable {
 
   /// - Throws: `UsageError` for an option that the command does not have, a value that is missing,
   ///   or a word too many.
-  init(_ words: [String], for command: Command) throws {
+  init(_ words: [String], for command: Subcommand) throws {
     self.command = command.name
     var rest = words[...]
     while let word = rest.popFirst() {
@@ -41,7 +41,7 @@ package struct Arguments: Hashable {
     }
   }
 
-  private static func unknown(_ option: String, in command: Command) -> UsageError {
+  private static func unknown(_ option: String, in command: Subcommand) -> UsageError {
     let known = command.options.map(\.name) + ["--help"]
     let name = command.name.isEmpty ? "The board" : "'\(command.name)'"
     return UsageError(

@@ -1,19 +1,19 @@
 internal import Curriculum
-package import Grading
+package import Lab
 
 // Options that several commands have.
 
-extension Command.Option {
-  static let solution = Command.Option(
+extension Subcommand.Option {
+  static let solution = Subcommand.Option(
     "--solution", nil, "the reference instead of your file")
-  static let json = Command.Option(
+  static let json = Subcommand.Option(
     "--json", nil, "write one JSON object, for a program, and nothing else")
   /// For commands that can show a learner's code to a mentor.
-  static let learner = Command.Option(
+  static let learner = Subcommand.Option(
     "--of", "DIR", "the code in a learner's copy of the workbook, which is only read")
 
   /// - Parameter chapters: those whose servers the command can run.
-  static func chapter(of chapters: [Chapter], _ more: String = "") -> Command.Option {
+  static func chapter(of chapters: [Chapter], _ more: String = "") -> Subcommand.Option {
     .init(
       "--chapter", "N",
       "\(chapters.numbers), and \(Chapter.usual) if you do not say" + more)
@@ -34,9 +34,9 @@ extension Arguments {
   }
 }
 
-extension [Command.Option] {
+extension [Subcommand.Option] {
   /// Where `cluster`, `finale` and `soak` write what happened.
-  static let records: [Command.Option] = [
+  static let records: [Subcommand.Option] = [
     .init("--trace", "FILE", "write every event as a line of JSON, when it is over"),
     .init("--html", "FILE", "draw the last 50,000 events on a page for a browser, likewise"),
   ]

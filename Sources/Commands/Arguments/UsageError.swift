@@ -12,13 +12,6 @@ package struct UsageError: Error, Hashable {
   /// The message, and where to read on.
   var text: String {
     let topic = command.flatMap { $0.isEmpty ? nil : " \($0)" } ?? ""
-    return "\(message)\n  \(Command.line("help"))\(topic)"
+    return "\(message)\n  \(Subcommand.line("help"))\(topic)"
   }
-}
-
-/// Something that stands in the way, in a sentence. Exit code 1.
-package struct Trouble: Error, Hashable, CustomStringConvertible {
-  package let description: String
-
-  package init(_ description: String) { self.description = description }
 }

@@ -1,4 +1,4 @@
-internal import Grading
+internal import Lab
 
 /// Finds the function in which a `{` or a `}` is missing.
 ///

@@ -1,4 +1,4 @@
-internal import Grading
+internal import Lab
 
 /// What a chapter asks of `State`, and does not find.
 ///
@@ -84,7 +84,7 @@ struct BrokenContract {
 
   private func missing(_ name: String) -> String {
     "\(name) is missing, which chapter \(chapter.number) asks for. "
-      + "`\(Command.line("diff \(chapter.number)"))` shows how it begins."
+      + "`\(Subcommand.line("diff \(chapter.number)"))` shows how it begins."
   }
 
   private static func sentence(about candidate: Candidate, wanted: String) -> String {

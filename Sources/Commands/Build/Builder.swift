@@ -1,4 +1,5 @@
 package import Foundation
+internal import Lab
 internal import Platform
 internal import Synchronization
 

@@ -1,5 +1,5 @@
 internal import Foundation
-internal import Grading
+internal import Lab
 
 /// Why a chapter cannot be graded.
 enum ChapterProblem: Error, Hashable, Sendable {
@@ -45,7 +45,7 @@ enum ChapterProblem: Error, Hashable, Sendable {
     switch self {
     case .missing(let path), .empty(let path):
       let state = self == .missing(path) ? "missing" : "empty"
-      return "\(path) is \(state). `\(Command.line(remedy(for: chapter)))` puts "
+      return "\(path) is \(state). `\(Subcommand.line(remedy(for: chapter)))` puts "
         + "\(path == chapter.statePath ? "the skeleton" : "it") there."
     case .renamed(let path):
       return "\(chapter.statePath) is missing, and \(path) declares `State`. Give that file its "

@@ -1,4 +1,4 @@
-internal import Grading
+internal import Lab
 
 /// An error of the compiler's, in its words or, where those mislead, in the workbook's.
 struct CompileError: Hashable, Sendable {

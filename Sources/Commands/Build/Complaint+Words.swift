@@ -1,4 +1,4 @@
-internal import Grading
+internal import Lab
 
 /// Words and signs of other languages, and names.
 extension Complaint {

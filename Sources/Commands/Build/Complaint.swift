@@ -1,4 +1,4 @@
-internal import Grading
+internal import Lab
 
 /// An error of the compiler's, with what is needed to explain it.
 ///

@@ -1,5 +1,5 @@
 internal import Foundation
-internal import Grading
+internal import Lab
 
 extension Surroundings {
   /// The Swift files of a folder of the workbook, by their paths, in order.

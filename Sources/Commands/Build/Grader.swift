@@ -1,6 +1,6 @@
 internal import Curriculum
 package import Foundation
-package import Grading
+package import Lab
 internal import Synchronization
 
 /// What came of grading a chapter.

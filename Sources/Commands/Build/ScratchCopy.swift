@@ -1,5 +1,5 @@
 internal import Foundation
-internal import Grading
+internal import Lab
 internal import Platform
 
 /// A copy of the workbook, kept between runs, in which learners' code is built and run.

@@ -1,4 +1,4 @@
-internal import Grading
+internal import Lab
 
 /// A place in a learner's file, with what stands around it.
 struct SourcePoint {

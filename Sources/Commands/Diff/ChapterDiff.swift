@@ -1,4 +1,4 @@
-internal import Grading
+internal import Lab
 
 /// A learner's file beside the solution, step by step.
 struct ChapterDiff {

@@ -1,5 +1,5 @@
 internal import Curriculum
-internal import Grading
+internal import Lab
 
 /// The file with an earlier chapter's functions: which of them are not the solved ones.
 struct InheritedDiff {

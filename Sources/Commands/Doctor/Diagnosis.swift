@@ -1,5 +1,5 @@
 internal import Foundation
-internal import Grading
+internal import Lab
 
 /// What `doctor` has found out about one thing.
 struct Diagnosis: Hashable, Sendable {

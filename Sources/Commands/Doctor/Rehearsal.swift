@@ -1,6 +1,6 @@
 internal import Curriculum
 internal import Foundation
-internal import Grading
+internal import Lab
 internal import Platform
 
 /// Tries what a learner will do, in a copy of the workbook: grade what is right, and what is wrong.

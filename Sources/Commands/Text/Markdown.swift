@@ -1,4 +1,4 @@
-internal import Grading
+internal import Lab
 
 /// A few paragraphs of Markdown, set for a screen: prose is wrapped, code stays as it is.
 struct Markdown {

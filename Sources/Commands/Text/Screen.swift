@@ -1,4 +1,4 @@
-package import Grading
+package import Lab
 internal import Platform
 internal import Synchronization
 

@@ -1,19 +1,4 @@
-package import Grading
-
-extension String {
-  /// What is seen of it: colours take no room.
-  fileprivate var visible: String { replacing(#/\x{1B}\[[0-9;]*m/#, with: "") }
-
-  private func blanks(to width: Int) -> String {
-    String(repeating: " ", count: max(0, width - visible.count))
-  }
-
-  /// At the left of a column that is so wide.
-  package func padded(to width: Int) -> String { self + blanks(to: width) }
-
-  /// At the right of a column that is so wide, as numbers stand.
-  package func rightAligned(to width: Int) -> String { blanks(to: width) + self }
-}
+package import Lab
 
 extension Style {
   /// A line as it is where it fits, colours not counted, and else in several.
@@ -34,7 +19,7 @@ extension Style {
   /// Two columns; where they do not fit side by side, the text stands below its word.
   ///
   /// - Parameter least: how wide the first one is at least.
-  package func table(_ entries: [Command.Line], width least: Int = 0) -> [String] {
+  package func table(_ entries: [Subcommand.Line], width least: Int = 0) -> [String] {
     let column = max(least, entries.map(\.head.count).max() ?? 0) + 5
     return entries.flatMap { entry in
       column + 24 > width
@@ -46,14 +31,14 @@ extension Style {
   /// What a command needs to go on with the code of the learner that is shown.
   private func ending(of command: String) -> String {
     guard let learner else { return "" }
-    let command = Command.all.first { $0.name == command.prefix { $0 != " " } }
-    let isForLearners = command?.options.contains { $0.name == Command.Option.learner.name }
-    return isForLearners == true ? " \(Command.Option.learner.name) \(learner)" : ""
+    let command = Subcommand.all.first { $0.name == command.prefix { $0 != " " } }
+    let isForLearners = command?.options.contains { $0.name == Subcommand.Option.learner.name }
+    return isForLearners == true ? " \(Subcommand.Option.learner.name) \(learner)" : ""
   }
 
   /// A sentence, and below it commands with what they are for.
   package func advice(_ sentence: String, then commands: [(String, String)]) -> [String] {
-    let lines = commands.map { (Command.line($0.0 + ending(of: $0.0)), $0.1) }
+    let lines = commands.map { (Subcommand.line($0.0 + ending(of: $0.0)), $0.1) }
     let width = lines.map(\.0.count).max() ?? 0
     return wrapped(sentence, indent: 0)
       + lines.flatMap { line, text -> [String] in

@@ -1,5 +1,5 @@
 internal import Foundation
-internal import Grading
+internal import Lab
 
 /// A line for each learner, and a mark for each step: what a whole room may see.
 struct WallBoard {

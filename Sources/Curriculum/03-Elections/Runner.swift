@@ -1,7 +1,7 @@
 internal import Chapter03
 internal import Contracts
 internal import Curriculum03
-internal import Hosting
+internal import Live
 internal import Running
 internal import Solution03
 

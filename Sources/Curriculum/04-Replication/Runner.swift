@@ -1,7 +1,7 @@
 internal import Chapter04
 internal import Contracts
 internal import Curriculum04
-internal import Hosting
+internal import Live
 internal import Running
 internal import Solution04
 

@@ -1,7 +1,7 @@
 internal import Chapter05
 internal import Contracts
 internal import Curriculum05
-internal import Hosting
+internal import Live
 internal import Running
 internal import Solution05
 

@@ -1,7 +1,7 @@
 internal import Chapter06
 internal import Contracts
 internal import Curriculum06
-internal import Hosting
+internal import Live
 internal import Running
 internal import Solution06
 

@@ -1,7 +1,7 @@
 internal import Chapter07
 internal import Contracts
 internal import Curriculum07
-internal import Hosting
+internal import Live
 internal import Running
 internal import Solution07
 

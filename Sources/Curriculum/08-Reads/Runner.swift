@@ -1,7 +1,7 @@
 internal import Chapter08
 internal import Contracts
 internal import Curriculum08
-internal import Hosting
+internal import Live
 internal import Running
 internal import Solution08
 

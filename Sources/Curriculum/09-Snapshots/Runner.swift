@@ -1,7 +1,7 @@
 internal import Chapter09
 internal import Contracts
 internal import Curriculum09
-internal import Hosting
+internal import Live
 internal import Running
 internal import Solution09
 

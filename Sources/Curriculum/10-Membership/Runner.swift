@@ -1,7 +1,7 @@
 internal import Chapter10
 internal import Contracts
 internal import Curriculum10
-internal import Hosting
+internal import Live
 internal import Running
 internal import Solution10
 

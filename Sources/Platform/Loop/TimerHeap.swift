@@ -17,10 +17,10 @@ struct TimerHeap {
   mutating func add(due: Int64, _ body: @escaping () -> Void) {
     count += 1
     entries.append(Entry(due: due, number: count, body: body))
-    var place = entries.count - 1
-    while place > 0, entries[place].isBefore(entries[(place - 1) / 2]) {
-      entries.swapAt(place, (place - 1) / 2)
-      place = (place - 1) / 2
+    var index = entries.count - 1
+    while index > 0, entries[index].isBefore(entries[(index - 1) / 2]) {
+      entries.swapAt(index, (index - 1) / 2)
+      index = (index - 1) / 2
     }
   }
 
@@ -37,14 +37,14 @@ struct TimerHeap {
   private mutating func removeFirst() {
     entries.swapAt(0, entries.count - 1)
     entries.removeLast()
-    var place = 0
+    var index = 0
     while true {
-      let children = (2 * place + 1)..<min(2 * place + 3, max(entries.count, 2 * place + 1))
+      let children = (2 * index + 1)..<min(2 * index + 3, max(entries.count, 2 * index + 1))
       guard let least = children.min(by: { entries[$0].isBefore(entries[$1]) }),
-        entries[least].isBefore(entries[place])
+        entries[least].isBefore(entries[index])
       else { return }
-      entries.swapAt(place, least)
-      place = least
+      entries.swapAt(index, least)
+      index = least
     }
   }
 }

@@ -1,7 +1,7 @@
 internal import Commands
 internal import Curriculum
 internal import Foundation
-internal import Grading
+internal import Lab
 internal import Platform
 
 /// The measurements behind `bench`.

@@ -1,5 +1,5 @@
 internal import Commands
-internal import Grading
+internal import Lab
 internal import Platform
 
 /// Figures, and the machine and the build that they are of.

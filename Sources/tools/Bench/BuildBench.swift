@@ -1,7 +1,7 @@
 internal import Commands
 internal import Curriculum
 internal import Foundation
-internal import Grading
+internal import Lab
 internal import Platform
 
 /// How long learners wait who have just cloned the workbook, and then each time that they save.

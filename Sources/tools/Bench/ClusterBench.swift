@@ -1,4 +1,4 @@
-internal import Grading
+internal import Lab
 
 /// What the references' clusters cost in the simulator.
 extension Bench {

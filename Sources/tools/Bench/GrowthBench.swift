@@ -1,4 +1,5 @@
 internal import Commands
+internal import Lab
 internal import Simulator
 
 /// How the work grows: with servers, commands, seeds, and tasks that race.

@@ -1,5 +1,6 @@
 internal import Commands
 internal import Foundation
+internal import Lab
 internal import Platform
 
 /// What the page of a long run costs.

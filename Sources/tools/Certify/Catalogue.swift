@@ -1,7 +1,7 @@
 internal import Commands
 internal import Curriculum
 internal import Foundation
-internal import Grading
+internal import Lab
 
 /// A chapter's known mistakes and right answers, read from Markdown:
 ///

@@ -1,6 +1,6 @@
 internal import Commands
 internal import Foundation
-internal import Grading
+internal import Lab
 internal import Platform
 
 /// Grades mistakes and variants as if each were a learner's file.

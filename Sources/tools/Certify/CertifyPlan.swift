@@ -1,6 +1,6 @@
 internal import Commands
 internal import Foundation
-internal import Grading
+internal import Lab
 
 /// What is to be certified, read and checked before anything is built.
 struct CertifyPlan {

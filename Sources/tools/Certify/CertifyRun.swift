@@ -1,6 +1,6 @@
 internal import Commands
 internal import Curriculum
-internal import Grading
+internal import Lab
 
 extension Tools {
   static func certify(

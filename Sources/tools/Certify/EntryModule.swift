@@ -1,6 +1,6 @@
 internal import Commands
 internal import Foundation
-internal import Grading
+internal import Lab
 internal import Platform
 
 /// A chapter's mistakes and variants as types of one module, so that one build serves them all.

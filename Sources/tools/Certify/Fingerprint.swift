@@ -1,7 +1,7 @@
 internal import Commands
 internal import Curriculum
 internal import Foundation
-internal import Grading
+internal import Lab
 
 /// A number that depends on every byte of what was added (FNV-1a), and on nothing else: the same on
 /// every machine.
@@ -21,11 +21,7 @@ struct Fingerprint {
 
 extension Chapter {
   /// The folders that the graders of all chapters are made of.
-  private static let graders = [
-    "Contracts", "Grading", "Platform", "Raft", "Simulator", "Traces",
-  ]
-  /// Those that only some chapters import.
-  private static let clusterGraders = ["Clusters", "RaftGrading"]
+  private static let graders = ["Contracts", "Lab", "Platform", "Raft", "Simulator"]
 
   /// The fingerprint of what its mistakes and variants are judged with: the graders, its solution
   /// and its entries.
@@ -37,8 +33,7 @@ extension Chapter {
     // Chapter 4 asks for some of chapter 3 again.
     own += try Curriculum.chapters.filter { $0 != self && own.import("Curriculum\($0.digits)") }
       .flatMap { try sources("Curriculum/\($0.folder)") }
-    let clusterGraders = Self.clusterGraders.filter { own.import($0) }
-    let shared = try (Self.graders + clusterGraders).flatMap(sources)
+    let shared = try (Self.graders + (own.import("RaftLab") ? ["RaftLab"] : [])).flatMap(sources)
     // What only other chapters ask of their servers cannot change a verdict here.
     let asked = shared.contracts(namedIn: own)
     let judged = try ["Solutions", "Tests/Mutants"].flatMap { try surroundings.texts(below: $0) }

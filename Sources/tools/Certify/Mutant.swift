@@ -1,5 +1,5 @@
 internal import Foundation
-internal import Grading
+internal import Lab
 
 /// A wrong implementation that must be refused, or a right one that must be accepted.
 struct Mutant: Hashable, Sendable {

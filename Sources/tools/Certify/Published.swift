@@ -1,7 +1,7 @@
 internal import Commands
 internal import Curriculum
 internal import Foundation
-internal import Grading
+internal import Lab
 
 /// What Solutions/FIGURES.md says of the graders, step by step: which known mistakes they find,
 /// which right answers they accept, and what became of the generated mutants.
@@ -192,7 +192,7 @@ extension Published {
     _ step: Step, _ said: String, _ now: String, _ option: String, _ chapter: Chapter
   ) -> String {
     "\(Recorded.path) says of \(step.number): \(said). It should be: \(now). Type: "
-      + Command.line("certify \(chapter.number)\(option) --record")
+      + Subcommand.line("certify \(chapter.number)\(option) --record")
   }
 }
 

@@ -1,5 +1,6 @@
 internal import Commands
 internal import Foundation
+internal import Lab
 internal import Platform
 
 /// A table in Solutions/FIGURES.md that a command writes, between two markers.

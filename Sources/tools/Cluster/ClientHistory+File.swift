@@ -1,7 +1,8 @@
 internal import Commands
 internal import Contracts
 internal import Foundation
-internal import Node
+internal import Lab
+internal import Live
 internal import Simulator
 
 extension ClientHistory {

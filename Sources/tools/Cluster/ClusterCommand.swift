@@ -1,6 +1,6 @@
 internal import Commands
 internal import Contracts
-internal import Grading
+internal import Lab
 
 /// A command that is typed to a running cluster.
 enum ClusterCommand: Hashable {
@@ -36,7 +36,7 @@ enum ClusterCommand: Hashable {
   }
 
   /// Every command as it is written, and what it does.
-  static let all: [Command.Line] = [
+  static let all: [Subcommand.Line] = [
     .init("kill 3", "ends a server as `kill -9` does; `kill 3,4` and `kill leader` work as well"),
     .init("restart 3", "starts it again on what it had saved"),
     .init("pause 3", "stops it where it stands; it does not notice that time passes"),

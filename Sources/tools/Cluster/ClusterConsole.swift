@@ -1,6 +1,6 @@
 internal import Commands
 internal import Foundation
-internal import Grading
+internal import Lab
 
 /// Commands in a file.
 struct ClusterScript {

@@ -1,6 +1,7 @@
 internal import Commands
-internal import Dashboard
 internal import Foundation
+internal import Lab
+internal import Live
 
 /// The page of a running cluster in a browser: what it shows, and the commands that it may send.
 struct ClusterPage: Sendable {

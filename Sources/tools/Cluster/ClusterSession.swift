@@ -1,8 +1,8 @@
 internal import Commands
 internal import Contracts
 internal import Foundation
-internal import Grading
-internal import RaftGrading
+internal import Lab
+internal import RaftLab
 internal import Synchronization
 
 /// Carries out what is typed to a running cluster, in a terminal or on its page.

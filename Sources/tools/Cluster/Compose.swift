@@ -1,8 +1,8 @@
 internal import Commands
 internal import Curriculum
 internal import Foundation
-internal import Grading
-internal import RaftGrading
+internal import Lab
+internal import RaftLab
 
 /// A Dockerfile and a compose file for a cluster in containers, as text.
 struct Compose: Hashable {

@@ -1,9 +1,9 @@
 internal import Commands
 internal import Curriculum
 internal import Foundation
-internal import Grading
+internal import Lab
 internal import Platform
-internal import RaftGrading
+internal import RaftLab
 
 extension Tools {
   static func compose(

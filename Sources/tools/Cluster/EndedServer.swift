@@ -1,6 +1,6 @@
 internal import Curriculum
 internal import Foundation
-internal import Grading
+internal import Lab
 internal import Platform
 
 /// A server that ended by itself, in a sentence.

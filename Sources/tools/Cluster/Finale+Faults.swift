@@ -1,7 +1,7 @@
 internal import Commands
 internal import Contracts
 internal import Foundation
-internal import Grading
+internal import Lab
 internal import Synchronization
 
 extension Finale {

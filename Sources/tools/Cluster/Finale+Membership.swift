@@ -1,7 +1,7 @@
 internal import Commands
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 
 /// Clients count, and one server after another is replaced.
 extension Finale {

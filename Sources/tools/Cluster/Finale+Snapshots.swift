@@ -1,5 +1,5 @@
 internal import Commands
-internal import Grading
+internal import Lab
 
 /// Servers whose logs are cut, and one that starts when its entries are in no log any more.
 extension Finale {

@@ -1,7 +1,7 @@
 internal import Commands
 internal import Contracts
 internal import Foundation
-internal import Grading
+internal import Lab
 internal import Raft
 
 /// What the finale's client asks, and what it was promised.

@@ -1,9 +1,9 @@
 internal import Commands
 internal import Contracts
 internal import Foundation
-internal import Grading
+internal import Lab
 internal import Platform
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 
 /// What was promised and did not hold, and the rule behind the promise.

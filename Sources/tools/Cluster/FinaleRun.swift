@@ -1,6 +1,6 @@
 internal import Commands
 internal import Curriculum
-internal import Grading
+internal import Lab
 internal import Synchronization
 
 extension Tools {

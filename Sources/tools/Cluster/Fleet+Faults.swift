@@ -1,8 +1,8 @@
 internal import Commands
 internal import Foundation
+internal import Lab
 internal import Platform
 internal import Synchronization
-internal import Traces
 
 /// The faults that can be done to servers.
 extension Fleet {

@@ -1,8 +1,8 @@
 internal import Commands
 internal import Contracts
 internal import Foundation
-internal import Grading
-internal import Node
+internal import Lab
+internal import Live
 internal import Synchronization
 
 /// Servers that come and go, in chapter 10.

@@ -1,10 +1,9 @@
 internal import Commands
 internal import Foundation
-internal import Grading
+internal import Lab
 internal import Platform
-internal import RaftGrading
+internal import RaftLab
 internal import Synchronization
-internal import Traces
 
 /// Servers as processes of their own on this machine, and what can be done to them.
 ///

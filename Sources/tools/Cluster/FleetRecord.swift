@@ -1,9 +1,8 @@
 internal import Commands
-internal import Dashboard
 internal import Foundation
-internal import Grading
+internal import Lab
+internal import Live
 internal import Platform
-internal import Traces
 
 /// Writes what happens in a fleet to the files that the options name: as a trace, and as a picture.
 struct FleetRecord {

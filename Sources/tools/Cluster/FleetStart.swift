@@ -1,7 +1,7 @@
 internal import Commands
 internal import Curriculum
 internal import Foundation
-internal import Grading
+internal import Lab
 internal import Synchronization
 
 /// What `cluster`, `finale` and `soak` have in common: whose servers, how many, and where.

@@ -1,10 +1,10 @@
 internal import Commands
 internal import Foundation
+internal import Lab
 internal import Platform
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Synchronization
-internal import Traces
 
 /// The trace of a fleet: each server writes what it saw, and this notes what was done to the
 /// servers.

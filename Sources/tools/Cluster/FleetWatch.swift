@@ -1,5 +1,6 @@
 internal import Commands
 internal import Foundation
+internal import Lab
 internal import Platform
 internal import Synchronization
 

@@ -2,7 +2,7 @@ internal import Commands
 internal import Contracts
 internal import Curriculum
 internal import Foundation
-internal import Grading
+internal import Lab
 internal import Platform
 
 /// What servers as processes of their own do in a second, and how soon they are back.

@@ -1,7 +1,7 @@
 internal import Commands
-internal import Dashboard
 internal import Foundation
-internal import Grading
+internal import Lab
+internal import Live
 internal import Platform
 
 /// How soon a page shows what has happened.

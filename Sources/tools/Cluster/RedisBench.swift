@@ -2,7 +2,7 @@ internal import Commands
 internal import Contracts
 internal import Curriculum
 internal import Foundation
-internal import Grading
+internal import Lab
 internal import Platform
 
 /// What `redis-benchmark` has measured: the same program for the workbook's servers and for Redis.

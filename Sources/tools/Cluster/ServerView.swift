@@ -1,5 +1,5 @@
 internal import Commands
-internal import Grading
+internal import Lab
 
 /// What is to be seen of a server from outside.
 struct ServerView: Hashable, Sendable, Encodable {

@@ -2,7 +2,7 @@ internal import Commands
 internal import Contracts
 internal import Curriculum
 internal import Foundation
-internal import Grading
+internal import Lab
 internal import Synchronization
 
 /// What snapshots save a server, and what they cost its clients (chapter 9).

@@ -1,11 +1,10 @@
-internal import Clusters
 internal import Commands
 internal import Contracts
 internal import Foundation
-internal import Grading
+internal import Lab
 internal import Platform
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 
 /// Clients at work on servers that are killed, paused, cut off and restarted; and then, whether the
 /// answers that the clients got can be true.

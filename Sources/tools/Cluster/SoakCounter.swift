@@ -1,7 +1,7 @@
 internal import Commands
 internal import Contracts
 internal import Foundation
-internal import Grading
+internal import Lab
 internal import Synchronization
 
 /// Clients that count together while servers fail: each gets the counter, and puts the next number

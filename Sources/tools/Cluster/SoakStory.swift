@@ -1,12 +1,11 @@
-internal import Clusters
 internal import Contracts
 internal import Foundation
+internal import Lab
 internal import Platform
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 internal import Synchronization
-internal import Traces
 
 /// What was done to the servers, and when: it is shown where a check of the answers fails.
 final class SoakStory: Sendable {

@@ -1,6 +1,6 @@
 internal import Contracts
 internal import Foundation
-internal import Node
+internal import Live
 internal import Platform
 
 /// A client of the replicated store, which speaks the protocol of Redis as any other client does.

@@ -1,6 +1,7 @@
 internal import Commands
-internal import Dashboard
 internal import Foundation
+internal import Lab
+internal import Live
 internal import Platform
 
 extension LivePage {

@@ -1,9 +1,9 @@
 internal import Commands
-internal import Dashboard
 internal import Foundation
-internal import Grading
+internal import Lab
+internal import Live
 internal import Platform
-internal import RaftGrading
+internal import RaftLab
 
 /// A run of a simulated cluster on a page: played again whenever its file is saved, or a person
 /// asks for another.

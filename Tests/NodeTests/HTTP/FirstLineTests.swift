@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Node
+@testable import Live
 
 /// The first line of a connection tells what it speaks.
 @Suite struct FirstLineTests {

@@ -1,6 +1,6 @@
 import Contracts
 
-@testable import Node
+@testable import Live
 
 /// What a test looks at in an answer.
 struct HTTPAnswer: Hashable {

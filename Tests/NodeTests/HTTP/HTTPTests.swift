@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Node
+@testable import Live
 
 /// As much of HTTP/1.1 as `curl` speaks, and a sentence for everything else.
 @Suite struct HTTPTests {

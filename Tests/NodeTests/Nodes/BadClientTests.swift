@@ -2,11 +2,11 @@ import Foundation
 import Raft
 import Testing
 
-@testable import Node
+@testable import Live
 
 /// Whatever clients send, they get an answer or are cut off, and other clients notice nothing.
 @Suite struct BadClientTests {
-  private func alone(_ limits: Limits = .patient) async throws -> TestCluster {
+  private func alone(_ limits: NodeLimits = .patient) async throws -> TestCluster {
     let cluster = try TestCluster.replication(1, limits)
     try cluster.start()
     try await cluster.put("x", "1")
@@ -92,7 +92,7 @@ import Testing
   }
 
   @Test func `a request that does not end is ended`() async throws {
-    var limits = Limits.patient
+    var limits = NodeLimits.patient
     limits.request = 300_000_000
     let cluster = try await alone(limits)
     let slow = try await RawClient(cluster.address(1))
@@ -103,7 +103,7 @@ import Testing
   }
 
   @Test func `a connection that is not used is ended`() async throws {
-    var limits = Limits.patient
+    var limits = NodeLimits.patient
     // Long enough for a client on a busy machine, which has to write "x" first.
     limits.idle = 3_000_000_000
     let cluster = try await alone(limits)
@@ -113,7 +113,7 @@ import Testing
   }
 
   @Test func `who reads no answers is shown out`() async throws {
-    var limits = Limits.patient
+    var limits = NodeLimits.patient
     limits.stall = 3_000_000_000
     let cluster = try await alone(limits)
     try await cluster.put("large", String(repeating: "x", count: 1 << 20))
@@ -142,7 +142,7 @@ import Testing
   }
 
   @Test func `more clients than there may be are refused`() async throws {
-    var limits = Limits.patient
+    var limits = NodeLimits.patient
     limits.clients = 2
     let cluster = try await alone(limits)
     // The connections of earlier clients may take a moment to be gone.

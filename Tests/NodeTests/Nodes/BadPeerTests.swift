@@ -3,13 +3,13 @@ import Foundation
 import Raft
 import Testing
 
-@testable import Node
+@testable import Live
 
 /// A program that connects to the servers' port is let in, refused with the reason, or cut off; and
 /// the other servers notice nothing.
 @Suite struct BadPeerTests {
   /// A cluster of two of which only S1 runs, and a connection to its port for peers.
-  private func door(_ limits: Limits = .patient) async throws -> (TestCluster, RawClient) {
+  private func door(_ limits: NodeLimits = .patient) async throws -> (TestCluster, RawClient) {
     let cluster = try TestCluster.replication(2, limits)
     try cluster.start([1])
     return (cluster, try await client(of: cluster))
@@ -126,7 +126,7 @@ import Testing
   @Test func `who connects and says nothing is shown out, and does not keep others out`()
     async throws
   {
-    var limits = Limits.patient
+    var limits = NodeLimits.patient
     limits.greeting = 300_000_000
     let (cluster, silent) = try await door(limits)
     let half = try await client(of: cluster)
@@ -137,7 +137,7 @@ import Testing
   }
 
   @Test func `more strangers than may wait are not let in`() async throws {
-    var limits = Limits.patient
+    var limits = NodeLimits.patient
     limits.strangers = 3
     let (cluster, first) = try await door(limits)
     let others = [try await client(of: cluster), try await client(of: cluster)]
@@ -164,7 +164,7 @@ import Testing
   @Test func `a peer that reads no replies is shown out, and memory stays where it was`()
     async throws
   {
-    var limits = Limits.patient
+    var limits = NodeLimits.patient
     limits.stall = 500_000_000
     limits.backlog = 10_000
     let (cluster, peer) = try await door(limits)

@@ -3,14 +3,14 @@ import Platform
 import Raft
 import Testing
 
-@testable import Node
+@testable import Live
 
 /// Clients of others go on when the leader is gone. They follow MOVED, and repeat a command after
 /// CLUSTERDOWN.
 @Suite struct FailoverTests {
   /// A leader notices soon that it is cut off, and never waits for an answer by itself.
-  private static let watchful: Limits = {
-    var limits = Limits.patient
+  private static let watchful: NodeLimits = {
+    var limits = NodeLimits.patient
     limits.silence = 500_000_000
     return limits
   }()
@@ -83,7 +83,7 @@ import Testing
     async throws
   {
     // Long enough that both commands are in the log before the leader notices.
-    var limits = Limits.patient
+    var limits = NodeLimits.patient
     limits.silence = 2_000_000_000
     limits.patienceAlone = 1_000_000
     let cluster = try await TestCluster.led(3, limits)
@@ -105,7 +105,7 @@ import Testing
   }
 
   @Test func `a command waits for the next leader where the last one has fallen`() async throws {
-    var limits = Limits.patient
+    var limits = NodeLimits.patient
     limits.election = 300_000_000_000
     let cluster = try await TestCluster.led(3, limits)
     cluster.stop(1)

@@ -2,12 +2,12 @@ import Foundation
 import Raft
 import Testing
 
-@testable import Node
+@testable import Live
 
 /// What a cluster promises holds while connections are cut and servers fall.
 @Suite struct FaultTests {
   @Test func `the majority goes on without a leader that is cut off`() async throws {
-    var limits = Limits.patient
+    var limits = NodeLimits.patient
     limits.patience = 300_000_000
     let cluster = try await TestCluster.led(3, limits)
     try await cluster.put("x", "before")
@@ -37,7 +37,7 @@ import Testing
   }
 
   @Test func `a client of a leader that falls hears "unknown"`() async throws {
-    var limits = Limits.patient
+    var limits = NodeLimits.patient
     limits.patience = 300_000_000_000
     let cluster = try await TestCluster.led(3, limits)
     let old = try await cluster.leader()

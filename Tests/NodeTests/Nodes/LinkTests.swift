@@ -3,7 +3,7 @@ import Platform
 import Raft
 import Testing
 
-@testable import Node
+@testable import Live
 
 /// What leaves for a peer that is slow to answer.
 @Suite struct LinkTests {
@@ -47,11 +47,11 @@ import Testing
     let storage = try Storage.open(settings, 9, isOwn: false) { _ in
     } onFailure: { _ in
     }
-    var limits = Limits.patient
+    var limits = NodeLimits.patient
     limits.replyDeadline = 300_000_000_000
     let world = HostWorld(
       settings: settings, limits: limits, loop: loop, storage: storage,
-      outbox: Outbox(loop, storage, nil) { _ in }, chance: Node.Chance(Chance(1)),
+      outbox: Outbox(loop, storage, nil) { _ in }, chance: Live.Chance(Chance(1)),
       traffic: Traffic(of: 1, since: 0), tracer: nil)
     return Link(to: 2, at: address, world, Notices { _ in })
   }

@@ -3,7 +3,7 @@ import Platform
 import Raft
 import Testing
 
-@testable import Node
+@testable import Live
 
 /// A node as a process of its own.
 final class NodeProcess: Sendable {

@@ -2,7 +2,7 @@ import Foundation
 import Raft
 import Testing
 
-@testable import Node
+@testable import Live
 
 /// What ran in the simulator runs on sockets, a clock and a disk.
 @Suite struct NodeTests {

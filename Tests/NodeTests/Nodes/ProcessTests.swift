@@ -3,7 +3,7 @@ import Platform
 import Raft
 import Testing
 
-@testable import Node
+@testable import Live
 
 /// Servers as processes, which can be killed.
 @Suite struct ProcessTests {

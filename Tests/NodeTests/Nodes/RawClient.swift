@@ -1,7 +1,7 @@
 import Foundation
 import Platform
 
-@testable import Node
+@testable import Live
 
 /// A connection that a test sends whatever it likes over.
 final class RawClient: @unchecked Sendable {

@@ -1,9 +1,10 @@
 import Foundation
+import Lab
 import Platform
 import Raft
 import Testing
 
-@testable import Node
+@testable import Live
 
 /// The words that a node is started with.
 @Suite struct SettingsTests {
@@ -61,7 +62,7 @@ import Testing
   @Test(arguments: wrong.indices)
   func `what is wrong is shown in a sentence`(_ number: Int) {
     let (name, value, sentence) = Self.wrong[number]
-    let problem = #expect(throws: ArgumentProblem.self) {
+    let problem = #expect(throws: Trouble.self) {
       try NodeSettings(arguments: words(name, value))
     }
     #expect(problem?.description == sentence)
@@ -78,7 +79,7 @@ import Testing
     #expect(shared?.file == file && shared?.start == 70)
     for start in ["x", "-1"] {
       #expect(
-        throws: ArgumentProblem("--trace-start: \(start) is no number of nanoseconds.")
+        throws: Trouble("--trace-start: \(start) is no number of nanoseconds.")
       ) {
         try NodeSettings(arguments: words("--trace", file.path) + ["--trace-start", start])
       }
@@ -89,11 +90,11 @@ import Testing
     for place in stride(from: 0, to: Self.all.count, by: 2) {
       var words = Self.all
       words.removeSubrange(place...place + 1)
-      #expect(throws: ArgumentProblem("\(Self.all[place]) is missing.")) {
+      #expect(throws: Trouble("\(Self.all[place]) is missing.")) {
         try NodeSettings(arguments: words)
       }
     }
-    #expect(throws: ArgumentProblem("--id lacks its value.")) {
+    #expect(throws: Trouble("--id lacks its value.")) {
       try NodeSettings(arguments: ["--id"])
     }
   }

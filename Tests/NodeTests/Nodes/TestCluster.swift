@@ -1,11 +1,11 @@
-import Clusters
 import Contracts
 import Foundation
 import Platform
 import Raft
+import RaftLab
 import Testing
 
-@testable import Node
+@testable import Live
 
 /// Something that a test has waited for long enough.
 struct TooLate: Error, CustomStringConvertible {
@@ -25,10 +25,10 @@ func eventually<Value>(
   throw TooLate(description: "\(what): not within five minutes")
 }
 
-extension Limits {
+extension NodeLimits {
   /// For a machine that is busy with other tests: what is not tried is never in the way.
-  static let patient: Limits = {
-    var limits = Limits()
+  static let patient: NodeLimits = {
+    var limits = NodeLimits()
     limits.greeting = 300_000_000_000
     limits.stall = 300_000_000_000
     limits.request = 300_000_000_000
@@ -41,16 +41,16 @@ extension Limits {
 /// Servers on loopback in this process, each with an event loop and a folder of its own.
 final class TestCluster {
   let scratch: Scratch
-  var limits: Limits
+  var limits: NodeLimits
   let ids: [ServerID]
   private(set) var settings: [ServerID: NodeSettings] = [:]
   /// What the nodes have said.
   let notices = Shared<[String]>([])
   private var running: [ServerID: (node: RaftNode, loop: EventLoop)] = [:]
-  private let begin: (NodeSettings, Limits, EventLoop, RaftNode.Listeners) throws -> RaftNode
+  private let begin: (NodeSettings, NodeLimits, EventLoop, RaftNode.Listeners) throws -> RaftNode
 
   /// Servers of chapter 4.
-  static func replication(_ servers: Int, _ limits: Limits = .patient) throws -> TestCluster {
+  static func replication(_ servers: Int, _ limits: NodeLimits = .patient) throws -> TestCluster {
     try TestCluster(servers, limits) {
       try RaftNode(
         ModelNode.self, 4, Commands(), $0, $1, $2, Chance(UInt64($0.id.number)), $3)
@@ -60,7 +60,7 @@ final class TestCluster {
   /// Servers of chapter 4 that run, led by S1 as long as the test may take: no timer runs out by
   /// itself, however busy the machine is.
   static func led(
-    _ servers: Int, _ limits: Limits = .patient, heartbeatInterval: Int = 30
+    _ servers: Int, _ limits: NodeLimits = .patient, heartbeatInterval: Int = 30
   ) async throws -> TestCluster {
     let cluster = try replication(servers, limits)
     for id in cluster.ids {
@@ -86,8 +86,8 @@ final class TestCluster {
   }
 
   private init(
-    _ servers: Int, _ limits: Limits,
-    _ begin: @escaping (NodeSettings, Limits, EventLoop, RaftNode.Listeners) throws -> RaftNode
+    _ servers: Int, _ limits: NodeLimits,
+    _ begin: @escaping (NodeSettings, NodeLimits, EventLoop, RaftNode.Listeners) throws -> RaftNode
   ) throws {
     scratch = try Scratch()
     self.limits = limits

@@ -1,10 +1,10 @@
 import Foundation
+import Lab
 import Platform
 import Raft
 import Testing
-import Traces
 
-@testable import Node
+@testable import Live
 
 /// What a node reports of its messages and of its election timer, for pages that show them.
 @Suite struct TrafficTests {

@@ -1,7 +1,7 @@
 import Contracts
 import Testing
 
-@testable import Node
+@testable import Live
 
 /// Commands of clients arrive as they were meant, whatever way they are written.
 @Suite struct CommandReaderTests {

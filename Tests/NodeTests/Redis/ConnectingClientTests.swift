@@ -1,7 +1,7 @@
 import Raft
 import Testing
 
-@testable import Node
+@testable import Live
 
 /// What clients of Redis ask when they connect, and what people type.
 @Suite struct ConnectingClientTests {

@@ -2,7 +2,7 @@ import Foundation
 import Platform
 import Testing
 
-@testable import Node
+@testable import Live
 
 /// What clients bring at once is bounded, so that a leader has time for its heartbeats.
 @Suite struct GateTests {

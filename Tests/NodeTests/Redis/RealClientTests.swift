@@ -3,7 +3,7 @@ import Platform
 import Raft
 import Testing
 
-@testable import Node
+@testable import Live
 
 /// The programs and libraries that others use with Redis, where this machine has them.
 @Suite struct RealClientTests {

@@ -3,11 +3,11 @@ import Platform
 import Raft
 import Testing
 
-@testable import Node
+@testable import Live
 
 /// Servers answer clients of Redis as a server of a Redis cluster would.
 @Suite struct RedisPortTests {
-  private func alone(_ limits: Limits = .patient) async throws -> TestCluster {
+  private func alone(_ limits: NodeLimits = .patient) async throws -> TestCluster {
     let cluster = try TestCluster.replication(1, limits)
     try cluster.start()
     try await cluster.put("x", "1")
@@ -111,7 +111,7 @@ import Testing
   }
 
   @Test func `clients with more than the server takes at once wait in line`() async throws {
-    var limits = Limits.patient
+    var limits = NodeLimits.patient
     limits.atOnce = 2
     let cluster = try await alone(limits)
     let address = cluster.address(1)
@@ -177,7 +177,7 @@ import Testing
   }
 
   @Test func `where answers wait to be read, no more commands are`() async throws {
-    var limits = Limits.patient
+    var limits = NodeLimits.patient
     limits.backlog = 10_000
     let loop = try EventLoop()
     let listener = try Listener(at: #require(SocketAddress("127.0.0.1:0")), on: loop)
@@ -226,7 +226,7 @@ import Testing
   }
 
   @Test func `a value of a megabyte is kept, whatever its bytes are`() async throws {
-    var limits = Limits.patient
+    var limits = NodeLimits.patient
     limits.replyDeadline = 30_000_000_000
     let cluster = try await TestCluster.led(3, limits)
     let client = try await RawClient(cluster.address(1))

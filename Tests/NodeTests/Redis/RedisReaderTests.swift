@@ -1,7 +1,7 @@
 import Contracts
 import Testing
 
-@testable import Node
+@testable import Live
 
 /// A value in the protocol of Redis arrives as it was sent, and what is none is refused.
 @Suite struct RedisReaderTests {

@@ -3,7 +3,7 @@ import Foundation
 import Raft
 import Testing
 
-@testable import Node
+@testable import Live
 
 /// A crash may cut the last write short; nothing else may be wrong with a log file.
 @Suite struct DamageTests {

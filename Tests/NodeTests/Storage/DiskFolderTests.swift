@@ -4,7 +4,7 @@ import Platform
 import Raft
 import Testing
 
-@testable import Node
+@testable import Live
 
 /// The folder of a server that saves by itself.
 @Suite struct DiskFolderTests {

@@ -1,7 +1,7 @@
 import Foundation
 import Raft
 
-@testable import Node
+@testable import Live
 
 /// Entries of `term` with these commands.
 func entries(_ term: Int, _ commands: String...) -> [LogEntry] {

@@ -2,7 +2,7 @@ import Foundation
 import Raft
 import Testing
 
-@testable import Node
+@testable import Live
 
 /// The host's own files keep a log that begins after a snapshot.
 @Suite struct LogBaseFileTests {

@@ -2,7 +2,7 @@ import Foundation
 import Raft
 import Testing
 
-@testable import Node
+@testable import Live
 
 /// What a server has saved, it finds again.
 @Suite struct LogFileTests {

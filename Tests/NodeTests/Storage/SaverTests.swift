@@ -3,7 +3,7 @@ import Platform
 import Raft
 import Testing
 
-@testable import Node
+@testable import Live
 
 /// Many saves share one fsync, and none is reported as done that is not on the disk.
 @Suite struct SaverTests {

@@ -1,7 +1,7 @@
 import Raft
 import Testing
 
-@testable import Node
+@testable import Live
 
 /// What a person reads who follows along: `docker logs`, for example.
 @Suite struct RoleTellerTests {

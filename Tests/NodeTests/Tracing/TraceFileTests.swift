@@ -1,9 +1,9 @@
 import Foundation
+import Lab
 import Raft
 import Testing
-import Traces
 
-@testable import Node
+@testable import Live
 
 /// A trace that is written while a node runs.
 @Suite struct TraceFileTests {

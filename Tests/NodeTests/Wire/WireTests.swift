@@ -3,7 +3,7 @@ import Foundation
 import Raft
 import Testing
 
-@testable import Node
+@testable import Live
 
 /// A message arrives as it was sent, and bytes that are no message are refused.
 @Suite struct WireTests {

@@ -1,6 +1,6 @@
 import Contracts
 import Foundation
-import Node
+import Live
 import Platform
 import Simulator
 import Testing

@@ -1,7 +1,7 @@
 import Curriculum
 import Foundation
-import Grading
-import Node
+import Lab
+import Live
 import Platform
 import Raft
 import Testing

@@ -1,7 +1,7 @@
 import Contracts
 import Curriculum
 import Foundation
-import Grading
+import Lab
 import Platform
 import Testing
 

@@ -1,10 +1,9 @@
 import Contracts
-import Dashboard
 import Foundation
-import Grading
+import Lab
+import Live
 import Raft
 import Testing
-import Traces
 
 @testable import Commands
 @testable import Platform

@@ -1,4 +1,4 @@
-import Grading
+import Lab
 import Testing
 
 @testable import Commands

@@ -1,21 +1,16 @@
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Simulator
 internal import Synchronization
 
 /// 1.10: how much faster a job gets, said by a formula and by a clock.
 extension TasksChecks {
-  static var amdahlsLaw: [Check] {
-    [
-      amdahlFormula, amdahlEachOnce, amdahlSerialFirst, amdahlBounded, amdahlBusy, amdahlRatio,
-      amdahlFailure,
-    ]
-  }
+  @Checks static var amdahlsLaw: [Check] {
+    Checks.all(calling: "measuredSpeedup(of: job, workers: 3)", section: "chapter 1, Amdahl's law")
 
-  private static var amdahlFormula: Check {
     Check(
       "1.10.formula", "The speedup is 1 / ((1 - P) + P / N), for a part P and N workers.",
-      section: "chapter 1, Amdahl's law", calling: "speedup(parallel: 0.5, workers: 2)"
+      calling: "speedup(parallel: 0.5, workers: 2)"
     ) { runs in
       try underSeeds(1) { simulation in
         let state = TasksWorld(simulation).makeState(State.self)
@@ -32,12 +27,9 @@ extension TasksChecks {
         }
       }
     }
-  }
 
-  private static var amdahlEachOnce: Check {
     Check(
       "1.10.each-once", "The job is done twice, alone and together, and all of it each time.",
-      section: "chapter 1, Amdahl's law",
       calling: "measuredSpeedup(of: job, workers: 3), for 7 pieces, 2 or none,"
     ) { runs in
       for pieces in [7, 2, 0] {
@@ -57,13 +49,9 @@ extension TasksChecks {
         }
       }
     }
-  }
 
-  private static var amdahlSerialFirst: Check {
-    Check(
-      "1.10.serial-first", "The serial part comes first, and nothing is done beside it.",
-      section: "chapter 1, Amdahl's law", calling: "measuredSpeedup(of: job, workers: 3)"
-    ) { runs in
+    Check("1.10.serial-first", "The serial part comes first, and nothing is done beside it.") {
+      runs in
       try measuring(pieces: 7) { job, _ in
         let serial = job.work.filter { $0.piece == nil }
         for work in job.work {
@@ -79,12 +67,9 @@ extension TasksChecks {
         }
       }
     }
-  }
 
-  private static var amdahlBounded: Check {
     Check(
-      "1.10.bounded", "No more pieces are under way than there are workers: alone, that is one.",
-      section: "chapter 1, Amdahl's law", calling: "measuredSpeedup(of: job, workers: 3)"
+      "1.10.bounded", "No more pieces are under way than there are workers: alone, that is one."
     ) { runs in
       for workers in [3, 2] {
         try measuring(pieces: 7, workers: workers) { job, _ in
@@ -100,13 +85,8 @@ extension TasksChecks {
         }
       }
     }
-  }
 
-  private static var amdahlBusy: Check {
-    Check(
-      "1.10.busy", "No worker is idle while there are pieces left for it.",
-      section: "chapter 1, Amdahl's law", calling: "measuredSpeedup(of: job, workers: 3)"
-    ) { runs in
+    Check("1.10.busy", "No worker is idle while there are pieces left for it.") { runs in
       // Pieces take equally long: so handing them out in batches is as good as one by one.
       for (pieces, workers, alone, together) in [
         (7, 3, 2250, 1250), (2, 3, 1000, 750), (7, 5, 2250, 1000), (4, 1, 1500, 1500),
@@ -123,13 +103,9 @@ extension TasksChecks {
         }
       }
     }
-  }
 
-  private static var amdahlRatio: Check {
     Check(
-      "1.10.ratio",
-      "The speedup is the time it takes alone, divided by the time it takes together.",
-      section: "chapter 1, Amdahl's law", calling: "measuredSpeedup(of: job, workers: 3)"
+      "1.10.ratio", "The speedup is the time it takes alone, divided by the time it takes together."
     ) { runs in
       // The same state measures two jobs, the second one while the first is done.
       try underSeeds(3) { simulation in
@@ -156,13 +132,10 @@ extension TasksChecks {
         }
       }
     }
-  }
 
-  private static var amdahlFailure: Check {
     Check(
       "1.10.failure",
-      "If any part fails, its error is thrown on: what was not done is not measured.",
-      section: "chapter 1, Amdahl's law", calling: "measuredSpeedup(of: job, workers: 3)"
+      "If any part fails, its error is thrown on: what was not done is not measured."
     ) { runs in
       // The last piece is tried as well, since no other piece waits for it. The job runs twice: a
       // part that was done the first time may fail the second time.

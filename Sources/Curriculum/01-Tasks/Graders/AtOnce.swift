@@ -1,20 +1,15 @@
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Simulator
 
 /// 1.2: three files at once.
 extension TasksChecks {
-  static var atOnce: [Check] {
-    [
-      atOnceContents, atOnceTogether, atOnceOrder, atOnceFailure, atOnceNothingLeft,
-      atOnceCancelled,
-    ]
-  }
+  @Checks static var atOnce: [Check] {
+    Checks.all(calling: #"readAtOnce("a", "b", "c")"#, section: "chapter 1, at once")
 
-  private static var atOnceContents: Check {
     Check(
       "1.2.contents", "Each of the three files is read once, and its contents are returned.",
-      section: "chapter 1, at once", calling: #"readAtOnce("a", "b", "c"), or of a, b and a again,"#
+      calling: #"readAtOnce("a", "b", "c"), or of a, b and a again,"#
     ) { runs in
       try underSeeds(3) { simulation in
         let world = TasksWorld(simulation)
@@ -39,12 +34,9 @@ extension TasksChecks {
           reference: "\(contents(of: ["a", "b", "a"]))")
       }
     }
-  }
 
-  private static var atOnceTogether: Check {
     Check(
-      "1.2.at-once", "All three readings are under way together: it takes as long as the slowest.",
-      section: "chapter 1, at once", calling: #"readAtOnce("a", "b", "c")"#
+      "1.2.at-once", "All three readings are under way together: it takes as long as the slowest."
     ) { runs in
       try underSeeds(5) { simulation in
         let world = TasksWorld(
@@ -63,13 +55,9 @@ extension TasksChecks {
           reference: at(.seconds(3)))
       }
     }
-  }
 
-  private static var atOnceOrder: Check {
-    Check(
-      "1.2.order", "The contents are returned in the order asked, whichever arrives first.",
-      section: "chapter 1, at once", calling: #"readAtOnce("a", "b", "c")"#
-    ) { runs in
+    Check("1.2.order", "The contents are returned in the order asked, whichever arrives first.") {
+      runs in
       for order in [["a", "b", "c"], ["b", "c", "a"], ["c", "a", "b"], ["c", "b", "a"]] {
         try underSeeds(3) { simulation in
           let world = TasksWorld(
@@ -82,13 +70,8 @@ extension TasksChecks {
         }
       }
     }
-  }
 
-  private static var atOnceFailure: Check {
-    Check(
-      "1.2.failure", "If one of the readings fails, its error is thrown on.",
-      section: "chapter 1, at once", calling: #"readAtOnce("a", "b", "c")"#
-    ) { runs in
+    Check("1.2.failure", "If one of the readings fails, its error is thrown on.") { runs in
       for missing in ["a", "b", "c"] {
         try underSeeds(2) { simulation in
           let world = TasksWorld(simulation, missing: [missing])
@@ -101,13 +84,9 @@ extension TasksChecks {
         }
       }
     }
-  }
 
-  private static var atOnceNothingLeft: Check {
-    Check(
-      "1.2.nothing-left", "When it returns or throws, none of its readings is still under way.",
-      section: "chapter 1, at once", calling: #"readAtOnce("a", "b", "c")"#
-    ) { runs in
+    Check("1.2.nothing-left", "When it returns or throws, none of its readings is still under way.")
+    { runs in
       try underSeeds(5) { simulation in
         let world = TasksWorld(simulation, durations: ["c": .seconds(5)], missing: ["b"])
         let state = world.makeState(State.self)
@@ -122,13 +101,8 @@ extension TasksChecks {
       }
       try judgeClosing(runs, taking: ["c": .seconds(5)]) { try await $0.readAtOnce("a", "b", "c") }
     }
-  }
 
-  private static var atOnceCancelled: Check {
-    Check(
-      "1.2.cancelled", "Cancelling the caller cancels the readings.",
-      section: "chapter 1, at once", calling: #"readAtOnce("a", "b", "c")"#
-    ) { runs in
+    Check("1.2.cancelled", "Cancelling the caller cancels the readings.") { runs in
       try judgeCancelling(runs) { try await $0.readAtOnce("a", "b", "c") }
     }
   }

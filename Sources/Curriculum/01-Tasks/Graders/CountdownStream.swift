@@ -1,20 +1,15 @@
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Simulator
 
 /// 1.7: numbers that come one after another.
 extension TasksChecks {
-  static var stream: [Check] {
-    [
-      streamValues, streamTimes, streamFinishes, streamSlowConsumer, streamStops,
-      streamIndependent, streamNegative,
-    ]
-  }
+  @Checks static var stream: [Check] {
+    Checks.all(section: "chapter 1, a stream of values")
 
-  private static var streamValues: Check {
     Check(
       "1.7.values", "The numbers are start, start - 1, and so on down to 0.",
-      section: "chapter 1, a stream of values", calling: "countdown(from: 3, every: .seconds(1))"
+      calling: "countdown(from: 3, every: .seconds(1))"
     ) { runs in
       for start in [3, 0] {
         try underSeeds(3) { simulation in
@@ -32,12 +27,9 @@ extension TasksChecks {
         }
       }
     }
-  }
 
-  private static var streamTimes: Check {
     Check(
       "1.7.times", "The first number comes at once, and then one each interval.",
-      section: "chapter 1, a stream of values",
       calling: "countdown(from: 3, every: .milliseconds(250))"
     ) { runs in
       try underSeeds(3) { simulation in
@@ -55,12 +47,10 @@ extension TasksChecks {
           reference: "at " + list(expected.map(at)))
       }
     }
-  }
 
-  private static var streamFinishes: Check {
     Check(
       "1.7.finishes", "After 0 the stream ends, and so does a loop over it.",
-      section: "chapter 1, a stream of values", calling: "countdown(from: 2, every: .seconds(1))"
+      calling: "countdown(from: 2, every: .seconds(1))"
     ) { runs in
       for start in [2, 0] {
         try underSeeds(3) { simulation in
@@ -82,12 +72,9 @@ extension TasksChecks {
         }
       }
     }
-  }
 
-  private static var streamSlowConsumer: Check {
     Check(
       "1.7.slow-consumer", "A consumer that is slower than the countdown loses nothing.",
-      section: "chapter 1, a stream of values",
       calling: "countdown(from: 5, every: .milliseconds(100))"
     ) { runs in
       // Six make a trace that can be read. A thousand are more than a buffer with a bound holds.
@@ -112,13 +99,11 @@ extension TasksChecks {
         }
       }
     }
-  }
 
-  private static var streamStops: Check {
     Check(
       "1.7.stops",
       "When the consumer stops, so does the countdown, with its next number at latest.",
-      section: "chapter 1, a stream of values", calling: "countdown(from: 100, every: .seconds(1))"
+      calling: "countdown(from: 100, every: .seconds(1))"
     ) { runs in
       for isCancelled in [true, false] {
         try underSeeds(3) { simulation in
@@ -153,12 +138,9 @@ extension TasksChecks {
         }
       }
     }
-  }
 
-  private static var streamIndependent: Check {
     Check(
       "1.7.independent", "Each call counts for itself.",
-      section: "chapter 1, a stream of values",
       calling: "countdown(from: 3, every: .seconds(1)), twice,"
     ) { runs in
       try underSeeds(3) { simulation in
@@ -193,12 +175,10 @@ extension TasksChecks {
           reference: "at 3 s and 6 s")
       }
     }
-  }
 
-  private static var streamNegative: Check {
     Check(
       "1.7.negative", "From below 0 there is nothing to count: the stream is empty, and ends.",
-      section: "chapter 1, a stream of values", calling: "countdown(from: -1, every: .seconds(1))"
+      calling: "countdown(from: -1, every: .seconds(1))"
     ) { runs in
       for start in [-1, -5] {
         try underSeeds(1) { simulation in

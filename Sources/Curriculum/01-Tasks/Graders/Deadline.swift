@@ -1,20 +1,14 @@
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Simulator
 
 /// 1.8: a value, or an error when the time is up.
 extension TasksChecks {
-  static var deadline: [Check] {
-    [
-      deadlineInTime, deadlineOwnError, deadlineExceeded, deadlineCancelsLoser,
-      deadlineAwaitsLoser, deadlineLeavesNothing, deadlineCallerCancelled, deadlineIndependent,
-    ]
-  }
+  @Checks static var deadline: [Check] {
+    Checks.all(section: "chapter 1, a deadline")
 
-  private static var deadlineInTime: Check {
     Check(
       "1.8.in-time", "A value that is there before the limit is returned as soon as it is there.",
-      section: "chapter 1, a deadline",
       calling: "withDeadline(.milliseconds(1_500)) { 7, after 1.2 s }"
     ) { runs in
       // A year is a limit like any other.
@@ -44,12 +38,9 @@ extension TasksChecks {
         }
       }
     }
-  }
 
-  private static var deadlineOwnError: Check {
     Check(
       "1.8.own-error", "If the operation fails before the limit, its own error is thrown on.",
-      section: "chapter 1, a deadline",
       calling: "withDeadline(.seconds(3)) { throws NoSuchFile, after 1 s }"
     ) { runs in
       // The operation may throw a CancellationError by itself, although no task was cancelled and
@@ -71,12 +62,10 @@ extension TasksChecks {
         }
       }
     }
-  }
 
-  private static var deadlineExceeded: Check {
     Check(
       "1.8.exceeded", "If the value is not there at the limit, DeadlineExceeded is thrown.",
-      section: "chapter 1, a deadline", calling: "withDeadline(.seconds(1)) { 7, after 3 s }"
+      calling: "withDeadline(.seconds(1)) { 7, after 3 s }"
     ) { runs in
       for manner in SimulatedOperation.Manner.allCases {
         try underSeeds(5) { simulation in
@@ -107,21 +96,10 @@ extension TasksChecks {
           reference: "DeadlineExceeded() at 0 s")
       }
     }
-  }
 
-  private static func exceed(
-    _ limit: Duration, _ operation: SimulatedOperation, in simulation: Simulation
-  ) async -> CallOutcome<Int> {
-    let state = TasksWorld(simulation).makeState(State.self)
-    return await simulation.outcome {
-      try await state.withDeadline(limit) { try await operation.run() }
-    }
-  }
-
-  private static var deadlineCancelsLoser: Check {
     Check(
       "1.8.cancels-loser", "At the limit the operation is cancelled, and the caller gets on.",
-      section: "chapter 1, a deadline", calling: "withDeadline(.seconds(1)) { 7, after 9 s }"
+      calling: "withDeadline(.seconds(1)) { 7, after 9 s }"
     ) { runs in
       try underSeeds(5) { simulation in
         let state = TasksWorld(simulation).makeState(State.self)
@@ -141,17 +119,113 @@ extension TasksChecks {
           [outcome.fact], reference: "DeadlineExceeded() at 1 s")
       }
     }
-  }
 
-  private static var deadlineAwaitsLoser: Check {
     Check(
       "1.8.awaits-loser", "The operation has ended before withDeadline returns or throws.",
-      section: "chapter 1, a deadline",
       calling: "withDeadline(.seconds(1)) { 7, after 9 s; 500 ms to clean up if cancelled }"
     ) { runs in
       for limit in [1, 3] {
         try underSeeds(5) { try await judgeCleaningUp(limit: limit, $0, runs) }
       }
+    }
+
+    Check(
+      "1.8.leaves-nothing", "Once it has returned or thrown, no task waits for the limit.",
+      calling: "withDeadline(.seconds(60)) { 7, after 1 s }"
+    ) { runs in
+      try underSeeds(5) { simulation in
+        let operation = SimulatedOperation(simulation, takes: .seconds(1))
+        _ = await exceed(.seconds(60), operation, in: simulation)
+        simulation.record("caller", "has 7")
+        try await judgeAlarm("The value was there at 1 s.", simulation, runs)
+      }
+      try underSeeds(5) { simulation in
+        let state = TasksWorld(simulation).makeState(State.self)
+        _ = await simulation.outcome {
+          try await state.withDeadline(.seconds(60)) { () -> Int in
+            try await simulation.clock.sleep(for: .seconds(1))
+            throw NoSuchFile(name: "a")
+          }
+        }
+        simulation.record("caller", "has the error")
+        try await judgeAlarm("The operation failed at 1 s.", simulation, runs)
+      }
+      try underSeeds(5) { simulation in
+        let operation = SimulatedOperation(simulation, takes: .seconds(9))
+        let caller = Task { await exceed(.seconds(60), operation, in: simulation) }
+        try await simulation.clock.sleep(for: .seconds(1))
+        simulation.record("caller", "is cancelled")
+        caller.cancel()
+        _ = await caller.value
+        try await judgeAlarm("The caller was cancelled at 1 s.", simulation, runs)
+      }
+    }
+
+    Check(
+      "1.8.cancelled", "Cancelling the caller cancels the operation; that is not a deadline.",
+      calling: "withDeadline(.seconds(3)) { 7, after 2 s }, cancelled at 1 s,"
+    ) { runs in
+      try underSeeds(5) { simulation in
+        let state = TasksWorld(simulation).makeState(State.self)
+        let operation = SimulatedOperation(simulation, takes: .seconds(2))
+        let caller = Task {
+          await simulation.outcome {
+            try await state.withDeadline(.seconds(3)) { try await operation.run() }
+          }
+        }
+        try await simulation.clock.sleep(for: .seconds(1))
+        simulation.record("caller", "is cancelled")
+        caller.cancel()
+        let outcome = await caller.value
+        await simulation.settle()
+        try runs.expect(
+          operation.cancelled == .seconds(1),
+          "The caller was cancelled at 1 s, and the operation went on.", [outcome.fact],
+          reference: "CancellationError() at 1 s")
+        try runs.expect(
+          !(outcome.error is DeadlineExceeded),
+          "The caller was cancelled at 1 s and got DeadlineExceeded, although the limit was 3 s.",
+          [outcome.fact], reference: "CancellationError() at 1 s")
+      }
+    }
+
+    Check(
+      "1.8.independent", "Each call has a deadline of its own.",
+      calling: "withDeadline(_:_:), three times side by side,"
+    ) { runs in
+      try underSeeds(5) { simulation in
+        let state = TasksWorld(simulation).makeState(State.self)
+        let calls = [1, 2, 3].map { limit in
+          Task {
+            await simulation.outcome {
+              try await state.withDeadline(.seconds(limit)) {
+                try await simulation.clock.sleep(for: .seconds(9))
+              }
+            }
+          }
+        }
+        var times: [Duration] = []
+        for call in calls { times.append(await call.value.time) }
+        try runs.expect(
+          times == [.seconds(1), .seconds(2), .seconds(3)],
+          "Three operations had limits of 1 s, 2 s and 3 s, and did not all end at their limits.",
+          [Fact("they ended", "at " + list(times.map(at)))], reference: "at 1 s, 2 s and 3 s")
+        let next = await simulation.outcome { try await state.withDeadline(.seconds(1)) { 7 } }
+        guard case .success(7) = next.result else {
+          throw runs.broken(
+            "Three operations had come to their limits. The next one had its value at once.",
+            [next.fact], reference: "7")
+        }
+      }
+    }
+  }
+
+  private static func exceed(
+    _ limit: Duration, _ operation: SimulatedOperation, in simulation: Simulation
+  ) async -> CallOutcome<Int> {
+    let state = TasksWorld(simulation).makeState(State.self)
+    return await simulation.outcome {
+      try await state.withDeadline(limit) { try await operation.run() }
     }
   }
 
@@ -184,40 +258,6 @@ extension TasksChecks {
       reference: "\(limit > 1 ? "CancellationError()" : "DeadlineExceeded()") at 1.5 s")
   }
 
-  private static var deadlineLeavesNothing: Check {
-    Check(
-      "1.8.leaves-nothing", "Once it has returned or thrown, no task waits for the limit.",
-      section: "chapter 1, a deadline", calling: "withDeadline(.seconds(60)) { 7, after 1 s }"
-    ) { runs in
-      try underSeeds(5) { simulation in
-        let operation = SimulatedOperation(simulation, takes: .seconds(1))
-        _ = await exceed(.seconds(60), operation, in: simulation)
-        simulation.record("caller", "has 7")
-        try await judgeAlarm("The value was there at 1 s.", simulation, runs)
-      }
-      try underSeeds(5) { simulation in
-        let state = TasksWorld(simulation).makeState(State.self)
-        _ = await simulation.outcome {
-          try await state.withDeadline(.seconds(60)) { () -> Int in
-            try await simulation.clock.sleep(for: .seconds(1))
-            throw NoSuchFile(name: "a")
-          }
-        }
-        simulation.record("caller", "has the error")
-        try await judgeAlarm("The operation failed at 1 s.", simulation, runs)
-      }
-      try underSeeds(5) { simulation in
-        let operation = SimulatedOperation(simulation, takes: .seconds(9))
-        let caller = Task { await exceed(.seconds(60), operation, in: simulation) }
-        try await simulation.clock.sleep(for: .seconds(1))
-        simulation.record("caller", "is cancelled")
-        caller.cancel()
-        _ = await caller.value
-        try await judgeAlarm("The caller was cancelled at 1 s.", simulation, runs)
-      }
-    }
-  }
-
   private static func judgeAlarm(
     _ happened: String, _ simulation: Simulation, _ runs: CheckRuns
   ) async throws {
@@ -226,69 +266,5 @@ extension TasksChecks {
       simulation.sleepingTasks == 0,
       "\(happened) After that a task still slept towards the limit, at 60 s.",
       [Fact("asleep", "\(simulation.sleepingTasks)")], reference: "0")
-  }
-
-  private static var deadlineCallerCancelled: Check {
-    Check(
-      "1.8.cancelled", "Cancelling the caller cancels the operation; that is not a deadline.",
-      section: "chapter 1, a deadline",
-      calling: "withDeadline(.seconds(3)) { 7, after 2 s }, cancelled at 1 s,"
-    ) { runs in
-      try underSeeds(5) { simulation in
-        let state = TasksWorld(simulation).makeState(State.self)
-        let operation = SimulatedOperation(simulation, takes: .seconds(2))
-        let caller = Task {
-          await simulation.outcome {
-            try await state.withDeadline(.seconds(3)) { try await operation.run() }
-          }
-        }
-        try await simulation.clock.sleep(for: .seconds(1))
-        simulation.record("caller", "is cancelled")
-        caller.cancel()
-        let outcome = await caller.value
-        await simulation.settle()
-        try runs.expect(
-          operation.cancelled == .seconds(1),
-          "The caller was cancelled at 1 s, and the operation went on.", [outcome.fact],
-          reference: "CancellationError() at 1 s")
-        try runs.expect(
-          !(outcome.error is DeadlineExceeded),
-          "The caller was cancelled at 1 s and got DeadlineExceeded, although the limit was 3 s.",
-          [outcome.fact], reference: "CancellationError() at 1 s")
-      }
-    }
-  }
-
-  private static var deadlineIndependent: Check {
-    Check(
-      "1.8.independent", "Each call has a deadline of its own.",
-      section: "chapter 1, a deadline",
-      calling: "withDeadline(_:_:), three times side by side,"
-    ) { runs in
-      try underSeeds(5) { simulation in
-        let state = TasksWorld(simulation).makeState(State.self)
-        let calls = [1, 2, 3].map { limit in
-          Task {
-            await simulation.outcome {
-              try await state.withDeadline(.seconds(limit)) {
-                try await simulation.clock.sleep(for: .seconds(9))
-              }
-            }
-          }
-        }
-        var times: [Duration] = []
-        for call in calls { times.append(await call.value.time) }
-        try runs.expect(
-          times == [.seconds(1), .seconds(2), .seconds(3)],
-          "Three operations had limits of 1 s, 2 s and 3 s, and did not all end at their limits.",
-          [Fact("they ended", "at " + list(times.map(at)))], reference: "at 1 s, 2 s and 3 s")
-        let next = await simulation.outcome { try await state.withDeadline(.seconds(1)) { 7 } }
-        guard case .success(7) = next.result else {
-          throw runs.broken(
-            "Three operations had come to their limits. The next one had its value at once.",
-            [next.fact], reference: "7")
-        }
-      }
-    }
   }
 }

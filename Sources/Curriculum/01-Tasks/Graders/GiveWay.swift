@@ -1,22 +1,14 @@
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Simulator
 internal import Synchronization
 
 /// 1.5: a long computation that lets others have their turn.
 extension TasksChecks {
-  static var giveWay: [Check] {
-    [giveWayTotal, giveWayOften, giveWayBetween, giveWayStops, giveWayNone]
-  }
+  @Checks static var giveWay: [Check] {
+    Checks.all(section: "chapter 1, give way")
 
-  /// How many chunks may be computed in one go.
-  private static var bound: Int { 5 }
-
-  private static var giveWayTotal: Check {
-    Check(
-      "1.5.total", "The sum is that of all chunks.",
-      section: "chapter 1, give way", calling: "sum(of 23 chunks)"
-    ) { runs in
+    Check("1.5.total", "The sum is that of all chunks.", calling: "sum(of 23 chunks)") { runs in
       try underSeeds(3) { simulation in
         let world = TasksWorld(simulation)
         let bench = Workbench(world)
@@ -48,13 +40,10 @@ extension TasksChecks {
         }
       }
     }
-  }
 
-  private static var giveWayOften: Check {
     Check(
-      "1.5.gives-way",
-      "After at most \(bound) chunks it suspends, so that others have their turn.",
-      section: "chapter 1, give way", calling: "sum(of 40 chunks)"
+      "1.5.gives-way", "After at most \(bound) chunks it suspends, so that others have their turn.",
+      calling: "sum(of 40 chunks)"
     ) { runs in
       try underSeeds(3) { simulation in
         let world = TasksWorld(simulation)
@@ -69,14 +58,12 @@ extension TasksChecks {
           [Fact("in one go", "\(stretch.count) chunks")], reference: "at most \(bound)")
       }
     }
-  }
 
-  /// Kills: a child for each chunk, all begun at once. It suspends after every chunk, but the next
-  /// in line is another chunk.
-  private static var giveWayBetween: Check {
+    // Kills: a child for each chunk, all begun at once. It suspends after every chunk, but the next
+    // in line is another chunk.
     Check(
       "1.5.between", "Other tasks get their turn between the chunks, and not after all of them.",
-      section: "chapter 1, give way", calling: "sum(of 100 chunks)"
+      calling: "sum(of 100 chunks)"
     ) { runs in
       // In the order of arrival: chance could let the other task wait, whatever the code does.
       try underSeeds(1) { simulation in
@@ -94,13 +81,11 @@ extension TasksChecks {
           [Fact("it had its turn", "after \(computed) of 100 chunks")], reference: "after a few")
       }
     }
-  }
 
-  private static var giveWayStops: Check {
     Check(
       "1.5.stops",
       "When it is cancelled it throws CancellationError, after at most \(bound) more chunks.",
-      section: "chapter 1, give way", calling: "sum(of 40 chunks), cancelled during one of them,"
+      calling: "sum(of 40 chunks), cancelled during one of them,"
     ) { runs in
       // Cancelled at different chunks: code that looks only at every tenth is in time for some of
       // them.
@@ -108,7 +93,20 @@ extension TasksChecks {
         try underSeeds(2) { try await cancelled(during: number, $0, runs) }
       }
     }
+
+    Check("1.5.none", "The sum of no chunks is 0.", calling: "sum([])") { runs in
+      try underSeeds(1) { simulation in
+        let total = try await TasksWorld(simulation).makeState(State.self).sum([])
+        try runs.expect(
+          total == 0,
+          "There was nothing to add up, and the sum is not 0.", [Fact("it returned", "\(total)")],
+          reference: "0")
+      }
+    }
   }
+
+  /// How many chunks may be computed in one go.
+  private static var bound: Int { 5 }
 
   private static func cancelled(
     during number: Int, _ simulation: Simulation, _ runs: CheckRuns
@@ -130,21 +128,6 @@ extension TasksChecks {
       outcome.error is CancellationError,
       "It was cancelled during chunk \(number) of 40, and the caller did not get the error.",
       [outcome.fact], reference: "CancellationError()")
-  }
-
-  private static var giveWayNone: Check {
-    Check(
-      "1.5.none", "The sum of no chunks is 0.",
-      section: "chapter 1, give way", calling: "sum([])"
-    ) { runs in
-      try underSeeds(1) { simulation in
-        let total = try await TasksWorld(simulation).makeState(State.self).sum([])
-        try runs.expect(
-          total == 0,
-          "There was nothing to add up, and the sum is not 0.", [Fact("it returned", "\(total)")],
-          reference: "0")
-      }
-    }
   }
 }
 

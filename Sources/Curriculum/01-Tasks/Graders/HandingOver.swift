@@ -1,17 +1,15 @@
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Simulator
 
 /// 1.6: a value that is set once, and that many tasks wait for.
 extension TasksChecks {
-  static var handingOver: [Check] {
-    [handedBefore, handedAfter, handedToAll, handedOnce, handedToTheCancelled, handedInAnyOrder]
-  }
+  @Checks static var handingOver: [Check] {
+    Checks.all(section: "chapter 1, a value handed over")
 
-  private static var handedBefore: Check {
     Check(
       "1.6.set-before", "A task that asks for the value after it was set gets it at once.",
-      section: "chapter 1, a value handed over", calling: "value(), after the value was set,"
+      calling: "value(), after the value was set,"
     ) { runs in
       // 0 is a value, as good as any other, and so is -1.
       for number in [7, 0, -1] {
@@ -31,12 +29,10 @@ extension TasksChecks {
         }
       }
     }
-  }
 
-  private static var handedAfter: Check {
     Check(
       "1.6.set-after", "A task that waits for the value is woken at the moment when it is set.",
-      section: "chapter 1, a value handed over", calling: "value()"
+      calling: "value()"
     ) { runs in
       try underSeeds(3) { simulation in
         let state = TasksWorld(simulation).makeState(State.self)
@@ -59,12 +55,10 @@ extension TasksChecks {
           reference: "7 at \(at(set))")
       }
     }
-  }
 
-  private static var handedToAll: Check {
     Check(
       "1.6.all", "All tasks that wait for the value are woken, each once.",
-      section: "chapter 1, a value handed over", calling: "value(), by three tasks,"
+      calling: "value(), by three tasks,"
     ) { runs in
       try underSeeds(5) { simulation in
         let state = TasksWorld(simulation).makeState(State.self)
@@ -80,12 +74,10 @@ extension TasksChecks {
           [Fact("they got", "\(woken.values)")], reference: "[7, 7, 7]")
       }
     }
-  }
 
-  private static var handedOnce: Check {
     Check(
       "1.6.once", "Only the first call sets the value and returns true. Later ones change nothing.",
-      section: "chapter 1, a value handed over", calling: "fulfill(with: 7), and again,"
+      calling: "fulfill(with: 7), and again,"
     ) { runs in
       try underSeeds(3) { simulation in
         let state = TasksWorld(simulation).makeState(State.self)
@@ -109,12 +101,10 @@ extension TasksChecks {
           [Fact("it is", "\(value)")], reference: "7")
       }
     }
-  }
 
-  private static var handedToTheCancelled: Check {
     Check(
       "1.6.not-cancelled", "Waiting for the value cannot be cancelled: it goes on until it is set.",
-      section: "chapter 1, a value handed over", calling: "value(), cancelled at 1 s,"
+      calling: "value(), cancelled at 1 s,"
     ) { runs in
       // Cancelled while it waits, and asking when it has been cancelled already.
       for asked in [Duration.zero, .milliseconds(1500)] {
@@ -143,13 +133,11 @@ extension TasksChecks {
         }
       }
     }
-  }
 
-  private static var handedInAnyOrder: Check {
     Check(
       "1.6.any-order",
       "In whatever order tasks come, all of them get the value that was set first.",
-      section: "chapter 1, a value handed over", calling: "value() and fulfill(with:), at one time,"
+      calling: "value() and fulfill(with:), at one time,"
     ) { runs in
       for (waiters, setters) in [(2, [7]), (1, [7, 8])] {
         try runs.everySchedule { simulation in

@@ -1,18 +1,13 @@
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Simulator
 
 /// 1.1: one file after another.
 extension TasksChecks {
-  static var inTurn: [Check] {
-    [inTurnOneAtATime, inTurnOrder, inTurnContents, inTurnFailure, inTurnNone]
-  }
+  @Checks static var inTurn: [Check] {
+    Checks.all(calling: #"readInTurn(["a", "b", "c"])"#, section: "chapter 1, in turn")
 
-  private static var inTurnOneAtATime: Check {
-    Check(
-      "1.1.one-at-a-time", "Each reading begins when the one before it has ended.",
-      section: "chapter 1, in turn", calling: #"readInTurn(["a", "b", "c"])"#
-    ) { runs in
+    Check("1.1.one-at-a-time", "Each reading begins when the one before it has ended.") { runs in
       try underSeeds(3) { simulation in
         let world = TasksWorld(simulation, durations: ["b": .seconds(2)])
         _ = try await world.makeState(State.self).readInTurn(["a", "b", "c"])
@@ -31,12 +26,10 @@ extension TasksChecks {
           [Fact("in all", "it took \(at(total))")], reference: at(.seconds(4)))
       }
     }
-  }
 
-  private static var inTurnOrder: Check {
     Check(
       "1.1.order", "The files are read in the order asked.",
-      section: "chapter 1, in turn", calling: #"readInTurn(["c", "a", "b"])"#
+      calling: #"readInTurn(["c", "a", "b"])"#
     ) { runs in
       try underSeeds(3) { simulation in
         let world = TasksWorld(simulation)
@@ -49,12 +42,10 @@ extension TasksChecks {
           [Fact("it read", list(read))], reference: list(asked))
       }
     }
-  }
 
-  private static var inTurnContents: Check {
     Check(
       "1.1.contents", "Every file asked for is read once, and its contents are returned.",
-      section: "chapter 1, in turn", calling: #"readInTurn(["c", "a", "b"])"#
+      calling: #"readInTurn(["c", "a", "b"])"#
     ) { runs in
       try underSeeds(3) { simulation in
         let world = TasksWorld(simulation)
@@ -81,33 +72,8 @@ extension TasksChecks {
       }
       try judgeTwice(runs) { try await $0.readInTurn($1) }
     }
-  }
 
-  /// Two calls at once and one afterwards: each reads its own files, and returns their contents.
-  static func judgeTwice(
-    _ runs: CheckRuns, _ read: @escaping @Sendable (State, [String]) async throws -> [String]
-  ) throws {
-    try underSeeds(3) { simulation in
-      let world = TasksWorld(simulation, durations: ["b": .seconds(2)])
-      let state = world.makeState(State.self)
-      async let one = read(state, ["c", "a", "b"])
-      async let two = read(state, ["b", "c"])
-      let said = try await [one, two, read(state, ["a"])]
-      let expected = [["c", "a", "b"], ["b", "c"], ["a"]].map(contents)
-      let read = world.files.readings.map(\.name).sorted()
-      try runs.expect(
-        said == expected && read == ["a", "a", "b", "b", "c", "c"],
-        "There were two calls at once, for c, a and b, and for b and c; and then one for a.",
-        [Fact("they returned", "\(said)"), Fact("they read", list(read))],
-        reference: "\(expected)")
-    }
-  }
-
-  private static var inTurnFailure: Check {
-    Check(
-      "1.1.failure", "A failure is thrown on, and nothing after it is read.",
-      section: "chapter 1, in turn", calling: #"readInTurn(["a", "b", "c"])"#
-    ) { runs in
+    Check("1.1.failure", "A failure is thrown on, and nothing after it is read.") { runs in
       try underSeeds(3) { simulation in
         let world = TasksWorld(simulation, missing: ["b"])
         let state = world.makeState(State.self)
@@ -128,6 +94,40 @@ extension TasksChecks {
           reference: "a and b")
       }
       try underSeeds(3) { try await inTurnCancelled($0, runs) }
+    }
+
+    Check(
+      "1.1.none", "Asked for nothing, it reads nothing and returns an empty list.",
+      calling: "readInTurn([])"
+    ) { runs in
+      try underSeeds(1) { simulation in
+        let world = TasksWorld(simulation)
+        let said = try await world.makeState(State.self).readInTurn([])
+        try runs.expect(
+          said.isEmpty && world.files.readings.isEmpty,
+          "It was asked for nothing, and returned \(said).", [Fact("it returned", "\(said)")],
+          reference: "[]")
+      }
+    }
+  }
+
+  /// Two calls at once and one afterwards: each reads its own files, and returns their contents.
+  static func judgeTwice(
+    _ runs: CheckRuns, _ read: @escaping @Sendable (State, [String]) async throws -> [String]
+  ) throws {
+    try underSeeds(3) { simulation in
+      let world = TasksWorld(simulation, durations: ["b": .seconds(2)])
+      let state = world.makeState(State.self)
+      async let one = read(state, ["c", "a", "b"])
+      async let two = read(state, ["b", "c"])
+      let said = try await [one, two, read(state, ["a"])]
+      let expected = [["c", "a", "b"], ["b", "c"], ["a"]].map(contents)
+      let read = world.files.readings.map(\.name).sorted()
+      try runs.expect(
+        said == expected && read == ["a", "a", "b", "b", "c", "c"],
+        "There were two calls at once, for c, a and b, and for b and c; and then one for a.",
+        [Fact("they returned", "\(said)"), Fact("they read", list(read))],
+        reference: "\(expected)")
     }
   }
 
@@ -153,22 +153,6 @@ extension TasksChecks {
       throw runs.broken(
         "The reading of \(failed.name) was cancelled, and after that it went on reading.",
         [Fact("it read", list(world.files.readings.map(\.name)))], reference: "a and b")
-    }
-  }
-
-  private static var inTurnNone: Check {
-    Check(
-      "1.1.none", "Asked for nothing, it reads nothing and returns an empty list.",
-      section: "chapter 1, in turn", calling: "readInTurn([])"
-    ) { runs in
-      try underSeeds(1) { simulation in
-        let world = TasksWorld(simulation)
-        let said = try await world.makeState(State.self).readInTurn([])
-        try runs.expect(
-          said.isEmpty && world.files.readings.isEmpty,
-          "It was asked for nothing, and returned \(said).", [Fact("it returned", "\(said)")],
-          reference: "[]")
-      }
     }
   }
 }

@@ -1,20 +1,15 @@
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Simulator
 
 /// 1.3: any number of files at once.
 extension TasksChecks {
-  static var many: [Check] {
-    [
-      manyTogether, manyOrder, manyDuplicates, manyFailure, manyCancels, manyAwaits,
-      manyCallerCancelled, manyNone,
-    ]
-  }
+  @Checks static var many: [Check] {
+    Checks.all(calling: #"readAll(["a", "b", "c"])"#, section: "chapter 1, many")
 
-  private static var manyTogether: Check {
     Check(
       "1.3.at-once", "All readings are under way together: it takes as long as the slowest.",
-      section: "chapter 1, many", calling: #"readAll(["a", "b", "c", "d", "e"])"#
+      calling: #"readAll(["a", "b", "c", "d", "e"])"#
     ) { runs in
       // Five names make a trace that can be read. Forty leave no room for a bound.
       for names in [["a", "b", "c", "d", "e"], (1...40).map { "\($0)" }] {
@@ -35,12 +30,10 @@ extension TasksChecks {
         }
       }
     }
-  }
 
-  private static var manyOrder: Check {
     Check(
       "1.3.order", "The contents are returned in the order asked, whichever arrives first.",
-      section: "chapter 1, many", calling: #"readAll(["c", "a", "b"])"#
+      calling: #"readAll(["c", "a", "b"])"#
     ) { runs in
       let asked = ["c", "a", "b"]
       for order in [
@@ -58,13 +51,11 @@ extension TasksChecks {
       }
       try judgeTwice(runs) { try await $0.readAll($1) }
     }
-  }
 
-  private static var manyDuplicates: Check {
     Check(
       "1.3.every-place",
       "Every name asked for has its place in the list, even one that comes twice.",
-      section: "chapter 1, many", calling: #"readAll(["a", "b", "a"])"#
+      calling: #"readAll(["a", "b", "a"])"#
     ) { runs in
       try underSeeds(5) { simulation in
         let world = TasksWorld(simulation)
@@ -75,13 +66,9 @@ extension TasksChecks {
           [Fact("it returned", "\(said)")], reference: "\(contents(of: ["a", "b", "a"]))")
       }
     }
-  }
 
-  private static var manyFailure: Check {
-    Check(
-      "1.3.first-failure", "The failure that comes first in time is the one that is thrown.",
-      section: "chapter 1, many", calling: #"readAll(["a", "b", "c"])"#
-    ) { runs in
+    Check("1.3.first-failure", "The failure that comes first in time is the one that is thrown.") {
+      runs in
       let orders = [["b", "c", "a"], ["c", "b", "a"], ["c", "a", "b"]]
       for order in orders {
         try underSeeds(5) { simulation in
@@ -100,32 +87,9 @@ extension TasksChecks {
         }
       }
     }
-  }
 
-  /// The files arrive in this order, a second apart, and a and b are missing.
-  private static func judgeFirstFailure(
-    _ order: [String], _ world: TasksWorld, _ runs: CheckRuns
-  ) async throws {
-    let state = world.makeState(State.self)
-    let outcome = await world.simulation.outcome { try await state.readAll(["a", "b", "c"]) }
-    guard let place = order.firstIndex(where: { $0 != "c" }) else { return }
-    let first = NoSuchFile(name: order[place])
-    guard let error = outcome.error else {
-      throw runs.broken(
-        "a and b are missing, and the call returned as if nothing had happened.",
-        [outcome.fact], reference: "\(first)")
-    }
-    try runs.expect(
-      error as? NoSuchFile == first,
-      "\(first.name) was the first to fail, at \(place + 1) s. The caller got another error.",
-      [outcome.fact], reference: "\(first)")
-  }
-
-  private static var manyCancels: Check {
-    Check(
-      "1.3.cancels-rest", "The first failure cancels the readings that are still under way.",
-      section: "chapter 1, many", calling: #"readAll(["a", "b", "c"])"#
-    ) { runs in
+    Check("1.3.cancels-rest", "The first failure cancels the readings that are still under way.") {
+      runs in
       try underSeeds(5) { simulation in
         let world = TasksWorld(
           simulation, durations: ["a": .seconds(5), "c": .seconds(9)], missing: ["b"])
@@ -141,13 +105,9 @@ extension TasksChecks {
         }
       }
     }
-  }
 
-  private static var manyAwaits: Check {
-    Check(
-      "1.3.awaits-rest", "It does not return before every reading that it began has ended.",
-      section: "chapter 1, many", calling: #"readAll(["a", "b", "c"])"#
-    ) { runs in
+    Check("1.3.awaits-rest", "It does not return before every reading that it began has ended.") {
+      runs in
       try judgeClosing(runs, taking: ["a": .seconds(5), "c": .seconds(9)]) {
         try await $0.readAll(["a", "b", "c"])
       }
@@ -170,21 +130,14 @@ extension TasksChecks {
           [outcome.fact], reference: "CancellationError() at 1 s")
       }
     }
-  }
 
-  private static var manyCallerCancelled: Check {
-    Check(
-      "1.3.cancelled", "Cancelling the caller cancels the readings.",
-      section: "chapter 1, many", calling: #"readAll(["a", "b", "c"])"#
-    ) { runs in
+    Check("1.3.cancelled", "Cancelling the caller cancels the readings.") { runs in
       try judgeCancelling(runs) { try await $0.readAll(["a", "b", "c"]) }
     }
-  }
 
-  private static var manyNone: Check {
     Check(
       "1.3.none", "Asked for nothing, it reads nothing and returns an empty list.",
-      section: "chapter 1, many", calling: "readAll([])"
+      calling: "readAll([])"
     ) { runs in
       try underSeeds(1) { simulation in
         let world = TasksWorld(simulation)
@@ -195,5 +148,24 @@ extension TasksChecks {
           reference: "[]")
       }
     }
+  }
+
+  /// The files arrive in this order, a second apart, and a and b are missing.
+  private static func judgeFirstFailure(
+    _ order: [String], _ world: TasksWorld, _ runs: CheckRuns
+  ) async throws {
+    let state = world.makeState(State.self)
+    let outcome = await world.simulation.outcome { try await state.readAll(["a", "b", "c"]) }
+    guard let place = order.firstIndex(where: { $0 != "c" }) else { return }
+    let first = NoSuchFile(name: order[place])
+    guard let error = outcome.error else {
+      throw runs.broken(
+        "a and b are missing, and the call returned as if nothing had happened.",
+        [outcome.fact], reference: "\(first)")
+    }
+    try runs.expect(
+      error as? NoSuchFile == first,
+      "\(first.name) was the first to fail, at \(place + 1) s. The caller got another error.",
+      [outcome.fact], reference: "\(first)")
   }
 }

@@ -1,18 +1,13 @@
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Simulator
 
 /// 1.4: a blocking call, on a thread that may be blocked.
 extension TasksChecks {
-  static var neverBlock: [Check] {
-    [neverBlockPool, neverBlockContents, neverBlockFailure, neverBlockSideBySide]
-  }
+  @Checks static var neverBlock: [Check] {
+    Checks.all(calling: #"load("a")"#, section: "chapter 1, never block")
 
-  private static var neverBlockPool: Check {
-    Check(
-      "1.4.pool", "No thread of the pool is blocked: other tasks go on meanwhile.",
-      section: "chapter 1, never block", calling: #"load("a")"#
-    ) { runs in
+    Check("1.4.pool", "No thread of the pool is blocked: other tasks go on meanwhile.") { runs in
       try underSeeds(5) { simulation in
         let world = TasksWorld(simulation)
         let beats = Arrivals<Int>(simulation)
@@ -36,13 +31,8 @@ extension TasksChecks {
         }
       }
     }
-  }
 
-  private static var neverBlockContents: Check {
-    Check(
-      "1.4.contents", "What comes back is what the disk has under that name.",
-      section: "chapter 1, never block", calling: #"load("a")"#
-    ) { runs in
+    Check("1.4.contents", "What comes back is what the disk has under that name.") { runs in
       try underSeeds(3) { simulation in
         let said = try await TasksWorld(simulation).makeState(State.self).load("a")
         try runs.expect(
@@ -75,13 +65,8 @@ extension TasksChecks {
         }
       }
     }
-  }
 
-  private static var neverBlockFailure: Check {
-    Check(
-      "1.4.failure", "If the disk fails, its error is thrown on.",
-      section: "chapter 1, never block", calling: #"load("a")"#
-    ) { runs in
+    Check("1.4.failure", "If the disk fails, its error is thrown on.") { runs in
       try underSeeds(3) { simulation in
         let state = TasksWorld(simulation, missing: ["a"]).makeState(State.self)
         let outcome = await simulation.outcome { try await state.load("a") }
@@ -91,12 +76,10 @@ extension TasksChecks {
           [outcome.fact], reference: "NoSuchFile(\"a\")")
       }
     }
-  }
 
-  private static var neverBlockSideBySide: Check {
     Check(
       "1.4.side-by-side", "Loads do not wait for one another: each has a thread of its own.",
-      section: "chapter 1, never block", calling: "load(name), many times at once,"
+      calling: "load(name), many times at once,"
     ) { runs in
       // Three make a trace that can be read. Forty leave no room for a bound.
       for names in [["a", "b", "c"], (1...40).map { "\($0)" }] {

@@ -1,23 +1,13 @@
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Simulator
 
 /// 1.9: a timer that can be stopped and started anew.
 extension TasksChecks {
-  static var timer: [Check] {
-    [
-      timerFires, timerReset, timerStop, timerStartAnew, timerOnTheActor, timerStopAtTheInstant,
-      timerResetAtTheInstant, timerStartAtTheInstant, timerFromTheAction,
-    ]
-  }
+  @Checks static var timer: [Check] {
+    Checks.all(calling: "startTimer(.seconds(3)) { … }", section: "chapter 1, a restartable timer")
 
-  private static var section: String { "chapter 1, a restartable timer" }
-
-  private static var timerFires: Check {
-    Check(
-      "1.9.fires-once", "The action runs once, a period after the start.",
-      section: section, calling: "startTimer(.seconds(3)) { … }"
-    ) { runs in
+    Check("1.9.fires-once", "The action runs once, a period after the start.") { runs in
       try underSeeds(3) { simulation in
         let state = TasksWorld(simulation).makeState(State.self)
         let bell = Bell(simulation)
@@ -38,12 +28,10 @@ extension TasksChecks {
           at: [period], runs, "A timer of \(at(period)) was started at 0 s and left alone.")
       }
     }
-  }
 
-  private static var timerReset: Check {
     Check(
       "1.9.reset", "A reset begins the period anew: one firing, a period after the last reset.",
-      section: section, calling: "resetTimer()"
+      calling: "resetTimer()"
     ) { runs in
       try underSeeds(3) { simulation in
         let state = TasksWorld(simulation).makeState(State.self)
@@ -61,12 +49,9 @@ extension TasksChecks {
           "A timer of 3 s was started at 0 s, and reset at 2 s, 4 s and 6 s.")
       }
     }
-  }
 
-  private static var timerStop: Check {
     Check(
-      "1.9.stop", "Once stopTimer() has returned, the action does not run.",
-      section: section, calling: "stopTimer()"
+      "1.9.stop", "Once stopTimer() has returned, the action does not run.", calling: "stopTimer()"
     ) { runs in
       try underSeeds(3) { simulation in
         let state = TasksWorld(simulation).makeState(State.self)
@@ -84,13 +69,11 @@ extension TasksChecks {
         await TasksWorld(simulation).makeState(State.self).stopTimer()
       }
     }
-  }
 
-  private static var timerStartAnew: Check {
     Check(
       "1.9.start-anew",
       "A start counts, whatever was before: a timer running, stopped or fired is replaced.",
-      section: section, calling: "startTimer(.seconds(3)) { … }, again,"
+      calling: "startTimer(.seconds(3)) { … }, again,"
     ) { runs in
       try underSeeds(3) { simulation in
         let state = TasksWorld(simulation).makeState(State.self)
@@ -126,32 +109,28 @@ extension TasksChecks {
           "A timer was stopped at 20 s, and one of 3 s started after that.")
       }
     }
-  }
 
-  /// Starts a timer of 3 s, makes a call when it has woken but not fired yet, and waits for 10 s.
-  ///
-  /// - Returns: how often the bell had rung when the call returned.
-  private static func rings(
-    of bell: Bell, before name: String, in simulation: Simulation,
-    _ call: @Sendable (isolated State) -> Void
-  ) async throws -> Int {
-    let state = TasksWorld(simulation).makeState(State.self)
-    await state.startTimer(.seconds(3), bell.ring)
-    try await simulation.clock.sleep(for: .seconds(3))
-    let count = await state.visit { state in
-      call(state)
-      simulation.record("you", "\(name) returned")
-      return bell.times.count
+    Check(
+      "1.9.on-the-actor",
+      "The action runs on the actor: between looking whether to fire and firing, no stop can come."
+    ) { runs in
+      try underSeeds(3) { simulation in
+        let state = TasksWorld(simulation).makeState(State.self)
+        let wasBeside = Arrivals<Bool>(simulation)
+        await state.startTimer(.seconds(3)) { wasBeside.add(state.isRunningHere == false) }
+        try await simulation.clock.sleep(for: .seconds(10))
+        try runs.expect(
+          !wasBeside.values.contains(true),
+          "The action ran beside the actor. On a machine with several threads a stop can come "
+            + "between the last look and the action.",
+          [Fact("it ran", "beside the actor")], reference: "on the actor")
+      }
     }
-    try await simulation.clock.sleep(for: .seconds(10))
-    return count
-  }
 
-  private static var timerStopAtTheInstant: Check {
     Check(
       "1.9.stop-wins",
       "Once stopTimer() has returned, the action does not run, even if the period is just over.",
-      section: section, calling: "stopTimer(), just when the timer fires,"
+      calling: "stopTimer(), just when the timer fires,"
     ) { runs in
       try runs.everySchedule { simulation in
         let bell = Bell(simulation)
@@ -164,13 +143,11 @@ extension TasksChecks {
             + "The action ran after stopTimer() had returned.")
       }
     }
-  }
 
-  private static var timerResetAtTheInstant: Check {
     Check(
       "1.9.reset-wins",
       "Once resetTimer() has returned, the action does not run before a whole period has passed.",
-      section: section, calling: "resetTimer(), just when the timer fires,"
+      calling: "resetTimer(), just when the timer fires,"
     ) { runs in
       @Sendable func judge(_ simulation: Simulation, resets: Int) async throws {
         let bell = Bell(simulation)
@@ -188,13 +165,11 @@ extension TasksChecks {
       try runs.everySchedule { try await judge($0, resets: 1) }
       try underSeeds(50) { try await judge($0, resets: 2) }
     }
-  }
 
-  private static var timerStartAtTheInstant: Check {
     Check(
       "1.9.start-wins",
       "Once startTimer() has returned, only its own action runs, when its own period has passed.",
-      section: section, calling: "startTimer(.seconds(2)) { … }, just when another timer fires,"
+      calling: "startTimer(.seconds(2)) { … }, just when another timer fires,"
     ) { runs in
       try runs.everySchedule { simulation in
         let old = Bell(simulation, called: "old bell")
@@ -209,13 +184,11 @@ extension TasksChecks {
         try new.mustHaveRung(at: [.seconds(5)], runs, situation)
       }
     }
-  }
 
-  private static var timerFromTheAction: Check {
     Check(
       "1.9.from-the-action",
       "The action may start the timer anew, and that timer is one like any other.",
-      section: section, calling: "startTimer(.seconds(3)) { startTimer(.seconds(2)) { … } }"
+      calling: "startTimer(.seconds(3)) { startTimer(.seconds(2)) { … } }"
     ) { runs in
       for stopped in [false, true] {
         try underSeeds(3) { simulation in
@@ -241,24 +214,23 @@ extension TasksChecks {
     }
   }
 
-  private static var timerOnTheActor: Check {
-    Check(
-      "1.9.on-the-actor",
-      "The action runs on the actor: between looking whether to fire and firing, no stop can come.",
-      section: section, calling: "startTimer(.seconds(3)) { … }"
-    ) { runs in
-      try underSeeds(3) { simulation in
-        let state = TasksWorld(simulation).makeState(State.self)
-        let wasBeside = Arrivals<Bool>(simulation)
-        await state.startTimer(.seconds(3)) { wasBeside.add(state.isRunningHere == false) }
-        try await simulation.clock.sleep(for: .seconds(10))
-        try runs.expect(
-          !wasBeside.values.contains(true),
-          "The action ran beside the actor. On a machine with several threads a stop can come "
-            + "between the last look and the action.",
-          [Fact("it ran", "beside the actor")], reference: "on the actor")
-      }
+  /// Starts a timer of 3 s, makes a call when it has woken but not fired yet, and waits for 10 s.
+  ///
+  /// - Returns: how often the bell had rung when the call returned.
+  private static func rings(
+    of bell: Bell, before name: String, in simulation: Simulation,
+    _ call: @Sendable (isolated State) -> Void
+  ) async throws -> Int {
+    let state = TasksWorld(simulation).makeState(State.self)
+    await state.startTimer(.seconds(3), bell.ring)
+    try await simulation.clock.sleep(for: .seconds(3))
+    let count = await state.visit { state in
+      call(state)
+      simulation.record("you", "\(name) returned")
+      return bell.times.count
     }
+    try await simulation.clock.sleep(for: .seconds(10))
+    return count
   }
 }
 

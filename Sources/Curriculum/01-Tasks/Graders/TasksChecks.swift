@@ -1,5 +1,5 @@
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Simulator
 
 /// The checks of chapter 1, on any `State` that keeps its contract.

@@ -1,5 +1,5 @@
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Simulator
 
 /// How a `State` reads files, drawn as bars over virtual time, so that its concurrency can be seen.
@@ -31,7 +31,7 @@ enum TasksStory<State: TasksChapter> {
       show(#"readAll(["a", "b", "c", "d"]), and there is no c"#, width, missing: ["c"]) { state in
         try await state.readAll(["a", "b", "c", "d"])
       }
-    default: throw NoSuchPart(name: part)
+    default: throw Trouble("there is no part '\(part)'")
     }
   }
 
@@ -64,12 +64,6 @@ enum TasksStory<State: TasksChapter> {
   }
 }
 
-/// There is nothing of that name to show.
-struct NoSuchPart: Error, Equatable, CustomStringConvertible {
-  let name: String
-  var description: String { "there is no part '\(name)'" }
-}
-
 /// Readings as bars, one below the other, on one scale of time.
 private struct ReadingBars {
   let lines: [String]
@@ -85,19 +79,13 @@ private struct ReadingBars {
     lines = readings.map { reading in
       let start = column(reading.start)
       let length = max(1, column(reading.end ?? span) - start)
-      let name = reading.name.padding(to: names)
+      let name = reading.name.padded(to: names)
       let bar = String(repeating: " ", count: start) + String(repeating: "█", count: length)
       let times =
         Messages.describe(reading.start) + " to "
         + (reading.end.map(Messages.describe) ?? "…")
       let remark = reading.wasCancelled ? ", cancelled" : reading.wasMissing ? ", missing" : ""
-      return "  \(name)  \(bar.padding(to: columns))  \(times)\(remark)"
+      return "  \(name)  \(bar.padded(to: columns))  \(times)\(remark)"
     }
-  }
-}
-
-extension String {
-  fileprivate func padding(to width: Int) -> String {
-    self + String(repeating: " ", count: max(0, width - count))
   }
 }

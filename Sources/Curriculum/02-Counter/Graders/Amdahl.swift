@@ -1,5 +1,5 @@
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Simulator
 internal import Synchronization
 
@@ -38,61 +38,18 @@ private final class Failures: Sendable {
 
 /// 2.8: work that can be done side by side is done before the lock is taken.
 extension CounterChecks {
-  static var amdahl: [Check] {
-    [
-      adds, evaluatesOnce, holdsTotal, letsTotalGo, everySampleCounts, outsideOfLock,
-      cancelledAddition,
-    ]
-  }
+  @Checks static var amdahl: [Check] {
+    Checks.all(calling: "add(sample, to: total)", section: "chapter 2, Amdahl again")
 
-  private static var call: String { "add(sample, to: total)" }
-
-  /// Adds a sample for each task, all at once: task 1 the value 1, task 2 the value 2, and so on.
-  private static func addAll(
-    _ tasks: Int, by state: State = makeState(), to ledger: Ledger, slow: [Int: Duration] = [:],
-    taking duration: Duration = .zero,
-    fails: Bool = false,
-    listing failures: Failures = Failures()
-  ) async -> [SimulatedSample] {
-    let samples = (1...tasks).map {
-      SimulatedSample(
-        task: $0, ledger: ledger, value: $0, duration: slow[$0] ?? duration, fails: fails)
-    }
-    await atOnce(tasks) { number in
-      {
-        do { try await state.add(samples[number - 1], to: ledger.account(1, for: number)) } catch {
-          failures.add("\(error)")
-        }
-      }
-    }
-    return samples
-  }
-
-  private static func judgeTotal(
-    _ runs: CheckRuns, _ ledger: Ledger, _ expected: Int, _ happened: String
-  ) throws {
-    let total = ledger.balances[1] ?? 0
-    try runs.expect(
-      total == expected, happened, [Fact("total", "\(total)")], reference: "\(expected)")
-  }
-
-  private static var adds: Check {
-    Check(
-      "2.8.adds", "The result of the sample is added to the total.",
-      section: "chapter 2, Amdahl again", calling: call
-    ) { runs in
+    Check("2.8.adds", "The result of the sample is added to the total.") { runs in
       try runs.once { simulation in
         let ledger = Ledger(simulation, balances: [1: 10])
         _ = await addAll(1, to: ledger)
         try judgeTotal(runs, ledger, 11, "The total was 10, and a sample of 1 was added.")
       }
     }
-  }
 
-  private static var evaluatesOnce: Check {
-    Check(
-      "2.8.once", "A sample is evaluated once.", section: "chapter 2, Amdahl again", calling: call
-    ) { runs in
+    Check("2.8.once", "A sample is evaluated once.") { runs in
       for fails in [false, true] {
         try runs.once { simulation in
           let ledger = Ledger(simulation, balances: [1: 10])
@@ -104,26 +61,18 @@ extension CounterChecks {
         }
       }
     }
-  }
 
-  private static var holdsTotal: Check {
-    Check(
-      "2.8.holds", "The total is read and written only by the task that holds its lock.",
-      section: "chapter 2, Amdahl again", calling: call
-    ) { runs in
+    Check("2.8.holds", "The total is read and written only by the task that holds its lock.") {
+      runs in
       try runs.once { simulation in
         let ledger = Ledger(simulation, balances: [1: 10])
         _ = await addAll(1, to: ledger)
         try judgeMisuse(runs, ledger)
       }
     }
-  }
 
-  private static var letsTotalGo: Check {
-    Check(
-      "2.8.lets-go", "The lock is always given back; a failure is thrown on, and adds nothing.",
-      section: "chapter 2, Amdahl again", calling: call
-    ) { runs in
+    Check("2.8.lets-go", "The lock is always given back; a failure is thrown on, and adds nothing.")
+    { runs in
       for fails in [false, true] {
         try runs.once { simulation in
           let ledger = Ledger(simulation, balances: [1: 10])
@@ -144,13 +93,9 @@ extension CounterChecks {
         }
       }
     }
-  }
 
-  private static var everySampleCounts: Check {
-    Check(
-      "2.8.every-sample", "Every sample counts, in whatever order the tasks take turns.",
-      section: "chapter 2, Amdahl again", calling: call
-    ) { runs in
+    Check("2.8.every-sample", "Every sample counts, in whatever order the tasks take turns.") {
+      runs in
       @Sendable func judge(_ simulation: Simulation, _ tasks: Int) async throws {
         let ledger = Ledger(simulation, balances: [1: 10])
         _ = await addAll(tasks, to: ledger)
@@ -162,13 +107,37 @@ extension CounterChecks {
       for tasks in 2...3 { try runs.everySchedule { try await judge($0, tasks) } }
       try runs.seeds(50) { try await judge($0, 10) }
     }
-  }
 
-  private static var cancelledAddition: Check {
-    Check(
-      "2.8.cancelled", "Cancelled while it waits for the lock, it throws, and adds nothing.",
-      section: "chapter 2, Amdahl again", calling: call
-    ) { runs in
+    Check("2.8.outside", "The lock is held only for what must be done one at a time.") { runs in
+      try runs.once { simulation in
+        let ledger = Ledger(simulation, balances: [1: 0], access: .milliseconds(5))
+        let early = Answers<Int>()
+        let samples = Answers<SimulatedSample>()
+        await withDiscardingTaskGroup { group in
+          group.addTask {
+            for sample in await addAll(3, to: ledger, slow: [1: .seconds(3)], taking: .seconds(1)) {
+              samples[sample.task] = sample
+            }
+          }
+          try? await simulation.clock.sleep(for: .milliseconds(1500))
+          early[1] = ledger.balances[1]
+        }
+        // Two samples of 1 s, side by side, and twice 10 ms with the lock: there by 1.02 s.
+        if early[1] != 2 + 3 {
+          let isUnderLock = samples.inOrder.contains { $0.evaluationsUnderLock.count > 0 }
+          var finding = runs.broken(
+            isUnderLock
+              ? "A sample was evaluated while its task held the lock, and the others had to wait."
+              : "One sample takes 3 s, two take 1 s, and the two had to wait for the one.",
+            [Fact("total after 1.5 s", "\(early[1] ?? 0)")], reference: "5")
+          finding.trace = simulation.trace.filter { $0.time <= .milliseconds(1500) }
+          throw finding
+        }
+      }
+    }
+
+    Check("2.8.cancelled", "Cancelled while it waits for the lock, it throws, and adds nothing.") {
+      runs in
       try runs.once { simulation in
         let ledger = Ledger(simulation, balances: [1: 10])
         let failures = Failures()
@@ -214,36 +183,32 @@ extension CounterChecks {
     }
   }
 
-  private static var outsideOfLock: Check {
-    Check(
-      "2.8.outside", "The lock is held only for what must be done one at a time.",
-      section: "chapter 2, Amdahl again", calling: call
-    ) { runs in
-      try runs.once { simulation in
-        let ledger = Ledger(simulation, balances: [1: 0], access: .milliseconds(5))
-        let early = Answers<Int>()
-        let samples = Answers<SimulatedSample>()
-        await withDiscardingTaskGroup { group in
-          group.addTask {
-            for sample in await addAll(3, to: ledger, slow: [1: .seconds(3)], taking: .seconds(1)) {
-              samples[sample.task] = sample
-            }
-          }
-          try? await simulation.clock.sleep(for: .milliseconds(1500))
-          early[1] = ledger.balances[1]
-        }
-        // Two samples of 1 s, side by side, and twice 10 ms with the lock: there by 1.02 s.
-        if early[1] != 2 + 3 {
-          let isUnderLock = samples.inOrder.contains { $0.evaluationsUnderLock.count > 0 }
-          var finding = runs.broken(
-            isUnderLock
-              ? "A sample was evaluated while its task held the lock, and the others had to wait."
-              : "One sample takes 3 s, two take 1 s, and the two had to wait for the one.",
-            [Fact("total after 1.5 s", "\(early[1] ?? 0)")], reference: "5")
-          finding.trace = simulation.trace.filter { $0.time <= .milliseconds(1500) }
-          throw finding
+  /// Adds a sample for each task, all at once: task 1 the value 1, task 2 the value 2, and so on.
+  private static func addAll(
+    _ tasks: Int, by state: State = makeState(), to ledger: Ledger, slow: [Int: Duration] = [:],
+    taking duration: Duration = .zero,
+    fails: Bool = false,
+    listing failures: Failures = Failures()
+  ) async -> [SimulatedSample] {
+    let samples = (1...tasks).map {
+      SimulatedSample(
+        task: $0, ledger: ledger, value: $0, duration: slow[$0] ?? duration, fails: fails)
+    }
+    await atOnce(tasks) { number in
+      {
+        do { try await state.add(samples[number - 1], to: ledger.account(1, for: number)) } catch {
+          failures.add("\(error)")
         }
       }
     }
+    return samples
+  }
+
+  private static func judgeTotal(
+    _ runs: CheckRuns, _ ledger: Ledger, _ expected: Int, _ happened: String
+  ) throws {
+    let total = ledger.balances[1] ?? 0
+    try runs.expect(
+      total == expected, happened, [Fact("total", "\(total)")], reference: "\(expected)")
   }
 }

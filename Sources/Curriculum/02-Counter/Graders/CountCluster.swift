@@ -1,5 +1,5 @@
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
 internal import Simulator
 
@@ -32,8 +32,8 @@ struct CountCluster: Sendable {
     network.setFaults(.calm)
     for server in servers { await server.exchange() }
     var counters: [[ServerID: Int]] = []
-    for (place, server) in servers.enumerated() {
-      await network.look(at: ServerID(place + 1))
+    for (index, server) in servers.enumerated() {
+      await network.look(at: ServerID(index + 1))
       counters.append(await server.counters)
     }
     self.counters = counters
@@ -54,21 +54,11 @@ struct CountCluster: Sendable {
   var table: [String] {
     let ids = counters.indices.map { ServerID($0 + 1) }
     func row(_ head: String, _ cells: [String]) -> String {
-      ([head.padding(6)] + cells.map { $0.leftPadding(4) }).joined()
+      ([head.padded(to: 6)] + cells.map { $0.rightAligned(to: 4) }).joined()
     }
     return [row("knows", ids.map(\.description))]
       + zip(ids, counters).map { id, known in
         row("\(id)", ids.map { known[$0].map(\.description) ?? "-" })
       }
-  }
-}
-
-extension String {
-  fileprivate func padding(_ width: Int) -> String {
-    self + String(repeating: " ", count: max(0, width - count))
-  }
-
-  fileprivate func leftPadding(_ width: Int) -> String {
-    String(repeating: " ", count: max(0, width - count)) + self
   }
 }

@@ -1,5 +1,5 @@
 package import Contracts
-package import Grading
+package import Lab
 
 extension CounterChapter {
   package static var grader: any ChapterGrader.Type { CounterChecks<Self>.self }

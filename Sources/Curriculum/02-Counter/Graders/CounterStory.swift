@@ -1,5 +1,5 @@
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
 internal import Simulator
 
@@ -67,7 +67,7 @@ enum CounterStory<State: CounterChapter> {
     return lines + ["", "Another run: swift run workbook simulate 2 --seed \(seed &+ 1)"]
   }
 
-  private static func table(_ trace: [TraceEvent], width: Int) -> [String] {
+  private static func table(_ trace: [TaskNote], width: Int) -> [String] {
     [""] + TraceTable(trace, width: width - 2, most: .max).lines.map { "  " + $0 } + [""]
   }
 }

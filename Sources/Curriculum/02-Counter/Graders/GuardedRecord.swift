@@ -16,7 +16,7 @@ final class GuardedRecord: Guarded {
     var gap: Int?
     var intrusions = 0
     var intruder: (@Sendable () -> Void)?
-    var trace: [TraceEvent] = []
+    var trace: [TaskNote] = []
   }
 
   private let record = Mutex(Record())
@@ -27,7 +27,7 @@ final class GuardedRecord: Guarded {
   /// How often the mutex was used.
   var uses: Int { record.withLock { $0.uses } }
 
-  var trace: [TraceEvent] { record.withLock { $0.trace } }
+  var trace: [TaskNote] { record.withLock { $0.trace } }
 
   func withLock<Result: Sendable>(_ body: (inout Int) -> Result) -> Result {
     let (wasHeld, before) = record.withLock {
@@ -85,7 +85,7 @@ final class GuardedRecord: Guarded {
 
   private func tell(_ text: String) {
     record.withLock {
-      $0.trace.append(TraceEvent(time: .zero, lane: "thread \($0.thread)", text: text))
+      $0.trace.append(TaskNote(time: .zero, lane: "thread \($0.thread)", text: text))
     }
   }
 }

@@ -1,5 +1,5 @@
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Simulator
 
 extension CounterChapter {
@@ -55,16 +55,10 @@ struct IncrementRun: Sendable {
 
 /// 2.2: the new value is written before another task can read the old one.
 extension CounterChecks {
-  static var increment: [Check] { [pausesOnce, nothingLost, ownValue, together] }
+  @Checks static var increment: [Check] {
+    Checks.all(calling: "increment(pausing: pause)", section: "chapter 2, No suspension inside")
 
-  private static var call: String { "increment(pausing: pause)" }
-
-  private static var pausesOnce: Check {
-    Check(
-      "2.2.pauses", "Each increment waits out its pause once.",
-      section: "chapter 2, No suspension inside",
-      calling: call
-    ) { runs in
+    Check("2.2.pauses", "Each increment waits out its pause once.") { runs in
       try runs.once { simulation in
         let run = await IncrementRun(of: makeState(), in: simulation, tasks: 1)
         try runs.expect(
@@ -89,13 +83,9 @@ extension CounterChecks {
         }
       }
     }
-  }
 
-  private static var nothingLost: Check {
-    Check(
-      "2.2.nothing-lost", "Every increment counts, in whatever order the tasks take turns.",
-      section: "chapter 2, No suspension inside", calling: call
-    ) { runs in
+    Check("2.2.nothing-lost", "Every increment counts, in whatever order the tasks take turns.") {
+      runs in
       @Sendable func judge(
         _ simulation: Simulation, _ tasks: Int, pause: Duration = .zero
       ) async throws {
@@ -112,13 +102,8 @@ extension CounterChecks {
       for tasks in 2...3 { try runs.everySchedule { try await judge($0, tasks) } }
       try runs.seeds(100) { try await judge($0, 10) }
     }
-  }
 
-  private static var ownValue: Check {
-    Check(
-      "2.2.own-value", "Each increment returns the value that it made itself.",
-      section: "chapter 2, No suspension inside", calling: call
-    ) { runs in
+    Check("2.2.own-value", "Each increment returns the value that it made itself.") { runs in
       @Sendable func judge(
         _ simulation: Simulation, _ tasks: Int, pause: Duration = .zero
       ) async throws {
@@ -140,14 +125,8 @@ extension CounterChecks {
       try runs.everySchedule { try await judge($0, 2) }
       try runs.seeds(50) { try await judge($0, 10) }
     }
-  }
 
-  private static var together: Check {
-    Check(
-      "2.2.together", "No task waits for another task's pause.",
-      section: "chapter 2, No suspension inside",
-      calling: call
-    ) { runs in
+    Check("2.2.together", "No task waits for another task's pause.") { runs in
       try runs.once { simulation in
         let run = await IncrementRun(
           of: makeState(), in: simulation, tasks: 10, pause: .seconds(1))

@@ -1,5 +1,5 @@
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Simulator
 internal import Synchronization
 
@@ -138,9 +138,9 @@ extension Ledger {
 
   private func leave(_ number: Int, _ task: Int) {
     let waiter: Waiter? = book.withLock { book in
-      guard let place = book.pages[number]?.queue.firstIndex(where: { $0.task == task })
+      guard let index = book.pages[number]?.queue.firstIndex(where: { $0.task == task })
       else { return nil }
-      return book.pages[number]?.queue.remove(at: place)
+      return book.pages[number]?.queue.remove(at: index)
     }
     waiter?.continuation.resume(throwing: CancellationError())
   }

@@ -1,11 +1,72 @@
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Simulator
 
 /// 2.4: one task at a time, in the order of arrival, and no task waits for ever.
 extension CounterChecks {
-  static var lock: [Check] {
-    [free, wakes, exclusive, fair, cancelled, resumed, leavesQueue, neverLost]
+  @Checks static var lock: [Check] {
+    Checks.all(calling: lockCall, section: "chapter 2, A lock that suspends")
+
+    Check("2.4.free", "A lock that no task holds is had at once.") { runs in
+      let meaning = "acquire() of a free lock never came back, and no task held it."
+      try runs.once(hang: .means(meaning)) { simulation in
+        let state = makeState()
+        let watch = LockWatch(simulation)
+        for _ in 1...3 { await state.holdLock(task: 1, watch: watch) }
+        try judgeRefusals(runs, watch)
+      }
+    }
+
+    Check("2.4.wakes", "A release gives the lock to a task that waits for it.") { runs in
+      let meaning = "The lock was released, and a task that waits for it was not woken."
+      let hang = CheckRuns.Hang.means(meaning)
+      try runs.once(hang: hang) {
+        try judgeRefusals(runs, await crowd($0, tasks: 3, each: .seconds(1)))
+      }
+      try runs.everySchedule(hang: hang) { try judgeRefusals(runs, await crowd($0, tasks: 2)) }
+      try runs.seeds(50, hang: hang) { try judgeRefusals(runs, await crowd($0, tasks: 10)) }
+    }
+
+    Check("2.4.exclusive", "One task at a time holds the lock.") { runs in
+      for tasks in 2...3 {
+        try runs.everySchedule(hang: .isJudgedElsewhere) {
+          try judgeClash(runs, await crowd($0, tasks: tasks))
+        }
+      }
+      try runs.seeds(50, hang: .isJudgedElsewhere) {
+        try judgeClash(runs, await crowd($0, tasks: 10))
+      }
+    }
+
+    Check("2.4.fair", "First come, first served: the task that has waited longest gets the lock.") {
+      runs in
+      try runs.once { simulation in
+        let state = makeState()
+        let watch = LockWatch(simulation)
+        await simulation.play(
+          (1...4).map { number in
+            Entrance(number - 1) {
+              await state.holdLock(task: number, for: .seconds(5), watch: watch)
+            }
+          })
+        if watch.order != [1, 2, 3, 4] { throw unfair(runs, watch, reference: "1, 2, 3, 4") }
+      }
+      // Task 1 wants the lock again, and task 3 comes, at the moment when task 2 is due.
+      try runs.everySchedule { simulation in
+        let state = makeState()
+        let watch = LockWatch(simulation)
+        await simulation.play([
+          Entrance(0) { await state.holdLockAgain(task: 1, for: .seconds(5), watch: watch) },
+          Entrance(1) { await state.holdLock(task: 2, watch: watch) },
+          Entrance(5) { await state.holdLock(task: 3, watch: watch) },
+        ])
+        if watch.order.prefix(2) != [1, 2] {
+          throw unfair(runs, watch, reference: "task 2 after task 1")
+        }
+      }
+    }
+
+    lockCancellation
   }
 
   static var lockCall: String { "acquire()" }
@@ -31,91 +92,12 @@ extension CounterChecks {
     }
   }
 
-  private static var free: Check {
-    Check(
-      "2.4.free", "A lock that no task holds is had at once.",
-      section: "chapter 2, A lock that suspends", calling: lockCall
-    ) { runs in
-      let meaning = "acquire() of a free lock never came back, and no task held it."
-      try runs.once(hang: .means(meaning)) { simulation in
-        let state = makeState()
-        let watch = LockWatch(simulation)
-        for _ in 1...3 { await state.holdLock(task: 1, watch: watch) }
-        try judgeRefusals(runs, watch)
-      }
-    }
-  }
-
-  private static var wakes: Check {
-    Check(
-      "2.4.wakes", "A release gives the lock to a task that waits for it.",
-      section: "chapter 2, A lock that suspends", calling: lockCall
-    ) { runs in
-      let meaning = "The lock was released, and a task that waits for it was not woken."
-      let hang = CheckRuns.Hang.means(meaning)
-      try runs.once(hang: hang) {
-        try judgeRefusals(runs, await crowd($0, tasks: 3, each: .seconds(1)))
-      }
-      try runs.everySchedule(hang: hang) { try judgeRefusals(runs, await crowd($0, tasks: 2)) }
-      try runs.seeds(50, hang: hang) { try judgeRefusals(runs, await crowd($0, tasks: 10)) }
-    }
-  }
-
-  private static var exclusive: Check {
-    Check(
-      "2.4.exclusive", "One task at a time holds the lock.",
-      section: "chapter 2, A lock that suspends",
-      calling: lockCall
-    ) { runs in
-      for tasks in 2...3 {
-        try runs.everySchedule(hang: .isJudgedElsewhere) {
-          try judgeClash(runs, await crowd($0, tasks: tasks))
-        }
-      }
-      try runs.seeds(50, hang: .isJudgedElsewhere) {
-        try judgeClash(runs, await crowd($0, tasks: 10))
-      }
-    }
-  }
-
   static func judgeClash(_ runs: CheckRuns, _ watch: LockWatch) throws {
     if let clash = watch.clash {
       var finding = runs.broken(
         "Task \(clash.second) got the lock while task \(clash.first) still held it.")
       if clash.wasWoken { finding.functions = ["release"] }
       throw finding
-    }
-  }
-
-  private static var fair: Check {
-    Check(
-      "2.4.fair", "First come, first served: the task that has waited longest gets the lock.",
-      section: "chapter 2, A lock that suspends", calling: lockCall
-    ) { runs in
-      try runs.once { simulation in
-        let state = makeState()
-        let watch = LockWatch(simulation)
-        await simulation.play(
-          (1...4).map { number in
-            Entrance(number - 1) {
-              await state.holdLock(task: number, for: .seconds(5), watch: watch)
-            }
-          })
-        if watch.order != [1, 2, 3, 4] { throw unfair(runs, watch, reference: "1, 2, 3, 4") }
-      }
-      // Task 1 wants the lock again, and task 3 comes, at the moment when task 2 is due.
-      try runs.everySchedule { simulation in
-        let state = makeState()
-        let watch = LockWatch(simulation)
-        await simulation.play([
-          Entrance(0) { await state.holdLockAgain(task: 1, for: .seconds(5), watch: watch) },
-          Entrance(1) { await state.holdLock(task: 2, watch: watch) },
-          Entrance(5) { await state.holdLock(task: 3, watch: watch) },
-        ])
-        if watch.order.prefix(2) != [1, 2] {
-          throw unfair(runs, watch, reference: "task 2 after task 1")
-        }
-      }
     }
   }
 

@@ -1,89 +1,31 @@
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Simulator
 
 /// 2.4, the difficult half: a task that waits for the lock is cancelled.
 extension CounterChecks {
-  static var cancelled: Check {
+  @Checks static var lockCancellation: [Check] {
+    Checks.all(calling: lockCall, section: "chapter 2, A lock that suspends")
+
     Check(
       "2.4.cancelled",
-      "A task that is cancelled while it waits is woken at once, with CancellationError.",
-      section: "chapter 2, A lock that suspends", calling: lockCall
+      "A task that is cancelled while it waits is woken at once, with CancellationError."
     ) { runs in
       try cancelling(runs) { _ in .isJudgedElsewhere }
     }
-  }
 
-  static var resumed: Check {
     Check(
       "2.4.resumed",
-      "A task that leaves the queue is resumed with CancellationError, or it waits for ever.",
-      section: "chapter 2, A lock that suspends", calling: lockCall
+      "A task that leaves the queue is resumed with CancellationError, or it waits for ever."
     ) { runs in
       try cancelling(runs) {
         .means(
           "\($0) and it waits for ever: its continuation was never resumed.", in: ["leaveQueue"])
       }
     }
-  }
 
-  /// Cancels task 2 at 2 s, while task 1 has the lock. If task 2 has thrown nothing at 10 s, task 1
-  /// releases the lock, to see whether task 2 is still in the queue.
-  ///
-  /// - Parameter hang: what it means if task 2 gets neither an error nor the lock.
-  private static func cancelling(
-    _ runs: CheckRuns, _ hang: (_ who: String) -> CheckRuns.Hang
-  ) throws {
-    for arrival in [1, 3] {
-      let who =
-        arrival < 2
-        ? "Task 2 was cancelled while it waited for the lock,"
-        : "Task 2 asked for the lock when it had been cancelled already,"
-      try runs.once(hang: hang(who)) { simulation in
-        let state = makeState()
-        let watch = LockWatch(simulation)
-        await simulation.play([
-          Entrance(0) { await state.takeLock(task: 1, watch: watch) },
-          Entrance(0) {
-            await simulation.cancel(atSecond: 2, saying: { watch.isCancelled(2) }) {
-              await simulation.sleep(untilSecond: arrival)
-              await state.holdLock(task: 2, watch: watch)
-            }
-          },
-          Entrance(10) {
-            guard watch.refusals[2] == nil else { return }
-            watch.releases(1)
-            await state.release()
-          },
-        ])
-        try judge(runs, watch, who)
-      }
-    }
-  }
-
-  private static func judge(_ runs: CheckRuns, _ watch: LockWatch, _ who: String) throws {
-    let cancellation = Fact("cancelled", "at 2 s")
-    guard let refusal = watch.refusals[2] else {
-      let end =
-        watch.clash == nil
-        ? "waited on, until the lock was released."
-        : "went on without an error, as if it had the lock."
-      throw runs.broken(
-        "\(who) and \(end)", [cancellation], reference: "throws CancellationError at 2 s")
-    }
-    if refusal.error != "\(CancellationError())" || refusal.time != .seconds(2) {
-      let time = Messages.describe(refusal.time)
-      throw runs.broken(
-        "\(who) and did not throw CancellationError at once.",
-        [cancellation, Fact("it threw", "\(refusal.error) at \(time)")],
-        reference: "CancellationError() at 2 s")
-    }
-  }
-
-  static var leavesQueue: Check {
     Check(
-      "2.4.leaves", "A task that was cancelled is no longer in the queue: the next one is served.",
-      section: "chapter 2, A lock that suspends", calling: lockCall
+      "2.4.leaves", "A task that was cancelled is no longer in the queue: the next one is served."
     ) { runs in
       let hang = CheckRuns.Hang.means(
         "The lock went to a task that had left the queue, and those behind it wait for ever.")
@@ -144,28 +86,10 @@ extension CounterChecks {
         try judge(runs, watch, cancelling: 3, order: [1, 4])
       }
     }
-  }
 
-  /// Judges which tasks had the lock, one of those that waited having been cancelled.
-  private static func judge(
-    _ runs: CheckRuns, _ watch: LockWatch, cancelling number: Int, order: [Int]
-  ) throws {
-    if watch.order == order { return }
-    let other = watch.refusals.keys.sorted().first { $0 != number }
-    var finding = runs.broken(
-      "Task \(number) was cancelled while it waited, and "
-        + (other.map { "task \($0) left the queue in its place." }
-          ?? "the others did not get the lock in their order."),
-      [Fact("order", list(watch.order))], reference: list(order))
-    finding.functions = ["leaveQueue"]
-    throw finding
-  }
-
-  static var neverLost: Check {
     Check(
       "2.4.never-lost",
-      "Cancelled at the moment of the hand-over, a task has the lock or it threw; never neither.",
-      section: "chapter 2, A lock that suspends", calling: lockCall
+      "Cancelled at the moment of the hand-over, a task has the lock or it threw; never neither."
     ) { runs in
       let hang = CheckRuns.Hang.means(
         "The lock is lost: no task holds it, and a task that asks for it waits for ever.")
@@ -217,5 +141,73 @@ extension CounterChecks {
         }
       }
     }
+  }
+
+  /// Cancels task 2 at 2 s, while task 1 has the lock. If task 2 has thrown nothing at 10 s, task 1
+  /// releases the lock, to see whether task 2 is still in the queue.
+  ///
+  /// - Parameter hang: what it means if task 2 gets neither an error nor the lock.
+  private static func cancelling(
+    _ runs: CheckRuns, _ hang: (_ who: String) -> CheckRuns.Hang
+  ) throws {
+    for arrival in [1, 3] {
+      let who =
+        arrival < 2
+        ? "Task 2 was cancelled while it waited for the lock,"
+        : "Task 2 asked for the lock when it had been cancelled already,"
+      try runs.once(hang: hang(who)) { simulation in
+        let state = makeState()
+        let watch = LockWatch(simulation)
+        await simulation.play([
+          Entrance(0) { await state.takeLock(task: 1, watch: watch) },
+          Entrance(0) {
+            await simulation.cancel(atSecond: 2, saying: { watch.isCancelled(2) }) {
+              await simulation.sleep(untilSecond: arrival)
+              await state.holdLock(task: 2, watch: watch)
+            }
+          },
+          Entrance(10) {
+            guard watch.refusals[2] == nil else { return }
+            watch.releases(1)
+            await state.release()
+          },
+        ])
+        try judge(runs, watch, who)
+      }
+    }
+  }
+
+  private static func judge(_ runs: CheckRuns, _ watch: LockWatch, _ who: String) throws {
+    let cancellation = Fact("cancelled", "at 2 s")
+    guard let refusal = watch.refusals[2] else {
+      let end =
+        watch.clash == nil
+        ? "waited on, until the lock was released."
+        : "went on without an error, as if it had the lock."
+      throw runs.broken(
+        "\(who) and \(end)", [cancellation], reference: "throws CancellationError at 2 s")
+    }
+    if refusal.error != "\(CancellationError())" || refusal.time != .seconds(2) {
+      let time = Messages.describe(refusal.time)
+      throw runs.broken(
+        "\(who) and did not throw CancellationError at once.",
+        [cancellation, Fact("it threw", "\(refusal.error) at \(time)")],
+        reference: "CancellationError() at 2 s")
+    }
+  }
+
+  /// Judges which tasks had the lock, one of those that waited having been cancelled.
+  private static func judge(
+    _ runs: CheckRuns, _ watch: LockWatch, cancelling number: Int, order: [Int]
+  ) throws {
+    if watch.order == order { return }
+    let other = watch.refusals.keys.sorted().first { $0 != number }
+    var finding = runs.broken(
+      "Task \(number) was cancelled while it waited, and "
+        + (other.map { "task \($0) left the queue in its place." }
+          ?? "the others did not get the lock in their order."),
+      [Fact("order", list(watch.order))], reference: list(order))
+    finding.functions = ["leaveQueue"]
+    throw finding
   }
 }

@@ -1,27 +1,15 @@
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
 internal import Simulator
 
 /// 2.7: a counter per peer. Three rules decide, and a conversation carries messages.
 extension CounterChecks {
-  static var peerCounters: [Check] {
-    [
-      ticks, receives, neverFalls, sendsOnce, sendsToNobody, exchangesAtOnce, sendsItsOwn,
-      survivesLoss, cluster,
-    ]
-  }
+  @Checks static var peerCounters: [Check] {
+    Checks.all(calling: "exchange()", section: "chapter 2, A counter per peer")
 
-  static func list(_ counters: [ServerID: Int]) -> String {
-    let known = counters.sorted { $0.key < $1.key }.map { "\($0.key): \($0.value)" }
-    return known.isEmpty ? "nothing" : known.joined(separator: ", ")
-  }
-
-  private static var ticks: Check {
-    Check(
-      "2.7.tick", "A new count is one more than the highest known one.",
-      section: "chapter 2, A counter per peer", calling: "tick()"
-    ) { runs in
+    Check("2.7.tick", "A new count is one more than the highest known one.", calling: "tick()") {
+      runs in
       try runs.once { _ in
         let state = makeState(id: 1, peers: [2, 3])
         for (received, isReply) in [(0, false), (7, false), (0, false), (3, false), (20, true)] {
@@ -46,13 +34,11 @@ extension CounterChecks {
         }
       }
     }
-  }
 
-  private static var receives: Check {
     Check(
       "2.7.receive",
       "A message changes only what is known of its sender. The own count changes in tick().",
-      section: "chapter 2, A counter per peer", calling: "receive(request)"
+      calling: "receive(request)"
     ) { runs in
       try runs.once { _ in
         let state = makeState(id: 1, peers: [2, 3])
@@ -91,15 +77,10 @@ extension CounterChecks {
         }
       }
     }
-  }
 
-  /// The function that takes in a reply: it shares its name with the one for requests.
-  private static var takingReplies: String { "receive(_: Count.Reply, from: ServerID)" }
-
-  private static var neverFalls: Check {
     Check(
       "2.7.never-falls", "A message that comes late, or twice, lowers nothing.",
-      section: "chapter 2, A counter per peer", calling: "receive(request)"
+      calling: "receive(request)"
     ) { runs in
       try runs.once { _ in
         let state = makeState(id: 1, peers: [2, 3])
@@ -118,17 +99,10 @@ extension CounterChecks {
         }
       }
     }
-  }
-}
 
-// MARK: - The conversation
-
-extension CounterChecks {
-  private static var sendsOnce: Check {
     Check(
       "2.7.sends",
-      "An exchange ticks once, sends that count to each peer once, and waits for the replies.",
-      section: "chapter 2, A counter per peer", calling: "exchange()"
+      "An exchange ticks once, sends that count to each peer once, and waits for the replies."
     ) { runs in
       try runs.once { simulation in
         // With a gap: a server has to take the names from its list.
@@ -176,13 +150,8 @@ extension CounterChecks {
         }
       }
     }
-  }
 
-  private static var sendsToNobody: Check {
-    Check(
-      "2.7.alone", "An exchange ticks, even if there is no peer to tell.",
-      section: "chapter 2, A counter per peer", calling: "exchange()"
-    ) { runs in
+    Check("2.7.alone", "An exchange ticks, even if there is no peer to tell.") { runs in
       try runs.once { _ in
         let state = makeState(id: 1)
         await state.exchange()
@@ -193,40 +162,9 @@ extension CounterChecks {
           reference: "1")
       }
     }
-  }
 
-  private static var sendsItsOwn: Check {
-    Check(
-      "2.7.own-count", "Each exchange sends the count that it made itself to every peer.",
-      section: "chapter 2, A counter per peer", calling: "exchange(), twice at once,"
-    ) { runs in
-      try runs.seeds(50) { simulation in
-        let line = ScriptedNetwork.Line(delay: .milliseconds(10), reply: 0)
-        let network = ScriptedNetwork(simulation, [2: line, 3: line])
-        let state = makeState(id: 1, peers: [2, 3], network: network)
-        await atOnce(2) { _ in { await state.exchange() } }
-        if let late = network.sendings.first(where: { $0.time > .zero }) {
-          throw runs.broken(
-            "Two exchanges began at 0 s, and one of them waited for the replies to the other.",
-            [Fact("it sent", "\(late.request) at \(Messages.describe(late.time))")],
-            reference: "0 s")
-        }
-        for peer in [ServerID(2), 3] {
-          let sent = network.sendings.filter { $0.peer == peer }.map(\.request.value).sorted()
-          guard sent != [1, 2] else { continue }
-          throw runs.broken(
-            "Two exchanges made the counts 1 and 2, and \(peer) was sent others.",
-            [Fact("sent to \(peer)", list(sent))], reference: "1, 2, in any order")
-        }
-      }
-    }
-  }
-
-  private static var exchangesAtOnce: Check {
-    Check(
-      "2.7.at-once", "A slow peer delays no other: each reply is taken in when it comes.",
-      section: "chapter 2, A counter per peer", calling: "exchange()"
-    ) { runs in
+    Check("2.7.at-once", "A slow peer delays no other: each reply is taken in when it comes.") {
+      runs in
       // Three peers make a trace that can be read. Forty leave no room for a bound.
       for others in [[], (5...40).map { ServerID($0) }] {
         try runs.once { simulation in
@@ -259,5 +197,40 @@ extension CounterChecks {
         }
       }
     }
+
+    Check(
+      "2.7.own-count", "Each exchange sends the count that it made itself to every peer.",
+      calling: "exchange(), twice at once,"
+    ) { runs in
+      try runs.seeds(50) { simulation in
+        let line = ScriptedNetwork.Line(delay: .milliseconds(10), reply: 0)
+        let network = ScriptedNetwork(simulation, [2: line, 3: line])
+        let state = makeState(id: 1, peers: [2, 3], network: network)
+        await atOnce(2) { _ in { await state.exchange() } }
+        if let late = network.sendings.first(where: { $0.time > .zero }) {
+          throw runs.broken(
+            "Two exchanges began at 0 s, and one of them waited for the replies to the other.",
+            [Fact("it sent", "\(late.request) at \(Messages.describe(late.time))")],
+            reference: "0 s")
+        }
+        for peer in [ServerID(2), 3] {
+          let sent = network.sendings.filter { $0.peer == peer }.map(\.request.value).sorted()
+          guard sent != [1, 2] else { continue }
+          throw runs.broken(
+            "Two exchanges made the counts 1 and 2, and \(peer) was sent others.",
+            [Fact("sent to \(peer)", list(sent))], reference: "1, 2, in any order")
+        }
+      }
+    }
+
+    peerCountersInTrouble
   }
+
+  static func list(_ counters: [ServerID: Int]) -> String {
+    let known = counters.sorted { $0.key < $1.key }.map { "\($0.key): \($0.value)" }
+    return known.isEmpty ? "nothing" : known.joined(separator: ", ")
+  }
+
+  /// The function that takes in a reply: it shares its name with the one for requests.
+  private static var takingReplies: String { "receive(_: Count.Reply, from: ServerID)" }
 }

@@ -1,15 +1,14 @@
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
 internal import Simulator
 
 /// 2.7, continued: messages that are lost, and several servers together.
 extension CounterChecks {
-  static var survivesLoss: Check {
-    Check(
-      "2.7.lost", "A message that is lost stops no other message.",
-      section: "chapter 2, A counter per peer", calling: "exchange()"
-    ) { runs in
+  @Checks static var peerCountersInTrouble: [Check] {
+    Checks.all(calling: "exchange()", section: "chapter 2, A counter per peer")
+
+    Check("2.7.lost", "A message that is lost stops no other message.") { runs in
       try runs.seeds(20) { simulation in
         let network = ScriptedNetwork(
           simulation,
@@ -32,13 +31,10 @@ extension CounterChecks {
           reference: "S2, S3, S4")
       }
     }
-  }
 
-  static var cluster: Check {
     Check(
       "2.7.cluster",
-      "What a server knows of another never falls, and is never more than the other has.",
-      section: "chapter 2, A counter per peer", calling: "exchange()"
+      "What a server knows of another never falls, and is never more than the other has."
     ) { runs in
       try runs.seeds(60, replay: CountCluster.command) { simulation in
         let cluster = await CountCluster(of: State.self, servers: 3, in: simulation)

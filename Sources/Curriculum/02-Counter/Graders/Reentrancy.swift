@@ -1,5 +1,5 @@
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Simulator
 
 extension CounterChapter {
@@ -58,34 +58,11 @@ struct LimitedRun: Sendable {
 /// 2.3: the counter may have changed while the task waited for the answer, so the limit is checked
 /// after it.
 extension CounterChecks {
-  static var reentrancy: [Check] { [asks, refused, limit, counts, room, askTogether, oneCounter] }
+  @Checks static var reentrancy: [Check] {
+    Checks.all(
+      calling: "increment(upTo: limit, asking: permission)", section: "chapter 2, Reentrancy")
 
-  private static var call: String { "increment(upTo: limit, asking: permission)" }
-
-  /// Runs `judge` for each number of tasks, limit and set of answers worth telling apart.
-  private static func limited(
-    _ runs: CheckRuns, _ judge: @escaping @Sendable (LimitedRun) throws -> Void
-  ) throws {
-    let cases: [(limit: Int, answers: [Bool])] = [
-      (1, [true, true]), (2, [true, true]), (1, [false, true]), (0, [true, true]),
-    ]
-    for (limit, answers) in cases {
-      try runs.everySchedule { simulation in
-        try judge(
-          await LimitedRun(of: makeState(), in: simulation, limit: limit, answers: answers))
-      }
-    }
-    try runs.seeds(50) { simulation in
-      let answers = (1...10).map { $0 % 3 != 0 }
-      try judge(await LimitedRun(of: makeState(), in: simulation, limit: 4, answers: answers))
-    }
-  }
-
-  private static var asks: Check {
-    Check(
-      "2.3.asks", "Each increment asks once before it counts.", section: "chapter 2, Reentrancy",
-      calling: call
-    ) { runs in
+    Check("2.3.asks", "Each increment asks once before it counts.") { runs in
       try runs.once { simulation in
         let run = await LimitedRun(
           of: makeState(), in: simulation, limit: 3, answers: [true])
@@ -110,13 +87,8 @@ extension CounterChecks {
         }
       }
     }
-  }
 
-  private static var refused: Check {
-    Check(
-      "2.3.refused", "Without permission nothing is counted.", section: "chapter 2, Reentrancy",
-      calling: call
-    ) { runs in
+    Check("2.3.refused", "Without permission nothing is counted.") { runs in
       for before in [0, 1] {
         try runs.once { simulation in
           let state = makeState()
@@ -133,13 +105,9 @@ extension CounterChecks {
         }
       }
     }
-  }
 
-  private static var limit: Check {
-    Check(
-      "2.3.limit", "The limit holds when the counter rises, not when the question was asked.",
-      section: "chapter 2, Reentrancy", calling: call
-    ) { runs in
+    Check("2.3.limit", "The limit holds when the counter rises, not when the question was asked.") {
+      runs in
       @Sendable func judge(_ run: LimitedRun) throws {
         if run.value > run.limit {
           throw runs.broken(
@@ -165,13 +133,8 @@ extension CounterChecks {
         }
       }
     }
-  }
 
-  private static var counts: Check {
-    Check(
-      "2.3.counts", "It says true exactly when it has counted.",
-      section: "chapter 2, Reentrancy", calling: call
-    ) { runs in
+    Check("2.3.counts", "It says true exactly when it has counted.") { runs in
       try limited(runs) { run in
         try runs.expect(
           run.value == run.trues,
@@ -181,13 +144,8 @@ extension CounterChecks {
           reference: "as often true as it counted")
       }
     }
-  }
 
-  private static var room: Check {
-    Check(
-      "2.3.room", "A task that has permission counts as long as there is room.",
-      section: "chapter 2, Reentrancy", calling: call
-    ) { runs in
+    Check("2.3.room", "A task that has permission counts as long as there is room.") { runs in
       try limited(runs) { run in
         let due = min(run.limit, run.allowed)
         if run.value < due {
@@ -198,13 +156,8 @@ extension CounterChecks {
         }
       }
     }
-  }
 
-  private static var askTogether: Check {
-    Check(
-      "2.3.together", "No task waits for another task's answer.", section: "chapter 2, Reentrancy",
-      calling: call
-    ) { runs in
+    Check("2.3.together", "No task waits for another task's answer.") { runs in
       try runs.once { simulation in
         let run = await LimitedRun(
           of: makeState(), in: simulation, limit: 10, answers: Array(repeating: true, count: 10),
@@ -233,14 +186,9 @@ extension CounterChecks {
           [Fact("value after 2 s", "\(early[1] ?? 0)")], reference: "2")
       }
     }
-  }
 
-  /// Kills: a count of its own calls, instead of `value`.
-  private static var oneCounter: Check {
-    Check(
-      "2.3.one-counter", "Both functions raise the same counter, `value`.",
-      section: "chapter 2, Reentrancy", calling: call
-    ) { runs in
+    // Kills: a count of its own calls, instead of `value`.
+    Check("2.3.one-counter", "Both functions raise the same counter, `value`.") { runs in
       try runs.once { simulation in
         let state = makeState()
         var said: [String] = []
@@ -260,6 +208,25 @@ extension CounterChecks {
           [Fact("it said", said.joined(separator: ", ")), Fact("value", "\(value)")],
           reference: "1, true, 3, false, and value 3")
       }
+    }
+  }
+
+  /// Runs `judge` for each number of tasks, limit and set of answers worth telling apart.
+  private static func limited(
+    _ runs: CheckRuns, _ judge: @escaping @Sendable (LimitedRun) throws -> Void
+  ) throws {
+    let cases: [(limit: Int, answers: [Bool])] = [
+      (1, [true, true]), (2, [true, true]), (1, [false, true]), (0, [true, true]),
+    ]
+    for (limit, answers) in cases {
+      try runs.everySchedule { simulation in
+        try judge(
+          await LimitedRun(of: makeState(), in: simulation, limit: limit, answers: answers))
+      }
+    }
+    try runs.seeds(50) { simulation in
+      let answers = (1...10).map { $0 % 3 != 0 }
+      try judge(await LimitedRun(of: makeState(), in: simulation, limit: 4, answers: answers))
     }
   }
 }

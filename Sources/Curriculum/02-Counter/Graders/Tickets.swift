@@ -1,32 +1,15 @@
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
 internal import Simulator
 
 /// 2.5: numbers for real threads, which an actor does not keep apart.
 extension CounterChecks {
-  static var tickets: [Check] { [nestedUse, consecutive, overtaken, shared] }
+  @Checks static var tickets: [Check] {
+    Checks.all(calling: ticketCall, section: "chapter 2, Tickets for threads")
 
-  private static var ticketCall: String { "nextTicket()" }
-
-  /// Tickets drawn by one thread after the other, from `states` in turn.
-  private static func draw(_ count: Int, _ states: [State], _ record: GuardedRecord) -> [Int] {
-    (0..<count).map { index in
-      record.run(asThread: index + 1) { states[index % states.count].nextTicket() }
-    }
-  }
-
-  private static func told(_ finding: Finding, _ record: GuardedRecord) -> Finding {
-    var finding = finding
-    finding.trace = record.trace
-    return finding
-  }
-
-  private static var nestedUse: Check {
-    Check(
-      "2.5.nested", "A thread never asks for a mutex that it holds: it would wait for itself.",
-      section: "chapter 2, Tickets for threads", calling: ticketCall
-    ) { runs in
+    Check("2.5.nested", "A thread never asks for a mutex that it holds: it would wait for itself.")
+    { runs in
       try runs.once { _ in
         let record = GuardedRecord()
         _ = draw(1, [makeState(tickets: record)], record)
@@ -38,13 +21,8 @@ extension CounterChecks {
         }
       }
     }
-  }
 
-  private static var consecutive: Check {
-    Check(
-      "2.5.consecutive", "The first ticket is 1, and each next one is one more.",
-      section: "chapter 2, Tickets for threads", calling: ticketCall
-    ) { runs in
+    Check("2.5.consecutive", "The first ticket is 1, and each next one is one more.") { runs in
       try runs.once { _ in
         let record = GuardedRecord()
         let tickets = draw(3, [makeState(tickets: record)], record)
@@ -57,13 +35,8 @@ extension CounterChecks {
         }
       }
     }
-  }
 
-  private static var overtaken: Check {
-    Check(
-      "2.5.overtaken", "Whatever belongs together happens in one use of the mutex.",
-      section: "chapter 2, Tickets for threads", calling: ticketCall
-    ) { runs in
+    Check("2.5.overtaken", "Whatever belongs together happens in one use of the mutex.") { runs in
       try runs.once { _ in
         let quiet = GuardedRecord()
         _ = draw(1, [makeState(tickets: quiet)], quiet)
@@ -92,13 +65,8 @@ extension CounterChecks {
         }
       }
     }
-  }
 
-  private static var shared: Check {
-    Check(
-      "2.5.shared", "Every ticket comes from the number that was handed in.",
-      section: "chapter 2, Tickets for threads", calling: ticketCall
-    ) { runs in
+    Check("2.5.shared", "Every ticket comes from the number that was handed in.") { runs in
       try runs.once { _ in
         let record = GuardedRecord()
         let states = [
@@ -115,5 +83,20 @@ extension CounterChecks {
         }
       }
     }
+  }
+
+  private static var ticketCall: String { "nextTicket()" }
+
+  /// Tickets drawn by one thread after the other, from `states` in turn.
+  private static func draw(_ count: Int, _ states: [State], _ record: GuardedRecord) -> [Int] {
+    (0..<count).map { index in
+      record.run(asThread: index + 1) { states[index % states.count].nextTicket() }
+    }
+  }
+
+  private static func told(_ finding: Finding, _ record: GuardedRecord) -> Finding {
+    var finding = finding
+    finding.trace = record.trace
+    return finding
   }
 }

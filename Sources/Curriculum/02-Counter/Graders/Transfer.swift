@@ -1,5 +1,5 @@
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Simulator
 
 /// One transfer that a task is to make.
@@ -30,10 +30,120 @@ enum TransferEnd: Hashable, Sendable, CustomStringConvertible {
 
 /// 2.6: two locks, and no ring of tasks that wait for each other.
 extension CounterChecks {
-  static var transfer: [Check] {
-    [
-      moves, tooLittle, holdsLocks, letsGo, lockOrder, sameAccount, enough, cancelledTransfer,
-    ]
+  @Checks static var transfer: [Check] {
+    Checks.all(calling: transferCall, section: "chapter 2, A transfer")
+
+    Check("2.6.moves", "The amount leaves one account and arrives in the other.") { runs in
+      try judgeAlone(
+        runs, 4, answers: true, leaving: [1: 6, 2: 4],
+        "4 were to go from 10 in one account to the other.")
+      try judgeAlone(
+        runs, 10, answers: true, leaving: [1: 0, 2: 10], "All 10 were to go; that is not too much.")
+    }
+
+    Check("2.6.too-little", "If there is too little, it returns false and nothing changes.") {
+      runs in
+      try judgeAlone(
+        runs, 11, answers: false, leaving: [1: 10, 2: 0], "11 were to go, and there were only 10.")
+    }
+
+    Check("2.6.holds", "An account is read and written only by the task that holds its lock.") {
+      runs in
+      for amount in [4, 11] {
+        try runs.once { simulation in
+          let ledger = Ledger(simulation, balances: [1: 10, 2: 0])
+          await carryOut([TransferOrder(amount, from: 1, to: 2)], in: ledger)
+          try judgeMisuse(runs, ledger)
+        }
+      }
+    }
+
+    Check("2.6.lets-go", "Whatever the outcome, both locks are given back.") { runs in
+      // In both directions: code that always locks the source first takes the locks in two orders.
+      for (source, target) in [(1, 2), (2, 1)] {
+        for (amount, outcome) in [(4, "4 of 10 were moved"), (11, "11 were too much to move")] {
+          try runs.once { simulation in
+            let ledger = Ledger(simulation, balances: [source: 10, target: 0])
+            await carryOut([TransferOrder(amount, from: source, to: target)], in: ledger)
+            try judgeHeld(runs, ledger, "\(outcome), and afterwards a lock was still held.")
+          }
+        }
+      }
+    }
+
+    Check("2.6.order", "Tasks that need several locks all take them in the same order.") { runs in
+      let opposite = [TransferOrder(3, from: 1, to: 3), TransferOrder(5, from: 3, to: 1)]
+      let ring = [
+        TransferOrder(3, from: 1, to: 2), TransferOrder(4, from: 2, to: 3),
+        TransferOrder(5, from: 3, to: 1),
+      ]
+      for (orders, end) in [(opposite, [1: 12, 3: 8]), (ring, [1: 12, 2: 9, 3: 9])] {
+        try runs.everySchedule { simulation in
+          let ledger = Ledger(simulation, balances: end.mapValues { _ in 10 })
+          let ends = await carryOut(orders, in: ledger)
+          try runs.expect(
+            ledger.deadlock.isEmpty,
+            "Deadlock: \(orders.count) tasks wait for each other, and none can go on.",
+            ledger.deadlock)
+          try judgeMisuse(runs, ledger)
+          if ends.contains(where: { $0 != .returned(true) }) || ledger.balances != end {
+            throw runs.broken(
+              "\(orders.count) transfers ran at once. Each account had enough. The end is wrong.",
+              [
+                Fact("balances", describe(ledger.balances)),
+                Fact("it said", ends.map(\.description).joined(separator: ", ")),
+              ], reference: "true each time, balances \(describe(end))")
+          }
+        }
+      }
+    }
+
+    Check(
+      "2.6.same-account", "From an account to itself: one lock, taken once, and nothing moves.",
+      calling: "transfer(amount, from: source, to: source)"
+    ) { runs in
+      for (amount, answer) in [(4, true), (10, true), (11, false)] {
+        try runs.once { simulation in
+          let ledger = Ledger(simulation, balances: [1: 10])
+          let ends = await carryOut([TransferOrder(amount, from: 1, to: 1)], in: ledger)
+          try runs.expect(
+            ledger.deadlock.isEmpty,
+            "The task waits for a lock that it holds itself: for ever.", ledger.deadlock)
+          try judgeMisuse(runs, ledger)
+          try judgeHeld(runs, ledger, "Afterwards the lock was still held.")
+          if ends != [.returned(answer)] || ledger.balances != [1: 10] {
+            throw runs.broken(
+              "\(amount) were to go from an account with 10 to itself, and the end is wrong.",
+              [
+                Fact("balance", describe(ledger.balances)),
+                Fact("it said", ends.map(\.description).joined()),
+              ], reference: "\(answer), balance 10")
+          }
+        }
+      }
+    }
+
+    Check(
+      "2.6.enough", "Looking whether there is enough and moving it happen under the same locks."
+    ) { runs in
+      try runs.everySchedule { simulation in
+        let ledger = Ledger(simulation, balances: [1: 10, 2: 0, 3: 0])
+        let ends = await carryOut(
+          [TransferOrder(6, from: 1, to: 2), TransferOrder(6, from: 1, to: 3)], in: ledger)
+        try judgeMisuse(runs, ledger)
+        let done = ends.map { $0 == .returned(true) ? 6 : 0 }
+        if done.reduce(0, +) != 6 || ledger.balances != [1: 4, 2: done[0], 3: done[1]] {
+          throw runs.broken(
+            "Two tasks at once wanted 6 each from an account with 10, and the result is wrong.",
+            [
+              Fact("balances", describe(ledger.balances)),
+              Fact("it said", ends.map(\.description).joined(separator: ", ")),
+            ], reference: "true for one of them, false for the other, 4 left")
+        }
+      }
+    }
+
+    cancelledTransfer
   }
 
   static var transferCall: String { "transfer(amount, from: source, to: target)" }
@@ -89,64 +199,8 @@ extension CounterChecks {
     list(balances.sorted { $0.key < $1.key }.map(\.value))
   }
 
-  private static var moves: Check {
-    Check(
-      "2.6.moves", "The amount leaves one account and arrives in the other.",
-      section: "chapter 2, A transfer", calling: transferCall
-    ) { runs in
-      try judgeAlone(
-        runs, 4, answers: true, leaving: [1: 6, 2: 4],
-        "4 were to go from 10 in one account to the other.")
-      try judgeAlone(
-        runs, 10, answers: true, leaving: [1: 0, 2: 10], "All 10 were to go; that is not too much.")
-    }
-  }
-
-  private static var tooLittle: Check {
-    Check(
-      "2.6.too-little", "If there is too little, it returns false and nothing changes.",
-      section: "chapter 2, A transfer", calling: transferCall
-    ) { runs in
-      try judgeAlone(
-        runs, 11, answers: false, leaving: [1: 10, 2: 0], "11 were to go, and there were only 10.")
-    }
-  }
-
-  private static var holdsLocks: Check {
-    Check(
-      "2.6.holds", "An account is read and written only by the task that holds its lock.",
-      section: "chapter 2, A transfer", calling: transferCall
-    ) { runs in
-      for amount in [4, 11] {
-        try runs.once { simulation in
-          let ledger = Ledger(simulation, balances: [1: 10, 2: 0])
-          await carryOut([TransferOrder(amount, from: 1, to: 2)], in: ledger)
-          try judgeMisuse(runs, ledger)
-        }
-      }
-    }
-  }
-
   static func judgeMisuse(_ runs: CheckRuns, _ ledger: Ledger) throws {
     if let misuse = ledger.misuse { throw runs.broken(misuse) }
-  }
-
-  private static var letsGo: Check {
-    Check(
-      "2.6.lets-go", "Whatever the outcome, both locks are given back.",
-      section: "chapter 2, A transfer", calling: transferCall
-    ) { runs in
-      // In both directions: code that always locks the source first takes the locks in two orders.
-      for (source, target) in [(1, 2), (2, 1)] {
-        for (amount, outcome) in [(4, "4 of 10 were moved"), (11, "11 were too much to move")] {
-          try runs.once { simulation in
-            let ledger = Ledger(simulation, balances: [source: 10, target: 0])
-            await carryOut([TransferOrder(amount, from: source, to: target)], in: ledger)
-            try judgeHeld(runs, ledger, "\(outcome), and afterwards a lock was still held.")
-          }
-        }
-      }
-    }
   }
 
   static func judgeHeld(_ runs: CheckRuns, _ ledger: Ledger, _ happened: String) throws {
@@ -155,91 +209,5 @@ extension CounterChecks {
       held.isEmpty,
       happened, held.map { Fact("account \($0.key)", "is held by task \($0.value)") },
       reference: "held by no task")
-  }
-}
-
-// MARK: - More than one task, and more than one lock
-
-extension CounterChecks {
-  private static var sameAccount: Check {
-    Check(
-      "2.6.same-account", "From an account to itself: one lock, taken once, and nothing moves.",
-      section: "chapter 2, A transfer", calling: "transfer(amount, from: source, to: source)"
-    ) { runs in
-      for (amount, answer) in [(4, true), (10, true), (11, false)] {
-        try runs.once { simulation in
-          let ledger = Ledger(simulation, balances: [1: 10])
-          let ends = await carryOut([TransferOrder(amount, from: 1, to: 1)], in: ledger)
-          try runs.expect(
-            ledger.deadlock.isEmpty,
-            "The task waits for a lock that it holds itself: for ever.", ledger.deadlock)
-          try judgeMisuse(runs, ledger)
-          try judgeHeld(runs, ledger, "Afterwards the lock was still held.")
-          if ends != [.returned(answer)] || ledger.balances != [1: 10] {
-            throw runs.broken(
-              "\(amount) were to go from an account with 10 to itself, and the end is wrong.",
-              [
-                Fact("balance", describe(ledger.balances)),
-                Fact("it said", ends.map(\.description).joined()),
-              ], reference: "\(answer), balance 10")
-          }
-        }
-      }
-    }
-  }
-
-  private static var lockOrder: Check {
-    Check(
-      "2.6.order", "Tasks that need several locks all take them in the same order.",
-      section: "chapter 2, A transfer", calling: transferCall
-    ) { runs in
-      let opposite = [TransferOrder(3, from: 1, to: 3), TransferOrder(5, from: 3, to: 1)]
-      let ring = [
-        TransferOrder(3, from: 1, to: 2), TransferOrder(4, from: 2, to: 3),
-        TransferOrder(5, from: 3, to: 1),
-      ]
-      for (orders, end) in [(opposite, [1: 12, 3: 8]), (ring, [1: 12, 2: 9, 3: 9])] {
-        try runs.everySchedule { simulation in
-          let ledger = Ledger(simulation, balances: end.mapValues { _ in 10 })
-          let ends = await carryOut(orders, in: ledger)
-          try runs.expect(
-            ledger.deadlock.isEmpty,
-            "Deadlock: \(orders.count) tasks wait for each other, and none can go on.",
-            ledger.deadlock)
-          try judgeMisuse(runs, ledger)
-          if ends.contains(where: { $0 != .returned(true) }) || ledger.balances != end {
-            throw runs.broken(
-              "\(orders.count) transfers ran at once. Each account had enough. The end is wrong.",
-              [
-                Fact("balances", describe(ledger.balances)),
-                Fact("it said", ends.map(\.description).joined(separator: ", ")),
-              ], reference: "true each time, balances \(describe(end))")
-          }
-        }
-      }
-    }
-  }
-
-  private static var enough: Check {
-    Check(
-      "2.6.enough", "Looking whether there is enough and moving it happen under the same locks.",
-      section: "chapter 2, A transfer", calling: transferCall
-    ) { runs in
-      try runs.everySchedule { simulation in
-        let ledger = Ledger(simulation, balances: [1: 10, 2: 0, 3: 0])
-        let ends = await carryOut(
-          [TransferOrder(6, from: 1, to: 2), TransferOrder(6, from: 1, to: 3)], in: ledger)
-        try judgeMisuse(runs, ledger)
-        let done = ends.map { $0 == .returned(true) ? 6 : 0 }
-        if done.reduce(0, +) != 6 || ledger.balances != [1: 4, 2: done[0], 3: done[1]] {
-          throw runs.broken(
-            "Two tasks at once wanted 6 each from an account with 10, and the result is wrong.",
-            [
-              Fact("balances", describe(ledger.balances)),
-              Fact("it said", ends.map(\.description).joined(separator: ", ")),
-            ], reference: "true for one of them, false for the other, 4 left")
-        }
-      }
-    }
   }
 }

@@ -1,5 +1,5 @@
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Simulator
 
 /// 2.6, continued: a task that is cancelled while it moves an amount.

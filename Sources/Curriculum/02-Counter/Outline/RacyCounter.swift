@@ -1,4 +1,4 @@
-internal import Grading
+internal import Lab
 internal import Simulator
 
 /// The counter that loses counts: here by a chosen schedule, so that it does so every time.
@@ -25,7 +25,7 @@ public enum RacyCounter {
 
   private struct Run {
     let value: Int
-    let trace: [TraceEvent]
+    let trace: [TaskNote]
     let origin: String
   }
 
@@ -70,7 +70,7 @@ public enum RacyCounter {
   }
 
   /// The first write that does not raise the counter, and whose work it undoes.
-  private static func overwriting(in trace: [TraceEvent]) -> String {
+  private static func overwriting(in trace: [TaskNote]) -> String {
     var value = 0
     var writer: String?
     for event in trace where event.text.hasPrefix("writes ") {

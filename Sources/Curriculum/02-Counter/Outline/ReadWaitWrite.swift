@@ -1,5 +1,5 @@
 package import Contracts
-internal import Grading
+internal import Lab
 package import Simulator
 
 /// The counter of the workshop's slides: it reads, waits and writes. It is an actor, and still
@@ -22,14 +22,14 @@ package actor ReadWaitWrite {
   /// What the counter ends with when its tasks read and write in this order, and how it came about.
   ///
   /// The first event happens at 1 s, the second at 2 s: each waits for its own second.
-  package static func replay(_ order: [CounterEvent]) throws -> (value: Int, trace: [TraceEvent]) {
+  package static func replay(_ order: [CounterEvent]) throws -> (value: Int, trace: [TaskNote]) {
     let simulation = Simulation(schedule: .inOrder, limits: .grading)
     let value = try simulation.run { simulation in
       let counter = ReadWaitWrite(simulation)
       let start = simulation.clock.now
       @Sendable func sleep(until event: CounterEvent) async {
-        guard let place = order.firstIndex(of: event) else { return }
-        try? await simulation.clock.sleep(until: start.advanced(by: .seconds(place + 1)))
+        guard let index = order.firstIndex(of: event) else { return }
+        try? await simulation.clock.sleep(until: start.advanced(by: .seconds(index + 1)))
       }
       await withDiscardingTaskGroup { group in
         for case .read(let number) in order {

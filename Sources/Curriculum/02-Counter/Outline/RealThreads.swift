@@ -1,4 +1,5 @@
 internal import Foundation
+internal import Lab
 internal import Synchronization
 
 /// Real threads on real cores. Shown and not graded: no two runs are the same.
@@ -38,7 +39,7 @@ public enum RealThreads {
   }
 
   private static func line(_ name: String, _ end: Int, _ due: Int) -> String {
-    let name = name.padding(toLength: 18, withPad: " ", startingAt: 0)
+    let name = name.padded(to: 18)
     let lost = due - end
     return "  \(name) \(grouped(end)) of \(grouped(due)), "
       + (lost == 0 ? "none lost" : "\(grouped(lost)) lost")
@@ -69,7 +70,7 @@ public enum RealThreads {
   /// A number with its thousands apart: "400,000".
   private static func grouped(_ number: Int) -> String {
     var digits = Array(String(number))
-    for place in stride(from: digits.count - 3, to: 0, by: -3) { digits.insert(",", at: place) }
+    for index in stride(from: digits.count - 3, to: 0, by: -3) { digits.insert(",", at: index) }
     return String(digits)
   }
 }

@@ -1,8 +1,7 @@
-internal import Clusters
 internal import Curriculum
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 
 extension ElectionScenario: ClusterScenario {
   typealias Promise = ElectionsPromise
@@ -50,8 +49,8 @@ extension ElectionScenario: ClusterScenario {
 
 extension ClusterScene<ElectionsPromise> {
   fileprivate func crashMinority() {
-    for place in 0..<(servers.count - 1) / 2 {
-      cluster.apply(.crash(servers[(Int(seed % 60) + place) % servers.count]))
+    for index in 0..<(servers.count - 1) / 2 {
+      cluster.apply(.crash(servers[(Int(seed % 60) + index) % servers.count]))
     }
   }
 

@@ -1,5 +1,5 @@
 internal import Raft
-package import RaftGrading
+package import RaftLab
 internal import Simulator
 
 // Conditions that the clauses of chapter 3 use.

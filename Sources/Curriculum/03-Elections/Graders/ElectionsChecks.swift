@@ -1,8 +1,8 @@
 internal import Contracts
 internal import Curriculum
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 
 /// The checks of chapter 3, on any `State` that keeps its contract.
@@ -32,8 +32,7 @@ enum ElectionsChecks<State: ElectionsChapter> {
       section: "Figure 2", calling: "init(setup)"
     ) { runs in
       for saved in [PersistentState(currentTerm: 3), .init(currentTerm: 3, votedFor: 1)] {
-        try runs.once { simulation in
-          let scene = Scene<State>(simulation, servers: 3, saved: saved) { _, _ in .unreachable() }
+        try runs.play(State.self, servers: 3, saved: saved) { scene in
           let report = await scene.server.report
           try runs.expect(
             report.persistent == saved && report.role == .follower,
@@ -51,8 +50,7 @@ enum ElectionsChecks<State: ElectionsChapter> {
       section: "§5.2", calling: "receive(reply, from: peer, to: request)"
     ) { runs in
       for servers in 6...9 {
-        try runs.once { simulation in
-          let scene = Scene<State>(simulation, servers: servers) { _, _ in .unreachable() }
+        try runs.play(State.self, servers: servers) { scene in
           let request = await scene.looking(at: "becomeCandidate") { $0.becomeCandidate() }
           let vote = RequestVote.Reply(term: request.term, voteGranted: true)
           // As many refuse first as a candidate can do without.

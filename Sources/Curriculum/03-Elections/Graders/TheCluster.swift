@@ -1,30 +1,27 @@
-internal import Clusters
 internal import Contracts
 internal import Curriculum
-internal import Grading
-internal import RaftGrading
+internal import Lab
+internal import RaftLab
 internal import Simulator
 
 /// 3.8: the rules and the conversations together, in clusters of one to five servers.
 extension ElectionsChecks {
-  static var cluster: [Check] {
-    [
-      check(.elects, [.none], servers: 1...5, seeds: 5),
-      check(.stays, [.none], servers: 1...5, seeds: 2),
-      check(.elects, [.splitVotes], servers: 2...5, seeds: 4),
-      check(.elects, [.minorityDown], servers: 3...5, seeds: 3),
-      check(.reelects, [.leaderLost, .leaderKilled, .manyElections], servers: 3...5, seeds: 3),
-      check(.elects, [.partlyCut], servers: 4...5, seeds: 4),
-      check(.waits, [.noMajority], servers: 2...5, seeds: 3),
-      check(.returns, [.followerReturns, .allApart], servers: 3...5, seeds: 3),
-      .searched(
-        ElectionsPromise.self, on: State.self, SearchStart.elections, chapter: 3,
-        rules: .elections, situations: 2_000),
-      check(.safe, [.random], servers: 2...5, seeds: 25),
-      .mixed(
-        State.self, among: ModelNode.self,
-        [(ElectionScenario.leaderLost, servers: 3...5), (.random, servers: 2...5)]),
-    ]
+  @Checks static var cluster: [Check] {
+    check(.elects, [.none], servers: 1...5, seeds: 5)
+    check(.stays, [.none], servers: 1...5, seeds: 2)
+    check(.elects, [.splitVotes], servers: 2...5, seeds: 4)
+    check(.elects, [.minorityDown], servers: 3...5, seeds: 3)
+    check(.reelects, [.leaderLost, .leaderKilled, .manyElections], servers: 3...5, seeds: 3)
+    check(.elects, [.partlyCut], servers: 4...5, seeds: 4)
+    check(.waits, [.noMajority], servers: 2...5, seeds: 3)
+    check(.returns, [.followerReturns, .allApart], servers: 3...5, seeds: 3)
+    Check.searched(
+      ElectionsPromise.self, on: State.self, SearchStart.elections, chapter: 3,
+      rules: .elections, situations: 2_000)
+    check(.safe, [.random], servers: 2...5, seeds: 25)
+    Check.mixed(
+      State.self, among: ModelNode.self,
+      [(ElectionScenario.leaderLost, servers: 3...5), (.random, servers: 2...5)])
   }
 
   private static func check(
@@ -84,7 +81,7 @@ enum ElectionsPace<State: ElectionsChapter> {
     _ runs: Int, servers: Int = 5, seconds: Int, tracing: Bool = false
   ) throws {
     var options = ClusterOptions()
-    if tracing { options.trace = .all }
+    options.isTraced = tracing
     let members = Array(repeating: ClusterMember.server(State.self), count: servers)
     for seed in 1...UInt64(max(runs, 1)) {
       let run = ClusterRun(

@@ -1,8 +1,7 @@
-internal import Clusters
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 internal import Synchronization
 
@@ -37,8 +36,7 @@ extension ReplicationChecks {
       "4.4.full-message", "A yes means that all entries of the message are in the log.",
       section: "§5.3", calling: "receive(request)"
     ) { runs in
-      try runs.once { simulation in
-        let scene = Scene<State>(simulation, servers: 3) { _, _ in .unreachable() }
+      try runs.play(State.self, servers: 3) { scene in
         let entries = Array(repeating: LogEntry(term: 1, command: "a"), count: 1_000)
         let reply = await scene.hear(AppendEntries(term: 1, leaderID: 2, entries: entries))
         let log = await scene.log
@@ -56,23 +54,24 @@ extension ReplicationChecks {
       "4.9.many", "A leader takes the commands of a thousand clients, and answers each.",
       section: "§8", calling: "submit(command)"
     ) { runs in
-      try runs.once { simulation in
-        let scene = Scene<State>(simulation, servers: 3) { _, _ in
-          .heartbeat(success: true, after: .milliseconds(30))
-        }
+      try runs.play(
+        State.self, servers: 3,
+        peers: { _, _ in .heartbeat(success: true, after: .milliseconds(30)) }
+      ) { scene in
         await scene.lead()
         let clients = SceneClients(scene)
         let commands = (1...1_100).map {
           KeyValue.Operation.put(key: "\($0)", value: "1").command
         }
         // All of them before the first reply, but no server has to take them all in one go.
-        for (place, command) in commands.enumerated() {
+        for (offset, command) in commands.enumerated() {
           clients.submit(command)
-          if place % 50 == 49 { await scene.wait(until: simulation.now + .milliseconds(1)) }
+          if offset % 50 == 49 { await scene.wait(until: scene.simulation.now + .milliseconds(1)) }
         }
         // A server that sends one entry at a time needs a round for each.
         for _ in 1...commands.count where clients[commands[commands.count - 1]] == nil {
-          await scene.run(until: simulation.now + .milliseconds(60), looking: .milliseconds(10))
+          await scene.run(
+            until: scene.simulation.now + .milliseconds(60), looking: .milliseconds(10))
         }
         try await judge(clients, commands, scene, runs, "1100 clients submitted at once.")
       }

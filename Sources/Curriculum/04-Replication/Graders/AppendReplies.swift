@@ -1,8 +1,7 @@
-internal import Clusters
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 
 /// 4.5: replies carried to their rule, each with its peer and with the request that it answers.
@@ -10,22 +9,38 @@ internal import Simulator
 /// It is judged by what S1 sends in the end, and by whether a `matchIndex` is higher than its peer
 /// has acknowledged. A `matchIndex` that lags behind is no mistake.
 extension ReplicationChecks {
-  static var appendReplies: [Check] {
+  @Checks static var appendReplies: [Check] {
     let shared = HeartbeatChecks<State>(step: "4.5", reply: .heartbeat(success: true))
-    return [
-      itsPeer, asTheyCome, shared.everyReply, shared.upToDatePeer, nothingTwice, itsRequest,
-      earlierTerm, backsUp, getsEverything, everyOrder, shared.silentPeer, comesBack,
-    ]
-  }
+    Checks.all(calling: "heartbeatIntervalElapsed()", section: "§5.3")
 
-  private static var call: String { "heartbeatIntervalElapsed()" }
+    // Kills: a reply handed over as another peer's, as the last peer's, or as that of all peers.
+    Check("4.5.its-peer", "A reply is handed over with the peer that gave it.") { runs in
+      for (id, quick, isRight) in [
+        (ServerID(1), ServerID(2), true), (1, 3, true), (1, 5, true), (1, 4, false), (3, 1, true),
+        (5, 4, true),
+      ] {
+        try runs.play(
+          State.self, servers: 5, id: id,
+          saved: PersistentState(currentTerm: 1, log: [LogEntry(term: 1, command: "a")]),
+          peers: { _, peer in
+            peer == quick ? .heartbeat(success: isRight) : .unreachable(after: .milliseconds(10))
+          }
+        ) { scene in
+          await scene.lead()
+          await scene.propose("x")
+          await scene.run(until: .milliseconds(20))
+          await scene.propose("y")
+          await scene.run(until: .milliseconds(21))
+          try await judgeMatch(
+            scene, runs,
+            "\(quick) \(isRight ? "acknowledged x" : "refused"), and no other peer answered.")
+        }
+      }
+    }
 
-  /// Kills: replies gathered first and handed over when all are in, or handed over in turn.
-  private static var asTheyCome: Check {
-    Check(
-      "4.5.as-they-come", "Each reply is handed to its rule when it arrives; no reply waits.",
-      section: "§5.3", calling: call
-    ) { runs in
+    // Kills: replies gathered first and handed over when all are in, or handed over in turn.
+    Check("4.5.as-they-come", "Each reply is handed to its rule when it arrives; no reply waits.") {
+      runs in
       let entry = LogEntry(term: 1, command: "a")
       for quick in [ServerID(2), 3, 4, 5] {
         try runs.once { simulation in
@@ -57,58 +72,14 @@ extension ReplicationChecks {
         }
       }
     }
-  }
 
-  /// Kills: a reply handed over as another peer's, as the last peer's, or as that of all peers.
-  private static var itsPeer: Check {
+    shared.everyReply
+    shared.upToDatePeer
+    nothingTwice
+
+    // Kills: the match taken from the log's end, or from nextIndex, when the reply comes.
     Check(
-      "4.5.its-peer", "A reply is handed over with the peer that gave it.", section: "§5.3",
-      calling: call
-    ) { runs in
-      for (id, quick, isRight) in [
-        (ServerID(1), ServerID(2), true), (1, 3, true), (1, 5, true), (1, 4, false), (3, 1, true),
-        (5, 4, true),
-      ] {
-        try runs.once { simulation in
-          let scene = Scene<State>(
-            simulation, servers: 5, id: id,
-            saved: PersistentState(currentTerm: 1, log: [LogEntry(term: 1, command: "a")])
-          ) { _, peer in
-            peer == quick ? .heartbeat(success: isRight) : .unreachable(after: .milliseconds(10))
-          }
-          await scene.lead()
-          await scene.propose("x")
-          await scene.run(until: .milliseconds(20))
-          await scene.propose("y")
-          await scene.run(until: .milliseconds(21))
-          try await judgeMatch(
-            scene, runs,
-            "\(quick) \(isRight ? "acknowledged x" : "refused"), and no other peer answered.")
-        }
-      }
-    }
-  }
-
-  /// No peer is known to hold more than it has acknowledged in this term.
-  static func judgeMatch(
-    _ scene: Scene<State>, _ runs: CheckRuns, _ happened: String
-  ) async throws {
-    let report = await scene.server.report
-    for peer in scene.peers {
-      let most = scene.acknowledged(by: peer, in: report.persistent.currentTerm)
-      let known = report.matchIndex[peer] ?? 0
-      try runs.expect(
-        known <= most,
-        happened, [Fact("matchIndex[\(peer)]", "\(known)")],
-        reference: most == 0 ? "0" : "\(most) at the most")
-    }
-  }
-
-  /// Kills: the match taken from the log's end, or from nextIndex, when the reply comes.
-  private static var itsRequest: Check {
-    Check(
-      "4.5.its-request", "A reply is handed over with the request that it answers, however late.",
-      section: "§5.3", calling: call
+      "4.5.its-request", "A reply is handed over with the request that it answers, however late."
     ) { runs in
       for count in [1, 3] {
         try runs.once { simulation in
@@ -136,6 +107,25 @@ extension ReplicationChecks {
             ], reference: "all up to \(log.lastIndex)")
         }
       }
+    }
+
+    catchingUp
+    shared.silentPeer
+    comesBack
+  }
+
+  /// No peer is known to hold more than it has acknowledged in this term.
+  static func judgeMatch(
+    _ scene: Scene<State>, _ runs: CheckRuns, _ happened: String
+  ) async throws {
+    let report = await scene.server.report
+    for peer in scene.peers {
+      let most = scene.acknowledged(by: peer, in: report.persistent.currentTerm)
+      let known = report.matchIndex[peer] ?? 0
+      try runs.expect(
+        known <= most,
+        happened, [Fact("matchIndex[\(peer)]", "\(known)")],
+        reference: most == 0 ? "0" : "\(most) at the most")
     }
   }
 }

@@ -1,25 +1,24 @@
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 
 /// 4.5, over many messages: refusals, peers that are far behind, and replies in every order.
 extension ReplicationChecks {
-  private static var call: String { "heartbeatIntervalElapsed()" }
 
-  /// Kills: a reply of a term that is over, taken for one of this.
-  static var earlierTerm: Check {
-    Check(
-      "4.5.earlier-term", "An acknowledgement counts in the term in which it was asked for.",
-      section: "§5.3", calling: call
-    ) { runs in
+  @Checks static var catchingUp: [Check] {
+    Checks.all(calling: "heartbeatIntervalElapsed()", section: "§5.3")
+
+    // Kills: a reply of a term that is over, taken for one of this.
+    Check("4.5.earlier-term", "An acknowledgement counts in the term in which it was asked for.") {
+      runs in
       for isRight in [true, false] {
-        try runs.once { simulation in
-          let scene = Scene<State>(
-            simulation, servers: 3,
-            saved: PersistentState(currentTerm: 1, log: [LogEntry(term: 1, command: "a")])
-          ) { _, _ in .heartbeat(success: isRight, after: .milliseconds(300)) }
+        try runs.play(
+          State.self, servers: 3,
+          saved: PersistentState(currentTerm: 1, log: [LogEntry(term: 1, command: "a")]),
+          peers: { _, _ in .heartbeat(success: isRight, after: .milliseconds(300)) }
+        ) { scene in
           await scene.lead()
           await scene.propose("x")
           await scene.run(until: .milliseconds(20))
@@ -40,15 +39,12 @@ extension ReplicationChecks {
         }
       }
     }
-  }
 
-  /// Kills: a refusal that changes nothing, backs up for ever, or below the first entry; a refusal
-  /// that is not read, since it takes longer than an interval.
-  static var backsUp: Check {
+    // Kills: a refusal that changes nothing, backs up for ever, or below the first entry; a refusal
+    // that is not read, since it takes longer than an interval.
     Check(
       "4.5.backs-up",
-      "After a refusal a peer is asked about an earlier entry, until it agrees, and gets the rest.",
-      section: "§5.3", calling: call
+      "After a refusal a peer is asked about an earlier entry, until it agrees, and gets the rest."
     ) { runs in
       let entries = (1...6).map { LogEntry(term: Term(($0 + 1) / 2), command: Command("a\($0)")) }
       for (agreed, delay) in [(0, 1), (1, 1), (3, 1), (5, 1), (3, 120)] {
@@ -76,62 +72,11 @@ extension ReplicationChecks {
         }
       }
     }
-  }
 
-  /// Kills: entries sent again to a peer that has acknowledged them; the whole log in a message;
-  /// replies that are not read where they take longer than an interval.
-  static var nothingTwice: Check {
-    Check(
-      "4.5.nothing-twice",
-      "A peer that has everything is sent no entries: a message has what is new.",
-      section: "§5.3", calling: call
-    ) { runs in
-      for (count, delay) in [(300, 2), (10, 120)] {
-        try runs.once { simulation in
-          let entries = (1...count).map { LogEntry(term: Term($0 / 10 + 1), command: "a") }
-          let saved = PersistentState(currentTerm: 40, log: Log(entries))
-          let peers = [ServerID(2), 3]
-          let followers = Followers(
-            peers,
-            saved: [2: saved, 3: PersistentState(currentTerm: 40, log: Log(entries.dropLast(5)))])
-          let scene = Scene<State>(simulation, servers: 3, saved: saved) {
-            followers.answer($0, $1, after: .milliseconds(delay))
-          }
-          await scene.lead()
-          // Long enough for a server that sends one entry at a time, from the first one on.
-          await scene.run(until: .milliseconds(60 * count + 2_000))
-          // A peer that still lacks something is `getsEverything`'s to find.
-          guard await followers.unlike(scene.log).isEmpty else { return }
-          for command in [nil, Command("x")] {
-            let start = simulation.now
-            if let command { await scene.propose(command) }
-            await scene.run(until: start + .milliseconds(500))
-            for peer in peers {
-              let sent = scene.sent(peer, since: start).map(\.request)
-              // It may be sent again for as long as the acknowledgement is not there.
-              let most = command == nil ? 0 : 3 + delay / 20
-              try runs.expect(
-                sent.reduce(0, { $0 + $1.entries.count }) <= most,
-                (command == nil
-                  ? "\(peer) has all of S1's log, and S1 sent it entries again."
-                  : "\(peer) lacks only the new command x, and S1 sent it more, again and again.")
-                  + " Each reply took \(delay) ms.",
-                [Fact("\(peer) was sent", sent.shortened(as: \.toldInFull))],
-                reference: command == nil ? "no entries" : "x")
-            }
-          }
-        }
-      }
-    }
-  }
-
-  /// Kills: nextIndex raised when a message is sent, and never again lowered; a lost message
-  /// taken for an answer; a peer that is behind and stays there.
-  static var getsEverything: Check {
-    Check(
-      "4.5.gets-everything", "Every peer that can be reached has the leader's log in the end.",
-      section: "§5.3", calling: call
-    ) { runs in
+    // Kills: nextIndex raised when a message is sent, and never again lowered; a lost message
+    // taken for an answer; a peer that is behind and stays there.
+    Check("4.5.gets-everything", "Every peer that can be reached has the leader's log in the end.")
+    { runs in
       try runs.seeds(8) { simulation in
         var saved: [ServerID: PersistentState] = [:]
         let common = (1...4).map { LogEntry(term: Term($0), command: Command("a\($0)")) }
@@ -171,14 +116,11 @@ extension ReplicationChecks {
           ], reference: "the same")
       }
     }
-  }
 
-  /// Kills: a decision made before an `await` and carried out after it.
-  static var everyOrder: Check {
+    // Kills: a decision made before an `await` and carried out after it.
     Check(
       "4.5.every-order",
-      "Replies, commands and later terms come in any order, between any two steps.",
-      section: "§5.3", calling: call
+      "Replies, commands and later terms come in any order, between any two steps."
     ) { runs in
       for (servers, others) in [
         (2, ["x", "term 5"]), (2, ["interval"]), (3, ["x"]), (3, ["term 5"]),
@@ -194,6 +136,53 @@ extension ReplicationChecks {
           for other in others { simulation.spawn { await scene.act(other) } }
           await scene.wait(until: .milliseconds(10))
           try await judge(scene, isDeposed: others.contains("term 5"), runs)
+        }
+      }
+    }
+  }
+
+  /// Kills: entries sent again to a peer that has acknowledged them; the whole log in a message;
+  /// replies that are not read where they take longer than an interval.
+  static var nothingTwice: Check {
+    Check(
+      "4.5.nothing-twice",
+      "A peer that has everything is sent no entries: a message has what is new.",
+      section: "§5.3", calling: "heartbeatIntervalElapsed()"
+    ) { runs in
+      for (count, delay) in [(300, 2), (10, 120)] {
+        try runs.once { simulation in
+          let entries = (1...count).map { LogEntry(term: Term($0 / 10 + 1), command: "a") }
+          let saved = PersistentState(currentTerm: 40, log: Log(entries))
+          let peers = [ServerID(2), 3]
+          let followers = Followers(
+            peers,
+            saved: [2: saved, 3: PersistentState(currentTerm: 40, log: Log(entries.dropLast(5)))])
+          let scene = Scene<State>(simulation, servers: 3, saved: saved) {
+            followers.answer($0, $1, after: .milliseconds(delay))
+          }
+          await scene.lead()
+          // Long enough for a server that sends one entry at a time, from the first one on.
+          await scene.run(until: .milliseconds(60 * count + 2_000))
+          // A peer that still lacks something is `getsEverything`'s to find.
+          guard await followers.unlike(scene.log).isEmpty else { return }
+          for command in [nil, Command("x")] {
+            let start = simulation.now
+            if let command { await scene.propose(command) }
+            await scene.run(until: start + .milliseconds(500))
+            for peer in peers {
+              let sent = scene.sent(peer, since: start).map(\.request)
+              // It may be sent again for as long as the acknowledgement is not there.
+              let most = command == nil ? 0 : 3 + delay / 20
+              try runs.expect(
+                sent.reduce(0, { $0 + $1.entries.count }) <= most,
+                (command == nil
+                  ? "\(peer) has all of S1's log, and S1 sent it entries again."
+                  : "\(peer) lacks only the new command x, and S1 sent it more, again and again.")
+                  + " Each reply took \(delay) ms.",
+                [Fact("\(peer) was sent", sent.shortened(as: \.toldInFull))],
+                reference: command == nil ? "no entries" : "x")
+            }
+          }
         }
       }
     }

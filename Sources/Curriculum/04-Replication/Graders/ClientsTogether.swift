@@ -1,29 +1,25 @@
-internal import Clusters
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 
 /// 4.9, when several clients come at once: with the same command, or one right after the other.
 extension ReplicationChecks {
-  private static var section: String { "§8" }
-  private static var call: String { "submit(command)" }
 
-  static var clientsTogether: [Check] { [sameCommand, heartbeatsGoOn] }
+  @Checks static var clientsTogether: [Check] {
+    Checks.all(calling: "submit(command)", section: "§8")
 
-  /// Kills: a command taken for a repetition of one that is the same, in the log or in the store.
-  private static var sameCommand: Check {
+    // Kills: a command taken for a repetition of one that is the same, in the log or in the store.
     Check(
       "4.9.same-command",
-      "Clients may submit the same command: each is carried out, and each client is answered.",
-      section: section, calling: call
+      "Clients may submit the same command: each is carried out, and each client is answered."
     ) { runs in
       for servers in [1, 3] {
-        try runs.once { simulation in
-          let scene = Scene<State>(simulation, servers: servers) { _, _ in
-            .heartbeat(success: true, after: .milliseconds(5))
-          }
+        try runs.play(
+          State.self, servers: servers,
+          peers: { _, _ in .heartbeat(success: true, after: .milliseconds(5)) }
+        ) { scene in
           await scene.lead()
           let clients = SceneClients(scene)
           let create = KeyValue.Operation.compareAndSet(key: "a", expected: nil, value: "1")
@@ -45,14 +41,10 @@ extension ReplicationChecks {
         }
       }
     }
-  }
 
-  /// Kills: a timer that each client restarts, so that it never elapses.
-  private static var heartbeatsGoOn: Check {
-    Check(
-      "4.9.heartbeats-go-on", "However often clients come, peers hear from their leader.",
-      section: section, calling: call
-    ) { runs in
+    // Kills: a timer that each client restarts, so that it never elapses.
+    Check("4.9.heartbeats-go-on", "However often clients come, peers hear from their leader.") {
+      runs in
       try runs.once { simulation in
         let scene = Scene<State>(simulation, servers: 3) { _, _ in
           // Lost messages have to be sent again, and no reply makes S1 do so.

@@ -1,19 +1,19 @@
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 internal import Synchronization
 
 /// 4.7, with a consumer of `commits` that is slow, late, or gone.
 extension ReplicationChecks {
-  private static var section: String { "§5.3, Figure 2" }
 
-  /// Kills: a buffer that forgets what is not read in time, and a rule that waits for the reader.
-  static var slowConsumer: Check {
+  @Checks static var commitConsumers: [Check] {
+    Checks.all(calling: "commits", section: "§5.3, Figure 2")
+
+    // Kills: a buffer that forgets what is not read in time, and a rule that waits for the reader.
     Check(
-      "4.7.slow-consumer", "A consumer that is slow, or late, loses nothing, and delays no rule.",
-      section: section, calling: "commits"
+      "4.7.slow-consumer", "A consumer that is slow, or late, loses nothing, and delays no rule."
     ) { runs in
       for (count, pause, start) in [
         (20, Duration.seconds(1), Duration.zero), (12_000, .zero, .seconds(5)),
@@ -46,20 +46,15 @@ extension ReplicationChecks {
         }
       }
     }
-  }
 
-  /// Kills: a server that stops applying when the stream ends, or that relies on the result of
-  /// `yield`.
-  static var goneConsumer: Check {
-    Check(
-      "4.7.gone-consumer", "A server goes on when its commits are not read any more.",
-      section: section, calling: "commits"
-    ) { runs in
+    // Kills: a server that stops applying when the stream ends, or that relies on the result of
+    // `yield`.
+    Check("4.7.gone-consumer", "A server goes on when its commits are not read any more.") { runs in
       for isRead in [true, false] {
-        try runs.once { simulation in
-          let scene = Scene<State>(simulation, servers: 3) { _, _ in .heartbeat(success: true) }
+        try runs.play(State.self, servers: 3, peers: { _, _ in .heartbeat(success: true) }) {
+          scene in
           await scene.lead()
-          let reader = isRead ? CommitReader(scene.server, simulation) : nil
+          let reader = isRead ? CommitReader(scene.server, scene.simulation) : nil
           for number in 1...3 {
             await scene.propose(Command("x\(number)"))
             scene.heartbeatInterval()
@@ -81,6 +76,33 @@ extension ReplicationChecks {
         }
       }
     }
+
+    // Kills: a copy of the log, or a search through it, for each entry applied. The watchdog stops
+    // a server that needs a second for one message.
+    Check(
+      "4.7.thousands", "Applying an entry costs the same, however long the log is.",
+      calling: "receive(request)"
+    ) { runs in
+      try runs.play(State.self, servers: 3) { scene in
+        let count = 40_000
+        let entry = LogEntry(term: 1, command: "x")
+        for start in stride(from: 0, through: count, by: 1_000) {
+          let entries = Array(repeating: entry, count: min(1_000, count - start))
+          // The last message brings no entries: it says that all of them are committed.
+          _ = await scene.server.receive(
+            AppendEntries(
+              term: 1, leaderID: 2, prevLogIndex: LogIndex(start),
+              prevLogTerm: start == 0 ? 0 : 1, entries: entries,
+              leaderCommit: start == count ? LogIndex(count) : 0))
+        }
+        await scene.wait(until: .milliseconds(1))
+        let applied = await scene.server.report.lastApplied
+        try runs.expect(
+          applied.number == count,
+          "A leader brought \(count) committed entries, and S1 did not apply them all.",
+          [Fact("lastApplied", "\(applied)")], reference: "\(count)")
+      }
+    }
   }
 
   /// Kills: a lastApplied that outlives the life of its store, and commits that begin elsewhere.
@@ -92,11 +114,11 @@ extension ReplicationChecks {
     ) { runs in
       let log = Log((1...5).map { LogEntry(term: Term($0), command: Command("a\($0)")) })
       for isLeader in [true, false] {
-        try runs.once { simulation in
-          let scene = Scene<State>(
-            simulation, servers: 3, saved: PersistentState(currentTerm: 5, log: log)
-          ) { _, _ in .heartbeat(success: true) }
-          let reader = CommitReader(scene.server, simulation)
+        try runs.play(
+          State.self, servers: 3, saved: PersistentState(currentTerm: 5, log: log),
+          peers: { _, _ in .heartbeat(success: true) }
+        ) { scene in
+          let reader = CommitReader(scene.server, scene.simulation)
           await scene.wait(until: .milliseconds(1))
           let before = reader.commits
           if isLeader {
@@ -120,36 +142,6 @@ extension ReplicationChecks {
             [Fact("before that", before.shortened), Fact("commits gave", got.shortened)],
             reference: "nothing before that, then 1 to 5")
         }
-      }
-    }
-  }
-
-  /// Kills: a copy of the log, or a search through it, for each entry applied. The watchdog stops
-  /// a server that needs a second for one message.
-  static var thousands: Check {
-    Check(
-      "4.7.thousands", "Applying an entry costs the same, however long the log is.",
-      section: section, calling: "receive(request)"
-    ) { runs in
-      try runs.once { simulation in
-        let scene = Scene<State>(simulation, servers: 3) { _, _ in .unreachable() }
-        let count = 40_000
-        let entry = LogEntry(term: 1, command: "x")
-        for start in stride(from: 0, through: count, by: 1_000) {
-          let entries = Array(repeating: entry, count: min(1_000, count - start))
-          // The last message brings no entries: it says that all of them are committed.
-          _ = await scene.server.receive(
-            AppendEntries(
-              term: 1, leaderID: 2, prevLogIndex: LogIndex(start),
-              prevLogTerm: start == 0 ? 0 : 1, entries: entries,
-              leaderCommit: start == count ? LogIndex(count) : 0))
-        }
-        await scene.wait(until: .milliseconds(1))
-        let applied = await scene.server.report.lastApplied
-        try runs.expect(
-          applied.number == count,
-          "A leader brought \(count) committed entries, and S1 did not apply them all.",
-          [Fact("lastApplied", "\(applied)")], reference: "\(count)")
       }
     }
   }

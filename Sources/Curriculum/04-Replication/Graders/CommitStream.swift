@@ -1,30 +1,20 @@
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 internal import Synchronization
 
 /// 4.7: what is committed comes out of `commits`: in order, each entry once, without waiting.
 extension ReplicationChecks {
-  static var commitStream: [Check] {
-    [
-      streamOfALeader, afterRestart, ownTerms, streamOfAFollower, everyOrderOfCommits,
-      nothingEarly, slowConsumer, goneConsumer, thousands,
-    ]
-  }
+  @Checks static var commitStream: [Check] {
+    Checks.all(calling: "commits", section: "§5.3, Figure 2")
 
-  private static var section: String { "§5.3, Figure 2" }
-
-  /// Kills: an entry left out, or handed on twice, or in another order, on a leader.
-  private static var streamOfALeader: Check {
-    Check(
-      "4.7.leader", "A leader hands on every committed entry, in order, each once.",
-      section: section, calling: "commits"
-    ) { runs in
+    // Kills: an entry left out, or handed on twice, or in another order, on a leader.
+    Check("4.7.leader", "A leader hands on every committed entry, in order, each once.") { runs in
       for servers in 1...5 {
         try runs.seeds(servers == 1 ? 1 : 4) { simulation in
-          let peers = RaftGrading.peers(of: 1, in: servers)
+          let peers = RaftLab.peers(of: 1, in: servers)
           let followers = Followers(peers)
           let scene = Scene<State>(simulation, servers: servers) { message, peer in
             // A minority is out of reach.
@@ -46,6 +36,128 @@ extension ReplicationChecks {
         }
       }
     }
+
+    afterRestart
+
+    // Kills: a commit that carries the leader's term, or the term of now, and not the entry's.
+    Check("4.7.own-term", "A commit carries the term of its entry, not the term of now.") { runs in
+      let log = Log([1, 1, 3].map { LogEntry(term: $0, command: "a") })
+      try runs.play(
+        State.self, servers: 3, saved: PersistentState(currentTerm: 4, log: log),
+        peers: { _, _ in .heartbeat(success: true) }
+      ) { scene in
+        let reader = CommitReader(scene.server, scene.simulation)
+        await scene.lead()
+        await scene.propose("x")
+        // One round is enough, unless a message brings only a few entries.
+        for round in 1...5 {
+          scene.heartbeatInterval()
+          await scene.wait(until: .milliseconds(10 * round))
+        }
+        try await judge(
+          reader, scene, isAll: true, "S1 leads in term 5, with entries of terms 1 and 3.", runs)
+        reader.stop()
+      }
+      try runs.play(State.self, servers: 3, saved: PersistentState(currentTerm: 4, log: log)) {
+        scene in
+        let reader = CommitReader(scene.server, scene.simulation)
+        await scene.hear(
+          AppendEntries(
+            term: 7, leaderID: 3, prevLogIndex: 3, prevLogTerm: 3, leaderCommit: 3))
+        await scene.wait(until: .milliseconds(10))
+        try await judge(
+          reader, scene, isAll: true, "S3 leads in term 7, and all entries are committed.", runs)
+        reader.stop()
+      }
+    }
+
+    // Kills: a follower that only notes what is committed; entries handed on as they arrive.
+    Check(
+      "4.7.follower", "A follower hands on what the leader says is committed, and nothing else."
+    ) { runs in
+      try runs.play(State.self, servers: 3) { scene in
+        let reader = CommitReader(scene.server, scene.simulation)
+        let entries = (1...6).map { LogEntry(term: Term(($0 + 2) / 3), command: Command("a\($0)")) }
+        // The leader's messages: how many entries have come, and how many of them are committed.
+        // The last message comes twice, and after it an old one.
+        for (count, committed) in [(0, 0), (2, 0), (2, 1), (5, 1), (6, 4), (6, 6), (6, 6), (2, 1)] {
+          let held = await scene.log.lastIndex.number
+          let previous = min(held, count)
+          await scene.hear(
+            AppendEntries(
+              term: 2, leaderID: 2, prevLogIndex: LogIndex(previous),
+              prevLogTerm: previous == 0 ? 0 : entries[previous - 1].term,
+              entries: Array(entries[previous..<count]), leaderCommit: LogIndex(committed)))
+          await scene.wait(until: scene.simulation.now + .milliseconds(1))
+          try await judge(
+            reader, scene, isAll: false, "S2 leads, and S1 heard from it.", runs)
+        }
+        reader.stop()
+      }
+      // A message that replaces entries, and says that the new ones are committed.
+      try runs.once { simulation in
+        let log = Log(["a", "b", "c"].map { LogEntry(term: 1, command: $0) })
+        let scene = Scene<State>(
+          simulation, servers: 3, saved: PersistentState(currentTerm: 1, log: log)
+        ) { _, _ in .unreachable() }
+        let reader = CommitReader(scene.server, simulation)
+        await scene.hear(
+          AppendEntries(
+            term: 2, leaderID: 2, prevLogIndex: 1, prevLogTerm: 1,
+            entries: ["x", "y"].map { LogEntry(term: 2, command: $0) }, leaderCommit: 3))
+        await scene.wait(until: .milliseconds(1))
+        try await judge(
+          reader, scene, isAll: true, "S2's x and y took the place of S1's b and c.", runs)
+        reader.stop()
+      }
+    }
+
+    // Kills: entries handed on by tasks that overtake each other, or that look at lastApplied at
+    // the same time.
+    Check("4.7.every-order", "Commits come in order, each once, in whatever order tasks run.") {
+      runs in
+      try runs.everySchedule { simulation in
+        let log = Log(["a", "b", "c"].map { LogEntry(term: 1, command: $0) })
+        let scene = Scene<State>(
+          simulation, servers: 3, saved: PersistentState(currentTerm: 1, log: log)
+        ) { _, _ in .unreachable() }
+        for committed: LogIndex in [1, 3] {
+          await scene.hear(
+            AppendEntries(
+              term: 1, leaderID: 2, prevLogIndex: 3, prevLogTerm: 1, leaderCommit: committed))
+        }
+        await scene.wait(until: .milliseconds(1))
+        let reader = CommitReader(scene.server, simulation)
+        await scene.wait(until: .milliseconds(2))
+        try await judge(
+          reader, scene, isAll: true, "S1 learned twice that more is committed.", runs)
+        reader.stop()
+      }
+    }
+
+    // Kills: entries handed on when they are stored on this server, or when one peer has them.
+    Check("4.7.not-before", "Nothing is handed on before commitIndex covers it.") { runs in
+      for servers in 2...5 {
+        try runs.play(
+          State.self, servers: servers,
+          peers: { _, peer in .heartbeat(success: true, after: .milliseconds(10 * peer.number)) }
+        ) { scene in
+          await scene.lead()
+          let reader = CommitReader(scene.server, scene.simulation)
+          await scene.propose("x")
+          scene.heartbeatInterval()
+          await scene.wait(until: .milliseconds(5))
+          for _ in 0...6 {
+            let happened = "Replies came one after another: each 10 ms later than the last."
+            try await judge(reader, scene, isAll: false, happened, runs)
+            await scene.wait(until: scene.simulation.now + .milliseconds(10))
+          }
+          reader.stop()
+        }
+      }
+    }
+
+    commitConsumers
   }
 
   /// Judges that the stream had the beginning of S1's log, as far as it is committed, and no more.
@@ -79,143 +191,5 @@ extension ReplicationChecks {
       : "What commits gave is not what is committed."
     throw runs.broken(
       "\(happened) \(wrong)", facts, reference: Array(right.dropFirst(max(0, place - 2))).shortened)
-  }
-
-  /// Kills: a follower that only notes what is committed; entries handed on as they arrive.
-  private static var streamOfAFollower: Check {
-    Check(
-      "4.7.follower", "A follower hands on what the leader says is committed, and nothing else.",
-      section: section, calling: "commits"
-    ) { runs in
-      try runs.once { simulation in
-        let scene = Scene<State>(simulation, servers: 3) { _, _ in .unreachable() }
-        let reader = CommitReader(scene.server, simulation)
-        let entries = (1...6).map { LogEntry(term: Term(($0 + 2) / 3), command: Command("a\($0)")) }
-        // The leader's messages: how many entries have come, and how many of them are committed.
-        // The last message comes twice, and after it an old one.
-        for (count, committed) in [(0, 0), (2, 0), (2, 1), (5, 1), (6, 4), (6, 6), (6, 6), (2, 1)] {
-          let held = await scene.log.lastIndex.number
-          let previous = min(held, count)
-          await scene.hear(
-            AppendEntries(
-              term: 2, leaderID: 2, prevLogIndex: LogIndex(previous),
-              prevLogTerm: previous == 0 ? 0 : entries[previous - 1].term,
-              entries: Array(entries[previous..<count]), leaderCommit: LogIndex(committed)))
-          await scene.wait(until: simulation.now + .milliseconds(1))
-          try await judge(
-            reader, scene, isAll: false, "S2 leads, and S1 heard from it.", runs)
-        }
-        reader.stop()
-      }
-      // A message that replaces entries, and says that the new ones are committed.
-      try runs.once { simulation in
-        let log = Log(["a", "b", "c"].map { LogEntry(term: 1, command: $0) })
-        let scene = Scene<State>(
-          simulation, servers: 3, saved: PersistentState(currentTerm: 1, log: log)
-        ) { _, _ in .unreachable() }
-        let reader = CommitReader(scene.server, simulation)
-        await scene.hear(
-          AppendEntries(
-            term: 2, leaderID: 2, prevLogIndex: 1, prevLogTerm: 1,
-            entries: ["x", "y"].map { LogEntry(term: 2, command: $0) }, leaderCommit: 3))
-        await scene.wait(until: .milliseconds(1))
-        try await judge(
-          reader, scene, isAll: true, "S2's x and y took the place of S1's b and c.", runs)
-        reader.stop()
-      }
-    }
-  }
-
-  /// Kills: entries handed on by tasks that overtake each other, or that look at lastApplied at the
-  /// same time.
-  private static var everyOrderOfCommits: Check {
-    Check(
-      "4.7.every-order", "Commits come in order, each once, in whatever order tasks run.",
-      section: section, calling: "commits"
-    ) { runs in
-      try runs.everySchedule { simulation in
-        let log = Log(["a", "b", "c"].map { LogEntry(term: 1, command: $0) })
-        let scene = Scene<State>(
-          simulation, servers: 3, saved: PersistentState(currentTerm: 1, log: log)
-        ) { _, _ in .unreachable() }
-        for committed: LogIndex in [1, 3] {
-          await scene.hear(
-            AppendEntries(
-              term: 1, leaderID: 2, prevLogIndex: 3, prevLogTerm: 1, leaderCommit: committed))
-        }
-        await scene.wait(until: .milliseconds(1))
-        let reader = CommitReader(scene.server, simulation)
-        await scene.wait(until: .milliseconds(2))
-        try await judge(
-          reader, scene, isAll: true, "S1 learned twice that more is committed.", runs)
-        reader.stop()
-      }
-    }
-  }
-
-  /// Kills: entries handed on when they are stored on this server, or when one peer has them.
-  private static var nothingEarly: Check {
-    Check(
-      "4.7.not-before", "Nothing is handed on before commitIndex covers it.", section: section,
-      calling: "commits"
-    ) { runs in
-      for servers in 2...5 {
-        try runs.once { simulation in
-          let scene = Scene<State>(simulation, servers: servers) { _, peer in
-            .heartbeat(success: true, after: .milliseconds(10 * peer.number))
-          }
-          await scene.lead()
-          let reader = CommitReader(scene.server, simulation)
-          await scene.propose("x")
-          scene.heartbeatInterval()
-          await scene.wait(until: .milliseconds(5))
-          for _ in 0...6 {
-            let happened = "Replies came one after another: each 10 ms later than the last."
-            try await judge(reader, scene, isAll: false, happened, runs)
-            await scene.wait(until: simulation.now + .milliseconds(10))
-          }
-          reader.stop()
-        }
-      }
-    }
-  }
-
-  /// Kills: a commit that carries the leader's term, or the term of now, and not the entry's.
-  private static var ownTerms: Check {
-    Check(
-      "4.7.own-term", "A commit carries the term of its entry, not the term of now.",
-      section: section, calling: "commits"
-    ) { runs in
-      let log = Log([1, 1, 3].map { LogEntry(term: $0, command: "a") })
-      try runs.once { simulation in
-        let scene = Scene<State>(
-          simulation, servers: 3, saved: PersistentState(currentTerm: 4, log: log)
-        ) { _, _ in .heartbeat(success: true) }
-        let reader = CommitReader(scene.server, simulation)
-        await scene.lead()
-        await scene.propose("x")
-        // One round is enough, unless a message brings only a few entries.
-        for round in 1...5 {
-          scene.heartbeatInterval()
-          await scene.wait(until: .milliseconds(10 * round))
-        }
-        try await judge(
-          reader, scene, isAll: true, "S1 leads in term 5, with entries of terms 1 and 3.", runs)
-        reader.stop()
-      }
-      try runs.once { simulation in
-        let scene = Scene<State>(
-          simulation, servers: 3, saved: PersistentState(currentTerm: 4, log: log)
-        ) { _, _ in .unreachable() }
-        let reader = CommitReader(scene.server, simulation)
-        await scene.hear(
-          AppendEntries(
-            term: 7, leaderID: 3, prevLogIndex: 3, prevLogTerm: 3, leaderCommit: 3))
-        await scene.wait(until: .milliseconds(10))
-        try await judge(
-          reader, scene, isAll: true, "S3 leads in term 7, and all entries are committed.", runs)
-        reader.stop()
-      }
-    }
   }
 }

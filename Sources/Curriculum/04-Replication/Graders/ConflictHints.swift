@@ -1,19 +1,20 @@
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 
 /// 4.11: the hint that lets a leader back up by a term at a time, given and taken.
 extension ReplicationChecks {
-  private static var section: String { "end of §5.3" }
 
-  /// Kills: a hint that is not given, that names another term, or another index of that term.
-  static var hints: Check {
+  @Checks static var conflictHints: [Check] {
+    Checks.all(calling: "receive(reply, from: peer, to: request)", section: "end of §5.3")
+
+    // Kills: a hint that is not given, that names another term, or another index of that term.
     Check(
       "4.11.hint",
       "Who refuses an entry says where its own log parts: a term and its first index there.",
-      section: section, calling: "receive(request)"
+      calling: "receive(request)"
     ) { runs in
       try runs.once { simulation in
         for terms in logs(upTo: 4, terms: 3) {
@@ -40,6 +41,27 @@ extension ReplicationChecks {
         }
       }
     }
+
+    // Kills: a leader that goes back by one entry, whatever the hint.
+    Check(
+      "4.11.terms-at-a-time",
+      "With hints a peer is repaired in a round trip for each term, or fewer."
+    ) { runs in
+      // The leader's terms, and the peer's.
+      for (own, peers) in [
+        ([1, 3, 5], [1]), ([1, 3, 5], []), ([1, 1, 5, 5], [1, 2, 3, 4]),
+        ([1, 2, 3, 4], [1, 1, 1]),
+        ([4, 4, 4], [1, 2, 3, 3, 3]), ([1, 2, 2, 6], [1, 2, 2, 2, 2, 3]),
+      ] {
+        try repair(peers, from: own, entries: 40, runs)
+      }
+    }
+
+    // Kills: a search that copies the log for each entry that it goes back. The watchdog stops a
+    // server that needs a second for one reply.
+    Check("4.11.any-hint", "Any hint is followed at once, however far back it leads.") { runs in
+      try repair([1, 2], from: [1, 3], entries: 100_000, runs)
+    }
   }
 
   /// Every log of up to `count` entries, as terms that never fall.
@@ -61,33 +83,6 @@ extension ReplicationChecks {
     let term = terms[index - 1]
     let first = (terms.firstIndex(of: term) ?? 0) + 1
     return AppendEntries.Conflict(term: Term(term), firstIndex: LogIndex(first))
-  }
-
-  /// Kills: a leader that goes back by one entry, whatever the hint.
-  static var termsAtATime: Check {
-    Check(
-      "4.11.terms-at-a-time",
-      "With hints a peer is repaired in a round trip for each term, or fewer.",
-      section: section, calling: "receive(reply, from: peer, to: request)"
-    ) { runs in
-      // The leader's terms, and the peer's.
-      for (own, peers) in [
-        ([1, 3, 5], [1]), ([1, 3, 5], []), ([1, 1, 5, 5], [1, 2, 3, 4]),
-        ([1, 2, 3, 4], [1, 1, 1]),
-        ([4, 4, 4], [1, 2, 3, 3, 3]), ([1, 2, 2, 6], [1, 2, 2, 2, 2, 3]),
-      ] {
-        try repair(peers, from: own, entries: 40, runs)
-      }
-    }
-  }
-
-  /// Kills: a search that copies the log for each entry that it goes back. The watchdog stops a
-  /// server that needs a second for one reply.
-  static var anyHint: Check {
-    Check(
-      "4.11.any-hint", "Any hint is followed at once, however far back it leads.",
-      section: section, calling: "receive(reply, from: peer, to: request)"
-    ) { runs in try repair([1, 2], from: [1, 3], entries: 100_000, runs) }
   }
 
   /// S1 leads, and S2 refuses with hints. Each log has so many entries of each of its terms.

@@ -1,25 +1,19 @@
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 
 /// 4.6 in larger clusters, and after a second election of the same leader.
 extension ReplicationChecks {
-  static var counting: [Check] { [anySize, countsAnew] }
+  @Checks static var counting: [Check] {
+    Checks.all(calling: "advanceCommitIndex()", section: "§5.3, §5.4.2")
 
-  private static var section: String { "§5.3, §5.4.2" }
-  private static var call: String { "advanceCommitIndex()" }
-
-  /// Kills: a majority that is right for up to five servers.
-  private static var anySize: Check {
-    Check(
-      "4.6.any-size", "More than half of all servers hold it: of nine servers, that is five.",
-      section: section, calling: call
-    ) { runs in
+    // Kills: a majority that is right for up to five servers.
+    Check("4.6.any-size", "More than half of all servers hold it: of nine servers, that is five.") {
+      runs in
       for servers in 6...9 {
-        try runs.once { simulation in
-          let scene = Scene<State>(simulation, servers: servers) { _, _ in .unreachable() }
+        try runs.play(State.self, servers: servers) { scene in
           await scene.lead()
           guard let index = await scene.index("x") else { return }
           for (place, peer) in scene.peers.enumerated() {
@@ -38,15 +32,12 @@ extension ReplicationChecks {
         }
       }
     }
-  }
 
-  /// Kills: acknowledgements kept from an earlier term, by index alone; a leader's own first entry
-  /// with an earlier term.
-  private static var countsAnew: Check {
+    // Kills: acknowledgements kept from an earlier term, by index alone; a leader's own first entry
+    // with an earlier term.
     Check(
       "4.6.counts-anew",
-      "A server that leads again counts anew: what it was told in an earlier term is over.",
-      section: section, calling: call
+      "A server that leads again counts anew: what it was told in an earlier term is over."
     ) { runs in
       try runs.once { simulation in
         let scene = await leadingAgain(simulation)

@@ -1,8 +1,8 @@
 internal import Contracts
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
-internal import Traces
 
 extension Scene where State: ReplicationChapter {
   /// Hands S1 a client's command, by its rule, and returns S1's answer.

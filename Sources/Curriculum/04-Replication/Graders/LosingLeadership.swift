@@ -1,7 +1,7 @@
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 
 /// 4.9, when the leader loses its leadership before it sees the commit, or when the client goes
@@ -16,39 +16,15 @@ extension ReplicationChecks {
   private static var x: Command { KeyValue.Operation.put(key: "a", value: "x").command }
   private static var y: Command { KeyValue.Operation.put(key: "a", value: "y").command }
 
-  static var leadershipOver: [Check] { [overrun, comesThrough, leadsAgain] }
+  @Checks static var leadershipOver: [Check] {
+    Checks.all(calling: call, section: section)
 
-  /// Each client that waited has an answer: "unknown", or what is true.
-  private static func judgeLost(
-    _ clients: SceneClients<State>, _ commands: [Command], _ scene: Scene<State>, _ runs: CheckRuns,
-    _ happened: String
-  ) async throws {
-    let answers = await scene.answers(KeyValue.Store.self)
-    for command in commands {
-      if clients[command] == .unknown { continue }
-      if let right = answers[command], clients[command] == .applied(right) { continue }
-      let wrong =
-        clients[command] == nil ? "A client got no answer." : "A client got a wrong answer."
-      var finding = runs.broken(
-        "\(happened) \(wrong)",
-        [
-          Fact("S1 has", await scene.log.toldInFull),
-          Fact("the client of", command.text.shortened),
-          Fact("got", clients.isTold(command)),
-        ], reference: "unknown" + (answers[command].map { ", or applied: \($0.told)" } ?? ""))
-      finding.functions = ["leadershipLost"]
-      throw finding
-    }
-  }
-
-  /// Kills: a client that waits for ever, or gets "applied" because another command was applied at
-  /// its index; a server that answers its clients in only some of the ways in which leadership
-  /// ends.
-  private static var overrun: Check {
+    // Kills: a client that waits for ever, or gets "applied" because another command was applied at
+    // its index; a server that answers its clients in only some of the ways in which leadership
+    // ends.
     Check(
       "4.9.unknown",
-      "Where leadership is lost before the commit is seen, the answer is \"unknown\".",
-      section: section, calling: call
+      "Where leadership is lost before the commit is seen, the answer is \"unknown\"."
     ) { runs in
       for end in ["a candidate's request", "a leader's message", "a reply"] {
         for isSent in [true, false] {
@@ -76,18 +52,14 @@ extension ReplicationChecks {
         }
       }
     }
-  }
 
-  /// Kills: a client forgotten when the server steps down, and one that gets a false answer.
-  private static var comesThrough: Check {
+    // Kills: a client forgotten when the server steps down, and one that gets a false answer.
     Check(
       "4.9.comes-through",
-      "A deposed leader's command may still be committed: its client gets a true answer.",
-      section: section, calling: call
+      "A deposed leader's command may still be committed: its client gets a true answer."
     ) { runs in
       for missing in 0...1 {
-        try runs.once { simulation in
-          let scene = Scene<State>(simulation, servers: 3) { _, _ in .unreachable() }
+        try runs.play(State.self, servers: 3) { scene in
           await scene.lead()
           let clients = SceneClients(scene)
           for command in [x, y] { clients.submit(command) }
@@ -107,16 +79,11 @@ extension ReplicationChecks {
         }
       }
     }
-  }
 
-  /// Kills: a client whose place is taken by a later one with the same index; an answer by index
-  /// alone, when the entry there is of another term.
-  private static var leadsAgain: Check {
-    Check(
-      "4.9.leads-again",
-      "A client waits for its own entry: for its index and for its term.",
-      section: section, calling: call
-    ) { runs in
+    // Kills: a client whose place is taken by a later one with the same index; an answer by index
+    // alone, when the entry there is of another term.
+    Check("4.9.leads-again", "A client waits for its own entry: for its index and for its term.") {
+      runs in
       try runs.once { simulation in
         // Nothing is acknowledged in S1's first term, even if it sends at once: what S3 is to
         // overwrite must not be committed.
@@ -151,12 +118,36 @@ extension ReplicationChecks {
     }
   }
 
-  /// Kills: a cancellation that takes others with it, or that takes the command out of the log.
-  static var clientGone: Check {
+  /// Each client that waited has an answer: "unknown", or what is true.
+  private static func judgeLost(
+    _ clients: SceneClients<State>, _ commands: [Command], _ scene: Scene<State>, _ runs: CheckRuns,
+    _ happened: String
+  ) async throws {
+    let answers = await scene.answers(KeyValue.Store.self)
+    for command in commands {
+      if clients[command] == .unknown { continue }
+      if let right = answers[command], clients[command] == .applied(right) { continue }
+      let wrong =
+        clients[command] == nil ? "A client got no answer." : "A client got a wrong answer."
+      var finding = runs.broken(
+        "\(happened) \(wrong)",
+        [
+          Fact("S1 has", await scene.log.toldInFull),
+          Fact("the client of", command.text.shortened),
+          Fact("got", clients.isTold(command)),
+        ], reference: "unknown" + (answers[command].map { ", or applied: \($0.told)" } ?? ""))
+      finding.functions = ["leadershipLost"]
+      throw finding
+    }
+  }
+
+  @Checks static var losingLeadership: [Check] {
+    Checks.all(calling: call, section: section)
+
+    // Kills: a cancellation that takes others with it, or that takes the command out of the log.
     Check(
       "4.9.client-gone",
-      "A client that goes away disturbs no other: its command goes on without it.",
-      section: section, calling: call
+      "A client that goes away disturbs no other: its command goes on without it."
     ) { runs in
       try runs.seeds(4) { simulation in
         let scene = Scene<State>(simulation, servers: 3) { _, _ in
@@ -189,14 +180,12 @@ extension ReplicationChecks {
           reference: "value \"2\", and no refusal: the command is in the log")
       }
     }
-  }
 
-  /// Kills: a role or a term that is read, and used after a suspension.
-  static var ownTermOfCommands: Check {
+    // Kills: a role or a term that is read, and used after a suspension.
     Check(
       "4.9.own-term",
       "A command gets into the log in a term that this server leads, or not at all.",
-      section: "§5.3", calling: call
+      section: "§5.3"
     ) { runs in
       try runs.everySchedule { simulation in
         let scene = Scene<State>(simulation, servers: 3) { _, _ in .unreachable() }
@@ -211,15 +200,12 @@ extension ReplicationChecks {
           [Fact("S1 has", log.toldInFull)], reference: "no entry of term 5")
       }
     }
-  }
 
-  /// Kills: whatever is decided before a suspension and done after it: a client that is noted too
-  /// late, or answered twice.
-  static var everyOrderOfClients: Check {
+    // Kills: whatever is decided before a suspension and done after it: a client that is noted too
+    // late, or answered twice.
     Check(
       "4.9.every-order",
-      "Each client is answered once, in whatever order clients, replies and later terms come.",
-      section: section, calling: call
+      "Each client is answered once, in whatever order clients, replies and later terms come."
     ) { runs in
       for (servers, isBeating, commands) in [(3, false, [x, y]), (2, true, [x])] {
         try runs.everySchedule { simulation in

@@ -1,7 +1,7 @@
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 
 /// The checks of chapter 4, on any `State` that keeps its contract.
 enum ReplicationChecks<State: ReplicationChapter> {

@@ -1,9 +1,8 @@
-internal import Clusters
 package import Contracts
 internal import Curriculum
-package import Grading
+package import Lab
 internal import Platform
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 
 extension ReplicationChapter {

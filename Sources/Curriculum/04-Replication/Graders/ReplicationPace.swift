@@ -1,17 +1,12 @@
-internal import Clusters
 internal import Contracts
+internal import Lab
 internal import Raft
+internal import RaftLab
 internal import Simulator
 internal import Synchronization
-internal import Traces
 
 /// Work of a known size for clusters that replicate, so that their pace can be measured.
 enum ReplicationPace<State: ReplicationChapter> {
-  /// A run found a mistake, and so did less work than was to be measured.
-  struct Spoiled: Error, CustomStringConvertible {
-    let description: String
-  }
-
   /// Runs `runs` clusters of so many servers for `seconds` virtual seconds each, with clients,
   /// faults and every invariant.
   static func run(_ runs: Int, servers: Int = 5, seconds: Int) throws {
@@ -51,14 +46,14 @@ enum ReplicationPace<State: ReplicationChapter> {
         isDone.withLock { $0 = ends }
       })
     guard isDone.withLock({ $0 }) else {
-      throw Spoiled(description: "Not all of the \(commands) commands were read everywhere.")
+      throw Trouble("Not all of the \(commands) commands were read everywhere.")
     }
   }
 
   /// The first `count` events of five servers with clients, so that a long run can be drawn.
   static func trace(events count: Int) throws -> Trace {
     var options = ClusterOptions()
-    options.trace = .all
+    options.isTraced = true
     let run = ClusterRun(
       members(5), seed: 1, duration: .zero, options: options, limits: Limits(steps: .max))
     let outcome = try run.outcome { cluster in
@@ -69,9 +64,10 @@ enum ReplicationPace<State: ReplicationChapter> {
     }
     try judge(outcome)
     var trace = Trace(
-      outcome.events, header: Trace.Header(chapter: 4, servers: 5, seed: 1, scenario: "none"))
+      header: Trace.Header(chapter: 4, servers: 5, seed: 1, scenario: "none"),
+      events: outcome.events)
     guard trace.events.count >= count else {
-      throw Spoiled(description: "The run has \(trace.events.count) events, and not \(count).")
+      throw Trouble("The run has \(trace.events.count) events, and not \(count).")
     }
     trace.events = Array(trace.events.prefix(count))
     return trace
@@ -82,7 +78,7 @@ enum ReplicationPace<State: ReplicationChapter> {
   }
 
   private static func judge(_ outcome: ClusterOutcome) throws {
-    if let broken = outcome.broken.first { throw Spoiled(description: broken.sentence) }
-    if let misuse = outcome.misuses.first { throw Spoiled(description: misuse.sentence) }
+    if let broken = outcome.broken.first { throw Trouble(broken.sentence) }
+    if let misuse = outcome.misuses.first { throw Trouble(misuse.sentence) }
   }
 }

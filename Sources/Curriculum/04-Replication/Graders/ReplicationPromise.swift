@@ -1,5 +1,5 @@
-internal import Grading
-internal import RaftGrading
+internal import Lab
+internal import RaftLab
 
 /// The promises of a cluster that keeps one log.
 enum ReplicationPromise: String, ClusterPromise {

@@ -1,8 +1,7 @@
-internal import Clusters
 internal import Contracts
 internal import Curriculum
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 
 extension ReplicationScenario: ClusterScenario {
   typealias Promise = ReplicationPromise
@@ -12,7 +11,7 @@ extension ReplicationScenario: ClusterScenario {
   func setting(servers count: Int, seed: UInt64) -> ClusterSetting {
     var setting = ClusterSetting()
     switch self {
-    case .rpcBytes: setting.options.trace = .all
+    case .rpcBytes: setting.options.isTraced = true
     case .unreliable, .figure8Unreliable: setting.options.conditions = .rough
     case .figure7: setting.disks = PaperLogs.figure7(seed: seed)
     case .figure8: setting.disks = PaperLogs.figure8

@@ -1,7 +1,7 @@
-internal import Clusters
 internal import Contracts
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 
 // Scenarios without faults: it matters which commands are handed over, and when.
 extension ReplicationScene {
@@ -163,13 +163,7 @@ extension ReplicationScene {
     let before = cluster.events.count
     let commands = commands(10, String(repeating: "5", count: 5_000))
     for command in commands { try await agree(command) }
-    var copies = 0
-    for event in cluster.events[before...] {
-      guard case .sent(let envelope) = event.kind,
-        let request = envelope.message.base as? AppendEntries
-      else { continue }
-      copies += request.entries.count
-    }
+    let copies = cluster.events[before...].compactMap(\.message?.count).reduce(0, +)
     let needed = commands.count * (servers.count - 1)
     guard copies <= needed * 2 else {
       throw Problem(

@@ -1,7 +1,6 @@
-internal import Clusters
 internal import Contracts
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 
 // Scenarios in which servers crash, and start again from what their hosts saved.

@@ -1,8 +1,7 @@
-internal import Clusters
 internal import Contracts
+internal import Lab
 internal import Raft
-internal import RaftGrading
-internal import Traces
+internal import RaftLab
 
 /// A cluster of chapter 4 that a scenario plays with.
 typealias ReplicationScene = ClusterScene<ReplicationPromise>

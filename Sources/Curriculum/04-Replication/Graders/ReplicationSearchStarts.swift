@@ -1,5 +1,5 @@
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 
 extension SearchStart {
   /// Where searches of replicated logs begin.

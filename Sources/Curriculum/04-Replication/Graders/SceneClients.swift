@@ -1,6 +1,6 @@
 internal import Contracts
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 internal import Synchronization
 

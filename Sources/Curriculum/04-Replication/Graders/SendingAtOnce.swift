@@ -1,22 +1,19 @@
-internal import Clusters
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 
 /// 4.11: commands are sent before the next heartbeat, without needless messages.
 extension ReplicationChecks {
-  static var fewerRoundTrips: [Check] {
-    [hints, termsAtATime, anyHint, atOnce, meanwhile, noStorm]
-  }
+  @Checks static var fewerRoundTrips: [Check] {
+    Checks.all(section: "chapter 4, Fewer round trips")
 
-  private static var section: String { "chapter 4, Fewer round trips" }
+    conflictHints
 
-  /// Kills: a command that waits for the interval, always or where older entries are under way.
-  private static var atOnce: Check {
+    // Kills: a command that waits for the interval, always or where older entries are under way.
     Check(
-      "4.11.at-once", "A command is sent at once when no other is under way.", section: section,
+      "4.11.at-once", "A command is sent at once when no other is under way.",
       calling: "propose(command)"
     ) { runs in
       for servers in 2...5 {
@@ -46,42 +43,21 @@ extension ReplicationChecks {
         }
       }
     }
-  }
 
-  /// Every peer has been sent what stands at `index`.
-  private static func judge(
-    _ scene: Scene<State>, _ index: LogIndex, since start: Duration, _ when: String,
-    _ runs: CheckRuns
-  ) async throws {
-    for peer in scene.peers {
-      let sent = scene.sent(peer, since: start)
-      if sent.contains(where: { $0.request.lastIndex >= index }) { continue }
-      throw runs.broken(
-        "A command came when \(when), and \(peer) was not sent it before the next heartbeat.",
-        [
-          Fact("S1 has", await scene.log.toldInFull),
-          Fact(
-            "\(peer) was sent",
-            sent.isEmpty ? "nothing" : sent.shortened(as: \.request.toldInFull)),
-        ], reference: "the entry at \(index)")
-    }
-  }
-
-  /// Kills: commands that came during a round trip and are left for the interval.
-  private static var meanwhile: Check {
+    // Kills: commands that came during a round trip and are left for the interval.
     Check(
       "4.11.meanwhile",
       "What came while a command was under way goes out when that one is answered.",
-      section: section, calling: "receive(reply, from: peer, to: request)"
+      calling: "receive(reply, from: peer, to: request)"
     ) { runs in
       for servers in 2...5 {
-        try runs.once { simulation in
-          let scene = Scene<State>(simulation, servers: servers) { _, peer in
-            .heartbeat(success: true, after: .milliseconds(10))
-          }
+        try runs.play(
+          State.self, servers: servers,
+          peers: { _, peer in .heartbeat(success: true, after: .milliseconds(10)) }
+        ) { scene in
           await scene.lead()
           await scene.run(until: .milliseconds(120))
-          let start = simulation.now
+          let start = scene.simulation.now
           await scene.propose("x")
           await scene.run(until: start + .milliseconds(5))
           // A server that sends one entry at a time sends only the first of them when the reply
@@ -93,17 +69,15 @@ extension ReplicationChecks {
         }
       }
     }
-  }
 
-  /// Kills: a reply that is answered with a message, a message to all for each reply, or more.
-  private static var noStorm: Check {
+    // Kills: a reply that is answered with a message, a message to all for each reply, or more.
     Check(
       "4.11.no-storm", "Sending at once takes few messages: never more than two for each command.",
-      section: section, calling: "heartbeatIntervalElapsed()"
+      calling: "heartbeatIntervalElapsed()"
     ) { runs in
       for servers in 3...5 {
         try runs.seeds(2) { simulation in
-          let followers = Followers(RaftGrading.peers(of: 1, in: servers))
+          let followers = Followers(RaftLab.peers(of: 1, in: servers))
           let scene = Scene<State>(simulation, servers: servers) {
             followers.answer(
               $0, $1, after: .microseconds(5_000 + simulation.chance(10_000)))
@@ -132,6 +106,25 @@ extension ReplicationChecks {
             "No command came for half a second, and everything was committed.", runs)
         }
       }
+    }
+  }
+
+  /// Every peer has been sent what stands at `index`.
+  private static func judge(
+    _ scene: Scene<State>, _ index: LogIndex, since start: Duration, _ when: String,
+    _ runs: CheckRuns
+  ) async throws {
+    for peer in scene.peers {
+      let sent = scene.sent(peer, since: start)
+      if sent.contains(where: { $0.request.lastIndex >= index }) { continue }
+      throw runs.broken(
+        "A command came when \(when), and \(peer) was not sent it before the next heartbeat.",
+        [
+          Fact("S1 has", await scene.log.toldInFull),
+          Fact(
+            "\(peer) was sent",
+            sent.isEmpty ? "nothing" : sent.shortened(as: \.request.toldInFull)),
+        ], reference: "the entry at \(index)")
     }
   }
 

@@ -1,7 +1,7 @@
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 
 /// 4.3: the conversation that brings every peer what it is missing.
@@ -9,33 +9,33 @@ internal import Simulator
 /// No reply arrives here, since the rule that reads one is written in 4.5. So all peers are out of
 /// reach, and lack every command that the leader has taken since its election.
 extension ReplicationChecks {
-  static var sendingEntries: [Check] {
+  @Checks static var sendingEntries: [Check] {
     let shared = HeartbeatChecks<State>(
       step: "4.3", reply: .unreachable(after: .milliseconds(250)))
-    return [
-      shared.leadersOnly, shared.tellsPeersOnly, shared.tellsEveryPeer, shared.tellsAtOnce,
-      shared.goesOn, shared.slowPeer, shared.tellsPastTheLost, shared.slowReplies, asOfNow,
-      shared.ownTerm, itsOwnPart, oneMoment,
-    ]
-  }
+    Checks.all(calling: "heartbeatIntervalElapsed()", section: "§5.3")
 
-  private static var call: String { "heartbeatIntervalElapsed()" }
+    shared.leadersOnly
+    shared.tellsPeersOnly
+    shared.tellsEveryPeer
+    shared.tellsAtOnce
+    shared.goesOn
+    shared.slowPeer
+    shared.tellsPastTheLost
+    shared.slowReplies
 
-  /// Kills: a message that is made once; commands that are cut short, or taken for nothing where
-  /// they are empty; a late vote that makes S1 forget what its peers are missing.
-  private static var asOfNow: Check {
+    // Kills: a message that is made once; commands that are cut short, or taken for nothing where
+    // they are empty; a late vote that makes S1 forget what its peers are missing.
     Check(
-      "4.3.as-of-now", "A message is made when it is sent: it has the commands that came before.",
-      section: "§5.3", calling: call
+      "4.3.as-of-now", "A message is made when it is sent: it has the commands that came before."
     ) { runs in
       for (servers, saved) in [
         (2, Log()), (3, [LogEntry(term: 1, command: "a"), LogEntry(term: 3, command: "b")]),
         (5, []),
       ] {
-        try runs.once { simulation in
-          let scene = Scene<State>(
-            simulation, servers: servers, saved: PersistentState(currentTerm: 3, log: saved)
-          ) { _, _ in .unreachable(after: .milliseconds(40)) }
+        try runs.play(
+          State.self, servers: servers, saved: PersistentState(currentTerm: 3, log: saved),
+          peers: { _, _ in .unreachable(after: .milliseconds(40)) }
+        ) { scene in
           await scene.lead()
           await scene.run(until: .milliseconds(60))
           // The first command alone is larger than a message should be.
@@ -44,7 +44,7 @@ extension ReplicationChecks {
             await scene.propose(Command(text))
           }
           if servers > 2 { await scene.lateVote() }
-          let start = simulation.now
+          let start = scene.simulation.now
           await scene.run(until: start + .milliseconds(160))
           let log = await scene.log
           for peer in scene.peers {
@@ -65,15 +65,14 @@ extension ReplicationChecks {
         }
       }
     }
-  }
 
-  /// Needs the rule of 4.5 to get peers that miss different things.
-  ///
-  /// Kills: one message for all peers, and the part of another peer (a variable that all share).
-  private static var itsOwnPart: Check {
+    shared.ownTerm
+
+    // Needs the rule of 4.5 to get peers that miss different things.
+    //
+    // Kills: one message for all peers, and the part of another peer (a variable that all share).
     Check(
-      "4.3.its-own-part", "Each peer gets what it is missing itself.", section: "§5.3",
-      calling: call,
+      "4.3.its-own-part", "Each peer gets what it is missing itself.",
       preparing: {
         try $0.once { simulation in
           _ = await differentPeers(simulation)
@@ -106,36 +105,13 @@ extension ReplicationChecks {
           }
         }
       })
-  }
 
-  /// S1 leads: S2 has all but the last command, S3 has refused, S4 and S5 have not answered.
-  private static func differentPeers(_ simulation: Simulation) async -> Scene<State> {
-    let saved = PersistentState(
-      currentTerm: 3, log: Log((1...3).map { LogEntry(term: Term($0), command: "a") }))
-    let scene = Scene<State>(simulation, servers: 5, saved: saved) { _, _ in
-      .unreachable(after: .milliseconds(20))
-    }
-    await scene.lead()
-    await scene.server.visit { server in
-      _ = server.propose("x")
-      for (peer, isRight) in [(ServerID(2), true), (3, false)] {
-        let request = server.entries(for: peer)
-        let reply = AppendEntries.Reply(term: request.term, success: isRight)
-        server.receive(reply, from: peer, to: request)
-      }
-      _ = server.propose("y")
-    }
-    return scene
-  }
-
-  /// Needs the rule of 4.4, by which another leader changes S1's log.
-  ///
-  /// Kills: a message of which a part is read later than the rest.
-  private static var oneMoment: Check {
+    // Needs the rule of 4.4, by which another leader changes S1's log.
+    //
+    // Kills: a message of which a part is read later than the rest.
     Check(
       "4.3.one-moment",
       "A message is made in one moment: it has the log of then, not of before or after.",
-      section: "§5.3", calling: call,
       preparing: {
         try $0.once { simulation in
           let scene = await deposedWhileSending(simulation, servers: 2).scene
@@ -170,6 +146,26 @@ extension ReplicationChecks {
         }
         try runs.once { simulation in try await judgeAfterAnother(simulation, runs) }
       })
+  }
+
+  /// S1 leads: S2 has all but the last command, S3 has refused, S4 and S5 have not answered.
+  private static func differentPeers(_ simulation: Simulation) async -> Scene<State> {
+    let saved = PersistentState(
+      currentTerm: 3, log: Log((1...3).map { LogEntry(term: Term($0), command: "a") }))
+    let scene = Scene<State>(simulation, servers: 5, saved: saved) { _, _ in
+      .unreachable(after: .milliseconds(20))
+    }
+    await scene.lead()
+    await scene.server.visit { server in
+      _ = server.propose("x")
+      for (peer, isRight) in [(ServerID(2), true), (3, false)] {
+        let request = server.entries(for: peer)
+        let reply = AppendEntries.Reply(term: request.term, success: isRight)
+        server.receive(reply, from: peer, to: request)
+      }
+      _ = server.propose("y")
+    }
+    return scene
   }
 
   /// Another leader has changed S1's log, and S1 leads again. Its log is as long as before.

@@ -1,7 +1,7 @@
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 
 /// 4.8: the key-value store, a value that is given operations and answers them.
@@ -10,79 +10,145 @@ internal import Simulator
 /// and as an e followed by an accent). A dictionary of strings has one value for both, a store of
 /// bytes two. Either is right, since it is the same on every server. So no check asks for that.
 extension ReplicationChecks {
-  static var keyValueStore: [Check] {
-    [
-      play(
-        "4.8.put", "What was put last is what a get finds, and each key has a value of its own.",
-        [
-          (.put(key: "colour", value: "red"), .done),
-          (.get(key: "colour"), .value("red")),
-          (.put(key: "size", value: "4"), .done),
-          (.put(key: "colour", value: "blue"), .done),
-          (.get(key: "colour"), .value("blue")),
-          (.get(key: "size"), .value("4")),
-        ]),
-      play(
-        "4.8.missing", "A key that nothing was put at has no value.",
-        [
-          (.get(key: "colour"), .value(nil)),
-          (.put(key: "colour", value: "red"), .done),
-          (.get(key: "size"), .value(nil)),
-          (.get(key: "Colour"), .value(nil)),
-        ]),
-      play(
-        "4.8.delete", "A deleted key has no value. The answer says whether it had one.",
-        [
-          (.delete(key: "colour"), .deleted(false)),
-          (.get(key: "colour"), .value(nil)),
-          (.put(key: "colour", value: "red"), .done),
-          (.put(key: "size", value: "4"), .done),
-          (.delete(key: "colour"), .deleted(true)),
-          (.delete(key: "colour"), .deleted(false)),
-          (.get(key: "colour"), .value(nil)),
-          (.get(key: "size"), .value("4")),
-          (.put(key: "colour", value: "red"), .done),
-          (.get(key: "colour"), .value("red")),
-        ]),
-    ] + compareAndSet + [anyText, manyKeys, independent, sameAsReference]
+  @Checks static var keyValueStore: [Check] {
+    Checks.all(calling: "apply(operation)", section: section)
+
+    play(
+      "4.8.put", "What was put last is what a get finds, and each key has a value of its own.",
+      [
+        (.put(key: "colour", value: "red"), .done),
+        (.get(key: "colour"), .value("red")),
+        (.put(key: "size", value: "4"), .done),
+        (.put(key: "colour", value: "blue"), .done),
+        (.get(key: "colour"), .value("blue")),
+        (.get(key: "size"), .value("4")),
+      ])
+
+    play(
+      "4.8.missing", "A key that nothing was put at has no value.",
+      [
+        (.get(key: "colour"), .value(nil)),
+        (.put(key: "colour", value: "red"), .done),
+        (.get(key: "size"), .value(nil)),
+        (.get(key: "Colour"), .value(nil)),
+      ])
+
+    play(
+      "4.8.delete", "A deleted key has no value. The answer says whether it had one.",
+      [
+        (.delete(key: "colour"), .deleted(false)),
+        (.get(key: "colour"), .value(nil)),
+        (.put(key: "colour", value: "red"), .done),
+        (.put(key: "size", value: "4"), .done),
+        (.delete(key: "colour"), .deleted(true)),
+        (.delete(key: "colour"), .deleted(false)),
+        (.get(key: "colour"), .value(nil)),
+        (.get(key: "size"), .value("4")),
+        (.put(key: "colour", value: "red"), .done),
+        (.get(key: "colour"), .value("red")),
+      ])
+
+    compareAndSet
+
+    // Kills: texts that are trimmed, folded to lower case, normalized, cut, or split.
+    Check(
+      "4.8.any-text", "Any text is a key, and any text is a value: empty, long, in any writing."
+    ) { runs in
+      let long = String(repeating: "v", count: 1 << 20)
+      try play(
+        texts.map { (.put(key: $0, value: $0), .done) }
+          + texts.map { (.get(key: $0), .value($0)) }
+          + [
+            (.put(key: "long", value: long), .done), (.get(key: "long"), .value(long)),
+            (.compareAndSet(key: "long", expected: long, value: ""), .swapped(true)),
+            (.get(key: "long"), .value("")),
+          ]
+          + texts.map { (.delete(key: $0), .deleted(true)) }
+          + texts.map { (.get(key: $0), .value(nil)) }, runs)
+    }
+
+    manyKeys
+
+    // Kills: values kept outside the store, or in an object that copies of it share.
+    Check("4.8.independent", "A store is a value: what is done to one is done to no other.") {
+      runs in
+      var first = State.Store()
+      _ = first.apply(.put(key: "colour", value: "red"))
+      var others = [("A second store", State.Store(), KeyValue.Answer.value(nil))]
+      others.append(("A copy of the store", first, .value("red")))
+      _ = first.apply(.put(key: "colour", value: "blue"))
+      for (name, store, right) in others {
+        var store = store
+        let answer = store.apply(.get(key: "colour"))
+        _ = store.apply(.put(key: "colour", value: "green"))
+        let own = first.apply(.get(key: "colour"))
+        try runs.expect(
+          answer == right && own == .value("blue"),
+          "\(name) was there before colour was set to blue in the first one.",
+          [Fact("it has", answer.told), Fact("then it put green, and the first has", own.told)],
+          reference: "\(right.told), and the first keeps \"blue\"")
+      }
+    }
+
+    // Kills: whatever goes wrong only after some other operation.
+    Check(
+      "4.8.same-everywhere",
+      "The same operations in the same order lead to the same answers, on every server."
+    ) { runs in
+      for seed in UInt64(1)...20 {
+        var chance = SeededGenerator(seed: seed)
+        var store = State.Store()
+        var again = State.Store()
+        var reference = KeyValue.Store()
+        var before: [KeyValue.Operation] = []
+        for _ in 1...200 {
+          let operation = KeyValue.Operation.random(using: &chance)
+          let answers = [store.apply(operation), again.apply(operation)]
+          let right = reference.apply(operation)
+          for answer in answers where answer != right {
+            throw wrong(operation, answer, right, after: before, runs)
+          }
+          before.append(operation)
+        }
+      }
+    }
   }
 
   private static var section: String { "§2, chapter 4, the key-value store" }
 
   /// Kills: a comparison forgotten, turned round, or made with "" where there is no value; a value
   /// put although the comparison failed, or not put although it held; a wrong answer about that.
-  private static var compareAndSet: [Check] {
-    [
-      play(
-        "4.8.compare-and-set",
-        "compareAndSet puts its value where it finds what it expects, and nothing elsewhere.",
-        [
-          (.put(key: "colour", value: "red"), .done),
-          (.compareAndSet(key: "colour", expected: "red", value: "blue"), .swapped(true)),
-          (.get(key: "colour"), .value("blue")),
-          (.compareAndSet(key: "colour", expected: "red", value: "green"), .swapped(false)),
-          (.get(key: "colour"), .value("blue")),
-          (.compareAndSet(key: "size", expected: "4", value: "5"), .swapped(false)),
-          (.get(key: "size"), .value(nil)),
-          (.compareAndSet(key: "colour", expected: "blue", value: "blue"), .swapped(true)),
-        ]),
-      play(
-        "4.8.expects-nothing",
-        "To expect nil is to expect no value. An empty value is a value.",
-        [
-          (.compareAndSet(key: "colour", expected: "", value: "red"), .swapped(false)),
-          (.get(key: "colour"), .value(nil)),
-          (.compareAndSet(key: "colour", expected: nil, value: ""), .swapped(true)),
-          (.get(key: "colour"), .value("")),
-          (.compareAndSet(key: "colour", expected: nil, value: "red"), .swapped(false)),
-          (.compareAndSet(key: "colour", expected: "", value: "red"), .swapped(true)),
-          (.get(key: "colour"), .value("red")),
-          (.delete(key: "colour"), .deleted(true)),
-          (.compareAndSet(key: "colour", expected: "red", value: "blue"), .swapped(false)),
-          (.compareAndSet(key: "colour", expected: nil, value: "blue"), .swapped(true)),
-          (.get(key: "colour"), .value("blue")),
-        ]),
-    ]
+  @Checks private static var compareAndSet: [Check] {
+    play(
+      "4.8.compare-and-set",
+      "compareAndSet puts its value where it finds what it expects, and nothing elsewhere.",
+      [
+        (.put(key: "colour", value: "red"), .done),
+        (.compareAndSet(key: "colour", expected: "red", value: "blue"), .swapped(true)),
+        (.get(key: "colour"), .value("blue")),
+        (.compareAndSet(key: "colour", expected: "red", value: "green"), .swapped(false)),
+        (.get(key: "colour"), .value("blue")),
+        (.compareAndSet(key: "size", expected: "4", value: "5"), .swapped(false)),
+        (.get(key: "size"), .value(nil)),
+        (.compareAndSet(key: "colour", expected: "blue", value: "blue"), .swapped(true)),
+      ])
+
+    play(
+      "4.8.expects-nothing",
+      "To expect nil is to expect no value. An empty value is a value.",
+      [
+        (.compareAndSet(key: "colour", expected: "", value: "red"), .swapped(false)),
+        (.get(key: "colour"), .value(nil)),
+        (.compareAndSet(key: "colour", expected: nil, value: ""), .swapped(true)),
+        (.get(key: "colour"), .value("")),
+        (.compareAndSet(key: "colour", expected: nil, value: "red"), .swapped(false)),
+        (.compareAndSet(key: "colour", expected: "", value: "red"), .swapped(true)),
+        (.get(key: "colour"), .value("red")),
+        (.delete(key: "colour"), .deleted(true)),
+        (.compareAndSet(key: "colour", expected: "red", value: "blue"), .swapped(false)),
+        (.compareAndSet(key: "colour", expected: nil, value: "blue"), .swapped(true)),
+        (.get(key: "colour"), .value("blue")),
+      ])
   }
 
   private typealias Exchange = (operation: KeyValue.Operation, answer: KeyValue.Answer)
@@ -129,83 +195,12 @@ extension ReplicationChecks {
     ]
   }
 
-  /// Kills: texts that are trimmed, folded to lower case, normalized, cut, or split.
-  private static var anyText: Check {
-    Check(
-      "4.8.any-text", "Any text is a key, and any text is a value: empty, long, in any writing.",
-      section: section, calling: "apply(operation)"
-    ) { runs in
-      let long = String(repeating: "v", count: 1 << 20)
-      try play(
-        texts.map { (.put(key: $0, value: $0), .done) }
-          + texts.map { (.get(key: $0), .value($0)) }
-          + [
-            (.put(key: "long", value: long), .done), (.get(key: "long"), .value(long)),
-            (.compareAndSet(key: "long", expected: long, value: ""), .swapped(true)),
-            (.get(key: "long"), .value("")),
-          ]
-          + texts.map { (.delete(key: $0), .deleted(true)) }
-          + texts.map { (.get(key: $0), .value(nil)) }, runs)
-    }
-  }
-
   /// Kills: a store that holds only so many keys, or forgets the first ones.
   private static var manyKeys: Check {
     let keys = (1...5_000).map { "k\($0)" }
     return play(
       "4.8.many-keys", "A key has its value until it is deleted, however many others there are.",
       keys.map { (.put(key: $0, value: $0), .done) } + keys.map { (.get(key: $0), .value($0)) })
-  }
-
-  /// Kills: values kept outside the store, or in an object that copies of it share.
-  private static var independent: Check {
-    Check(
-      "4.8.independent", "A store is a value: what is done to one is done to no other.",
-      section: section, calling: "apply(operation)"
-    ) { runs in
-      var first = State.Store()
-      _ = first.apply(.put(key: "colour", value: "red"))
-      var others = [("A second store", State.Store(), KeyValue.Answer.value(nil))]
-      others.append(("A copy of the store", first, .value("red")))
-      _ = first.apply(.put(key: "colour", value: "blue"))
-      for (name, store, right) in others {
-        var store = store
-        let answer = store.apply(.get(key: "colour"))
-        _ = store.apply(.put(key: "colour", value: "green"))
-        let own = first.apply(.get(key: "colour"))
-        try runs.expect(
-          answer == right && own == .value("blue"),
-          "\(name) was there before colour was set to blue in the first one.",
-          [Fact("it has", answer.told), Fact("then it put green, and the first has", own.told)],
-          reference: "\(right.told), and the first keeps \"blue\"")
-      }
-    }
-  }
-
-  /// Kills: whatever goes wrong only after some other operation.
-  private static var sameAsReference: Check {
-    Check(
-      "4.8.same-everywhere",
-      "The same operations in the same order lead to the same answers, on every server.",
-      section: section, calling: "apply(operation)"
-    ) { runs in
-      for seed in UInt64(1)...20 {
-        var chance = SeededGenerator(seed: seed)
-        var store = State.Store()
-        var again = State.Store()
-        var reference = KeyValue.Store()
-        var before: [KeyValue.Operation] = []
-        for _ in 1...200 {
-          let operation = KeyValue.Operation.random(using: &chance)
-          let answers = [store.apply(operation), again.apply(operation)]
-          let right = reference.apply(operation)
-          for answer in answers where answer != right {
-            throw wrong(operation, answer, right, after: before, runs)
-          }
-          before.append(operation)
-        }
-      }
-    }
   }
 }
 

@@ -1,34 +1,22 @@
-internal import Clusters
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 
 /// 4.9: a client gets an answer to its command: after the commit, once, and in any case.
 extension ReplicationChecks {
-  static var tellingClients: [Check] {
-    [
-      refusedElsewhere, notBeforeCommit, toldTheAnswer, singleServer, notUnderstood, ownAnswer,
-      followersApply,
-    ] + leadershipOver + clientsTogether + [
-      clientGone, ownTermOfCommands, everyOrderOfClients, manyClients,
-    ]
-  }
+  @Checks static var tellingClients: [Check] {
+    Checks.all(calling: "submit(command)", section: "§8")
 
-  private static var section: String { "§8" }
-  private static var call: String { "submit(command)" }
-
-  /// Kills: a follower that takes commands, or waits; a hint that is missing.
-  private static var refusedElsewhere: Check {
+    // Kills: a follower that takes commands, or waits; a hint that is missing.
     Check(
       "4.9.refused",
-      "A server that does not lead refuses at once, and names the leader if it knows it.",
-      section: section, calling: call
+      "A server that does not lead refuses at once, and names the leader if it knows it."
     ) { runs in
       for role in ["a follower", "a follower of S2", "a candidate", "a leader until a moment ago"] {
-        try runs.once { simulation in
-          let scene = Scene<State>(simulation, servers: 3) { _, _ in .heartbeat(success: true) }
+        try runs.play(State.self, servers: 3, peers: { _, _ in .heartbeat(success: true) }) {
+          scene in
           switch role {
           case "a follower of S2": await scene.hear(AppendEntries(term: 4, leaderID: 2))
           case "a candidate": _ = await scene.server.becomeCandidate()
@@ -56,15 +44,62 @@ extension ReplicationChecks {
         }
       }
     }
-  }
 
-  /// Kills: a client noted after its command was proposed: alone, that is too late.
-  private static var singleServer: Check {
+    // Kills: an answer when the command is in the log, when one peer has it, or when it was sent.
+    Check(
+      "4.9.not-before-commit", "No client is answered before a majority holds its command.",
+      section: "§8, §5.3"
+    ) { runs in
+      for servers in 2...5 {
+        try runs.once { simulation in
+          let scene = Scene<State>(simulation, servers: servers) { _, peer in
+            // One server fewer than a majority has the entry.
+            peer.number < servers / 2 + 1
+              ? .heartbeat(success: true) : .unreachable(after: .milliseconds(10))
+          }
+          await scene.lead()
+          let clients = SceneClients(scene)
+          let command = KeyValue.Operation.put(key: "a", value: "1").command
+          clients.submit(command)
+          await scene.run(until: .milliseconds(390))
+          try runs.expect(
+            clients[command] == nil,
+            "\(servers / 2) of \(servers) servers had the command, and its client had an answer.",
+            [Fact("the client got", clients.isTold(command))], reference: "nothing yet")
+        }
+      }
+    }
+
+    // Kills: an answer that is made up, that belongs to another command, or that comes from another
+    // store.
+    Check("4.9.answer", "Once its command is applied, a client gets the store's answer.") { runs in
+      for servers in 2...5 {
+        try runs.play(
+          State.self, servers: servers,
+          peers: { _, _ in .heartbeat(success: true, after: .milliseconds(5)) }
+        ) { scene in
+          await scene.lead()
+          let clients = SceneClients(scene)
+          for operation: KeyValue.Operation in [
+            .get(key: "a"), .put(key: "a", value: "1"), .get(key: "a "),
+            .compareAndSet(key: "a", expected: "1", value: "2"),
+            .compareAndSet(key: "a", expected: "1", value: "3"), .delete(key: "a"),
+            .compareAndSet(key: "a", expected: nil, value: "3"),
+          ] {
+            clients.submit(operation)
+            await scene.run(until: scene.simulation.now + .milliseconds(120))
+            try await judge(
+              clients, [operation.command], scene, runs,
+              "S1 leads, and a client submits one operation after another.")
+          }
+        }
+      }
+    }
+
+    // Kills: a client noted after its command was proposed: alone, that is too late.
     Check(
       "4.9.alone",
-      "A server alone commits inside propose: its client has to be in `waiting` before that.",
-      section: section,
-      calling: call
+      "A server alone commits inside propose: its client has to be in `waiting` before that."
     ) { runs in
       try runs.everySchedule { simulation in
         let scene = Scene<State>(simulation, servers: 1) { _, _ in .unreachable() }
@@ -87,97 +122,11 @@ extension ReplicationChecks {
         try await judge(clients, operations.map(\.command), scene, runs, "S1 is alone, and leads.")
       }
     }
-  }
 
-  /// Judges that each client got the store's answer at its command's index.
-  static func judge(
-    _ clients: SceneClients<State>, _ commands: [Command], _ scene: Scene<State>, _ runs: CheckRuns,
-    _ happened: String
-  ) async throws {
-    let answers = await scene.answers(KeyValue.Store.self)
-    for command in commands {
-      if let right = answers[command], clients[command] == .applied(right) { continue }
-      let log = await scene.log
-      let right =
-        log.entries.contains { $0.command == command }
-        ? "what the store answers when it is applied" : "nothing: the command is not in the log"
-      let wrong =
-        clients[command] == nil ? "A client got no answer." : "A client got a wrong answer."
-      throw runs.broken(
-        "\(happened) \(wrong)",
-        [
-          Fact("S1 has", log.toldInFull), Fact("the client of", command.text.shortened),
-          Fact("got", clients.isTold(command)),
-        ], reference: answers[command].map { "applied: \($0.told)" } ?? right)
-    }
-  }
-
-  /// Kills: an answer that is made up, that belongs to another command, or that comes from another
-  /// store.
-  private static var toldTheAnswer: Check {
-    Check(
-      "4.9.answer", "Once its command is applied, a client gets the store's answer.",
-      section: section, calling: call
-    ) { runs in
-      for servers in 2...5 {
-        try runs.once { simulation in
-          let scene = Scene<State>(simulation, servers: servers) { _, _ in
-            .heartbeat(success: true, after: .milliseconds(5))
-          }
-          await scene.lead()
-          let clients = SceneClients(scene)
-          for operation: KeyValue.Operation in [
-            .get(key: "a"), .put(key: "a", value: "1"), .get(key: "a "),
-            .compareAndSet(key: "a", expected: "1", value: "2"),
-            .compareAndSet(key: "a", expected: "1", value: "3"), .delete(key: "a"),
-            .compareAndSet(key: "a", expected: nil, value: "3"),
-          ] {
-            clients.submit(operation)
-            await scene.run(until: simulation.now + .milliseconds(120))
-            try await judge(
-              clients, [operation.command], scene, runs,
-              "S1 leads, and a client submits one operation after another.")
-          }
-        }
-      }
-    }
-  }
-
-  /// Kills: an answer when the command is in the log, when one peer has it, or when it was sent.
-  private static var notBeforeCommit: Check {
-    Check(
-      "4.9.not-before-commit", "No client is answered before a majority holds its command.",
-      section: "§8, §5.3", calling: call
-    ) { runs in
-      for servers in 2...5 {
-        try runs.once { simulation in
-          let scene = Scene<State>(simulation, servers: servers) { _, peer in
-            // One server fewer than a majority has the entry.
-            peer.number < servers / 2 + 1
-              ? .heartbeat(success: true) : .unreachable(after: .milliseconds(10))
-          }
-          await scene.lead()
-          let clients = SceneClients(scene)
-          let command = KeyValue.Operation.put(key: "a", value: "1").command
-          clients.submit(command)
-          await scene.run(until: .milliseconds(390))
-          try runs.expect(
-            clients[command] == nil,
-            "\(servers / 2) of \(servers) servers had the command, and its client had an answer.",
-            [Fact("the client got", clients.isTold(command))], reference: "nothing yet")
-        }
-      }
-    }
-  }
-
-  /// Kills: a command that is no operation, taken for one.
-  private static var notUnderstood: Check {
-    Check(
-      "4.9.any-command", "Any command is applied and answered, also one that is no operation.",
-      section: section, calling: call
-    ) { runs in
-      try runs.once { simulation in
-        let scene = Scene<State>(simulation, servers: 3) { _, _ in .heartbeat(success: true) }
+    // Kills: a command that is no operation, taken for one.
+    Check("4.9.any-command", "Any command is applied and answered, also one that is no operation.")
+    { runs in
+      try runs.play(State.self, servers: 3, peers: { _, _ in .heartbeat(success: true) }) { scene in
         await scene.lead()
         let clients = SceneClients(scene)
         let commands: [Command] = [
@@ -191,17 +140,13 @@ extension ReplicationChecks {
           clients, commands, scene, runs, "Clients submitted what the store does not know.")
       }
     }
-  }
 
-  /// Kills: answers that go to another client; a command that is applied twice, or not through
-  /// the store; a client that is lost among several.
-  private static var ownAnswer: Check {
-    Check(
-      "4.9.its-own", "Many clients at once: each gets the answer to its own command, once.",
-      section: section, calling: call
-    ) { runs in
+    // Kills: answers that go to another client; a command that is applied twice, or not through
+    // the store; a client that is lost among several.
+    Check("4.9.its-own", "Many clients at once: each gets the answer to its own command, once.") {
+      runs in
       try runs.seeds(6) { simulation in
-        let peers = RaftGrading.peers(of: 1, in: 5)
+        let peers = RaftLab.peers(of: 1, in: 5)
         let followers = Followers(peers)
         let scene = Scene<State>(simulation, servers: 5) { message, peer in
           let answer = followers.answer(
@@ -225,16 +170,13 @@ extension ReplicationChecks {
         try await judge(clients, commands, scene, runs, "30 clients, five servers.")
       }
     }
-  }
 
-  /// Kills: a store that only the leader keeps, or that begins when a server leads.
-  private static var followersApply: Check {
+    // Kills: a store that only the leader keeps, or that begins when a server leads.
     Check(
       "4.9.followers-apply", "Every server applies: a new leader knows what was put before it led.",
-      section: "§2, §8", calling: call
+      section: "§2, §8"
     ) { runs in
-      try runs.once { simulation in
-        let scene = Scene<State>(simulation, servers: 3) { _, _ in .heartbeat(success: true) }
+      try runs.play(State.self, servers: 3, peers: { _, _ in .heartbeat(success: true) }) { scene in
         let put = KeyValue.Operation.put(key: "a", value: "1")
         let get = KeyValue.Operation.get(key: "a")
         await scene.hear(
@@ -259,6 +201,34 @@ extension ReplicationChecks {
           clients[get] == .applied(.value("1")), happened, [had, told],
           reference: "applied: value \"1\"")
       }
+    }
+
+    leadershipOver
+    clientsTogether
+    losingLeadership
+    manyClients
+  }
+
+  /// Judges that each client got the store's answer at its command's index.
+  static func judge(
+    _ clients: SceneClients<State>, _ commands: [Command], _ scene: Scene<State>, _ runs: CheckRuns,
+    _ happened: String
+  ) async throws {
+    let answers = await scene.answers(KeyValue.Store.self)
+    for command in commands {
+      if let right = answers[command], clients[command] == .applied(right) { continue }
+      let log = await scene.log
+      let right =
+        log.entries.contains { $0.command == command }
+        ? "what the store answers when it is applied" : "nothing: the command is not in the log"
+      let wrong =
+        clients[command] == nil ? "A client got no answer." : "A client got a wrong answer."
+      throw runs.broken(
+        "\(happened) \(wrong)",
+        [
+          Fact("S1 has", log.toldInFull), Fact("the client of", command.text.shortened),
+          Fact("got", clients.isTold(command)),
+        ], reference: answers[command].map { "applied: \($0.told)" } ?? right)
     }
   }
 }

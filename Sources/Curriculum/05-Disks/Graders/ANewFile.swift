@@ -1,22 +1,17 @@
-internal import Clusters
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 
 /// 5.9: a file that takes another one's place.
 extension DisksChecks {
-  static var aNewFile: [Check] { [sameState, shorter, anyOperation] }
+  @Checks static var aNewFile: [Check] {
+    Checks.all(calling: rewrites, section: "§5.2")
 
-  private static var rewrites: String { "rewrite()" }
-
-  /// Kills: a new file without part of the state; saves that go on behind the old one.
-  private static var sameState: Check {
+    // Kills: a new file without part of the state; saves that go on behind the old one.
     Check(
-      "5.9.same-state",
-      "The new file has the present state, and the next save goes on behind it.", section: "§5.2",
-      calling: rewrites
+      "5.9.same-state", "The new file has the present state, and the next save goes on behind it."
     ) { runs in
       for count in 0...DiskScene<State>.requests.count {
         try runs.once { simulation in
@@ -35,13 +30,8 @@ extension DisksChecks {
         }
       }
     }
-  }
 
-  private static var shorter: Check {
-    Check(
-      "5.9.shorter", "The new file has nothing but the present state.", section: "§5.2",
-      calling: rewrites
-    ) { runs in
+    Check("5.9.shorter", "The new file has nothing but the present state.") { runs in
       try runs.once { simulation in
         let scene = try await DiskScene<State>.opened(on: DiskContents(), in: simulation)
         var first = 0
@@ -58,15 +48,11 @@ extension DisksChecks {
           [Fact("its files have", "\(scene.size) bytes")], reference: "about \(first) bytes")
       }
     }
-  }
 
-  /// Kills: a draft that was not synced; a name that was not synced; an old draft that is still
-  /// there; the file cut before the new one is whole; a disk that fails, and is not noticed.
-  private static var anyOperation: Check {
-    Check(
-      "5.9.power", "The power may go at any moment: there is the old file, or the new one.",
-      section: "§5.2", calling: rewrites
-    ) { runs in
+    // Kills: a draft that was not synced; a name that was not synced; an old draft that is still
+    // there; the file cut before the new one is whole; a disk that fails, and is not noticed.
+    Check("5.9.power", "The power may go at any moment: there is the old file, or the new one.") {
+      runs in
       for operation in 1...8 {
         try runs.once { simulation in
           let scene = try await written(4, simulation)
@@ -104,6 +90,8 @@ extension DisksChecks {
       }
     }
   }
+
+  private static var rewrites: String { "rewrite()" }
 }
 
 extension DiskScene {

@@ -1,8 +1,7 @@
-internal import Clusters
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 internal import Synchronization
 
@@ -131,14 +130,14 @@ final class DiskScene<State: DisksChapter>: Sendable {
   }
 
   /// Whether the disk has what the server knew at this place.
-  func isSaved(_ place: Int) async -> Bool {
-    await remembered()?.covers(place, of: known) ?? false
+  func isSaved(_ offset: Int) async -> Bool {
+    await remembered()?.covers(offset, of: known) ?? false
   }
 
   /// The facts of a finding: what the server knew, and what is left of it.
-  func facts(_ place: Int, _ label: String = "S1 knew") async -> [Fact] {
+  func facts(_ offset: Int, _ label: String = "S1 knew") async -> [Fact] {
     [
-      Fact(label, known[place].told),
+      Fact(label, known[offset].told),
       Fact("after a power cut", await remembered()?.told ?? "a file that cannot be read"),
     ]
   }

@@ -1,7 +1,7 @@
 package import Contracts
 internal import Curriculum
-package import Grading
-internal import RaftGrading
+package import Lab
+internal import RaftLab
 
 extension DisksChapter {
   package static var grader: any ChapterGrader.Type { DisksChecks<Self>.self }

@@ -1,10 +1,10 @@
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 
-extension Change: Telling {
+extension Change: Describable {
   package var told: String {
     switch self {
     case .promise(let term, let votedFor):
@@ -16,7 +16,7 @@ extension Change: Telling {
   package static var toldWhereMissing: String { "nothing" }
 }
 
-extension PersistentState: Telling {
+extension PersistentState: Describable {
   package var told: String {
     Change.promise(term: currentTerm, votedFor: votedFor).told + ", log \(log.toldInFull)"
   }
@@ -28,11 +28,11 @@ extension PersistentState: Telling {
 
   /// Whether a server that starts with this keeps what it promised when it knew `earlier`, one of
   /// `known`, in the order in which it knew them.
-  func covers(_ place: Int, of known: [PersistentState]) -> Bool {
-    let promised = known[place]
+  func covers(_ offset: Int, of known: [PersistentState]) -> Bool {
+    let promised = known[offset]
     guard currentTerm >= promised.currentTerm, !takesBackVote(of: promised) else { return false }
     // Entries that it removed later were in the way of a later leader's: none of them is committed.
-    let kept = known[place...].map { $0.log.lastCommonIndex(with: promised.log) }.min() ?? 0
+    let kept = known[offset...].map { $0.log.lastCommonIndex(with: promised.log) }.min() ?? 0
     return log.lastCommonIndex(with: promised.log) >= kept
   }
 }
@@ -45,8 +45,7 @@ extension Check {
     _ body: @escaping @Sendable (isolated State, CheckRuns) throws -> Void
   ) -> Check {
     Check(id, sentence, section: section, calling: call) { runs in
-      try runs.once { simulation in
-        let scene = Scene<State>(simulation, servers: 3) { _, _ in .unreachable() }
+      try runs.play(State.self, servers: 3) { scene in
         try await scene.server.visit { try body($0, runs) }
       }
     }

@@ -1,14 +1,201 @@
-internal import Clusters
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 
 /// 5.6: what a server finds when it starts.
 extension DisksChecks {
-  static var opening: [Check] {
-    [startsNew, remembers, goesOnBehindTornEnd, refusesDamage, name, again, hasWhatItRead]
+  @Checks static var opening: [Check] {
+    Checks.all(calling: opens, section: "§5.2")
+
+    // Kills: an error where there is no file yet.
+    Check("5.6.new", "A server without files is a new one.") { runs in
+      try runs.once { simulation in
+        _ = try await open(
+          DiskContents(), expecting: [PersistentState()], "The folder is empty.", runs,
+          in: simulation)
+      }
+    }
+
+    Check(
+      "5.6.remembers", "A server starts with everything that it had saved, as a follower.",
+      section: "Figure 2"
+    ) { runs in
+      for count in 1...DiskScene<State>.requests.count {
+        try runs.once { simulation in
+          let scene = try await written(count, simulation)
+          let again = try await open(
+            scene.folder.contents.withNames.afterPowerCut(), expecting: [scene.known[count]],
+            "After \(count) \(count == 1 ? "save" : "saves"), the power was cut.", runs,
+            in: simulation)
+          let report = await again.server.report
+          try runs.expect(
+            report.role == .follower && report.commitIndex == 0,
+            "S1 has just started.", [Fact("S1", report.told)],
+            reference: "a follower that knows of no commit")
+        }
+      }
+      try runs.once { simulation in
+        let scene = try await written(0, simulation)
+        for term in 1...3 as ClosedRange<Int> {
+          let text = String(repeating: "\(term)", count: 30_000)
+          await scene.learn(
+            AppendEntries(
+              term: Term(term), leaderID: 2, prevLogIndex: LogIndex(term - 1),
+              prevLogTerm: Term(term - 1), entries: [Examples.entry(Term(term), text)]))
+          try await scene.server.save()
+        }
+        _ = try await open(
+          scene.folder.contents.withNames.afterPowerCut(), expecting: [scene.known[3]],
+          "S1 had saved three long entries, and then the power was cut.", runs, in: simulation)
+      }
+    }
+
+    // Kills: the torn end left in the file, so that the next record stands behind it.
+    Check("5.6.torn-end", "After a torn end, a server goes on, and what it saves next can be read.")
+    { runs in
+      for count in [0, 2] {
+        try runs.once { simulation in
+          let scene = try await written(count, simulation)
+          let before = scene.folder.contents.files
+          await scene.learn(DiskScene<State>.requests[count])
+          try await scene.server.save()
+          let after = scene.folder.contents.files
+          guard let changed = zip(before, after).first(where: { $0.bytes != $1.bytes }),
+            changed.1.bytes.starts(with: changed.0.bytes)
+          else { return }
+          for length in changed.0.bytes.count...changed.1.bytes.count {
+            var files = Dictionary(uniqueKeysWithValues: after.map { ($0.name, $0.bytes) })
+            files[changed.1.name] = Array(changed.1.bytes[..<length])
+            let happened =
+              "The power was cut when \(length - changed.0.bytes.count) of "
+              + "\(changed.1.bytes.count - changed.0.bytes.count) bytes were written."
+            let next = try await open(
+              DiskContents(files), expecting: Array(scene.known[count...]), happened, runs,
+              in: simulation)
+            await next.learn(DiskScene<State>.requests[3])
+            try await next.server.save()
+            _ = try await open(
+              next.folder.contents.afterPowerCut(), expecting: [next.known[1]],
+              happened + " S1 started, saved a vote, and the power was cut again.", runs,
+              in: simulation)
+            if length % 8 > 0 { continue }
+            for operation in 1...4 {
+              try await openFailing(
+                DiskContents(files), at: operation, happened, runs, in: simulation)
+            }
+          }
+        }
+      }
+    }
+
+    // Kills: starting with what can be read; writing over the file; a new server where the disk
+    // cannot be read.
+    Check(
+      "5.6.damage",
+      "A server does not start from a damaged file, and leaves it as it is: a person may mend it."
+    ) { runs in
+      try runs.once { simulation in
+        let scene = try await written(4, simulation)
+        let files = scene.folder.contents.files
+        guard let file = files.max(by: { $0.bytes.count < $1.bytes.count }) else { return }
+        let whole = Dictionary(uniqueKeysWithValues: files.map { ($0.name, $0.bytes) })
+        func judge(
+          _ files: [String: [UInt8]], isReadable: Bool = true, _ happened: String
+        ) async throws {
+          let next = DiskScene<State>(simulation, on: DiskContents(files))
+          next.folder.isReadable = { _ in isReadable }
+          let isRefused = await Result.awaiting { try await next.server.open() }.isFailure
+          let isUntouched = next.folder.contents.files.allSatisfy { files[$0.name] == $0.bytes }
+          try runs.expect(
+            isRefused && isUntouched,
+            happened, [Fact("open", isRefused ? "throws, and has changed the file" : "returns")],
+            reference: "it throws, and changes nothing")
+        }
+        // The last record may be taken for a torn one.
+        for place in stride(from: 0, to: file.bytes.count / 2, by: 3) {
+          var damaged = whole
+          damaged[file.name]?[place] ^= 0x10
+          try await judge(
+            damaged, "In the middle of the file, a bit has flipped: in byte \(place).")
+        }
+        let change = Change.entries([Examples.entry(4, "x")], after: 99)
+        let gap = await scene.server.visit { $0.record(of: change) }
+        try await judge(whole.mapValues { $0 + gap }, "Entries are missing in the file.")
+        try await judge(whole, isReadable: false, "The disk could not read the file.")
+      }
+    }
+
+    // Kills: a new file whose name the disk does not know.
+    Check(
+      "5.6.name", "The file that a new server begins is there to stay: the disk knows its name."
+    ) { runs in
+      try runs.once { simulation in
+        let new = try await DiskScene<State>.opened(on: DiskContents(), in: simulation)
+        await new.learn(DiskScene<State>.requests[0])
+        try await new.server.save()
+        _ = try await open(
+          new.folder.contents.afterPowerCut(), expecting: [new.known[1]],
+          "A new server saved a vote, and then the power was cut.", runs, in: simulation)
+      }
+    }
+
+    // Kills: a file that is gone for a moment.
+    Check("5.6.again", "The power may go again while a server starts: it loses nothing by that.") {
+      runs in
+      for operation in 1...6 {
+        try runs.seeds(6) { simulation in
+          let scene = try await written(3, simulation)
+          let next = DiskScene<State>(simulation, on: scene.folder.contents)
+          next.folder.troubles[operation] = .powerCut
+          simulation.spawn { try? await next.server.open() }
+          await scene.scene.wait(until: simulation.now + .milliseconds(50))
+          let remains = DiskContents.Remains.part(UInt64(simulation.chance(1_000)))
+          _ = try await open(
+            next.folder.contents.afterPowerCut(leaving: remains), expecting: [scene.known[3]],
+            "S1 started, and the power was cut before operation \(operation).", runs,
+            in: simulation)
+        }
+      }
+    }
+
+    // Kills: a file that was read and not synced; a name that is synced by its first life only; a
+    // disk that fails, and is not noticed.
+    Check(
+      "5.6.synced",
+      "Where only the process ended, a server may read what the disk does not have yet. When open "
+        + "returns, the disk has it."
+    ) { runs in
+      for operation in 1...8 {
+        try runs.once { simulation in
+          let first = DiskScene<State>(simulation)
+          first.folder.troubles[operation] = .powerCut
+          simulation.spawn {
+            try? await first.server.open()
+            await first.learn(DiskScene<State>.requests[0])
+            try? await first.server.save()
+          }
+          await first.scene.wait(until: simulation.now + .milliseconds(60))
+          for failure in 1...4 {
+            try await openFailing(
+              first.folder.contents, at: failure,
+              "S1's process ended before operation \(operation) of its disk.", runs, in: simulation)
+          }
+          let next = try await open(
+            first.folder.contents, expecting: [PersistentState()] + first.known,
+            "S1's process ended before operation \(operation).", runs, in: simulation)
+          for place in 0...1 {
+            if place == 1 { await next.learn(DiskScene<State>.requests[3]) }
+            try await next.server.save()
+            _ = try await open(
+              next.folder.contents.afterPowerCut(), expecting: [next.known[place]],
+              "S1's process ended before operation \(operation) of its disk. It started again, "
+                + "saved, and then the power was cut.", runs, in: simulation)
+          }
+        }
+      }
+    }
   }
 
   private static var opens: String { "open()" }
@@ -60,214 +247,5 @@ extension DisksChecks {
       scene.folder.contents.afterPowerCut(), expecting: scene.known,
       happened + " S1 started again, and its disk failed at operation \(operation). S1 went on and "
         + "saved a vote, and the power was cut.", runs, in: simulation)
-  }
-
-  /// Kills: an error where there is no file yet.
-  private static var startsNew: Check {
-    Check("5.6.new", "A server without files is a new one.", section: "§5.2", calling: opens) {
-      runs in
-      try runs.once { simulation in
-        _ = try await open(
-          DiskContents(), expecting: [PersistentState()], "The folder is empty.", runs,
-          in: simulation)
-      }
-    }
-  }
-
-  /// Kills: a new file whose name the disk does not know.
-  private static var name: Check {
-    Check(
-      "5.6.name", "The file that a new server begins is there to stay: the disk knows its name.",
-      section: "§5.2", calling: opens
-    ) { runs in
-      try runs.once { simulation in
-        let new = try await DiskScene<State>.opened(on: DiskContents(), in: simulation)
-        await new.learn(DiskScene<State>.requests[0])
-        try await new.server.save()
-        _ = try await open(
-          new.folder.contents.afterPowerCut(), expecting: [new.known[1]],
-          "A new server saved a vote, and then the power was cut.", runs, in: simulation)
-      }
-    }
-  }
-
-  private static var remembers: Check {
-    Check(
-      "5.6.remembers", "A server starts with everything that it had saved, as a follower.",
-      section: "Figure 2", calling: opens
-    ) { runs in
-      for count in 1...DiskScene<State>.requests.count {
-        try runs.once { simulation in
-          let scene = try await written(count, simulation)
-          let again = try await open(
-            scene.folder.contents.withNames.afterPowerCut(), expecting: [scene.known[count]],
-            "After \(count) \(count == 1 ? "save" : "saves"), the power was cut.", runs,
-            in: simulation)
-          let report = await again.server.report
-          try runs.expect(
-            report.role == .follower && report.commitIndex == 0,
-            "S1 has just started.", [Fact("S1", report.told)],
-            reference: "a follower that knows of no commit")
-        }
-      }
-      try runs.once { simulation in
-        let scene = try await written(0, simulation)
-        for term in 1...3 as ClosedRange<Int> {
-          let text = String(repeating: "\(term)", count: 30_000)
-          await scene.learn(
-            AppendEntries(
-              term: Term(term), leaderID: 2, prevLogIndex: LogIndex(term - 1),
-              prevLogTerm: Term(term - 1), entries: [Examples.entry(Term(term), text)]))
-          try await scene.server.save()
-        }
-        _ = try await open(
-          scene.folder.contents.withNames.afterPowerCut(), expecting: [scene.known[3]],
-          "S1 had saved three long entries, and then the power was cut.", runs, in: simulation)
-      }
-    }
-  }
-
-  /// Kills: the torn end left in the file, so that the next record stands behind it.
-  private static var goesOnBehindTornEnd: Check {
-    Check(
-      "5.6.torn-end", "After a torn end, a server goes on, and what it saves next can be read.",
-      section: "§5.2", calling: opens
-    ) { runs in
-      for count in [0, 2] {
-        try runs.once { simulation in
-          let scene = try await written(count, simulation)
-          let before = scene.folder.contents.files
-          await scene.learn(DiskScene<State>.requests[count])
-          try await scene.server.save()
-          let after = scene.folder.contents.files
-          guard let changed = zip(before, after).first(where: { $0.bytes != $1.bytes }),
-            changed.1.bytes.starts(with: changed.0.bytes)
-          else { return }
-          for length in changed.0.bytes.count...changed.1.bytes.count {
-            var files = Dictionary(uniqueKeysWithValues: after.map { ($0.name, $0.bytes) })
-            files[changed.1.name] = Array(changed.1.bytes[..<length])
-            let happened =
-              "The power was cut when \(length - changed.0.bytes.count) of "
-              + "\(changed.1.bytes.count - changed.0.bytes.count) bytes were written."
-            let next = try await open(
-              DiskContents(files), expecting: Array(scene.known[count...]), happened, runs,
-              in: simulation)
-            await next.learn(DiskScene<State>.requests[3])
-            try await next.server.save()
-            _ = try await open(
-              next.folder.contents.afterPowerCut(), expecting: [next.known[1]],
-              happened + " S1 started, saved a vote, and the power was cut again.", runs,
-              in: simulation)
-            if length % 8 > 0 { continue }
-            for operation in 1...4 {
-              try await openFailing(
-                DiskContents(files), at: operation, happened, runs, in: simulation)
-            }
-          }
-        }
-      }
-    }
-  }
-
-  /// Kills: starting with what can be read; writing over the file; a new server where the disk
-  /// cannot be read.
-  private static var refusesDamage: Check {
-    Check(
-      "5.6.damage",
-      "A server does not start from a damaged file, and leaves it as it is: a person may mend it.",
-      section: "§5.2", calling: opens
-    ) { runs in
-      try runs.once { simulation in
-        let scene = try await written(4, simulation)
-        let files = scene.folder.contents.files
-        guard let file = files.max(by: { $0.bytes.count < $1.bytes.count }) else { return }
-        let whole = Dictionary(uniqueKeysWithValues: files.map { ($0.name, $0.bytes) })
-        func judge(
-          _ files: [String: [UInt8]], isReadable: Bool = true, _ happened: String
-        ) async throws {
-          let next = DiskScene<State>(simulation, on: DiskContents(files))
-          next.folder.isReadable = { _ in isReadable }
-          let isRefused = await Result.awaiting { try await next.server.open() }.isFailure
-          let isUntouched = next.folder.contents.files.allSatisfy { files[$0.name] == $0.bytes }
-          try runs.expect(
-            isRefused && isUntouched,
-            happened, [Fact("open", isRefused ? "throws, and has changed the file" : "returns")],
-            reference: "it throws, and changes nothing")
-        }
-        // The last record may be taken for a torn one.
-        for place in stride(from: 0, to: file.bytes.count / 2, by: 3) {
-          var damaged = whole
-          damaged[file.name]?[place] ^= 0x10
-          try await judge(
-            damaged, "In the middle of the file, a bit has flipped: in byte \(place).")
-        }
-        let change = Change.entries([Examples.entry(4, "x")], after: 99)
-        let gap = await scene.server.visit { $0.record(of: change) }
-        try await judge(whole.mapValues { $0 + gap }, "Entries are missing in the file.")
-        try await judge(whole, isReadable: false, "The disk could not read the file.")
-      }
-    }
-  }
-
-  /// Kills: a file that is gone for a moment.
-  private static var again: Check {
-    Check(
-      "5.6.again", "The power may go again while a server starts: it loses nothing by that.",
-      section: "§5.2", calling: opens
-    ) { runs in
-      for operation in 1...6 {
-        try runs.seeds(6) { simulation in
-          let scene = try await written(3, simulation)
-          let next = DiskScene<State>(simulation, on: scene.folder.contents)
-          next.folder.troubles[operation] = .powerCut
-          simulation.spawn { try? await next.server.open() }
-          await scene.scene.wait(until: simulation.now + .milliseconds(50))
-          let remains = DiskContents.Remains.part(UInt64(simulation.chance(1_000)))
-          _ = try await open(
-            next.folder.contents.afterPowerCut(leaving: remains), expecting: [scene.known[3]],
-            "S1 started, and the power was cut before operation \(operation).", runs,
-            in: simulation)
-        }
-      }
-    }
-  }
-
-  /// Kills: a file that was read and not synced; a name that is synced by its first life only; a
-  /// disk that fails, and is not noticed.
-  private static var hasWhatItRead: Check {
-    Check(
-      "5.6.synced",
-      "Where only the process ended, a server may read what the disk does not have yet. When open "
-        + "returns, the disk has it.", section: "§5.2", calling: opens
-    ) { runs in
-      for operation in 1...8 {
-        try runs.once { simulation in
-          let first = DiskScene<State>(simulation)
-          first.folder.troubles[operation] = .powerCut
-          simulation.spawn {
-            try? await first.server.open()
-            await first.learn(DiskScene<State>.requests[0])
-            try? await first.server.save()
-          }
-          await first.scene.wait(until: simulation.now + .milliseconds(60))
-          for failure in 1...4 {
-            try await openFailing(
-              first.folder.contents, at: failure,
-              "S1's process ended before operation \(operation) of its disk.", runs, in: simulation)
-          }
-          let next = try await open(
-            first.folder.contents, expecting: [PersistentState()] + first.known,
-            "S1's process ended before operation \(operation).", runs, in: simulation)
-          for place in 0...1 {
-            if place == 1 { await next.learn(DiskScene<State>.requests[3]) }
-            try await next.server.save()
-            _ = try await open(
-              next.folder.contents.afterPowerCut(), expecting: [next.known[place]],
-              "S1's process ended before operation \(operation) of its disk. It started again, "
-                + "saved, and then the power was cut.", runs, in: simulation)
-          }
-        }
-      }
-    }
   }
 }

@@ -1,21 +1,18 @@
-internal import Clusters
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 
 /// 5.8 and 5.11: the leader's own disk, and a disk that serves many at once.
 extension DisksChecks {
-  static var ownDisk: [Check] { [counts, commits, byCopies, refuses] }
+  @Checks static var ownDisk: [Check] {
+    Checks.all(calling: "submit(command)")
 
-  private static var call: String { "submit(command)" }
-
-  /// Kills: a leader that counts itself as soon as the entry is in its memory.
-  private static var counts: Check {
+    // Kills: a leader that counts itself as soon as the entry is in its memory.
     Check(
       "5.8.own-disk", "A leader counts itself only for the entries that its disk has.",
-      section: "§5.3; dissertation, §10.2.1", calling: call
+      section: "§5.3; dissertation, §10.2.1"
     ) { runs in
       // Of one to four servers, none answers S1, or one, or more.
       for (servers, others) in (1...4).flatMap({ count in (0..<count).map { (count, $0) } }) {
@@ -45,14 +42,12 @@ extension DisksChecks {
         }
       }
     }
-  }
 
-  /// Kills: a leader that never looks again when its disk is done.
-  private static var commits: Check {
+    // Kills: a leader that never looks again when its disk is done.
     Check(
       "5.8.commits",
       "When the leader's disk has an entry, that may be what its commit waits for. Then its client "
-        + "is told.", section: "§5.3", calling: call
+        + "is told.", section: "§5.3"
     ) { runs in
       for servers in 1...3 {
         try runs.seeds(15, hang: .isJudgedElsewhere) { simulation in
@@ -78,10 +73,9 @@ extension DisksChecks {
         }
       }
     }
-  }
 
-  /// Kills: a rule that commits entries of earlier terms, or that forgets that followers save, too.
-  private static var byCopies: Check {
+    // Kills: a rule that commits entries of earlier terms, or that forgets that followers save,
+    // too.
     Check(
       "5.8.by-copies",
       "As in chapter 4, copies commit an entry only for the leader of the entry's own term.",
@@ -107,14 +101,12 @@ extension DisksChecks {
         try await expectNoCommit("S1 led. Now S3 does, and gives it entries, none committed.")
       }
     }
-  }
 
-  /// Kills: a command taken by a server that does not lead, and a client that waits for ever.
-  private static var refuses: Check {
+    // Kills: a command taken by a server that does not lead, and a client that waits for ever.
     Check(
       "5.8.refuses",
       "As in chapter 4, only a leader takes a command, and a client is answered "
-        + "when its server leads no longer.", section: "§8", calling: call
+        + "when its server leads no longer.", section: "§8"
     ) { runs in
       try runs.once(hang: .means("A client of S1 was never answered.")) { simulation in
         let scene = DiskScene<State>(simulation)
@@ -164,34 +156,32 @@ extension DisksChecks {
 
   // MARK: - 5.11
 
-  static var oneSyncForMany: [Check] {
-    [
-      Check(
-        "5.11.one-sync", "Saves that wait while the disk is busy share the next sync.",
-        section: "chapter 5, Extra", calling: "save()"
-      ) { runs in
-        try runs.once { simulation in
-          let scene = DiskScene<State>(simulation)
-          var saves: [Task<Finding?, any Error>] = []
-          for term in 1...50 {
-            let place = await scene.learn(RequestVote(term: Term(term), candidateID: 2))
-            saves.append(
-              Task {
-                try await scene.save(place + 1)
-                if await scene.isSaved(place) { return nil }
-                return runs.broken(
-                  "50 saves waited for the disk. Save \(place + 1) returned, and power was cut.",
-                  await scene.facts(place), reference: scene.known[place].told)
-              })
-          }
-          for save in saves { if let finding = try await save.value { throw finding } }
-          // Not a mistake: the step is not begun.
-          if scene.folder.syncs > 10 {
-            todo("5.11 One sync for many saves", path: "Chapters/05-Disks/State.swift", line: 0)
-          }
+  @Checks static var oneSyncForMany: [Check] {
+    Check(
+      "5.11.one-sync", "Saves that wait while the disk is busy share the next sync.",
+      section: "chapter 5, Extra", calling: "save()"
+    ) { runs in
+      try runs.once { simulation in
+        let scene = DiskScene<State>(simulation)
+        var saves: [Task<Finding?, any Error>] = []
+        for term in 1...50 {
+          let place = await scene.learn(RequestVote(term: Term(term), candidateID: 2))
+          saves.append(
+            Task {
+              try await scene.save(place + 1)
+              if await scene.isSaved(place) { return nil }
+              return runs.broken(
+                "50 saves waited for the disk. Save \(place + 1) returned, and power was cut.",
+                await scene.facts(place), reference: scene.known[place].told)
+            })
+        }
+        for save in saves { if let finding = try await save.value { throw finding } }
+        // Not a mistake: the step is not begun.
+        if scene.folder.syncs > 10 {
+          todo("5.11 One sync for many saves", path: "Chapters/05-Disks/State.swift", line: 0)
         }
       }
-    ]
+    }
   }
 }
 

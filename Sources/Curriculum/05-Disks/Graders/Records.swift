@@ -1,61 +1,48 @@
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
 
 /// 5.1 and 5.2: a record, and a file of records. No check knows what a record looks like.
 extension DisksChecks {
-  static var aRecord: [Check] {
-    [
-      .rule(
-        "5.1.all-of-it", "A record holds its change: another change gives another record.",
-        calling: "record(of: change)", of: State.self
-      ) { server, runs in
-        let records = Examples.withLong.map { server.record(of: $0) }
-        for (place, record) in records.enumerated() {
-          let change = Examples.withLong[place]
-          if let other = records[..<place].firstIndex(of: record) {
-            throw runs.broken(
-              "Two changes have the same record.",
-              [Fact("one is", Examples.changes[other].told), Fact("the other", change.told)])
-          }
-          guard record.count < change.bytes.count else { continue }
+  @Checks static var aRecord: [Check] {
+    Check.rule(
+      "5.1.all-of-it", "A record holds its change: another change gives another record.",
+      calling: "record(of: change)", of: State.self
+    ) { server, runs in
+      let records = Examples.withLong.map { server.record(of: $0) }
+      for (place, record) in records.enumerated() {
+        let change = Examples.withLong[place]
+        if let other = records[..<place].firstIndex(of: record) {
           throw runs.broken(
-            "The record is shorter than the change's own bytes.",
-            [Fact("the change", change.told), Fact("its record", "\(record.count) bytes")],
-            reference: "\(change.bytes.count) bytes, and what a reader needs besides")
+            "Two changes have the same record.",
+            [Fact("one is", Examples.changes[other].told), Fact("the other", change.told)])
         }
-      },
-      .rule(
-        "5.1.checksum",
-        "A record says something of its bytes, too: else no reader notices a bit that flipped.",
-        calling: "record(of: change)", of: State.self
-      ) { server, runs in
-        let one = server.record(of: .promise(term: 1, votedFor: 2))
-        let other = server.record(of: .promise(term: 1, votedFor: 3))
-        let different = zip(one, other).count { $0 != $1 } + abs(one.count - other.count)
-        try runs.expect(
-          different > 1,
-          "Two changes differ in one byte, and so do their records.",
-          [Fact("the changes", "a vote for S2, and one for S3")],
-          reference: "a checksum that differs, too")
-      },
-    ]
-  }
+        guard record.count < change.bytes.count else { continue }
+        throw runs.broken(
+          "The record is shorter than the change's own bytes.",
+          [Fact("the change", change.told), Fact("its record", "\(record.count) bytes")],
+          reference: "\(change.bytes.count) bytes, and what a reader needs besides")
+      }
+    }
 
-  static var reading: [Check] { [readsBack, torn, damage] }
-
-  /// A file of the examples, and where each of its records begins.
-  private static func file(by server: isolated State) -> (bytes: [UInt8], starts: [Int]) {
-    Examples.changes.reduce(into: ([], [])) { file, change in
-      file.1.append(file.0.count)
-      file.0 += server.record(of: change)
+    Check.rule(
+      "5.1.checksum",
+      "A record says something of its bytes, too: else no reader notices a bit that flipped.",
+      calling: "record(of: change)", of: State.self
+    ) { server, runs in
+      let one = server.record(of: .promise(term: 1, votedFor: 2))
+      let other = server.record(of: .promise(term: 1, votedFor: 3))
+      let different = zip(one, other).count { $0 != $1 } + abs(one.count - other.count)
+      try runs.expect(
+        different > 1,
+        "Two changes differ in one byte, and so do their records.",
+        [Fact("the changes", "a vote for S2, and one for S3")],
+        reference: "a checksum that differs, too")
     }
   }
 
-  private static var call: String { "records(in: bytes)" }
-
-  private static var readsBack: Check {
-    .rule(
+  @Checks static var reading: [Check] {
+    Check.rule(
       "5.2.reads-back", "What was written is read again: every change, in order.", calling: call,
       of: State.self
     ) { server, runs in
@@ -71,11 +58,9 @@ extension DisksChecks {
           [Fact("records(in:)", told(read))], reference: "\(count) changes, \(bytes.count) bytes")
       }
     }
-  }
 
-  /// Kills: an error where a write was cut short; a length that includes the torn record.
-  private static var torn: Check {
-    .rule(
+    // Kills: an error where a write was cut short; a length that includes the torn record.
+    Check.rule(
       "5.2.torn-end",
       "A power cut may leave the beginning of the last record, up to any byte: it does not count.",
       calling: call, of: State.self
@@ -97,12 +82,10 @@ extension DisksChecks {
         }
       }
     }
-  }
 
-  /// Kills: damage taken for the torn end, so that all after it is dropped; a record left out; a
-  /// length that nothing protects; a checksum that only adds up, or covers a part of the bytes.
-  private static var damage: Check {
-    .rule(
+    // Kills: damage taken for the torn end, so that all after it is dropped; a record left out; a
+    // length that nothing protects; a checksum that only adds up, or covers a part of the bytes.
+    Check.rule(
       "5.2.damage",
       "Where all bytes of a record are there and some are wrong, the file is damaged: that is an "
         + "error, with the place.", calling: call, of: State.self
@@ -144,6 +127,16 @@ extension DisksChecks {
         damaged, "The file is long. A bit has flipped", middle, in: starts[1], by: server, runs)
     }
   }
+
+  /// A file of the examples, and where each of its records begins.
+  private static func file(by server: isolated State) -> (bytes: [UInt8], starts: [Int]) {
+    Examples.changes.reduce(into: ([], [])) { file, change in
+      file.1.append(file.0.count)
+      file.0 += server.record(of: change)
+    }
+  }
+
+  private static var call: String { "records(in: bytes)" }
 
   private static func judge(
     _ damaged: [UInt8], of changes: [Change] = Examples.changes, _ what: String, _ place: Int,

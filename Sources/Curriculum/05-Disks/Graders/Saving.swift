@@ -1,21 +1,18 @@
-internal import Clusters
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 
 /// 5.5: what the disk has when `save` returns, whatever else happens meanwhile.
 extension DisksChecks {
-  static var saving: [Check] { [onDisk, atOnce, underWay, fails] }
+  @Checks static var saving: [Check] {
+    Checks.all(calling: "save()", section: "§5.2")
 
-  private static var call: String { "save()" }
-
-  /// Kills: writing without syncing; syncing before writing; saving only some of the state.
-  private static var onDisk: Check {
+    // Kills: writing without syncing; syncing before writing; saving only some of the state.
     Check(
       "5.5.on-disk", "When save returns, the disk has everything that the server knew at the call.",
-      section: "Figure 2", calling: call
+      section: "Figure 2"
     ) { runs in
       try runs.once { simulation in
         let scene = DiskScene<State>(simulation)
@@ -50,15 +47,13 @@ extension DisksChecks {
           await scene.facts(place), reference: scene.known[place].told)
       }
     }
-  }
 
-  /// Kills: changes compared with a state that another save is still writing; "nothing has changed,
-  /// so there is nothing to wait for".
-  private static var atOnce: Check {
+    // Kills: changes compared with a state that another save is still writing; "nothing has
+    // changed, so there is nothing to wait for".
     Check(
       "5.5.at-once",
       "While one save waits for the disk, the server goes on, and saves again. Each save holds, "
-        + "also one that has nothing new to write.", section: "chapter 2, reentrancy", calling: call
+        + "also one that has nothing new to write.", section: "chapter 2, reentrancy"
     ) { runs in
       try runs.seeds(40) { simulation in
         let scene = DiskScene<State>(simulation)
@@ -89,14 +84,11 @@ extension DisksChecks {
         }
       }
     }
-  }
 
-  /// Kills: a file that is emptied before it is written anew.
-  private static var underWay: Check {
+    // Kills: a file that is emptied before it is written anew.
     Check(
       "5.5.under-way",
-      "While a save is under way, the disk keeps what was saved before: the power may go now.",
-      section: "§5.2", calling: call
+      "While a save is under way, the disk keeps what was saved before: the power may go now."
     ) { runs in
       for operation in 1...6 {
         for remains in [.everything] + (1...6).map({ DiskContents.Remains.part($0) }) {
@@ -121,15 +113,13 @@ extension DisksChecks {
         }
       }
     }
-  }
 
-  /// Kills: an error that is swallowed; a second try, whose sync succeeds and proves nothing; a
-  /// save that was under way beside the one that failed.
-  private static var fails: Check {
+    // Kills: an error that is swallowed; a second try, whose sync succeeds and proves nothing; a
+    // save that was under way beside the one that failed.
     Check(
       "5.5.fails",
       "Where the disk fails, save throws, and so does every later one. The next sync may succeed, "
-        + "and what was lost stays lost.", section: "§5.2", calling: call
+        + "and what was lost stays lost."
     ) { runs in
       for operation in 1...8 {
         try runs.seeds(8) { simulation in

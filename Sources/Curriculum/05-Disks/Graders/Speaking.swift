@@ -1,24 +1,21 @@
-internal import Clusters
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 
 /// 5.7: nothing leaves the server before its disk knows what it promises.
 extension DisksChecks {
-  static var speaking: [Check] { [replies, decidesFirst, leads, falls] }
+  @Checks static var speaking: [Check] {
+    Checks.all(calling: answers)
 
-  private static var answers: String { "answer(request)" }
-
-  /// Kills: a reply that is returned while it is being saved, or before; a second yes to the same
-  /// candidate, which has nothing new to save and leaves before the first is on the disk; a
-  /// heartbeat that is answered while the entries before it are being written.
-  private static var replies: Check {
+    // Kills: a reply that is returned while it is being saved, or before; a second yes to the same
+    // candidate, which has nothing new to save and leaves before the first is on the disk; a
+    // heartbeat that is answered while the entries before it are being written.
     Check(
       "5.7.reply",
       "A reply leaves once the disk has what it promises, also where a request comes twice.",
-      section: "Figure 2", calling: answers
+      section: "Figure 2"
     ) { runs in
       try runs.seeds(10) { simulation in
         let scene = DiskScene<State>(simulation)
@@ -43,13 +40,11 @@ extension DisksChecks {
         }
       }
     }
-  }
 
-  /// Kills: saving first and deciding then; an answer made anew from what the server knows later.
-  private static var decidesFirst: Check {
+    // Kills: saving first and deciding then; an answer made anew from what the server knows later.
     Check(
       "5.7.the-answer", "What leaves is the reply that the rule gave to this request.",
-      section: "§5.1, §5.2", calling: answers
+      section: "§5.1, §5.2"
     ) { runs in
       try runs.seeds(10) { simulation in
         let scene = DiskScene<State>(simulation)
@@ -92,11 +87,9 @@ extension DisksChecks {
           ], reference: "no success, as the rule said")
       }
     }
-  }
 
-  /// Kills: a candidate that counts on a vote of its own that its disk does not know; a door that
-  /// nothing can leave.
-  private static var leads: Check {
+    // Kills: a candidate that counts on a vote of its own that its disk does not know; a door that
+    // nothing can leave.
     Check(
       "5.7.request", "A server leads once its disk knows its term, and its own vote.",
       section: "§5.2, Figure 2", calling: "electionTimeoutElapsed()"
@@ -127,13 +120,10 @@ extension DisksChecks {
           reference: "it has asked both for their votes, and leads")
       }
     }
-  }
 
-  /// Kills: `try?` around the saving, and then the answer all the same.
-  private static var falls: Check {
+    // Kills: `try?` around the saving, and then the answer all the same.
     Check(
-      "5.7.silent", "Where the disk has failed, nothing leaves that would need it.",
-      section: "§5.2", calling: answers
+      "5.7.silent", "Where the disk has failed, nothing leaves that would need it.", section: "§5.2"
     ) { runs in
       try runs.once { simulation in
         let scene = DiskScene<State>(simulation) { message, _ in
@@ -156,6 +146,8 @@ extension DisksChecks {
       }
     }
   }
+
+  private static var answers: String { "answer(request)" }
 }
 
 extension DiskScene {

@@ -1,24 +1,21 @@
-internal import Clusters
 internal import Contracts
 internal import Curriculum
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 
 /// 5.10: servers that save by themselves, and lose their power at any moment.
 extension DisksChecks {
-  static var cluster: [Check] {
-    [
-      check(.agrees, [.none], servers: 1...5, seeds: 1),
-      check(.keeps, [.forgottenWrite], servers: 3...3, seeds: 3),
-      // Of what was not synced, nothing is left, all, or some.
-      .powerCuts(of: State.self, DisksPromise.keeps, DisksScenario.powerCut, servers: [1, 3]),
-      check(.keeps, [.allLosePower], servers: 1...4, seeds: 8),
-      check(.keeps, [.leaderLosesPower], servers: 3...4, seeds: 6),
-      check(.keeps, [.diskFails], servers: 3...3, seeds: 6),
-      check(.safe, [.random], servers: 1...5, seeds: 8),
-    ]
+  @Checks static var cluster: [Check] {
+    check(.agrees, [.none], servers: 1...5, seeds: 1)
+    check(.keeps, [.forgottenWrite], servers: 3...3, seeds: 3)
+    // Of what was not synced, nothing is left, all, or some.
+    Check.powerCuts(of: State.self, DisksPromise.keeps, DisksScenario.powerCut, servers: [1, 3])
+    check(.keeps, [.allLosePower], servers: 1...4, seeds: 8)
+    check(.keeps, [.leaderLosesPower], servers: 3...4, seeds: 6)
+    check(.keeps, [.diskFails], servers: 3...3, seeds: 6)
+    check(.safe, [.random], servers: 1...5, seeds: 8)
   }
 
   static func moreRuns(_ runs: Int) -> [Check] {
@@ -77,9 +74,9 @@ extension DisksScenario: ClusterScenario {
     var plan = FaultPlan.seeded(
       seed, servers: count, until: .milliseconds(1_500), kinds: [.crashes, .cuts])
     // Every second crash is a power cut.
-    for (place, entry) in plan.entries.enumerated() where place.isMultiple(of: 2) {
+    for (index, entry) in plan.entries.enumerated() where index.isMultiple(of: 2) {
       guard case .crash(let id) = entry.fault else { continue }
-      plan.entries[place] = .init(entry.time, .cutPower(id, leaving: .part(seed &+ UInt64(place))))
+      plan.entries[index] = .init(entry.time, .cutPower(id, leaving: .part(seed &+ UInt64(index))))
     }
     return plan
   }

@@ -1,17 +1,12 @@
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 
 /// 5.3 and 5.4: from two states to changes, and from changes to a state.
 extension DisksChecks {
-  static var whatHasChanged: [Check] { [nothing, leadsThere, everyBeginning] }
-  static var replaying: [Check] { [allChanges, gap] }
-
-  private static var comparing: String { "changes(from: earlier, to: later)" }
-
-  private static var nothing: Check {
-    .rule(
+  @Checks static var whatHasChanged: [Check] {
+    Check.rule(
       "5.3.nothing", "Where nothing has changed, there is nothing to write.", calling: comparing,
       of: State.self
     ) { server, runs in
@@ -23,11 +18,9 @@ extension DisksChecks {
           [Fact("both are", state.told), Fact("changes", changes.told)], reference: "none")
       }
     }
-  }
 
-  /// Kills: what stood behind a shorter log left there; a vote that was not taken back.
-  private static var leadsThere: Check {
-    .rule(
+    // Kills: what stood behind a shorter log left there; a vote that was not taken back.
+    Check.rule(
       "5.3.leads-there", "The changes lead from the earlier state to the later one.",
       section: "§5.1 to §5.3", calling: comparing, of: State.self
     ) { server, runs in
@@ -43,12 +36,10 @@ extension DisksChecks {
           ])
       }
     }
-  }
 
-  /// Kills: cutting and appending as two changes, though the entries were the same; a new vote
-  /// before its term.
-  private static var everyBeginning: Check {
-    .rule(
+    // Kills: cutting and appending as two changes, though the entries were the same; a new vote
+    // before its term.
+    Check.rule(
       "5.3.every-beginning",
       "The power may go between two records. So each change alone must leave a state from which a "
         + "server can go on.", calling: comparing, of: State.self
@@ -74,29 +65,8 @@ extension DisksChecks {
       }
     }
   }
-
-  /// Every two states that one server can have one after the other.
-  private static func pairs(
-    _ judge: (_ earlier: PersistentState, _ later: PersistentState) throws -> Void
-  ) rethrows {
-    for earlier in Examples.states {
-      for later in Examples.states
-      where later.currentTerm >= earlier.currentTerm && !later.takesBackVote(of: earlier) {
-        try judge(earlier, later)
-      }
-    }
-    let many = Log((1...3_000).map { Examples.entry(1, "\($0)") })
-    try judge(Examples.states[0], PersistentState(currentTerm: 4, log: many))
-  }
-
-  private static func told(_ changes: [Change]) -> String {
-    changes.isEmpty ? "none" : changes.map(\.told).joined(separator: ", then ")
-  }
-
-  private static var call: String { "replay(changes)" }
-
-  private static var allChanges: Check {
-    .rule(
+  @Checks static var replaying: [Check] {
+    Check.rule(
       "5.4.all-changes", "All changes, in order, lead to the state that was saved.",
       section: "Figure 2", calling: call, of: State.self
     ) { server, runs in
@@ -119,10 +89,8 @@ extension DisksChecks {
         }
       }
     }
-  }
 
-  private static var gap: Check {
-    .rule(
+    Check.rule(
       "5.4.gap", "Entries without those before them are no log: that is an error.",
       calling: call, of: State.self
     ) { server, runs in
@@ -142,4 +110,26 @@ extension DisksChecks {
       }
     }
   }
+
+  private static var comparing: String { "changes(from: earlier, to: later)" }
+
+  /// Every two states that one server can have one after the other.
+  private static func pairs(
+    _ judge: (_ earlier: PersistentState, _ later: PersistentState) throws -> Void
+  ) rethrows {
+    for earlier in Examples.states {
+      for later in Examples.states
+      where later.currentTerm >= earlier.currentTerm && !later.takesBackVote(of: earlier) {
+        try judge(earlier, later)
+      }
+    }
+    let many = Log((1...3_000).map { Examples.entry(1, "\($0)") })
+    try judge(Examples.states[0], PersistentState(currentTerm: 4, log: many))
+  }
+
+  private static func told(_ changes: [Change]) -> String {
+    changes.isEmpty ? "none" : changes.map(\.told).joined(separator: ", then ")
+  }
+
+  private static var call: String { "replay(changes)" }
 }

@@ -1,4 +1,4 @@
-internal import Grading
+internal import Lab
 
 extension Chapter {
   static let disks = Chapter(

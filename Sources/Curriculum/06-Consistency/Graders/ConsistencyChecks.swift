@@ -1,6 +1,6 @@
 internal import Contracts
-internal import Grading
-internal import RaftGrading
+internal import Lab
+internal import RaftLab
 internal import Simulator
 
 /// The checks of chapter 6, on any `State` that keeps its contract.
@@ -57,15 +57,15 @@ enum ConsistencyChecks<State: ConsistencyChapter> {
               said: "Undecided, after \(steps) steps", right: "an answer, after far fewer")
           } catch is Undecided {
           } catch var finding as Finding {
-            var (shown, place) = (next, 0)
-            while let smaller = without(shown)(place) {
+            var (shown, index) = (next, 0)
+            while let smaller = without(shown)(index) {
               await Task.yield()
               do {
                 try judge(runs, State(steps: steps), smaller)
-                place += 1
+                index += 1
               } catch let other as Finding {
                 (finding, shown) = (other, smaller)
-              } catch { place += 1 }
+              } catch { index += 1 }
             }
             throw finding
           }

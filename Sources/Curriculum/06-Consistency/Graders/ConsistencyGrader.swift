@@ -1,8 +1,7 @@
-internal import Clusters
 package import Contracts
-package import Grading
+package import Lab
 internal import Platform
-internal import Traces
+internal import RaftLab
 
 extension ConsistencyChapter {
   package static var grader: any ChapterGrader.Type { ConsistencyChecks<Self>.self }

@@ -1,5 +1,5 @@
-internal import Clusters
 package import Contracts
+internal import RaftLab
 internal import Simulator
 
 /// Every history up to a size, the smallest first. Clients, keys and values have their names in the
@@ -24,9 +24,9 @@ package enum EveryHistory {
       ClientOperation(
         client: history.count + 1, next, called: now, returned: returned, ending: .unknown)
     }
-    let returns = open.map { place in
+    let returns = open.map { index in
       var history = history
-      history[place] = history[place].answered(.done, at: now)
+      history[index] = history[index].answered(.done, at: now)
       return history
     }
     return ((history.count < count ? calls.map { history + [$0] } : []) + returns)
@@ -181,8 +181,8 @@ extension [ClientOperation] {
   package func then(_ others: [ClientOperation]) -> Self {
     let start = last?.returned ?? 0
     return self
-      + others.enumerated().map { place, next in
-        let called = start + Int64(place * 2 + 1)
+      + others.enumerated().map { index, next in
+        let called = start + Int64(index * 2 + 1)
         return ClientOperation(
           client: next.client, next.operation, called: called, returned: called + 1,
           ending: next.ending)

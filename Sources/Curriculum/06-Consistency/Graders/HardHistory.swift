@@ -1,5 +1,5 @@
-internal import Clusters
 package import Contracts
+internal import RaftLab
 
 /// Long histories: some as they come, and some in which a search can get lost.
 enum HardHistory {
@@ -69,16 +69,16 @@ enum HardHistory {
 
 extension [ClientOperation] {
   /// The history without one operation; nil where it has no such one.
-  func without(_ place: Int) -> Self? {
-    guard indices.contains(place) else { return nil }
-    return ClientHistory(Array(self[..<place] + self[(place + 1)...])).forJudge
+  func without(_ index: Int) -> Self? {
+    guard indices.contains(index) else { return nil }
+    return ClientHistory(Array(self[..<index] + self[(index + 1)...])).forJudge
   }
 
   /// The same where values count up: without a put, later ones at its key are one less.
-  func withoutCounted(_ place: Int) -> Self? {
-    guard indices.contains(place) else { return nil }
-    let gone = self[place]
-    let left = (self[..<place] + self[(place + 1)...]).map { next -> ClientOperation in
+  func withoutCounted(_ index: Int) -> Self? {
+    guard indices.contains(index) else { return nil }
+    let gone = self[index]
+    let left = (self[..<index] + self[(index + 1)...]).map { next -> ClientOperation in
       guard gone.isPut, next.key == gone.key, next.version >= gone.version else { return next }
       return next.isPut
         ? .put(next.client, next.key, next.version - 1)
@@ -97,7 +97,7 @@ extension ClientHistory {
     let moments = taken.indices
       .flatMap { [(taken[$0].called, 0, $0), (taken[$0].returned, 1, $0)] }.sorted(by: <)
     var times = taken.map { _ in [Int64(0), 0] }
-    for (place, moment) in moments.enumerated() { times[moment.2][moment.1] = Int64(place + 1) }
+    for (index, moment) in moments.enumerated() { times[moment.2][moment.1] = Int64(index + 1) }
     let clients = taken.map(\.client).max() ?? 0
     var lost: [Int: Int] = [:]
     return zip(taken, times).map { operation, times in

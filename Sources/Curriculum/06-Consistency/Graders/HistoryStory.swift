@@ -1,9 +1,7 @@
-internal import Clusters
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
-internal import Traces
+internal import RaftLab
 
 extension CheckRuns {
   /// A finding with the history that shows it.

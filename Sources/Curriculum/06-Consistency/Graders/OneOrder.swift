@@ -1,5 +1,5 @@
 internal import Contracts
-internal import Grading
+internal import Lab
 
 /// 6.1 and 6.2: what is before what, and what an order explains.
 extension ConsistencyChecks {

@@ -1,6 +1,5 @@
 internal import Contracts
-internal import Grading
-internal import Traces
+internal import Lab
 
 /// 6.3 to 6.5, and 6.9: the searches for one order.
 extension ConsistencyChecks {
@@ -59,11 +58,11 @@ extension ConsistencyChecks {
     var left = history
     var store = KeyValue.Store()
     for next in order {
-      guard let place = left.firstIndex(of: next) else {
+      guard let index = left.firstIndex(of: next) else {
         return history.contains(next)
           ? "\(next.told) is in it twice" : "\(next.told) is not what was asked and answered"
       }
-      left.remove(at: place)
+      left.remove(at: index)
       if let other = left.first(where: { mustPrecede($0, next) }) {
         return "\(other.told) comes after \(next.told)"
       }
@@ -77,59 +76,61 @@ extension ConsistencyChecks {
 
   // MARK: - 6.3
 
-  static var linearizable: [Check] {
-    [
-      order("6.3.in-turn", "Where no operations overlap, the order of time is the only one.") {
-        EveryHistory.overlapping(upTo: 3).filter { $0.isAnswered && $0.isInTurn }
-      },
-      order("6.3.overlap", "Operations that overlap may have happened in any order.") {
-        // Of four, those with two puts, both of which may have been found.
-        EveryHistory.overlapping(upTo: 4).filter { history in
-          history.isAnswered && !history.isInTurn
-            && (history.count < 4
-              || history.count(where: \.isPut) == 2 && history.allSatisfy { $0.version > 0 })
-        }
-      },
-      order(
-        "6.3.no-answer",
-        "An operation without an answer may have happened soon, may happen late, or never."
-      ) {
-        EveryHistory.overlapping(upTo: 3).filter { !$0.isAnswered }
-          + [HardHistory.lost(2, found: [1, 2])]
-          + EveryHistory.drawn(upTo: 5, clients: 3, unanswered: 40, old: 10)
-      },
-      order("6.3.memory", "What has led nowhere once is not tried again.", steps: 100_000) {
-        [true, false].map { HardHistory.rounds(25, isPossible: $0) }
-          + [[1], [1, 2, 1]].map { HardHistory.lost(8, found: $0) }
-      },
-      order("6.3.any-operation", "All keys are one store, and so are all operations on them.") {
-        EveryHistory.drawn(upTo: 5, clients: 3, old: 20) + HardHistory.busy
-      },
-      order(
-        "6.3.gives-up",
-        "A search that has taken all its steps knows nothing: it throws Undecided.", steps: 2_000,
-        mayGiveUp: true
-      ) { [HardHistory.rounds(1, isPossible: true)] + HardHistory.crowds },
-    ]
+  @Checks static var linearizable: [Check] {
+    order("6.3.in-turn", "Where no operations overlap, the order of time is the only one.") {
+      EveryHistory.overlapping(upTo: 3).filter { $0.isAnswered && $0.isInTurn }
+    }
+
+    order("6.3.overlap", "Operations that overlap may have happened in any order.") {
+      // Of four, those with two puts, both of which may have been found.
+      EveryHistory.overlapping(upTo: 4).filter { history in
+        history.isAnswered && !history.isInTurn
+          && (history.count < 4
+            || history.count(where: \.isPut) == 2 && history.allSatisfy { $0.version > 0 })
+      }
+    }
+
+    order(
+      "6.3.no-answer",
+      "An operation without an answer may have happened soon, may happen late, or never."
+    ) {
+      EveryHistory.overlapping(upTo: 3).filter { !$0.isAnswered }
+        + [HardHistory.lost(2, found: [1, 2])]
+        + EveryHistory.drawn(upTo: 5, clients: 3, unanswered: 40, old: 10)
+    }
+
+    order("6.3.memory", "What has led nowhere once is not tried again.", steps: 100_000) {
+      [true, false].map { HardHistory.rounds(25, isPossible: $0) }
+        + [[1], [1, 2, 1]].map { HardHistory.lost(8, found: $0) }
+    }
+    order("6.3.any-operation", "All keys are one store, and so are all operations on them.") {
+      EveryHistory.drawn(upTo: 5, clients: 3, old: 20) + HardHistory.busy
+    }
+
+    order(
+      "6.3.gives-up",
+      "A search that has taken all its steps knows nothing: it throws Undecided.", steps: 2_000,
+      mayGiveUp: true
+    ) { [HardHistory.rounds(1, isPossible: true)] + HardHistory.crowds }
   }
 
   // MARK: - 6.4
 
-  static var firstImpossible: [Check] {
-    [
-      first("6.4.none", "Where an order explains all answers, none of them is impossible.") {
-        EveryHistory.overlapping(upTo: 3).filter(Truth.isLinearizable)
-      },
-      first(
-        "6.4.first",
-        "The first impossible answer is the first, in the order of returns, after which no order "
-          + "is left."
-      ) { EveryHistory.overlapping(upTo: 3) + HardHistory.busy },
-      first(
-        "6.4.gives-up", "Where the search gives up, it is unknown which answer is impossible.",
-        steps: 500, mayGiveUp: true
-      ) { HardHistory.crowds + [HardHistory.chain(12)] },
-    ]
+  @Checks static var firstImpossible: [Check] {
+    first("6.4.none", "Where an order explains all answers, none of them is impossible.") {
+      EveryHistory.overlapping(upTo: 3).filter(Truth.isLinearizable)
+    }
+
+    first(
+      "6.4.first",
+      "The first impossible answer is the first, in the order of returns, after which no order "
+        + "is left."
+    ) { EveryHistory.overlapping(upTo: 3) + HardHistory.busy }
+
+    first(
+      "6.4.gives-up", "Where the search gives up, it is unknown which answer is impossible.",
+      steps: 500, mayGiveUp: true
+    ) { HardHistory.crowds + [HardHistory.chain(12)] }
   }
 
   private static func first(
@@ -185,21 +186,20 @@ extension ConsistencyChecks {
   // MARK: - 6.9
 
   /// The same search as in 6.3, made for each key alone.
-  static var byKey: [Check] {
-    [
-      order(
-        "6.9.together", "The orders of the keys make one order, which keeps to the time.",
-        by: .linearizationByKey
-      ) { EveryHistory.overlapping(upTo: 3) + HardHistory.busy },
-      order(
-        "6.9.many-keys", "What happens at one key does not matter for another.",
-        by: .linearizationByKey, steps: 100_000
-      ) { [true, false].map { HardHistory.keys(10, isPossible: $0) } },
-      order(
-        "6.9.gives-up",
-        "Where the search gives up at one key, it is unknown whether there is an order.",
-        by: .linearizationByKey, steps: 2_000, mayGiveUp: true
-      ) { HardHistory.crowds },
-    ]
+  @Checks static var byKey: [Check] {
+    order(
+      "6.9.together", "The orders of the keys make one order, which keeps to the time.",
+      by: .linearizationByKey
+    ) { EveryHistory.overlapping(upTo: 3) + HardHistory.busy }
+    order(
+      "6.9.many-keys", "What happens at one key does not matter for another.",
+      by: .linearizationByKey, steps: 100_000
+    ) { [true, false].map { HardHistory.keys(10, isPossible: $0) } }
+
+    order(
+      "6.9.gives-up",
+      "Where the search gives up at one key, it is unknown whether there is an order.",
+      by: .linearizationByKey, steps: 2_000, mayGiveUp: true
+    ) { HardHistory.crowds }
   }
 }

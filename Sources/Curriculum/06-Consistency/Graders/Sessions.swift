@@ -1,5 +1,5 @@
 internal import Contracts
-internal import Grading
+internal import Lab
 
 /// 6.6 to 6.8: what one client sees, and the models of stores.
 extension ConsistencyChecks {
@@ -35,13 +35,11 @@ extension ConsistencyChecks {
 
   // MARK: - 6.7
 
-  static var causal: [Check] {
-    [
-      causal("6.7.causes", "No client sees an effect and then something older than its cause.") {
-        EveryHistory.owned + EveryHistory.deep + EveryHistory.tenVersions + EveryHistory.lastGets
-      },
-      causal("6.7.chains", "What caused a cause is a cause as well.") { chains },
-    ]
+  @Checks static var causal: [Check] {
+    causal("6.7.causes", "No client sees an effect and then something older than its cause.") {
+      EveryHistory.owned + EveryHistory.deep + EveryHistory.tenVersions + EveryHistory.lastGets
+    }
+    causal("6.7.chains", "What caused a cause is a cause as well.") { chains }
   }
 
   private static func causal(
@@ -74,30 +72,30 @@ extension ConsistencyChecks {
     (histories.map(Truth.strongestModel).min() ?? .linearizable, histories)
   }
 
-  static var stores: [Check] {
-    [
-      models("6.8.converges", "A store keeps no model if its clients never see the same.") {
-        EveryHistory.inTurn(upTo: 3, isOwned: true).flatMap(\.withEnds).map { store($0) }
-      } isRight: {
-        ($0 == .broken) == ($1 == .broken)
-      },
-      models("6.8.strongest", "The strongest model is the first that holds, from the top.") {
-        (EveryHistory.inTurn(upTo: 3, isOwned: true).map { $0.withEnds[0] } + separating
-          + EveryHistory.tenVersions.map { $0.withEnds[0] }).map { store($0) }
-      },
-      models(
-        "6.8.gives-up", "Where a search gives up, it is unknown which model the store keeps.",
-        steps: 3, mayGiveUp: true
-      ) { [store(separating[0])] },
-      models("6.8.weakest", "A store promises no more than the weakest of its histories keeps.") {
-        separating.flatMap { [store($0, separating[0]), store(separating[0], $0)] }
-      },
-      models("6.8.stores", "Each of five stores keeps one model, and none above it.") {
-        ConsistencyModel.allCases.map { model in
-          (model, (1...20).map { MisbehavingStore(model, seed: $0).history(operations: 11) })
-        }
-      },
-    ]
+  @Checks static var stores: [Check] {
+    models("6.8.converges", "A store keeps no model if its clients never see the same.") {
+      EveryHistory.inTurn(upTo: 3, isOwned: true).flatMap(\.withEnds).map { store($0) }
+    } isRight: {
+      ($0 == .broken) == ($1 == .broken)
+    }
+
+    models("6.8.strongest", "The strongest model is the first that holds, from the top.") {
+      (EveryHistory.inTurn(upTo: 3, isOwned: true).map { $0.withEnds[0] } + separating
+        + EveryHistory.tenVersions.map { $0.withEnds[0] }).map { store($0) }
+    }
+    models(
+      "6.8.gives-up", "Where a search gives up, it is unknown which model the store keeps.",
+      steps: 3, mayGiveUp: true
+    ) { [store(separating[0])] }
+    models("6.8.weakest", "A store promises no more than the weakest of its histories keeps.") {
+      separating.flatMap { [store($0, separating[0]), store(separating[0], $0)] }
+    }
+
+    models("6.8.stores", "Each of five stores keeps one model, and none above it.") {
+      ConsistencyModel.allCases.map { model in
+        (model, (1...20).map { MisbehavingStore(model, seed: $0).history(operations: 11) })
+      }
+    }
   }
 
   private static func models(
@@ -143,9 +141,9 @@ extension [ClientOperation] {
     let gets = Set(map(\.client)).sorted().flatMap { client in
       keys.map { key in ClientOperation.get(client, key, count { $0.isPut && $0.key == key }) }
     }
-    let missing = gets.indices.filter { gets[$0].version > 0 }.map { place in
+    let missing = gets.indices.filter { gets[$0].version > 0 }.map { index in
       var gets = gets
-      gets[place] = .get(gets[place].client, gets[place].key, gets[place].version - 1)
+      gets[index] = .get(gets[index].client, gets[index].key, gets[index].version - 1)
       return gets
     }
     return ([gets] + missing).map(then)

@@ -1,5 +1,5 @@
-internal import Clusters
 package import Contracts
+internal import RaftLab
 
 /// What is right, by other ways than those of the reference: the search that judges the clusters of
 /// chapter 4, a search that knows no limit, and walks through the history.

@@ -1,7 +1,7 @@
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 internal import Synchronization
 
@@ -11,24 +11,206 @@ extension ClientsChecks {
     .command(NumberedCommand(client: 1, number: 1, firstAwaited: 1, .put(key: "x", value: "1")))
   }
 
-  static var askingAgain: [Check] {
-    [
-      search("7.4.next", "If a server does not answer, the client asks another one.") { _, _ in nil
-      },
-      search(
-        "7.4.hint", "A server that refuses may name the leader. The client asks that one next.",
-        atMost: 2
-      ) { _, leader in .refused(leader: leader) },
-      search("7.4.refused", "A server that refuses may know no leader. Another one does.") { _, _ in
-        .refused(leader: nil)
-      },
-      search(
-        "7.4.unknown", "“Unknown” is no failure. The command may be in a log, and may be lost."
-      ) { _, _ in
-        .unknown
-      },
-      wrongHint, backAgain, latest, givesUp, pauses, remembers, together, cancelled,
-    ]
+  @Checks static var askingAgain: [Check] {
+    search("7.4.next", "If a server does not answer, the client asks another one.") { _, _ in nil
+    }
+    search(
+      "7.4.hint", "A server that refuses may name the leader. The client asks that one next.",
+      atMost: 2
+    ) { _, leader in .refused(leader: leader) }
+    search("7.4.refused", "A server that refuses may know no leader. Another one does.") { _, _ in
+      .refused(leader: nil)
+    }
+
+    search(
+      "7.4.unknown", "“Unknown” is no failure. The command may be in a log, and may be lost."
+    ) { _, _ in
+      .unknown
+    }
+
+    // Kills: going back and forth between a server with an old hint, and the one that it names.
+    ask("7.4.wrong-hint", "A hint may be old. In the end the client asks every server.") { runs in
+      try everySeat(of: 4...5) { count, leader in
+        let others = peers(of: leader, in: count)
+        for (cutOff, crashed) in [(others[0], others[1]), (others[1], others[0])] {
+          try runs.once { simulation in
+            let scene = ClientScene<State>(simulation, servers: count) { asked, _ in
+              switch asked.server {
+              case leader: .applied(.done)
+              case crashed: nil
+              case cutOff: .refused(leader: crashed)
+              default: .refused(leader: nil)
+              }
+            }
+            let said = await scene.outcome { await $0.ask(request) }
+            try runs.expect(
+              said == .some(.done),
+              "\(leader) led. \(crashed) had crashed, and \(cutOff) still took it for the leader.",
+              [Fact("it asked", scene.servers.order), Fact("it returned", said.told)],
+              reference: "done")
+          }
+        }
+      }
+    }
+
+    // Kills: a list of servers that were silent once.
+    ask("7.4.back-again", "A server that was silent may lead later. Then a hint leads to it.") {
+      runs in
+      try everySeat(of: 2...5) { count, leader in
+        try runs.once { simulation in
+          let isBack = Answers<Bool>()
+          let first = peers(of: leader, in: count)[0]
+          let scene = ClientScene<State>(simulation, servers: count) { asked, _ in
+            guard isBack[1] == true else { return asked.server == first ? .applied(.done) : nil }
+            return asked.server == leader ? .applied(.done) : .refused(leader: leader)
+          }
+          for _ in 1...2 { _ = await scene.outcome { await $0.ask(request) } }
+          isBack[1] = true
+          let before = scene.servers.asked.count
+          let said = await scene.outcome { await $0.ask(request) }
+          let next = scene.servers.asked.dropFirst(before).map(\.server.description)
+          try runs.expect(
+            said == .some(.done) && next.count <= 2,
+            "\(leader) was silent, and \(first) led. Then \(leader) led, and the others said so.",
+            [Fact("it asked", next.told), Fact("it returned", said.told)],
+            reference: "done, from \(leader), after asking 2 servers at most")
+        }
+      }
+    }
+
+    ask(
+      "7.4.attempts", "The client may ask as often as `attempts` says, also if there is one server."
+    ) { runs in
+      let outcomes: [(Contracts.Outcome?, servers: [Int])] = [
+        (.refused(leader: nil), [3, 1]), (nil, [3, 1]), (.unknown, [3, 1]),
+        (.refused(leader: 2), [3]),
+      ]
+      for (outcome, sizes) in outcomes {
+        for (servers, attempts) in sizes.flatMap({ size in [1, 4, 12].map { (size, $0) } }) {
+          try runs.once { simulation in
+            let scene = ClientScene<State>(simulation, servers: servers, attempts: attempts) {
+              $1.count + 1 == attempts ? .applied(.done) : outcome
+            }
+            let said = await scene.outcome { await $0.ask(request) }
+            try runs.expect(
+              said == .some(.done) && simulation.now < .seconds(10),
+              "With attempts = \(attempts), the servers had an answer when they were asked for the "
+                + "\(attempts)th time.",
+              [
+                Fact("servers", "\(servers)"),
+                Fact("it asked", "\(scene.servers.asked.count) times"),
+                Fact("that took", Messages.describe(simulation.now)),
+                Fact("it returned", said.told),
+              ], reference: "done, within some seconds")
+          }
+        }
+      }
+    }
+
+    ask("7.4.gives-up", "Then it gives up, and returns nil: it is unknown what happened.") { runs in
+      let outcomes: [Contracts.Outcome?] = [
+        nil, .refused(leader: nil), .refused(leader: 2), .unknown,
+      ]
+      for (outcome, servers) in outcomes.map({ ($0, 3) }) + [(nil, 1)] {
+        try runs.once { simulation in
+          let scene = ClientScene<State>(simulation, servers: servers, attempts: 6) { _, _ in
+            outcome
+          }
+          let said = await scene.outcome { await $0.ask(request) }
+          try runs.expect(
+            said == .some(nil) && scene.servers.asked.count <= 6,
+            "With attempts = 6, no server ever had an answer.",
+            [
+              Fact("servers", "\(servers)"),
+              Fact("it asked", "\(scene.servers.asked.count) times"),
+              Fact("it returned", said.told),
+            ], reference: "nil, after 6 times")
+        }
+      }
+    }
+
+    ask("7.4.pauses", "A client that was refused waits a moment before it asks again.") { runs in
+      try runs.once { simulation in
+        let scene = ClientScene<State>(simulation, attempts: 10) { _, _ in .refused(leader: nil) }
+        _ = await scene.outcome { await $0.ask(request) }
+        let times = scene.servers.asked.map(\.time)
+        // After a whole round it may pause once, or each time.
+        guard times.count > 3, let last = times.last, last < .milliseconds(60) else { return }
+        throw runs.broken(
+          "No server knew a leader, as during an election.",
+          [
+            Fact("it asked", "\(times.count) times"),
+            Fact("that took", Messages.describe(last)),
+          ], reference: "200 ms, with network.pause() in between")
+      }
+    }
+
+    ask("7.4.remembers", "The next request goes to the server that answered the last one.") {
+      runs in
+      try everySeat(of: 3...5) { count, leader in
+        try runs.once { simulation in
+          let scene = ClientScene<State>(simulation, servers: count) { asked, _ in
+            asked.server == leader ? .applied(.done) : nil
+          }
+          for _ in 1...2 { _ = await scene.outcome { await $0.ask(request) } }
+          let before = scene.servers.asked.count
+          _ = await scene.outcome { await $0.ask(request) }
+          let next = scene.servers.asked.dropFirst(before).map(\.server)
+          try runs.expect(
+            next == [leader],
+            "\(leader) had answered two requests, and a third one came.",
+            [Fact("it asked", next.map(\.description).joined(separator: ", "))],
+            reference: "\(leader)")
+        }
+      }
+    }
+
+    // Kills: one pointer for all requests, which each of them moves on.
+    ask("7.4.together", "Several requests may be under way. Each of them finds the leader.") {
+      runs in
+      try everySeat(of: 2...5) { count, leader in
+        try runs.once { simulation in
+          let scene = ClientScene<State>(simulation, servers: count) { asked, _ in
+            asked.server == leader ? .applied(.done) : nil
+          }
+          let answers = Answers<KeyValue.Answer?>()
+          await atOnce(count) { number in { answers[number] = await scene.client.ask(request) } }
+          try runs.expect(
+            answers.inOrder.allSatisfy({ $0 == .done }),
+            "\(leader) of \(count) servers had the answer, and \(count) requests came at once.",
+            [
+              Fact("it asked", scene.servers.order),
+              Fact("they returned", answers.inOrder.map { $0?.told ?? "nil" }.told),
+            ], reference: "done, each of them")
+        }
+      }
+    }
+
+    ask("7.4.cancelled", "If its task is cancelled, the client asks no more, and returns.") {
+      runs in
+      for outcome: Contracts.Outcome? in [nil, .refused(leader: nil)] {
+        try runs.once { simulation in
+          let scene = ClientScene<State>(simulation, attempts: 50) { _, _ in outcome }
+          let isBack = Answers<Bool>()
+          let task = simulation.spawn {
+            _ = await scene.client.ask(request)
+            isBack[1] = true
+          }
+          await scene.wait(atMost: .milliseconds(250))
+          let before = scene.servers.asked.count
+          task.cancel()
+          await scene.wait(atMost: .milliseconds(250))
+          let more = scene.servers.asked.count - before
+          try runs.expect(
+            more == 0 && isBack[1] == true,
+            "The task was cancelled while the client asked.",
+            [
+              Fact("it asked", more == 0 ? "no more" : "\(more) times more"),
+              Fact("it returned", isBack[1] == true ? "soon" : "not within 250 ms"),
+            ], reference: "no more questions, and back soon")
+        }
+      }
+    }
   }
 
   private static func ask(
@@ -61,206 +243,6 @@ extension ClientsChecks {
               reference: KeyValue.Answer.swapped(false).told
                 + (limit.map { ", after asking \($0) servers at most" } ?? ""))
           }
-        }
-      }
-    }
-  }
-
-  /// Kills: going back and forth between a server with an old hint, and the one that it names.
-  private static var wrongHint: Check {
-    ask("7.4.wrong-hint", "A hint may be old. In the end the client asks every server.") { runs in
-      try everySeat(of: 4...5) { count, leader in
-        let others = peers(of: leader, in: count)
-        for (cutOff, crashed) in [(others[0], others[1]), (others[1], others[0])] {
-          try runs.once { simulation in
-            let scene = ClientScene<State>(simulation, servers: count) { asked, _ in
-              switch asked.server {
-              case leader: .applied(.done)
-              case crashed: nil
-              case cutOff: .refused(leader: crashed)
-              default: .refused(leader: nil)
-              }
-            }
-            let said = await scene.outcome { await $0.ask(request) }
-            try runs.expect(
-              said == .some(.done),
-              "\(leader) led. \(crashed) had crashed, and \(cutOff) still took it for the leader.",
-              [Fact("it asked", scene.servers.order), Fact("it returned", said.told)],
-              reference: "done")
-          }
-        }
-      }
-    }
-  }
-
-  /// Kills: a list of servers that were silent once.
-  private static var backAgain: Check {
-    ask("7.4.back-again", "A server that was silent may lead later. Then a hint leads to it.") {
-      runs in
-      try everySeat(of: 2...5) { count, leader in
-        try runs.once { simulation in
-          let isBack = Answers<Bool>()
-          let first = peers(of: leader, in: count)[0]
-          let scene = ClientScene<State>(simulation, servers: count) { asked, _ in
-            guard isBack[1] == true else { return asked.server == first ? .applied(.done) : nil }
-            return asked.server == leader ? .applied(.done) : .refused(leader: leader)
-          }
-          for _ in 1...2 { _ = await scene.outcome { await $0.ask(request) } }
-          isBack[1] = true
-          let before = scene.servers.asked.count
-          let said = await scene.outcome { await $0.ask(request) }
-          let next = scene.servers.asked.dropFirst(before).map(\.server.description)
-          try runs.expect(
-            said == .some(.done) && next.count <= 2,
-            "\(leader) was silent, and \(first) led. Then \(leader) led, and the others said so.",
-            [Fact("it asked", next.told), Fact("it returned", said.told)],
-            reference: "done, from \(leader), after asking 2 servers at most")
-        }
-      }
-    }
-  }
-
-  private static var latest: Check {
-    ask(
-      "7.4.attempts", "The client may ask as often as `attempts` says, also if there is one server."
-    ) { runs in
-      let outcomes: [(Contracts.Outcome?, servers: [Int])] = [
-        (.refused(leader: nil), [3, 1]), (nil, [3, 1]), (.unknown, [3, 1]),
-        (.refused(leader: 2), [3]),
-      ]
-      for (outcome, sizes) in outcomes {
-        for (servers, attempts) in sizes.flatMap({ size in [1, 4, 12].map { (size, $0) } }) {
-          try runs.once { simulation in
-            let scene = ClientScene<State>(simulation, servers: servers, attempts: attempts) {
-              $1.count + 1 == attempts ? .applied(.done) : outcome
-            }
-            let said = await scene.outcome { await $0.ask(request) }
-            try runs.expect(
-              said == .some(.done) && simulation.now < .seconds(10),
-              "With attempts = \(attempts), the servers had an answer when they were asked for the "
-                + "\(attempts)th time.",
-              [
-                Fact("servers", "\(servers)"),
-                Fact("it asked", "\(scene.servers.asked.count) times"),
-                Fact("that took", Messages.describe(simulation.now)),
-                Fact("it returned", said.told),
-              ], reference: "done, within some seconds")
-          }
-        }
-      }
-    }
-  }
-
-  private static var givesUp: Check {
-    ask("7.4.gives-up", "Then it gives up, and returns nil: it is unknown what happened.") { runs in
-      let outcomes: [Contracts.Outcome?] = [
-        nil, .refused(leader: nil), .refused(leader: 2), .unknown,
-      ]
-      for (outcome, servers) in outcomes.map({ ($0, 3) }) + [(nil, 1)] {
-        try runs.once { simulation in
-          let scene = ClientScene<State>(simulation, servers: servers, attempts: 6) { _, _ in
-            outcome
-          }
-          let said = await scene.outcome { await $0.ask(request) }
-          try runs.expect(
-            said == .some(nil) && scene.servers.asked.count <= 6,
-            "With attempts = 6, no server ever had an answer.",
-            [
-              Fact("servers", "\(servers)"),
-              Fact("it asked", "\(scene.servers.asked.count) times"),
-              Fact("it returned", said.told),
-            ], reference: "nil, after 6 times")
-        }
-      }
-    }
-  }
-
-  private static var pauses: Check {
-    ask("7.4.pauses", "A client that was refused waits a moment before it asks again.") { runs in
-      try runs.once { simulation in
-        let scene = ClientScene<State>(simulation, attempts: 10) { _, _ in .refused(leader: nil) }
-        _ = await scene.outcome { await $0.ask(request) }
-        let times = scene.servers.asked.map(\.time)
-        // After a whole round it may pause once, or each time.
-        guard times.count > 3, let last = times.last, last < .milliseconds(60) else { return }
-        throw runs.broken(
-          "No server knew a leader, as during an election.",
-          [
-            Fact("it asked", "\(times.count) times"),
-            Fact("that took", Messages.describe(last)),
-          ], reference: "200 ms, with network.pause() in between")
-      }
-    }
-  }
-
-  private static var remembers: Check {
-    ask("7.4.remembers", "The next request goes to the server that answered the last one.") {
-      runs in
-      try everySeat(of: 3...5) { count, leader in
-        try runs.once { simulation in
-          let scene = ClientScene<State>(simulation, servers: count) { asked, _ in
-            asked.server == leader ? .applied(.done) : nil
-          }
-          for _ in 1...2 { _ = await scene.outcome { await $0.ask(request) } }
-          let before = scene.servers.asked.count
-          _ = await scene.outcome { await $0.ask(request) }
-          let next = scene.servers.asked.dropFirst(before).map(\.server)
-          try runs.expect(
-            next == [leader],
-            "\(leader) had answered two requests, and a third one came.",
-            [Fact("it asked", next.map(\.description).joined(separator: ", "))],
-            reference: "\(leader)")
-        }
-      }
-    }
-  }
-
-  /// Kills: one pointer for all requests, which each of them moves on.
-  private static var together: Check {
-    ask("7.4.together", "Several requests may be under way. Each of them finds the leader.") {
-      runs in
-      try everySeat(of: 2...5) { count, leader in
-        try runs.once { simulation in
-          let scene = ClientScene<State>(simulation, servers: count) { asked, _ in
-            asked.server == leader ? .applied(.done) : nil
-          }
-          let answers = Answers<KeyValue.Answer?>()
-          await atOnce(count) { number in { answers[number] = await scene.client.ask(request) } }
-          try runs.expect(
-            answers.inOrder.allSatisfy({ $0 == .done }),
-            "\(leader) of \(count) servers had the answer, and \(count) requests came at once.",
-            [
-              Fact("it asked", scene.servers.order),
-              Fact("they returned", answers.inOrder.map { $0?.told ?? "nil" }.told),
-            ], reference: "done, each of them")
-        }
-      }
-    }
-  }
-
-  private static var cancelled: Check {
-    ask("7.4.cancelled", "If its task is cancelled, the client asks no more, and returns.") {
-      runs in
-      for outcome: Contracts.Outcome? in [nil, .refused(leader: nil)] {
-        try runs.once { simulation in
-          let scene = ClientScene<State>(simulation, attempts: 50) { _, _ in outcome }
-          let isBack = Answers<Bool>()
-          let task = simulation.spawn {
-            _ = await scene.client.ask(request)
-            isBack[1] = true
-          }
-          await scene.wait(atMost: .milliseconds(250))
-          let before = scene.servers.asked.count
-          task.cancel()
-          await scene.wait(atMost: .milliseconds(250))
-          let more = scene.servers.asked.count - before
-          try runs.expect(
-            more == 0 && isBack[1] == true,
-            "The task was cancelled while the client asked.",
-            [
-              Fact("it asked", more == 0 ? "no more" : "\(more) times more"),
-              Fact("it returned", isBack[1] == true ? "soon" : "not within 250 ms"),
-            ], reference: "no more questions, and back soon")
         }
       }
     }

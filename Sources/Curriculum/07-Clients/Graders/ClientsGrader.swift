@@ -1,8 +1,7 @@
-internal import Clusters
 package import Contracts
 internal import Curriculum
-package import Grading
-internal import RaftGrading
+package import Lab
+internal import RaftLab
 
 extension ClientsChapter {
   package static var grader: any ChapterGrader.Type { ClientsChecks<Self>.self }

@@ -1,8 +1,7 @@
-internal import Clusters
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 internal import Synchronization
 
@@ -89,8 +88,8 @@ struct Counting: Sendable {
 
   func run(until end: Duration) async -> [Count] {
     await withTaskGroup { group in
-      for (place, client) in clients.enumerated() {
-        group.addTask { await count(client, number: place + 1, until: end) }
+      for (index, client) in clients.enumerated() {
+        group.addTask { await count(client, number: index + 1, until: end) }
       }
       return await group.reduce(into: []) { $0.append($1) }
     }

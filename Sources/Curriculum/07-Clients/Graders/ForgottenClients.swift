@@ -1,56 +1,58 @@
 internal import Contracts
-internal import Grading
-internal import RaftGrading
+internal import Lab
+internal import RaftLab
 internal import Simulator
 
 /// 7.3: a state machine that remembers so many clients and no more.
 extension ClientsChecks {
-  static var forgettingClients: [Check] {
+  @Checks static var forgettingClients: [Check] {
     let call = "forgetClient()"
-    return [
-      clients(
-        "7.3.new-number", "No client gets the number of another one, also not of a forgotten one.",
-        calling: "register()"
-      ) { $0.visits.allSatisfy { $0 == nil } },
-      clients(
-        "7.3.least-recent",
-        "The client goes whose last request is the longest ago, be it to register or a command.",
-        calling: call
-      ) { !$0.hasReturned },
-      clients(
-        "7.3.expired", "A client that was forgotten is not a new one: it has to register again.",
-        calling: call
-      ) { $0.hasReturned },
-      rule(
-        "7.3.same", "Every server comes to the same state, since it has the same log.",
-        calling: call
-      ) { runs in
-        let states = (1...2).map { _ in
-          var machine = Machine(most: 3)
-          for _ in 1...5 {
-            guard case .registered(let client) = machine.apply(.register) else { continue }
-            _ = machine.apply(.command(.next(of: client, 1, isOdd: false)))
-          }
-          return contents(of: machine)
+    clients(
+      "7.3.new-number", "No client gets the number of another one, also not of a forgotten one.",
+      calling: "register()"
+    ) { $0.visits.allSatisfy { $0 == nil } }
+
+    clients(
+      "7.3.least-recent",
+      "The client goes whose last request is the longest ago, be it to register or a command.",
+      calling: call
+    ) { !$0.hasReturned }
+
+    clients(
+      "7.3.expired", "A client that was forgotten is not a new one: it has to register again.",
+      calling: call
+    ) { $0.hasReturned }
+
+    rule(
+      "7.3.same", "Every server comes to the same state, since it has the same log.",
+      calling: call
+    ) { runs in
+      let states = (1...2).map { _ in
+        var machine = Machine(most: 3)
+        for _ in 1...5 {
+          guard case .registered(let client) = machine.apply(.register) else { continue }
+          _ = machine.apply(.command(.next(of: client, 1, isOdd: false)))
         }
-        try runs.expect(
-          states[0] == states[1],
-          "Two servers had the same log.",
-          [Fact("one holds", states[0]), Fact("the other holds", states[1])], reference: "the same")
-      },
-      memory("7.3.memory", "Forgotten clients leave nothing behind.", calling: call) {
-        machine, count in
-        for _ in 1...count {
-          guard case .registered(let client) = machine.apply(.register) else { return }
-          for number in 1...2 {
-            let put = KeyValue.Operation.put(key: "x", value: "1")
-            _ = machine.apply(
-              .command(
-                NumberedCommand(client: client, number: number, firstAwaited: number, put)))
-          }
+        return contents(of: machine)
+      }
+      try runs.expect(
+        states[0] == states[1],
+        "Two servers had the same log.",
+        [Fact("one holds", states[0]), Fact("the other holds", states[1])], reference: "the same")
+    }
+
+    memory("7.3.memory", "Forgotten clients leave nothing behind.", calling: call) {
+      machine, count in
+      for _ in 1...count {
+        guard case .registered(let client) = machine.apply(.register) else { return }
+        for number in 1...2 {
+          let put = KeyValue.Operation.put(key: "x", value: "1")
+          _ = machine.apply(
+            .command(
+              NumberedCommand(client: client, number: number, firstAwaited: number, put)))
         }
-      },
-    ]
+      }
+    }
   }
 
   private static func clients(
@@ -122,13 +124,13 @@ private struct Visits {
   /// Every order of up to six visits.
   private static let short: [Visits] = (1...3).flatMap { room in
     var found = [Visits(room: room, visits: [nil])]
-    var place = 0
-    while place < found.count, found[place].visits.count < 6 {
-      let visits = found[place].visits
+    var offset = 0
+    while offset < found.count, found[offset].visits.count < 6 {
+      let visits = found[offset].visits
       for next in [nil] + (0..<visits.count { $0 == nil }).map({ $0 }) as [Int?] {
         found.append(Visits(room: room, visits: visits + [next]))
       }
-      place += 1
+      offset += 1
     }
     return found.map { visits in
       var visits = visits

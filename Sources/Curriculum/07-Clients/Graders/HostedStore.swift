@@ -1,6 +1,6 @@
-internal import Clusters
 package import Contracts
 internal import Raft
+internal import RaftLab
 
 extension ClientsChapter {
   /// A server for real connections, whose store is the learner's state machine.

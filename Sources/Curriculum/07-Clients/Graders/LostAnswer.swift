@@ -1,8 +1,7 @@
-internal import Clusters
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 
 /// What the chapter opens with, told of the servers of chapter 4 and of clients without numbers.
 enum LostAnswer {
@@ -10,7 +9,7 @@ enum LostAnswer {
 
   static func story(width: Int) throws -> [String] {
     var options = ClusterOptions()
-    options.trace = .all
+    options.isTraced = true
     let run = ClusterRun(
       Array(repeating: .server(ModelNode.self), count: 3), seed: 1, duration: .zero,
       options: options)

@@ -1,41 +1,12 @@
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 
 /// 7.5: a client that numbers its commands, so that servers know them again.
 extension ClientsChecks {
-  static var numbering: [Check] {
-    [registers, sameCommand, ownAnswers, awaited, movesOn, expired, inTrouble]
-  }
-
-  private static func numbered(
-    _ id: String, _ sentence: String, _ body: @escaping @Sendable (CheckRuns) throws -> Void
-  ) -> Check {
-    Check(id, sentence, section: section(of: id), calling: "call(operation)", body)
-  }
-
-  private static func put(_ number: Int) -> KeyValue.Operation {
-    .put(key: "k\(number)", value: "\(number)")
-  }
-
-  /// Servers that register clients from number 5 on, and answer commands as `script` says.
-  private static func scene(
-    _ simulation: Simulation, attempts: Int = 30,
-    _ script:
-      @escaping @Sendable (NumberedCommand, _ before: [ScriptedServers.Asked])
-      -> Contracts.Outcome?
-  ) -> ClientScene<State> {
-    ClientScene(simulation, attempts: attempts) { asked, before in
-      switch asked.request {
-      case .register: before.registration
-      case .command(let command): script(command, before)
-      }
-    }
-  }
-
-  private static var registers: Check {
+  @Checks static var numbering: [Check] {
     numbered("7.5.registers", "A client registers once, and gives that number with each command.") {
       runs in
       try runs.once { simulation in
@@ -66,9 +37,7 @@ extension ClientsChecks {
           reference: "nil, and no command")
       }
     }
-  }
 
-  private static var sameCommand: Check {
     numbered(
       "7.5.same-number", "A new operation gets a new number. One that is sent again keeps it."
     ) { runs in
@@ -82,10 +51,8 @@ extension ClientsChecks {
           [Fact("it asked", scene.servers.requests)], reference: "one number for each operation")
       }
     }
-  }
 
-  /// Kills: one command for two calls that ask for the same.
-  private static var ownAnswers: Check {
+    // Kills: one command for two calls that ask for the same.
     numbered("7.5.its-own", "Several calls may be under way. Each gets its own answer.") { runs in
       let swap = KeyValue.Operation.compareAndSet(key: "x", expected: nil, value: "1")
       for operation in [.get(key: "x"), swap] {
@@ -109,9 +76,7 @@ extension ClientsChecks {
         }
       }
     }
-  }
 
-  private static var awaited: Check {
     numbered(
       "7.5.awaited", "`firstAwaited` is never above the number of a call that is under way."
     ) { runs in
@@ -130,9 +95,7 @@ extension ClientsChecks {
         throw runs.broken(problem.happened, problem.facts, reference: problem.right)
       }
     }
-  }
 
-  private static var movesOn: Check {
     numbered(
       "7.5.moves-on", "What has ended is no longer awaited, whether it was answered or given up."
     ) { runs in
@@ -169,29 +132,7 @@ extension ClientsChecks {
           reference: "a number of the last calls")
       }
     }
-  }
 
-  private static var inTrouble: Check {
-    numbered(
-      "7.5.in-trouble",
-      "All this holds as well while servers are down or forget clients, and some callers go away. "
-        + "Then the next call has its answer."
-    ) { runs in
-      try runs.seeds(40) { simulation in
-        guard let problem = await TroubledCalls<State>(simulation).problem else { return }
-        var finding = runs.broken(
-          "Many calls came, some of them at the same time. " + problem.happened, problem.facts,
-          reference: problem.right)
-        let shown = Set(problem.commands.map { ClientRequest.command($0).command.text })
-        finding.trace = simulation.trace.filter { event in
-          shown.contains { event.text.hasSuffix(": \($0)") }
-        }
-        throw finding
-      }
-    }
-  }
-
-  private static var expired: Check {
     numbered(
       "7.5.expired",
       "“Expired” says nothing about earlier attempts: the outcome is unknown. Register again for "
@@ -216,6 +157,49 @@ extension ClientsChecks {
           "The servers had forgotten the client, and it had another operation.",
           [Fact("it asked", scene.servers.requests), Fact("it returned", next.told)],
           reference: "done, after it registered again")
+      }
+    }
+
+    numbered(
+      "7.5.in-trouble",
+      "All this holds as well while servers are down or forget clients, and some callers go away. "
+        + "Then the next call has its answer."
+    ) { runs in
+      try runs.seeds(40) { simulation in
+        guard let problem = await TroubledCalls<State>(simulation).problem else { return }
+        var finding = runs.broken(
+          "Many calls came, some of them at the same time. " + problem.happened, problem.facts,
+          reference: problem.right)
+        let shown = Set(problem.commands.map { ClientRequest.command($0).command.text })
+        finding.trace = simulation.trace.filter { event in
+          shown.contains { event.text.hasSuffix(": \($0)") }
+        }
+        throw finding
+      }
+    }
+  }
+
+  private static func numbered(
+    _ id: String, _ sentence: String, _ body: @escaping @Sendable (CheckRuns) throws -> Void
+  ) -> Check {
+    Check(id, sentence, section: section(of: id), calling: "call(operation)", body)
+  }
+
+  private static func put(_ number: Int) -> KeyValue.Operation {
+    .put(key: "k\(number)", value: "\(number)")
+  }
+
+  /// Servers that register clients from number 5 on, and answer commands as `script` says.
+  private static func scene(
+    _ simulation: Simulation, attempts: Int = 30,
+    _ script:
+      @escaping @Sendable (NumberedCommand, _ before: [ScriptedServers.Asked])
+      -> Contracts.Outcome?
+  ) -> ClientScene<State> {
+    ClientScene(simulation, attempts: attempts) { asked, before in
+      switch asked.request {
+      case .register: before.registration
+      case .command(let command): script(command, before)
       }
     }
   }

@@ -1,7 +1,7 @@
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 
 /// 7.1 and 7.2: a state machine that carries out each command at most once.
@@ -10,78 +10,77 @@ extension ClientsChecks {
 
   // MARK: - 7.1
 
-  static var once: [Check] {
+  @Checks static var once: [Check] {
     let call = "apply(command)"
-    return [
-      rule("7.1.new-number", "Every client gets a number of its own.", calling: "register()") {
-        var machine = Machine(most: 10)
-        let answers = (1...4).map { _ in machine.apply(.register) }
-        if Set(answers).count == 4 { return }
-        throw $0.broken(
-          "Four clients registered.", [Fact("they got", answers.map(\.told).told)],
-          reference: "four different numbers")
-      },
-      log(
-        "7.1.applies", "A new command is carried out, and its client gets the store's answer.",
-        calling: call, among: RightClients(repeats: false)),
-      log(
-        "7.1.once", "A command that comes again changes nothing, and gets the answer of before.",
-        calling: call, among: RightClients()),
-      log(
-        "7.1.any-order", "A client may have several commands under way. They come in any order.",
-        calling: call, among: RightClients(atOnce: 3)),
-      rule("7.1.strangers", "The command of an unknown client is not carried out.", calling: call) {
-        var machine = Machine(most: 10)
-        guard case .registered(let client) = machine.apply(.register) else { return }
-        let strange = NumberedCommand(
-          client: client + 1, number: 1, firstAwaited: 1, .put(key: "x", value: "1"))
-        let said = machine.apply(strange)
-        let found = machine.apply(
-          NumberedCommand(client: client, number: 1, firstAwaited: 1, .get(key: "x")))
-        let facts = [Fact("this came", strange.told)]
-        guard found == .value(nil) else {
-          throw $0.broken(
-            "Client \(client) registered, and client \(client + 1) did not.",
-            facts + [Fact("then x had", found.told)], reference: "no value")
-        }
-        if said == .expired { return }
+    rule("7.1.new-number", "Every client gets a number of its own.", calling: "register()") {
+      var machine = Machine(most: 10)
+      let answers = (1...4).map { _ in machine.apply(.register) }
+      if Set(answers).count == 4 { return }
+      throw $0.broken(
+        "Four clients registered.", [Fact("they got", answers.map(\.told).told)],
+        reference: "four different numbers")
+    }
+
+    log(
+      "7.1.applies", "A new command is carried out, and its client gets the store's answer.",
+      calling: call, among: RightClients(repeats: false))
+    log(
+      "7.1.once", "A command that comes again changes nothing, and gets the answer of before.",
+      calling: call, among: RightClients())
+    log(
+      "7.1.any-order", "A client may have several commands under way. They come in any order.",
+      calling: call, among: RightClients(atOnce: 3))
+
+    rule("7.1.strangers", "The command of an unknown client is not carried out.", calling: call) {
+      var machine = Machine(most: 10)
+      guard case .registered(let client) = machine.apply(.register) else { return }
+      let strange = NumberedCommand(
+        client: client + 1, number: 1, firstAwaited: 1, .put(key: "x", value: "1"))
+      let said = machine.apply(strange)
+      let found = machine.apply(
+        NumberedCommand(client: client, number: 1, firstAwaited: 1, .get(key: "x")))
+      let facts = [Fact("this came", strange.told)]
+      guard found == .value(nil) else {
         throw $0.broken(
           "Client \(client) registered, and client \(client + 1) did not.",
-          facts + [Fact("it said", said.told)], reference: KeyValue.Answer.expired.told)
-      },
-    ]
+          facts + [Fact("then x had", found.told)], reference: "no value")
+      }
+      if said == .expired { return }
+      throw $0.broken(
+        "Client \(client) registered, and client \(client + 1) did not.",
+        facts + [Fact("it said", said.told)], reference: KeyValue.Answer.expired.told)
+    }
   }
 
   // MARK: - 7.2
 
-  static var forgettingAnswers: [Check] {
+  @Checks static var forgettingAnswers: [Check] {
     let call = "forgetAnswers(of: client, before: number)"
-    return [
-      log(
-        "7.2.awaited", "What a client still awaits is kept, and so are other clients' answers.",
-        calling: call, among: RightClients(atOnce: 3, forget: true), isLate: false),
-      log(
-        "7.2.late",
-        "A command whose answer is forgotten may come once more. It is not carried out again.",
-        calling: "apply(command)", among: RightClients(atOnce: 2, forget: true), isLate: true),
-      rule(
-        "7.2.long", "An answer is kept until its client has it, whatever others ask meanwhile.",
-        calling: call
-      ) { try judge(RightClients.longAwaited, $0, asRequests: true) },
-      memory(
-        "7.2.memory", "Answers that their client has are not kept.", calling: call
-      ) { machine, count in
-        guard case .registered(let client) = machine.apply(.register) else { return }
-        // Three are under way at a time, and then the client has all three answers.
-        for number in 1...count {
-          _ = machine.apply(
-            .command(
-              NumberedCommand(
-                client: client, number: number, firstAwaited: number - (number - 1) % 3,
-                .put(key: "x", value: "\(number)"))))
-        }
-      },
-    ]
+    log(
+      "7.2.awaited", "What a client still awaits is kept, and so are other clients' answers.",
+      calling: call, among: RightClients(atOnce: 3, forget: true), isLate: false)
+    log(
+      "7.2.late",
+      "A command whose answer is forgotten may come once more. It is not carried out again.",
+      calling: "apply(command)", among: RightClients(atOnce: 2, forget: true), isLate: true)
+    rule(
+      "7.2.long", "An answer is kept until its client has it, whatever others ask meanwhile.",
+      calling: call
+    ) { try judge(RightClients.longAwaited, $0, asRequests: true) }
+
+    memory(
+      "7.2.memory", "Answers that their client has are not kept.", calling: call
+    ) { machine, count in
+      guard case .registered(let client) = machine.apply(.register) else { return }
+      // Three are under way at a time, and then the client has all three answers.
+      for number in 1...count {
+        _ = machine.apply(
+          .command(
+            NumberedCommand(
+              client: client, number: number, firstAwaited: number - (number - 1) % 3,
+              .put(key: "x", value: "\(number)"))))
+      }
+    }
   }
 
   /// Both machines get the same requests, one of them many more. A right one may tidy up now and

@@ -1,23 +1,20 @@
-internal import Clusters
 internal import Contracts
 internal import Curriculum
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 
 /// 7.6: the learner's clients, and servers that carry out what the learner's state machine says.
 extension ClientsChecks {
   private typealias Server = NodeWith<KeepsSessions<State>>
 
-  static var cluster: [Check] {
-    [
-      check(.answers, [.none], servers: 1...5, seeds: 1),
-      check(.once, [.lostAnswer], servers: 3...5, seeds: 1),
-      check(.once, [.lostAnswers], servers: 1...5, seeds: 3),
-      check(.once, [.leaderCrashes], servers: 3...5, seeds: 3),
-      check(.once, [.random], servers: 1...5, seeds: 6),
-    ]
+  @Checks static var cluster: [Check] {
+    check(.answers, [.none], servers: 1...5, seeds: 1)
+    check(.once, [.lostAnswer], servers: 3...5, seeds: 1)
+    check(.once, [.lostAnswers], servers: 1...5, seeds: 3)
+    check(.once, [.leaderCrashes], servers: 3...5, seeds: 3)
+    check(.once, [.random], servers: 1...5, seeds: 6)
   }
 
   static func moreRuns(_ runs: Int) -> [Check] {

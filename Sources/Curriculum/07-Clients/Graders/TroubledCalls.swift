@@ -1,7 +1,7 @@
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 
 /// Many calls of a client, some of them at the same time. Some callers go away. At first no server

@@ -1,31 +1,19 @@
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 
 /// 8.9: a leader that need not ask, as long as a majority votes for no other server.
 extension ReadsChecks {
   private static var lease: Duration { .milliseconds(150) }
 
-  static var leases: [Check] {
-    [
-      // Two that a server passes which always asks: so a wrong lease is not taken for none.
-      noLead,
-      sinceTheCall("8.9.from-sending", "isStillLeader()", lease: lease) { $0.question },
-      atOnce, clusterWithLeases,
-    ]
-  }
+  @Checks static var leases: [Check] {
+    // Two that a server passes which always asks: so a wrong lease is not taken for none.
+    noLead
+    sinceTheCall("8.9.from-sending", "isStillLeader()", lease: lease) { $0.question }
 
-  private static func check(
-    _ id: String, _ sentence: String, _ body: @escaping @Sendable (CheckRuns) throws -> Void
-  ) -> Check {
-    Check(
-      id, sentence, section: "dissertation, §6.4.1", calling: "isStillLeader()", body)
-  }
-
-  /// A server that always asks has not begun this step.
-  private static var atOnce: Check {
+    // A server that always asks has not begun this step.
     check("8.9.at-once", "While its lease lasts, a leader says yes without asking.") { runs in
       try runs.once { simulation in
         let scene = Scene<State>(simulation, servers: 3, lease: lease) { _, _ in
@@ -44,6 +32,15 @@ extension ReadsChecks {
           reference: "true")
       }
     }
+
+    clusterWithLeases
+  }
+
+  private static func check(
+    _ id: String, _ sentence: String, _ body: @escaping @Sendable (CheckRuns) throws -> Void
+  ) -> Check {
+    Check(
+      id, sentence, section: "dissertation, §6.4.1", calling: "isStillLeader()", body)
   }
 
   /// Kills: a lease that outlives the lead.

@@ -1,7 +1,7 @@
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 
 /// 8.8, and parts of 8.3 and 8.4: reads that come all the time.
@@ -39,39 +39,36 @@ extension ReadsChecks {
   }
 
   /// Kills: one question after another.
-  static var oneRoundForMany: [Check] {
-    [
-      Check(
-        "8.8.one-round", "Questions that come at the same time are answered together.",
-        section: "§8",
-        calling: "isStillLeader()"
-      ) { runs in
-        try runs.once { simulation in
-          let scene = await leading(simulation)
-          await scene.run(until: .milliseconds(75))
-          let alone = scene.question
-          await scene.run(until: .milliseconds(98))
-          // A round that a read begins is over by now. One that waited for the heartbeat is not.
-          let isAtOnce = alone.answer == true
-          let before = scene.network.sendings.count
-          var questions: [Asked<Bool>] = []
-          for _ in 1...100 {
-            questions += [scene.question, scene.question]
-            await scene.run(until: simulation.now + .milliseconds(1))
-          }
-          await scene.run(until: simulation.now + .milliseconds(120))
-          let yes = questions.count { $0.answer == true }
-          try runs.expect(
-            yes == 200,
-            "Two reads began in each of 100 ms, and every answer took 20 ms.",
-            [Fact("120 ms later", "\(yes) of 200 had been answered")], reference: "all")
-          // Not a mistake: the step is not begun.
-          let isFewer = scene.network.sendings[before...].count { $0.peer == 2 } <= 30
-          if !isFewer || !isAtOnce {
-            todo("8.8 One round for many reads", path: "Chapters/08-Reads/State.swift", line: 0)
-          }
+  @Checks static var oneRoundForMany: [Check] {
+    Check(
+      "8.8.one-round", "Questions that come at the same time are answered together.", section: "§8",
+      calling: "isStillLeader()"
+    ) { runs in
+      try runs.once { simulation in
+        let scene = await leading(simulation)
+        await scene.run(until: .milliseconds(75))
+        let alone = scene.question
+        await scene.run(until: .milliseconds(98))
+        // A round that a read begins is over by now. One that waited for the heartbeat is not.
+        let isAtOnce = alone.answer == true
+        let before = scene.network.sendings.count
+        var questions: [Asked<Bool>] = []
+        for _ in 1...100 {
+          questions += [scene.question, scene.question]
+          await scene.run(until: simulation.now + .milliseconds(1))
+        }
+        await scene.run(until: simulation.now + .milliseconds(120))
+        let yes = questions.count { $0.answer == true }
+        try runs.expect(
+          yes == 200,
+          "Two reads began in each of 100 ms, and every answer took 20 ms.",
+          [Fact("120 ms later", "\(yes) of 200 had been answered")], reference: "all")
+        // Not a mistake: the step is not begun.
+        let isFewer = scene.network.sendings[before...].count { $0.peer == 2 } <= 30
+        if !isFewer || !isAtOnce {
+          todo("8.8 One round for many reads", path: "Chapters/08-Reads/State.swift", line: 0)
         }
       }
-    ]
+    }
   }
 }

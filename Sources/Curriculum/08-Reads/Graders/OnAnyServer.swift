@@ -1,30 +1,14 @@
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 
 /// 8.6: a follower asks the leader how far it must be, and reads from its own store.
 extension ReadsChecks {
-  static var onAnyServer: [Check] {
+  @Checks static var onAnyServer: [Check] {
     let call = "receive(ReadIndex(…))"
-    return [
-      noIndex, sinceTheCall("8.6.since-the-call", call, by: 3) { $0.indexIsGiven },
-      noLonger("8.6.no-longer", "an old index is given") { $0.oldIndexIsGiven }, index, present,
-      applied, busyFollower, ends, terms,
-      sinceTheCall("8.6.old-question", "isStillLeader()") { $0.leadsByOldQuestion },
-    ]
-  }
-
-  private static func check(
-    _ id: String, _ sentence: String, calling call: String,
-    _ body: @escaping @Sendable (CheckRuns) throws -> Void
-  ) -> Check {
-    Check(id, sentence, section: "dissertation, §6.4", calling: call, body)
-  }
-
-  /// Kills: a follower that gives its own commit index.
-  private static var noIndex: Check {
+    // Kills: a follower that gives its own commit index.
     check(
       "8.6.no-index", "A server that does not lead gives no index.",
       calling: "receive(ReadIndex(…))"
@@ -38,10 +22,11 @@ extension ReadsChecks {
           reference: "false")
       }
     }
-  }
 
-  /// Kills: the commit index of a new leader; an index that no entry has; what S3 has.
-  private static var index: Check {
+    sinceTheCall("8.6.since-the-call", call, by: 3) { $0.indexIsGiven }
+    noLonger("8.6.no-longer", "an old index is given") { $0.oldIndexIsGiven }
+
+    // Kills: the commit index of a new leader; an index that no entry has; what S3 has.
     check(
       "8.6.index", "The leader gives the read index that a read of its own would have.",
       calling: "receive(ReadIndex(…))"
@@ -67,14 +52,9 @@ extension ReadsChecks {
         }
       }
     }
-  }
 
-  /// S2 leads, and commits an entry every 7 ms: each puts a to its own index.
-  private static func committed(at time: Duration) -> Int { 1 + Int(time / .milliseconds(7)) }
-
-  /// Kills: a look into the store without asking, or before the store is there; an index that was
-  /// given for an earlier read; a follower that always refuses.
-  private static var present: Check {
+    // Kills: a look into the store without asking, or before the store is there; an index that was
+    // given for an earlier read; a follower that always refuses.
     check(
       "8.6.present",
       "A read on a follower finds what was committed when it began, once the entries are there.",
@@ -114,20 +94,20 @@ extension ReadsChecks {
         }
       }
     }
-  }
 
-  /// Kills: a follower that takes the index for its own commit index, or any entry there for the
-  /// right one.
-  private static var applied: Check {
+    // Kills: a follower that takes the index for its own commit index, or any entry there for the
+    // right one.
     check(
       "8.6.applied",
       "A follower reads when the leader's entry is applied: its own may be another one.",
       calling: "readAsFollower(key)"
     ) { runs in
-      try runs.once { simulation in
-        let scene = Scene<State>(simulation, servers: 3) { _, _ in
+      try runs.play(
+        State.self, servers: 3,
+        peers: { _, _ in
           .init(to: ReadIndex.self, after: .milliseconds(5)) { .init(term: $0.term, index: 2) }
         }
+      ) { scene in
         func entry(_ term: Term, _ text: String) -> LogEntry {
           LogEntry(term: term, command: Command(text))
         }
@@ -152,10 +132,8 @@ extension ReadsChecks {
           reference: "value \"2\"")
       }
     }
-  }
 
-  /// Kills: a follower that asks again and again, until it has all that there is.
-  private static var busyFollower: Check {
+    // Kills: a follower that asks again and again, until it has all that there is.
     check(
       "8.6.busy", "A read on a follower ends, though the leader always has more.",
       calling: "readAsFollower(key)"
@@ -179,10 +157,8 @@ extension ReadsChecks {
           [Fact("read, 380 ms later", read?.told ?? "nothing")], reference: "answered")
       }
     }
-  }
 
-  /// Kills: a follower that reads from its store where it cannot know; a wait that never ends.
-  private static var ends: Check {
+    // Kills: a follower that reads from its store where it cannot know; a wait that never ends.
     check(
       "8.6.ends",
       "A read on a follower ends, also where no index comes, or no entry with that index.",
@@ -223,22 +199,24 @@ extension ReadsChecks {
         }
       }
     }
-  }
 
-  /// Kills: terms that are not read, so that a leader of the past goes on.
-  private static var terms: Check {
+    // Kills: terms that are not read, so that a leader of the past goes on.
     Check(
       "8.6.terms", "A later term counts in these messages, too: both hand it to observe.",
       section: "§5.1", calling: "receive(ReadIndex(…)), readAsFollower(key)"
     ) { runs in
       for isAsked in [true, false] {
-        try runs.once { simulation in
-          let scene = Scene<State>(simulation, servers: 3) { _, _ in
+        try runs.play(
+          State.self, servers: 3,
+          peers: { _, _ in
             .init(to: ReadIndex.self, after: .milliseconds(5)) { _ in .init(term: 9, index: nil) }
           }
+        ) { scene in
           if isAsked {
             await scene.lead()
-            simulation.spawn { _ = await scene.server.receive(ReadIndex(term: 9, readerID: 3)) }
+            scene.simulation.spawn {
+              _ = await scene.server.receive(ReadIndex(term: 9, readerID: 3))
+            }
           } else {
             _ = await scene.follow(from: 0, to: 3)
             _ = scene.readAsFollower()
@@ -252,5 +230,17 @@ extension ReadsChecks {
         }
       }
     }
+
+    sinceTheCall("8.6.old-question", "isStillLeader()") { $0.leadsByOldQuestion }
   }
+
+  private static func check(
+    _ id: String, _ sentence: String, calling call: String,
+    _ body: @escaping @Sendable (CheckRuns) throws -> Void
+  ) -> Check {
+    Check(id, sentence, section: "dissertation, §6.4", calling: call, body)
+  }
+
+  /// S2 leads, and commits an entry every 7 ms: each puts a to its own index.
+  private static func committed(at time: Duration) -> Int { 1 + Int(time / .milliseconds(7)) }
 }

@@ -1,28 +1,15 @@
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 
-extension Contracts.Outcome: Telling {}
+extension Contracts.Outcome: Describable {}
 
 /// 8.4: a read that writes nothing, and sees all that was committed when it began.
 extension ReadsChecks {
-  static var reading: [Check] {
-    [refused, writesNothing] + oldLeader + [
-      sinceTheCall("8.4.since-the-call", "read(key)") { $0.readIsAnswered }, applied, present, ends,
-      busy("8.4.busy", "read(key)") { $0.readIsAnswered },
-    ]
-  }
-
-  private static func check(
-    _ id: String, _ sentence: String, _ body: @escaping @Sendable (CheckRuns) throws -> Void
-  ) -> Check {
-    Check(id, sentence, section: "§8", calling: "read(key)", body)
-  }
-
-  /// Kills: a follower that answers from its own store; a server that sends clients to itself.
-  private static var refused: Check {
+  @Checks static var reading: [Check] {
+    // Kills: a follower that answers from its own store; a server that sends clients to itself.
     check("8.4.refused", "A server that does not lead refuses, and may name the leader.") { runs in
       try roles(runs) { scene, role in
         let right = Contracts.Outcome.refused(leader: await scene.server.report.leader)
@@ -33,10 +20,8 @@ extension ReadsChecks {
           [Fact("read", read.told)], reference: right.told)
       }
     }
-  }
 
-  /// Kills: a read through the log; an entry for each read.
-  private static var writesNothing: Check {
+    // Kills: a read through the log; an entry for each read.
     check("8.4.no-entry", "A read adds nothing to the log.") { runs in
       try traffic(runs) { scene, reads in
         let log = await scene.log
@@ -47,10 +32,45 @@ extension ReadsChecks {
           reference: "\(reads.count + 1): S1's own, and one for each write")
       }
     }
-  }
 
-  /// Kills: an index, or a value, that was taken when another read began.
-  private static var present: Check {
+    oldLeader
+    sinceTheCall("8.4.since-the-call", "read(key)") { $0.readIsAnswered }
+
+    // Kills: a look before the store is there; a read in a new term that is refused.
+    check("8.4.applied", "A read waits until all that it must see is applied.") { runs in
+      // Later, a majority has answered S1, and it still knows of no commit.
+      for (servers, start) in (1...5).flatMap({ [($0, 0), ($0, 30)] }) {
+        try runs.once { simulation in
+          let scene = await beforeCommit(simulation, servers: servers, refusals: 3)
+          await scene.run(until: .milliseconds(start))
+          let read = scene.read()
+          await scene.run(until: .milliseconds(800))
+          try runs.expect(
+            read.answer == .applied(.value("40")),
+            "The leader before S1 had put a to 40. S1 has just won, and its peers lack its entries "
+              + "at first.", [Fact("read", read.told)],
+            reference: "value \"40\", once it is applied")
+        }
+      }
+      for (last, value) in [
+        (.delete(key: "a"), nil), (.compareAndSet(key: "a", expected: "1", value: "2"), "2"),
+      ] as [(KeyValue.Operation, String?)] {
+        try runs.once { simulation in
+          let commands = Array(repeating: "put a 1", count: 9) + [last.command]
+          let scene = await beforeCommit(
+            simulation, servers: 3, refusals: 3, commands: commands, committed: 9)
+          let (read, right) = (scene.read(), Contracts.Outcome.applied(.value(value)))
+          await scene.run(until: .milliseconds(800))
+          try runs.expect(
+            read.answer == right,
+            "S1 has just won. It has applied “put a 1”, and not yet “\(last.command)”, which the "
+              + "leader before it may have committed.", [Fact("read", read.told)],
+            reference: right.told)
+        }
+      }
+    }
+
+    // Kills: an index, or a value, that was taken when another read began.
     check("8.4.present", "A read finds what was there when it began, or what came later.") { runs in
       try traffic(runs) { _, reads in
         for (least, read) in reads {
@@ -66,6 +86,30 @@ extension ReadsChecks {
         }
       }
     }
+
+    // Kills: a read that waits for ever, or that answers with a value all the same.
+    check("8.4.ends", "A read ends when its server leads no longer, and says so.") { runs in
+      try runs.seeds(4) { simulation in
+        let scene = await beforeCommit(simulation, servers: 3, refusals: .max)
+        let read = scene.read()
+        await scene.run(until: .milliseconds(100))
+        await scene.candidateOfTermFive()
+        await scene.run(until: .milliseconds(700))
+        if case .refused(let hint) = read.answer, hint != 1 { return }
+        try runs.expect(
+          read.answer == .unknown,
+          "A client read from S1, whose peers lacked its entries. Then S3 opened a later term.",
+          [Fact("600 ms later", read.told)], reference: "refused")
+      }
+    }
+
+    busy("8.4.busy", "read(key)") { $0.readIsAnswered }
+  }
+
+  private static func check(
+    _ id: String, _ sentence: String, _ body: @escaping @Sendable (CheckRuns) throws -> Void
+  ) -> Check {
+    Check(id, sentence, section: "§8", calling: "read(key)", body)
   }
 
   /// Clients write 1, 2, 3, and others read meanwhile; `least` was done when the read began.
@@ -118,60 +162,6 @@ extension ReadsChecks {
     }
     await scene.lead()
     return scene
-  }
-
-  /// Kills: a look before the store is there; a read in a new term that is refused.
-  private static var applied: Check {
-    check("8.4.applied", "A read waits until all that it must see is applied.") { runs in
-      // Later, a majority has answered S1, and it still knows of no commit.
-      for (servers, start) in (1...5).flatMap({ [($0, 0), ($0, 30)] }) {
-        try runs.once { simulation in
-          let scene = await beforeCommit(simulation, servers: servers, refusals: 3)
-          await scene.run(until: .milliseconds(start))
-          let read = scene.read()
-          await scene.run(until: .milliseconds(800))
-          try runs.expect(
-            read.answer == .applied(.value("40")),
-            "The leader before S1 had put a to 40. S1 has just won, and its peers lack its entries "
-              + "at first.", [Fact("read", read.told)],
-            reference: "value \"40\", once it is applied")
-        }
-      }
-      for (last, value) in [
-        (.delete(key: "a"), nil), (.compareAndSet(key: "a", expected: "1", value: "2"), "2"),
-      ] as [(KeyValue.Operation, String?)] {
-        try runs.once { simulation in
-          let commands = Array(repeating: "put a 1", count: 9) + [last.command]
-          let scene = await beforeCommit(
-            simulation, servers: 3, refusals: 3, commands: commands, committed: 9)
-          let (read, right) = (scene.read(), Contracts.Outcome.applied(.value(value)))
-          await scene.run(until: .milliseconds(800))
-          try runs.expect(
-            read.answer == right,
-            "S1 has just won. It has applied “put a 1”, and not yet “\(last.command)”, which the "
-              + "leader before it may have committed.", [Fact("read", read.told)],
-            reference: right.told)
-        }
-      }
-    }
-  }
-
-  /// Kills: a read that waits for ever, or that answers with a value all the same.
-  private static var ends: Check {
-    check("8.4.ends", "A read ends when its server leads no longer, and says so.") { runs in
-      try runs.seeds(4) { simulation in
-        let scene = await beforeCommit(simulation, servers: 3, refusals: .max)
-        let read = scene.read()
-        await scene.run(until: .milliseconds(100))
-        await scene.candidateOfTermFive()
-        await scene.run(until: .milliseconds(700))
-        if case .refused(let hint) = read.answer, hint != 1 { return }
-        try runs.expect(
-          read.answer == .unknown,
-          "A client read from S1, whose peers lacked its entries. Then S3 opened a later term.",
-          [Fact("600 ms later", read.told)], reference: "refused")
-      }
-    }
   }
 }
 

@@ -1,29 +1,26 @@
-internal import Clusters
 internal import Contracts
 internal import Curriculum
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 
 /// 8.5 and 8.7, and parts of 8.4 and 8.9: clusters, and clients that read from them.
 extension ReadsChecks {
   /// Kills: a leader that answers from its memory without asking.
-  static var oldLeader: [Check] { [check(.oldLeader, [.oldLeader], servers: 3...5, seeds: 2)] }
-
-  static var steppingDown: [Check] {
-    [
-      check(.stepsDown, [.noMajority], servers: 2...5, seeds: 3),
-      check(.keepsLeading, [.minorityCut], servers: 1...5, seeds: 2), keepsAll, slowPeers,
-      lateAnswers,
-    ]
+  @Checks static var oldLeader: [Check] {
+    check(.oldLeader, [.oldLeader], servers: 3...5, seeds: 2)
   }
 
-  static var cluster: [Check] {
-    [
-      check(.clients, [.none], servers: 1...5, seeds: 1),
-      check(.clients, [.random], servers: 1...5, seeds: 12),
-    ]
+  @Checks static var steppingDown: [Check] {
+    check(.stepsDown, [.noMajority], servers: 2...5, seeds: 3)
+    check(.keepsLeading, [.minorityCut], servers: 1...5, seeds: 2)
+    whoAnswers
+  }
+
+  @Checks static var cluster: [Check] {
+    check(.clients, [.none], servers: 1...5, seeds: 1)
+    check(.clients, [.random], servers: 1...5, seeds: 12)
   }
 
   static var clusterWithLeases: Check {

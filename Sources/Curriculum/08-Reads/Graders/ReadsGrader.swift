@@ -1,8 +1,8 @@
 package import Contracts
 internal import Curriculum
-package import Grading
+package import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 
 extension ReadsChapter {
@@ -33,7 +33,7 @@ enum ReadsChecks<State: ReadsChapter>: ChapterGrader {
 }
 
 /// A call that may take its time, and what it returns.
-struct Asked<Answer: Telling & Sendable>: Sendable {
+struct Asked<Answer: Describable & Sendable>: Sendable {
   private let answers = Answers<Answer>()
 
   init<State: ReadsChapter>(

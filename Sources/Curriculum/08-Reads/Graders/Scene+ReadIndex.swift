@@ -1,6 +1,6 @@
 internal import Contracts
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 
 /// What peers and clients do to S1 in step 8.6.

@@ -1,7 +1,7 @@
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 
 /// 8.5: what a leader keeps when it steps down, and when it must not.
@@ -13,8 +13,8 @@ extension ReadsChecks {
       id, sentence, section: "dissertation, §6.2", calling: "leaderTimeoutElapsed()", body)
   }
 
-  /// Kills: a vote, or entries, that are taken back together with the lead.
-  static var keepsAll: Check {
+  @Checks static var whoAnswers: [Check] {
+    // Kills: a vote, or entries, that are taken back together with the lead.
     check(
       "8.5.keeps-all",
       "A leader that steps down keeps its log, and gives no second vote in its term."
@@ -41,15 +41,13 @@ extension ReadsChecks {
         }
       }
     }
-  }
 
-  /// Kills: a leader that wants the answers to its last rounds.
-  static var slowPeers: Check {
+    // Kills: a leader that wants the answers to its last rounds.
     check("8.5.slow-peers", "A leader whose peers answer late goes on leading.") { runs in
-      try runs.once { simulation in
-        let scene = Scene<State>(simulation, servers: 3) { _, _ in
-          .heartbeat(success: true, after: .milliseconds(170))
-        }
+      try runs.play(
+        State.self, servers: 3,
+        peers: { _, _ in .heartbeat(success: true, after: .milliseconds(170)) }
+      ) { scene in
         await scene.lead()
         for time in 1...8 {
           await scene.run(until: .milliseconds(time * 250))
@@ -63,10 +61,8 @@ extension ReadsChecks {
         }
       }
     }
-  }
 
-  /// Kills: rounds that are counted anew after an election, so that old answers count for them.
-  static var lateAnswers: Check {
+    // Kills: rounds that are counted anew after an election, so that old answers count for them.
     check("8.5.late-answers", "Answers of before an election count for nothing after it.") { runs in
       try runs.once { simulation in
         let scene = Scene<State>(simulation, servers: 3) { message, _ in

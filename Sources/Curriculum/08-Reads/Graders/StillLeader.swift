@@ -1,7 +1,7 @@
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 
 /// 8.3: a leader asks a majority whether it still leads.
@@ -9,26 +9,9 @@ extension ReadsChecks {
   /// What a check asks a leader. It may only say yes if it still leads.
   typealias Question = @Sendable (Scene<State>) -> Asked<Bool>
 
-  static var stillLeader: [Check] {
+  @Checks static var stillLeader: [Check] {
     let heartbeats = HeartbeatChecks<State>(step: "8.3", reply: .heartbeat(success: true))
-    return [
-      notLeading, yes, everyAnswer,
-      sinceTheCall("8.3.since-the-call", "isStillLeader()") { $0.question },
-      noLonger("8.3.no-longer", "isStillLeader()") { $0.question },
-      busy("8.3.busy", "isStillLeader()") { $0.question }, ownTerm,
-      heartbeats.leadersOnly, heartbeats.tellsEveryPeer, heartbeats.tellsAtOnce, heartbeats.goesOn,
-      heartbeats.slowPeer, heartbeats.everyReply,
-    ]
-  }
-
-  private static func check(
-    _ id: String, _ sentence: String, _ body: @escaping @Sendable (CheckRuns) throws -> Void
-  ) -> Check {
-    Check(id, sentence, section: "§8", calling: "isStillLeader()", body)
-  }
-
-  /// Kills: a server that never led, and says yes or waits.
-  private static var notLeading: Check {
+    // Kills: a server that never led, and says yes or waits.
     check("8.3.not-leading", "A server that does not lead says no at once.") { runs in
       try roles(runs) { scene, role in
         let question = scene.question
@@ -38,39 +21,9 @@ extension ReadsChecks {
           "S1 is \(role).", [Fact("isStillLeader()", question.told)], reference: "false")
       }
     }
-  }
 
-  /// S1 in each role in which it does not lead. Its store has a value of S2's.
-  static func roles(
-    _ runs: CheckRuns,
-    _ judge: @escaping @Sendable (Scene<State>, _ role: String) async throws -> Void
-  ) throws {
-    for role in [
-      "a follower of S2", "a candidate", "a leader until a moment ago",
-      "alone, and has not stood yet",
-    ] {
-      try runs.once { simulation in
-        let isAlone = role.hasPrefix("alone")
-        let scene = Scene<State>(simulation, servers: isAlone ? 1 : 3) { _, _ in
-          .heartbeat(success: true)
-        }
-        let entry = LogEntry(term: 1, command: "put a 1")
-        if !isAlone {
-          await scene.hear(AppendEntries(term: 1, leaderID: 2, entries: [entry], leaderCommit: 1))
-        }
-        if role == "a candidate" { _ = await scene.server.becomeCandidate() }
-        if role == "a leader until a moment ago" {
-          await scene.lead()
-          await scene.candidateOfTermFive()
-        }
-        try await judge(scene, role)
-      }
-    }
-  }
-
-  /// Kills: a server alone that waits for others; a silent minority that is waited for; answers
-  /// that count only until the next round begins; messages that have to be answered without a gap.
-  private static var yes: Check {
+    // Kills: a server alone that waits for others; a silent minority that is waited for; answers
+    // that count only until the next round begins; messages that have to be answered without a gap.
     check("8.3.yes", "Where a majority answers, the leader soon knows that it still leads.") {
       runs in
       // How long answers take, until when messages are lost, when S1 is asked, and how soon it must
@@ -99,27 +52,25 @@ extension ReadsChecks {
           }
         }
       }
-      try runs.once { simulation in
-        let scene = Scene<State>(simulation, servers: 3) { _, _ in
-          .heartbeat(success: true, after: .milliseconds(5))
-        }
+      try runs.play(
+        State.self, servers: 3,
+        peers: { _, _ in .heartbeat(success: true, after: .milliseconds(5)) }
+      ) { scene in
         await scene.lead()
         for _ in 1...30 {
           await scene.loseAndWin()
-          await scene.run(until: simulation.now + .seconds(1), looking: .milliseconds(10))
+          await scene.run(until: scene.simulation.now + .seconds(1), looking: .milliseconds(10))
         }
         let question = scene.question
-        await scene.run(until: simulation.now + .milliseconds(120))
+        await scene.run(until: scene.simulation.now + .milliseconds(120))
         try runs.expect(
           question.answer == true,
           "S1 has won 30 elections and led for 30 s, and its peers answer within 5 ms.",
           [Fact("120 ms after the call", question.told)], reference: "true")
       }
     }
-  }
 
-  /// Kills: an answer that counts only where it is a yes; one that hides a newer one.
-  private static var everyAnswer: Check {
+    // Kills: an answer that counts only where it is a yes; one that hides a newer one.
     check(
       "8.3.every-answer",
       "A peer that refuses entries follows all the same, and an older answer does not hide a newer "
@@ -160,6 +111,72 @@ extension ReadsChecks {
             isLate ? .milliseconds(310) : nil
           }
         return .heartbeat(success: true, after: arrival.map { $0 - time } ?? .milliseconds(5))
+      }
+    }
+
+    sinceTheCall("8.3.since-the-call", "isStillLeader()") { $0.question }
+    noLonger("8.3.no-longer", "isStillLeader()") { $0.question }
+    busy("8.3.busy", "isStillLeader()") { $0.question }
+
+    // Kills: messages that are written in the child tasks, when the term may be another one.
+    Check(
+      "8.3.own-term", "A server sends heartbeats only for terms that it leads.", section: "§5.2",
+      calling: "heartbeatIntervalElapsed()"
+    ) { runs in
+      try runs.seeds(100) { simulation in
+        let scene = Scene<State>(simulation, servers: 3) { _, _ in .heartbeat(success: true) }
+        await scene.lead()
+        scene.heartbeatInterval()
+        simulation.spawn { await scene.candidateOfTermFive() }
+        await scene.wait(until: .milliseconds(5))
+        guard let sent = scene.network.sendings.first(where: { $0.message.term != 1 }) else {
+          return
+        }
+        throw runs.broken(
+          "S1 led term 1. Its heartbeat was due when S3 opened term 5.",
+          [Fact("S1 sent", "a heartbeat of term \(sent.message.term)")],
+          reference: "of term 1, or none")
+      }
+    }
+
+    heartbeats.leadersOnly
+    heartbeats.tellsEveryPeer
+    heartbeats.tellsAtOnce
+    heartbeats.goesOn
+    heartbeats.slowPeer
+    heartbeats.everyReply
+  }
+
+  private static func check(
+    _ id: String, _ sentence: String, _ body: @escaping @Sendable (CheckRuns) throws -> Void
+  ) -> Check {
+    Check(id, sentence, section: "§8", calling: "isStillLeader()", body)
+  }
+
+  /// S1 in each role in which it does not lead. Its store has a value of S2's.
+  static func roles(
+    _ runs: CheckRuns,
+    _ judge: @escaping @Sendable (Scene<State>, _ role: String) async throws -> Void
+  ) throws {
+    for role in [
+      "a follower of S2", "a candidate", "a leader until a moment ago",
+      "alone, and has not stood yet",
+    ] {
+      try runs.once { simulation in
+        let isAlone = role.hasPrefix("alone")
+        let scene = Scene<State>(simulation, servers: isAlone ? 1 : 3) { _, _ in
+          .heartbeat(success: true)
+        }
+        let entry = LogEntry(term: 1, command: "put a 1")
+        if !isAlone {
+          await scene.hear(AppendEntries(term: 1, leaderID: 2, entries: [entry], leaderCommit: 1))
+        }
+        if role == "a candidate" { _ = await scene.server.becomeCandidate() }
+        if role == "a leader until a moment ago" {
+          await scene.lead()
+          await scene.candidateOfTermFive()
+        }
+        try await judge(scene, role)
       }
     }
   }
@@ -253,29 +270,6 @@ extension ReadsChecks {
               reference: "false")
           }
         }
-      }
-    }
-  }
-
-  /// Kills: messages that are written in the child tasks, when the term may be another one.
-  private static var ownTerm: Check {
-    Check(
-      "8.3.own-term", "A server sends heartbeats only for terms that it leads.", section: "§5.2",
-      calling: "heartbeatIntervalElapsed()"
-    ) { runs in
-      try runs.seeds(100) { simulation in
-        let scene = Scene<State>(simulation, servers: 3) { _, _ in .heartbeat(success: true) }
-        await scene.lead()
-        scene.heartbeatInterval()
-        simulation.spawn { await scene.candidateOfTermFive() }
-        await scene.wait(until: .milliseconds(5))
-        guard let sent = scene.network.sendings.first(where: { $0.message.term != 1 }) else {
-          return
-        }
-        throw runs.broken(
-          "S1 led term 1. Its heartbeat was due when S3 opened term 5.",
-          [Fact("S1 sent", "a heartbeat of term \(sent.message.term)")],
-          reference: "of term 1, or none")
       }
     }
   }

@@ -1,7 +1,7 @@
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 
 /// 8.1 and 8.2: the entry with which a leader's term begins, and what a read has to wait for.
@@ -16,59 +16,59 @@ extension ReadsChecks {
     var index: LogIndex = 0
   }
 
-  static var ownEntry: [Check] {
-    [
-      check("8.1.own-entry", "A new leader's term begins with an entry of that term.") { moment in
-        let (before, report) = (moment.before, moment.report)
-        let isKept = report.log.lastCommonIndex(with: before) == before.lastIndex
-        let isThere = report.log[before.lastIndex.next]?.term == report.currentTerm
-        return isKept && isThere
-          ? nil : "\(before.toldInFull), and then an entry of term \(report.currentTerm)"
-      },
-      check("8.1.no-command", "The entry with which a term begins changes nothing in the store.") {
-        moment in
-        var store = KeyValue.Store()
-        for key in ["", "a", "x"] { _ = store.apply(.put(key: key, value: "1")) }
-        let before = store
-        for entry in moment.report.log.suffix(from: moment.before.lastIndex.next) {
-          _ = store.apply(entry.command)
-        }
-        return store == before ? nil : "a command that no store understands, such as \"no-op\""
-      },
-      check("8.1.alone", "A server alone commits its entry at once, and all that came before.") {
-        let last = $0.report.log.lastIndex
-        return $0.happened.contains("alone") && $0.report.commitIndex != last
-          ? "commitIndex \(last)" : nil
-      },
-    ]
+  @Checks static var ownEntry: [Check] {
+    check("8.1.own-entry", "A new leader's term begins with an entry of that term.") { moment in
+      let (before, report) = (moment.before, moment.report)
+      let isKept = report.log.lastCommonIndex(with: before) == before.lastIndex
+      let isThere = report.log[before.lastIndex.next]?.term == report.currentTerm
+      return isKept && isThere
+        ? nil : "\(before.toldInFull), and then an entry of term \(report.currentTerm)"
+    }
+
+    check("8.1.no-command", "The entry with which a term begins changes nothing in the store.") {
+      moment in
+      var store = KeyValue.Store()
+      for key in ["", "a", "x"] { _ = store.apply(.put(key: key, value: "1")) }
+      let before = store
+      for entry in moment.report.log.suffix(from: moment.before.lastIndex.next) {
+        _ = store.apply(entry.command)
+      }
+      return store == before ? nil : "a command that no store understands, such as \"no-op\""
+    }
+
+    check("8.1.alone", "A server alone commits its entry at once, and all that came before.") {
+      let last = $0.report.log.lastIndex
+      return $0.happened.contains("alone") && $0.report.commitIndex != last
+        ? "commitIndex \(last)" : nil
+    }
   }
 
-  static var readIndex: [Check] {
-    [
-      check(
-        "8.2.own-entry",
-        "A read waits at least for all that came before the leader's term: a new leader does not "
-          + "know yet what of it is committed."
-      ) { moment in
-        let (log, term) = (moment.report.log, moment.report.currentTerm)
-        var start = log.lastIndex
-        while start > 1, log.term(at: start.previous) == term { start = start.previous }
-        return moment.index < start.previous ? "\(start), where its term began" : nil
-      },
-      check(
-        "8.2.commit-index",
-        "A read waits for all that is committed when it begins: a client may have been told so."
-      ) {
-        let committed = $0.report.commitIndex
-        return $0.index < committed ? "\(committed), the commit index" : nil
-      },
-      check(
-        "8.2.in-the-log", "A read waits for entries that the leader has: others may never come."
-      ) {
-        let last = $0.report.log.lastIndex
-        return $0.index > last ? "at most \(last), where its log ends" : nil
-      },
-    ]
+  @Checks static var readIndex: [Check] {
+    check(
+      "8.2.own-entry",
+      "A read waits at least for all that came before the leader's term: a new leader does not "
+        + "know yet what of it is committed."
+    ) { moment in
+      let (log, term) = (moment.report.log, moment.report.currentTerm)
+      var start = log.lastIndex
+      while start > 1, log.term(at: start.previous) == term { start = start.previous }
+      return moment.index < start.previous ? "\(start), where its term began" : nil
+    }
+
+    check(
+      "8.2.commit-index",
+      "A read waits for all that is committed when it begins: a client may have been told so."
+    ) {
+      let committed = $0.report.commitIndex
+      return $0.index < committed ? "\(committed), the commit index" : nil
+    }
+
+    check(
+      "8.2.in-the-log", "A read waits for entries that the leader has: others may never come."
+    ) {
+      let last = $0.report.log.lastIndex
+      return $0.index > last ? "at most \(last), where its log ends" : nil
+    }
   }
 
   /// - Parameter right: what is right, where something is wrong.

@@ -1,28 +1,24 @@
-internal import Clusters
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 
 /// 9.4: messages that begin before the log does.
 extension SnapshotsChecks {
-  static var aLogThatBeginsLater: [Check] {
-    [
-      overlap(
-        "9.4.overlap", "Of a message that begins too early, only the new entries count.",
-        [(4, 12, 12), (1, 9, 9), (6, 9, 7), (7, 11, 11), (2, 30, 20), (3, 9, 12), (5, 9, 2)]),
-      overlap(
-        "9.4.old", "A message of old entries alone is right, and changes nothing.",
-        [(1, 3, 3), (4, 6, 6), (6, 6, 6), (1, 0, 0), (3, 2, 8)]),
-      overlap(
-        "9.4.keeps-rest", "A late message does not remove what has come since.",
-        [(1, 7, 7), (5, 6, 6), (7, 7, 7), (8, 8, 8), (5, 7, 8)]),
-      sameMessage,
-    ].calling("withoutCompacted(request)", section: "§7")
-  }
+  @Checks static var aLogThatBeginsLater: [Check] {
+    Checks.all(calling: "withoutCompacted(request)", section: "§7")
 
-  private static var sameMessage: Check {
+    overlap(
+      "9.4.overlap", "Of a message that begins too early, only the new entries count.",
+      [(4, 12, 12), (1, 9, 9), (6, 9, 7), (7, 11, 11), (2, 30, 20), (3, 9, 12), (5, 9, 2)])
+    overlap(
+      "9.4.old", "A message of old entries alone is right, and changes nothing.",
+      [(1, 3, 3), (4, 6, 6), (6, 6, 6), (1, 0, 0), (3, 2, 8)])
+    overlap(
+      "9.4.keeps-rest", "A late message does not remove what has come since.",
+      [(1, 7, 7), (5, 6, 6), (7, 7, 7), (8, 8, 8), (5, 7, 8)])
+
     Check("9.4.same-sender", "The shorter message is of the same term, and of the same leader.") {
       runs in
       for (term, count) in [(8, 7), (8, 3), (11, 7), (11, 3)] as [(Term, Int)] {

@@ -1,8 +1,7 @@
-internal import Clusters
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 
 /// What can happen to a follower between two saves.

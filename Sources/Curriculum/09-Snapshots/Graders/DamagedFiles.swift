@@ -1,40 +1,14 @@
-internal import Clusters
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 
 /// 9.6: files from which no server may start.
 extension SnapshotsChecks {
-  static var gaps: Check {
-    Check(
-      "9.6.gap", "Where entries are missing, `replay` throws a Gap.", calling: "replay(changes)"
-    ) {
-      runs in
-      try runs.play(State.self) { scene in
-        await scene.follow(upTo: 5, applying: 5)
-        await scene.takeSnapshot()
-        for (indices, last) in [([8], 5), ([6, 8], 6), ([5, 6, 8], 6)] as [([Int], LogIndex)] {
-          let right = Gap(after: last, before: 8)
-          var said = "returned"
-          do {
-            _ = try await scene.server.replay(
-              indices.map { .entries([Past.entry($0)], after: LogIndex($0 - 1)) })
-          } catch {
-            if error as? Gap == right { continue }
-            said = "threw: \(error)"
-          }
-          throw runs.broken(
-            "S1 has a snapshot up to 5, and the log's file has the entries \(indices).",
-            [Fact("`replay`", said)], reference: "throws: \(right)")
-        }
-      }
-    }
-  }
 
-  /// Kills: a start with an empty store, or with half of a snapshot.
-  static var missing: Check {
+  @Checks static var damagedFiles: [Check] {
+    // Kills: a start with an empty store, or with half of a snapshot.
     Check("9.6.damage", "Without its snapshot, or with a damaged one, a server does not start.") {
       runs in
       for last in [11, 6] {
@@ -66,19 +40,42 @@ extension SnapshotsChecks {
               "The disk failed to read “\(name)”. And S1 started.", report, reference: "an error")
           }
           // Where a new log has a new name, too, it does not show which file has the snapshot.
-          guard let place = files.firstIndex(where: { old[$0.name] == nil }),
+          guard let offset = files.firstIndex(where: { old[$0.name] == nil }),
             files.count(where: { old[$0.name] == nil }) == 1
           else { return }
           try await judge(
             files.filter { old[$0.name] != nil }, "The file with S1's snapshot was gone.")
-          for byte in stride(from: 0, to: files[place].bytes.count, by: 7) {
+          for byte in stride(from: 0, to: files[offset].bytes.count, by: 7) {
             var changed = files
-            changed[place].bytes[byte] ^= 4
+            changed[offset].bytes[byte] ^= 4
             try await judge(changed, "One bit had changed in the file with S1's snapshot.")
           }
           var changed = files
-          changed[place].bytes = checksum(Past.unreadable.bytes).bytes + Past.unreadable.bytes
+          changed[offset].bytes = checksum(Past.unreadable.bytes).bytes + Past.unreadable.bytes
           try await judge(changed, "The snapshot's file was whole, but its contents were no store.")
+        }
+      }
+    }
+
+    Check(
+      "9.6.gap", "Where entries are missing, `replay` throws a Gap.", calling: "replay(changes)"
+    ) { runs in
+      try runs.play(State.self) { scene in
+        await scene.follow(upTo: 5, applying: 5)
+        await scene.takeSnapshot()
+        for (indices, last) in [([8], 5), ([6, 8], 6), ([5, 6, 8], 6)] as [([Int], LogIndex)] {
+          let right = Gap(after: last, before: 8)
+          var said = "returned"
+          do {
+            _ = try await scene.server.replay(
+              indices.map { .entries([Past.entry($0)], after: LogIndex($0 - 1)) })
+          } catch {
+            if error as? Gap == right { continue }
+            said = "threw: \(error)"
+          }
+          throw runs.broken(
+            "S1 has a snapshot up to 5, and the log's file has the entries \(indices).",
+            [Fact("`replay`", said)], reference: "throws: \(right)")
         }
       }
     }

@@ -1,8 +1,7 @@
-internal import Clusters
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 
 /// The log of a cluster in which S2 leads. Its entries put values, delete one, register clients,
 /// and have a client's numbers. So it shows in the store if one is left out, or carried out twice.

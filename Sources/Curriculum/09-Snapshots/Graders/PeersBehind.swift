@@ -1,31 +1,28 @@
-internal import Clusters
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 
 /// 9.7 and 9.9: a leader whose log has no longer what a peer lacks.
 extension SnapshotsChecks {
-  static var whatAPeerIsMissing: [Check] {
+  @Checks static var whatAPeerIsMissing: [Check] {
     let heartbeats = HeartbeatChecks<State>(step: "9.7", reply: .heartbeat(success: true))
-    return [
-      heartbeats.leadersOnly, heartbeats.tellsPeersOnly, heartbeats.tellsAtOnce, heartbeats.goesOn,
-      heartbeats.slowPeer,
-    ]
-      + [
-        led(
-          "9.7.snapshot", "A peer that lacks entries which are in the snapshot gets the snapshot.",
-          followersHave: [0, 3, 11]),
-        led(
-          "9.7.entries", "A peer that lacks only what the log has gets entries, and no snapshot.",
-          followersHave: [20, 15, 12]),
-        ownTerm,
-      ].calling("heartbeatIntervalElapsed()", section: "§7")
-  }
+    Checks.all(calling: "heartbeatIntervalElapsed()", section: "§7")
 
-  /// Kills: a message that is made when another server leads already.
-  private static var ownTerm: Check {
+    heartbeats.leadersOnly
+    heartbeats.tellsPeersOnly
+    heartbeats.tellsAtOnce
+    heartbeats.goesOn
+    heartbeats.slowPeer
+    led(
+      "9.7.snapshot", "A peer that lacks entries which are in the snapshot gets the snapshot.",
+      followersHave: [0, 3, 11])
+    led(
+      "9.7.entries", "A peer that lacks only what the log has gets entries, and no snapshot.",
+      followersHave: [20, 15, 12])
+
+    // Kills: a message that is made when another server leads already.
     Check("9.7.own-term", "What a leader sends is of the term that it leads.") { runs in
       try runs.play(State.self, disk: DiskContents(), seeds: 100) { scene in
         await scene.follow(upTo: 20, applying: 18)
@@ -145,44 +142,48 @@ extension SnapshotsChecks {
 
   // MARK: - 9.9
 
-  static var itsReply: [Check] {
-    [
-      answered("9.9.what-was-sent", "A peer has what was sent to it, not what the leader has now.")
-      {
-        scene, request, _ in
-        await scene.reply(to: request, in: request.term)
-        return (12, 13...21)
-      },
-      answered("9.9.goes-on", "After its snapshot, a peer gets the entries that follow.") {
-        scene, _, later in
-        await scene.reply(to: later, in: later.term)
-        return (18, 19...21)
-      },
-      answered("9.9.later-term", "A reply from a later term ends the leader's own.") {
-        scene, request, _ in
-        await scene.reply(to: request, in: request.term)
-        await scene.reply(to: request, in: 99)
-        return nil
-      },
-      answered("9.9.earlier-term", "A reply counts in the term in which it was asked for.") {
-        scene, request, _ in
-        await scene.hear(RequestVote(term: 20, candidateID: 3))
-        await scene.lead()
-        await scene.reply(to: request, in: request.term)
-        // A peer that refuses the old request replies from the present term.
-        await scene.reply(to: request, in: 21)
-        return (0, 1...21)
-      },
-      answered("9.9.never-back", "A reply that comes late takes nothing back.") {
-        scene, request, later in
-        await scene.reply(to: later, in: later.term)
-        await scene.reply(to: request, in: request.term)
-        return (18, 19...21)
-      },
-      led(
-        "9.9.then-the-rest", "A peer that was away for long has everything in the end.",
-        followersHave: [0, 3, 9], replies: true),
-    ].calling("receive(reply, from: peer, to: request)", section: "§7")
+  @Checks static var itsReply: [Check] {
+    Checks.all(calling: "receive(reply, from: peer, to: request)", section: "§7")
+
+    answered("9.9.what-was-sent", "A peer has what was sent to it, not what the leader has now.") {
+      scene, request, _ in
+      await scene.reply(to: request, in: request.term)
+      return (12, 13...21)
+    }
+
+    answered("9.9.goes-on", "After its snapshot, a peer gets the entries that follow.") {
+      scene, _, later in
+      await scene.reply(to: later, in: later.term)
+      return (18, 19...21)
+    }
+
+    answered("9.9.later-term", "A reply from a later term ends the leader's own.") {
+      scene, request, _ in
+      await scene.reply(to: request, in: request.term)
+      await scene.reply(to: request, in: 99)
+      return nil
+    }
+
+    answered("9.9.earlier-term", "A reply counts in the term in which it was asked for.") {
+      scene, request, _ in
+      await scene.hear(RequestVote(term: 20, candidateID: 3))
+      await scene.lead()
+      await scene.reply(to: request, in: request.term)
+      // A peer that refuses the old request replies from the present term.
+      await scene.reply(to: request, in: 21)
+      return (0, 1...21)
+    }
+
+    answered("9.9.never-back", "A reply that comes late takes nothing back.") {
+      scene, request, later in
+      await scene.reply(to: later, in: later.term)
+      await scene.reply(to: request, in: request.term)
+      return (18, 19...21)
+    }
+
+    led(
+      "9.9.then-the-rest", "A peer that was away for long has everything in the end.",
+      followersHave: [0, 3, 9], replies: true)
   }
 
   /// S1 leads, and has sent S2 a snapshot up to 12. By now it has another one, up to 18.

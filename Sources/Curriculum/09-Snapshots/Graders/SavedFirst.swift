@@ -1,8 +1,7 @@
-internal import Clusters
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 
 /// 9.5: a snapshot is on the disk before the log loses what is in it.
@@ -11,33 +10,56 @@ extension SnapshotsChecks {
     [.nothing, .everything, .part(1), .part(2)]
   }
 
-  static var savedFirst: [Check] {
-    [
-      Check("9.5.saved", "When `save` returns, the disk has the snapshot, and the log after it.") {
-        runs in
-        try runs.play(State.self, disk: DiskContents(), seeds: 60) { scene in
-          try await scene.live { happened, state in
-            let disk = scene.folder?.contents.withNames.afterPowerCut(leaving: .nothing)
-            let saved = await scene.server.states(on: disk ?? DiskContents())
-            try runs.expect(
-              saved.contains(where: state.isLike), happened,
-              [scene.files, Fact("these have", saved.last?.promised ?? "no log that fits")],
-              reference: state.promised)
-          }
-        }
-      },
-      trouble(
-        "9.5.order", .powerCut, "Until the snapshot is on the disk, the old log stays there."),
-      trouble("9.5.failed", .fails, "If the snapshot cannot be saved, the log stays as it is."),
-      atOnce, commits, ownDisk, onlyNews,
-      staysShort("9.5.takes-it", "A server that saves takes a snapshot where one is due.") {
-        try await $0.server.save()
-      },
-    ].calling("save()", section: "§7; dissertation, §5.1")
-  }
+  @Checks static var savedFirst: [Check] {
+    Checks.all(calling: "save()", section: "§7; dissertation, §5.1")
 
-  /// Kills: a server that saves a snapshot, and does not look at what is committed then.
-  private static var commits: Check {
+    Check("9.5.saved", "When `save` returns, the disk has the snapshot, and the log after it.") {
+      runs in
+      try runs.play(State.self, disk: DiskContents(), seeds: 60) { scene in
+        try await scene.live { happened, state in
+          let disk = scene.folder?.contents.withNames.afterPowerCut(leaving: .nothing)
+          let saved = await scene.server.states(on: disk ?? DiskContents())
+          try runs.expect(
+            saved.contains(where: state.isLike), happened,
+            [scene.files, Fact("these have", saved.last?.promised ?? "no log that fits")],
+            reference: state.promised)
+        }
+      }
+    }
+
+    trouble(
+      "9.5.order", .powerCut, "Until the snapshot is on the disk, the old log stays there.")
+    trouble("9.5.failed", .fails, "If the snapshot cannot be saved, the log stays as it is.")
+
+    // Kills: a log that is written with what the server knows later, when the snapshot on the disk
+    // is an older one.
+    Check("9.5.at-once", "Entries and snapshots may come while others are being saved.") { runs in
+      try runs.play(State.self, disk: DiskContents(), seeds: 60) { scene in
+        let simulation = scene.simulation
+        let known = Answers<PersistentState>()
+        for number in 1...8 {
+          await scene.follow(upTo: 3 * number + 2, applying: 3 * number)
+          if simulation.chance(2) == 0 { await scene.takeSnapshot() }
+          let state = await scene.persistent
+          simulation.spawn {
+            if (try? await scene.server.save()) != nil { known[number] = state }
+          }
+          await scene.wait(until: simulation.now + .microseconds(simulation.chance(6_000)))
+          guard let saved = known.inOrder.last else { continue }
+          let isThere = await scene.isSaved(saved, leaving: remains[simulation.chance(4)])
+          try runs.expect(
+            isThere,
+            "Several calls of `save` were under way. One had returned, and then S1 lost "
+              + "its power.",
+            [
+              Fact("it had to be there", "everything up to entry \(saved.log.lastIndex)"),
+              scene.files,
+            ], reference: "all of that")
+        }
+      }
+    }
+
+    // Kills: a server that saves a snapshot, and does not look at what is committed then.
     Check("9.5.commits", "After a save, a leader looks at what its disk has, as in chapter 5.") {
       runs in
       try runs.play(State.self, servers: 1, disk: DiskContents()) { scene in
@@ -53,26 +75,7 @@ extension SnapshotsChecks {
           [Fact("its commitIndex", "\(index)")], reference: "2")
       }
     }
-  }
 
-  private static var onlyNews: Check {
-    Check("9.5.once", "A snapshot that the disk has is not written again.") { runs in
-      try runs.play(State.self, disk: DiskContents()) { scene in
-        try await scene.saveSnapshot(andEntriesUpTo: 8, applying: 3)
-        await scene.follow(upTo: 9, applying: 3)
-        let done = Answers<String>()
-        scene.folder?.onOperation = { name, _ in
-          if name.hasPrefix("writing snapshot") { done[1] = name }
-        }
-        try await scene.server.save()
-        try runs.expect(
-          done[1] == nil, "S1 had saved its snapshot. Then it saved one more entry.",
-          [Fact("its disk was", done[1] ?? "")], reference: "writing only the log")
-      }
-    }
-  }
-
-  private static var ownDisk: Check {
     Check("9.5.own-disk", "While it saves, a leader counts itself only for what its disk has.") {
       runs in
       for isCut in [true, false] {
@@ -96,6 +99,25 @@ extension SnapshotsChecks {
             [Fact("it was on", "S2's disk only")], reference: "two disks")
         }
       }
+    }
+
+    Check("9.5.once", "A snapshot that the disk has is not written again.") { runs in
+      try runs.play(State.self, disk: DiskContents()) { scene in
+        try await scene.saveSnapshot(andEntriesUpTo: 8, applying: 3)
+        await scene.follow(upTo: 9, applying: 3)
+        let done = Answers<String>()
+        scene.folder?.onOperation = { name, _ in
+          if name.hasPrefix("writing snapshot") { done[1] = name }
+        }
+        try await scene.server.save()
+        try runs.expect(
+          done[1] == nil, "S1 had saved its snapshot. Then it saved one more entry.",
+          [Fact("its disk was", done[1] ?? "")], reference: "writing only the log")
+      }
+    }
+
+    staysShort("9.5.takes-it", "A server that saves takes a snapshot where one is due.") {
+      try await $0.server.save()
     }
   }
 
@@ -141,36 +163,6 @@ extension SnapshotsChecks {
               ],
               reference: "the eight entries, in the log or in a snapshot, and no `save` returns")
           }
-        }
-      }
-    }
-  }
-
-  /// Kills: a log that is written with what the server knows later, when the snapshot on the disk
-  /// is an older one.
-  private static var atOnce: Check {
-    Check("9.5.at-once", "Entries and snapshots may come while others are being saved.") { runs in
-      try runs.play(State.self, disk: DiskContents(), seeds: 60) { scene in
-        let simulation = scene.simulation
-        let known = Answers<PersistentState>()
-        for number in 1...8 {
-          await scene.follow(upTo: 3 * number + 2, applying: 3 * number)
-          if simulation.chance(2) == 0 { await scene.takeSnapshot() }
-          let state = await scene.persistent
-          simulation.spawn {
-            if (try? await scene.server.save()) != nil { known[number] = state }
-          }
-          await scene.wait(until: simulation.now + .microseconds(simulation.chance(6_000)))
-          guard let saved = known.inOrder.last else { continue }
-          let isThere = await scene.isSaved(saved, leaving: remains[simulation.chance(4)])
-          try runs.expect(
-            isThere,
-            "Several calls of `save` were under way. One had returned, and then S1 lost "
-              + "its power.",
-            [
-              Fact("it had to be there", "everything up to entry \(saved.log.lastIndex)"),
-              scene.files,
-            ], reference: "all of that")
         }
       }
     }

@@ -1,64 +1,68 @@
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 
 /// 9.1: a store that is made of bytes answers as the one that they were made of.
 extension SnapshotsChecks {
   private static var register: Command { ClientRequest.register.command }
 
-  static var storeAsBytes: [Check] {
-    [
-      restored("9.1.values", "Every value is in the bytes, at the key where it was.") { _ in
-        let odd = ["", " ", "two words", "\n", "%", "é", "0", "👩‍👩‍👧‍👦", "a,b:c\"d", "\u{0}"]
-        let keys = odd + odd.map { "of " + $0 }
-        return (
-          keys.map { KeyValue.Operation.put(key: $0, value: "value " + $0).command }
-            + odd.map { KeyValue.Operation.put(key: "of " + $0, value: $0).command }
-            + [KeyValue.Operation.delete(key: "0").command],
-          (keys + ["missing"]).map { KeyValue.Operation.get(key: $0).command }
-        )
-      },
-      restored(
-        "9.1.answers",
-        "What clients were answered is in the bytes: a command that comes again is not carried out."
-      ) { _ in
-        let swap = Past.once(2, 1, .compareAndSet(key: "x", expected: "1", value: "two words"))
-        let get = Past.once(3, 7, .get(key: "x"))
-        return (
-          [register, register, register, Past.once(1, 1, .put(key: "x", value: "1")), swap, get],
-          [swap, Past.once(1, 1, .put(key: "x", value: "1")), get, Past.once(2, 2, .get(key: "x"))]
-        )
-      },
-      restored("9.1.clients", "A client that registers later gets a number that no other has.") {
-        _ in ([register, register, register], [register])
-      },
-      restored("9.1.all", "Whatever has happened to a store, all of it is in the bytes.") { run in
-        // Each command comes once more, the last one first.
-        let before = run == 30 ? many : commands(2 * Int(run) - 2, seed: run)
-        return (before, before.reversed() + commands(60, seed: run + 1_000))
-      },
-      Check("9.1.no-store", "If the bytes are not those of a store, `init` throws.") { runs in
-        try runs.once { _ in
-          var others = [
-            (Past.unreadable.contents, "fifty times 255"),
-            (bytes(of: ["these", "are", "words"]), "those of three words"),
-          ]
-          // Only where a store writes a key and its value as two texts.
-          if let own = try? texts(in: Past.store(upTo: 1, of: State.Store.self).contents),
-            own.suffix(2) == ["k1", "1"]
-          {
-            others.append((bytes(of: own.dropLast()), "its own, but the last key had no value"))
-          }
-          for (bytes, name) in others {
-            try runs.expect(
-              (try? State.Store(contents: bytes)) == nil, "The bytes were \(name).",
-              [Fact("`init`", "made a store")], reference: "throws")
-          }
+  @Checks static var storeAsBytes: [Check] {
+    Checks.all(calling: "Store(contents: store.contents)", section: "§7")
+
+    restored("9.1.values", "Every value is in the bytes, at the key where it was.") { _ in
+      let odd = ["", " ", "two words", "\n", "%", "é", "0", "👩‍👩‍👧‍👦", "a,b:c\"d", "\u{0}"]
+      let keys = odd + odd.map { "of " + $0 }
+      return (
+        keys.map { KeyValue.Operation.put(key: $0, value: "value " + $0).command }
+          + odd.map { KeyValue.Operation.put(key: "of " + $0, value: $0).command }
+          + [KeyValue.Operation.delete(key: "0").command],
+        (keys + ["missing"]).map { KeyValue.Operation.get(key: $0).command }
+      )
+    }
+
+    restored(
+      "9.1.answers",
+      "What clients were answered is in the bytes: a command that comes again is not carried out."
+    ) { _ in
+      let swap = Past.once(2, 1, .compareAndSet(key: "x", expected: "1", value: "two words"))
+      let get = Past.once(3, 7, .get(key: "x"))
+      return (
+        [register, register, register, Past.once(1, 1, .put(key: "x", value: "1")), swap, get],
+        [swap, Past.once(1, 1, .put(key: "x", value: "1")), get, Past.once(2, 2, .get(key: "x"))]
+      )
+    }
+
+    restored("9.1.clients", "A client that registers later gets a number that no other has.") {
+      _ in ([register, register, register], [register])
+    }
+
+    restored("9.1.all", "Whatever has happened to a store, all of it is in the bytes.") { run in
+      // Each command comes once more, the last one first.
+      let before = run == 30 ? many : commands(2 * Int(run) - 2, seed: run)
+      return (before, before.reversed() + commands(60, seed: run + 1_000))
+    }
+
+    Check("9.1.no-store", "If the bytes are not those of a store, `init` throws.") { runs in
+      try runs.once { _ in
+        var others = [
+          (Past.unreadable.contents, "fifty times 255"),
+          (bytes(of: ["these", "are", "words"]), "those of three words"),
+        ]
+        // Only where a store writes a key and its value as two texts.
+        if let own = try? texts(in: Past.store(upTo: 1, of: State.Store.self).contents),
+          own.suffix(2) == ["k1", "1"]
+        {
+          others.append((bytes(of: own.dropLast()), "its own, but the last key had no value"))
         }
-      },
-    ].calling("Store(contents: store.contents)", section: "§7")
+        for (bytes, name) in others {
+          try runs.expect(
+            (try? State.Store(contents: bytes)) == nil, "The bytes were \(name).",
+            [Fact("`init`", "made a store")], reference: "throws")
+        }
+      }
+    }
   }
 
   /// More clients and keys than one byte can count, and a value longer than two bytes can.

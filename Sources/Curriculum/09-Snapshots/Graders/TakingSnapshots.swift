@@ -1,84 +1,63 @@
-internal import Clusters
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 
 /// 9.2 and 9.3: a snapshot of one moment, and when it is due.
 extension SnapshotsChecks {
   // MARK: - 9.2
 
-  static var takingSnapshots: [Check] {
-    [
-      Check(
-        "9.2.applied", "A snapshot is of one moment: what is applied, and the last entry of it."
-      ) { runs in
-        for (last, applied) in [(10, 6), (6, 6), (30, 1)] {
-          try snapshot(runs, last, applied) { report, snapshot in
-            let happened =
-              "S1 had \(last) entries, applied \(applied) of them, and took a snapshot."
-            let end = "entry \(snapshot.lastIncludedIndex) of term \(snapshot.lastIncludedTerm)"
-            let right = "entry \(applied) of term \(Past.term(at: applied))"
-            try runs.expect(
-              end == right, happened, [Fact("it ends with", end)], reference: right)
-            try runs.expect(
-              happened, try? State.Store(contents: snapshot.contents), upTo: LogIndex(applied))
-          }
-        }
-      },
-      Check("9.2.servers", "A snapshot names all servers of the cluster, its own one, too.") {
-        runs in
-        try snapshot(runs, 10, 6) { _, snapshot in
-          try runs.expect(
-            snapshot.servers.sorted() == [1, 2, 3], "S1 is one of three servers.",
-            [Fact("the snapshot names", snapshot.servers.listed)], reference: "S1, S2, S3")
-        }
-      },
-      Check("9.2.rest", "The log keeps what is not applied yet, each entry at its index.") { runs in
-        for last in [30, 13, 1_500] {
-          try snapshot(runs, last, 12) { report, _ in
-            try runs.expect(
-              report.log.lastIndex.number == last && report.firstWrong(after: 12, upTo: last) == nil
-                && report.log.baseTerm == Past.term(at: report.log.baseIndex.number),
-              "S1 had \(last) entries, applied 12 of them, and took a snapshot.", report,
-              reference: "entries 13 to \(last), and the term of entry 12")
-          }
-        }
-      },
-      Check("9.2.drops", "What is in the snapshot leaves the log.") { runs in
-        try snapshot(runs, 1_000, 1_000) { report, _ in
-          // A few may stay, for peers that are a little behind.
-          try runs.expect(
-            report.log.baseIndex >= 500, "S1 had applied 1,000 entries, and took a snapshot.",
-            [Fact("its log still has", "\(1_000 - report.log.baseIndex.number) of them")],
-            reference: "none, or a few")
-        }
-      },
-      again, onALeader,
-    ].calling("takeSnapshot()", section: "§7")
-  }
+  @Checks static var takingSnapshots: [Check] {
+    Checks.all(calling: "takeSnapshot()", section: "§7")
 
-  /// Has S1 get so many entries, apply some of them, and take a snapshot.
-  private static func snapshot(
-    _ runs: CheckRuns, _ last: Int, _ applied: Int,
-    _ judge: @escaping @Sendable (ServerReport, Snapshot) throws -> Void
-  ) throws {
-    try runs.play(State.self) { scene in
-      await scene.follow(upTo: last, applying: applied)
-      await scene.takeSnapshot()
-      let report = await scene.server.report
-      guard let snapshot = report.persistent.snapshot else {
-        throw runs.broken(
-          "S1 had applied \(applied) entries, and was to take a snapshot.",
-          [Fact("S1 has", report.toldWithSnapshot)], reference: "a snapshot up to \(applied)")
+    Check("9.2.applied", "A snapshot is of one moment: what is applied, and the last entry of it.")
+    { runs in
+      for (last, applied) in [(10, 6), (6, 6), (30, 1)] {
+        try snapshot(runs, last, applied) { report, snapshot in
+          let happened =
+            "S1 had \(last) entries, applied \(applied) of them, and took a snapshot."
+          let end = "entry \(snapshot.lastIncludedIndex) of term \(snapshot.lastIncludedTerm)"
+          let right = "entry \(applied) of term \(Past.term(at: applied))"
+          try runs.expect(
+            end == right, happened, [Fact("it ends with", end)], reference: right)
+          try runs.expect(
+            happened, try? State.Store(contents: snapshot.contents), upTo: LogIndex(applied))
+        }
       }
-      try judge(report, snapshot)
     }
-  }
 
-  /// Kills: places in the shorter log taken for indices; a snapshot of nothing.
-  private static var again: Check {
+    Check("9.2.servers", "A snapshot names all servers of the cluster, its own one, too.") { runs in
+      try snapshot(runs, 10, 6) { _, snapshot in
+        try runs.expect(
+          snapshot.servers.sorted() == [1, 2, 3], "S1 is one of three servers.",
+          [Fact("the snapshot names", snapshot.servers.listed)], reference: "S1, S2, S3")
+      }
+    }
+
+    Check("9.2.rest", "The log keeps what is not applied yet, each entry at its index.") { runs in
+      for last in [30, 13, 1_500] {
+        try snapshot(runs, last, 12) { report, _ in
+          try runs.expect(
+            report.log.lastIndex.number == last && report.firstWrong(after: 12, upTo: last) == nil
+              && report.log.baseTerm == Past.term(at: report.log.baseIndex.number),
+            "S1 had \(last) entries, applied 12 of them, and took a snapshot.", report,
+            reference: "entries 13 to \(last), and the term of entry 12")
+        }
+      }
+    }
+
+    Check("9.2.drops", "What is in the snapshot leaves the log.") { runs in
+      try snapshot(runs, 1_000, 1_000) { report, _ in
+        // A few may stay, for peers that are a little behind.
+        try runs.expect(
+          report.log.baseIndex >= 500, "S1 had applied 1,000 entries, and took a snapshot.",
+          [Fact("its log still has", "\(1_000 - report.log.baseIndex.number) of them")],
+          reference: "none, or a few")
+      }
+    }
+
+    // Kills: places in the shorter log taken for indices; a snapshot of nothing.
     Check("9.2.again", "A snapshot may follow another, and an entry is always at its index.") {
       runs in
       try runs.play(State.self) { scene in
@@ -103,9 +82,7 @@ extension SnapshotsChecks {
         }
       }
     }
-  }
 
-  private static var onALeader: Check {
     Check("9.2.leader", "A leader takes snapshots, too. It learns nothing of its peers by that.") {
       runs in
       try runs.play(State.self) { scene in
@@ -126,30 +103,48 @@ extension SnapshotsChecks {
     }
   }
 
+  /// Has S1 get so many entries, apply some of them, and take a snapshot.
+  private static func snapshot(
+    _ runs: CheckRuns, _ last: Int, _ applied: Int,
+    _ judge: @escaping @Sendable (ServerReport, Snapshot) throws -> Void
+  ) throws {
+    try runs.play(State.self) { scene in
+      await scene.follow(upTo: last, applying: applied)
+      await scene.takeSnapshot()
+      let report = await scene.server.report
+      guard let snapshot = report.persistent.snapshot else {
+        throw runs.broken(
+          "S1 had applied \(applied) entries, and was to take a snapshot.",
+          [Fact("S1 has", report.toldWithSnapshot)], reference: "a snapshot up to \(applied)")
+      }
+      try judge(report, snapshot)
+    }
+  }
+
   // MARK: - 9.3
 
-  static var whenItIsDue: [Check] {
-    [
-      staysShort("9.3.bounded", "However many entries come, the log stays short.") {
-        await $0.takeDueSnapshot()
-      },
-      Check("9.3.worth-it", "A snapshot takes long. It is not taken for a few new entries.") {
-        runs in
-        try runs.play(State.self) { scene in
-          var taken = 0
-          await scene.follow(upTo: 2_000, applying: 0)
-          for last in 1...2_000 {
-            await scene.follow(upTo: 2_000, applying: last)
-            if await scene.takeDueSnapshot() { taken += 1 }
-            if last % 100 == 0 { await Task.yield() }
-          }
-          try runs.expect(
-            taken <= 100, "S1 had 2,000 entries, and applied one after the other.",
-            [Fact("it took", "\(taken) snapshots")], reference: "one in a hundred entries, or fewer"
-          )
+  @Checks static var whenItIsDue: [Check] {
+    Checks.all(calling: "isSnapshotDue()", section: "dissertation, §5.1.2")
+
+    staysShort("9.3.bounded", "However many entries come, the log stays short.") {
+      await $0.takeDueSnapshot()
+    }
+
+    Check("9.3.worth-it", "A snapshot takes long. It is not taken for a few new entries.") { runs in
+      try runs.play(State.self) { scene in
+        var taken = 0
+        await scene.follow(upTo: 2_000, applying: 0)
+        for last in 1...2_000 {
+          await scene.follow(upTo: 2_000, applying: last)
+          if await scene.takeDueSnapshot() { taken += 1 }
+          if last % 100 == 0 { await Task.yield() }
         }
-      },
-    ].calling("isSnapshotDue()", section: "dissertation, §5.1.2")
+        try runs.expect(
+          taken <= 100, "S1 had 2,000 entries, and applied one after the other.",
+          [Fact("it took", "\(taken) snapshots")], reference: "one in a hundred entries, or fewer"
+        )
+      }
+    }
   }
 
   /// - Parameter keep: what S1 is asked to do after each thousand entries.

@@ -1,24 +1,21 @@
-internal import Clusters
 internal import Contracts
 internal import Curriculum
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 
 /// 9.10: servers whose logs are cut all the time, and which lose their power at any moment.
 extension SnapshotsChecks {
-  static var cluster: [Check] {
-    [
-      check(.agrees, [.none], servers: 1...5, seeds: 2),
-      check(.catchesUp, [.followerAway], servers: 3...5, seeds: 4),
-      .powerCuts(
-        of: State.self, SnapshotsPromise.keeps, SnapshotsScenario.powerCut, servers: [1, 3],
-        most: 40),
-      check(.keeps, [.allLosePower], servers: 1...4, seeds: 6),
-      check(.keeps, [.diskFails], servers: 3...3, seeds: 6),
-      check(.safe, [.random], servers: 1...5, seeds: 8),
-    ]
+  @Checks static var cluster: [Check] {
+    check(.agrees, [.none], servers: 1...5, seeds: 2)
+    check(.catchesUp, [.followerAway], servers: 3...5, seeds: 4)
+    Check.powerCuts(
+      of: State.self, SnapshotsPromise.keeps, SnapshotsScenario.powerCut, servers: [1, 3],
+      most: 40)
+    check(.keeps, [.allLosePower], servers: 1...4, seeds: 6)
+    check(.keeps, [.diskFails], servers: 3...3, seeds: 6)
+    check(.safe, [.random], servers: 1...5, seeds: 8)
   }
 
   static func moreRuns(_ runs: Int) -> [Check] {
@@ -97,16 +94,16 @@ extension SnapshotsScenario: ClusterScenario {
   ///
   /// Of several servers, the last one was away before, and has a snapshot to install.
   private func cutPower(_ scene: ClusterScene<Promise>) async throws {
-    let (operation, place) = Int(scene.seed).quotientAndRemainder(dividingBy: scene.servers.count)
-    let victim = scene.servers[place]
-    if place > 0, victim == scene.servers.last {
+    let (operation, offset) = Int(scene.seed).quotientAndRemainder(dividingBy: scene.servers.count)
+    let victim = scene.servers[offset]
+    if offset > 0, victim == scene.servers.last {
       scene.cluster.apply(.crash(victim))
       try await goOn(scene, without: victim)
     }
     // Of what was not synced, nothing is left, all, or some.
     let remains: [DiskContents.Remains] = [.nothing, .everything, .part(scene.seed)]
     scene.cluster.apply(
-      .cutPowerAt(victim, operation: operation + 1, leaving: remains[(operation + place) % 3]))
+      .cutPowerAt(victim, operation: operation + 1, leaving: remains[(operation + offset) % 3]))
     scene.cluster.apply(.restart(victim))
     await scene.cluster.wait(atMost: .milliseconds(700)) { $0.server(victim) == nil }
     await scene.cluster.run(for: .milliseconds(100))

@@ -1,99 +1,65 @@
-internal import Clusters
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 
 /// 9.6: a server that starts from a snapshot and a log, which may be of different moments.
 extension SnapshotsChecks {
-  static var twoFiles: [Check] {
-    [
-      Check("9.6.new", "A server without files is a new one.") { runs in
+  @Checks static var twoFiles: [Check] {
+    Checks.all(calling: "open()", section: "§7; dissertation, §5.1")
+
+    Check("9.6.new", "A server without files is a new one.") { runs in
+      try runs.play(State.self, disk: DiskContents()) { scene in
+        try await scene.server.open()
+        let report = await scene.server.report
+        try runs.expect(
+          report.persistent == PersistentState() && report.commitIndex == 0,
+          "S1 started without any files.", report,
+          reference: "no snapshot, no entries, committed to 0")
+        await scene.follow(upTo: 3, applying: 2)
+        try await scene.server.save()
+        let later = try await scene.restarted(on: scene.disk()).server.report
+        try runs.expect(
+          later.firstWrong(after: 0, upTo: 3) == nil,
+          "S1 started without any files, and saved three entries. Then it lost its power.", later,
+          reference: "entries 1 to 3")
+      }
+    }
+
+    Check("9.6.goes-on", "A server starts with its snapshot, and the entries after it.") { runs in
+      for (last, applied, more) in [(10, 6, 12), (6, 6, 6), (40, 33, 50)] {
         try runs.play(State.self, disk: DiskContents()) { scene in
           try await scene.server.open()
-          let report = await scene.server.report
-          try runs.expect(
-            report.persistent == PersistentState() && report.commitIndex == 0,
-            "S1 started without any files.", report,
-            reference: "no snapshot, no entries, committed to 0")
-          await scene.follow(upTo: 3, applying: 2)
+          await scene.follow(upTo: last, applying: applied)
+          await scene.takeSnapshot()
           try await scene.server.save()
-          let later = try await scene.restarted(on: scene.disk()).server.report
-          try runs.expect(
-            later.firstWrong(after: 0, upTo: 3) == nil,
-            "S1 started without any files, and saved three entries. Then it lost its power.", later,
-            reference: "entries 1 to 3")
+          await scene.follow(upTo: more, applying: applied)
+          await scene.hear(
+            RequestVote(term: 12, candidateID: 3, lastLogIndex: 99, lastLogTerm: 9))
+          try await scene.server.save()
+          let before = await scene.persistent
+          try await judge(
+            scene.restarted(on: scene.disk()), before, runs,
+            "S1 had saved a snapshot up to \(applied), entries up to \(more), and a vote.")
         }
-      },
-      Check("9.6.goes-on", "A server starts with its snapshot, and the entries after it.") { runs in
-        for (last, applied, more) in [(10, 6, 12), (6, 6, 6), (40, 33, 50)] {
-          try runs.play(State.self, disk: DiskContents()) { scene in
-            try await scene.server.open()
-            await scene.follow(upTo: last, applying: applied)
-            await scene.takeSnapshot()
-            try await scene.server.save()
-            await scene.follow(upTo: more, applying: applied)
-            await scene.hear(
-              RequestVote(term: 12, candidateID: 3, lastLogIndex: 99, lastLogTerm: 9))
-            try await scene.server.save()
-            let before = await scene.persistent
-            try await judge(
-              scene.restarted(on: scene.disk()), before, runs,
-              "S1 had saved a snapshot up to \(applied), entries up to \(more), and a vote.")
+      }
+      try runs.play(State.self, disk: DiskContents(), seeds: 40) { scene in
+        try await scene.server.open()
+        try await scene.live { happened, state in
+          // A start writes the file anew, so the second one may find something else.
+          let first = try await scene.restarted(on: scene.disk())
+          for start in [first, try await scene.restarted(on: first.disk())] {
+            let known = await start.persistent
+            try runs.expect(
+              known.isLike(state), happened + " Then it started, twice.",
+              [Fact("S1 has", known.promised)], reference: state.promised)
           }
         }
-        try runs.play(State.self, disk: DiskContents(), seeds: 40) { scene in
-          try await scene.server.open()
-          try await scene.live { happened, state in
-            // A start writes the file anew, so the second one may find something else.
-            let first = try await scene.restarted(on: scene.disk())
-            for start in [first, try await scene.restarted(on: first.disk())] {
-              let known = await start.persistent
-              try runs.expect(
-                known.isLike(state), happened + " Then it started, twice.",
-                [Fact("S1 has", known.promised)], reference: state.promised)
-            }
-          }
-        }
-      },
-      everyMoment, olderLog, missing, gaps, synced, killed,
-    ].calling("open()", section: "§7; dissertation, §5.1")
-  }
+      }
+    }
 
-  /// S1 has started with all that it had saved, and its store is that of the snapshot. It applies
-  /// what comes after that, and nothing twice.
-  private static func judge(
-    _ scene: Scene<State>, _ before: PersistentState, _ runs: CheckRuns,
-    _ happened: String
-  ) async throws {
-    let report = await scene.server.report
-    try runs.expect(
-      report.persistent.has(before)
-        && report.firstWrong(
-          after: report.log.baseIndex, upTo: before.log.lastIndex.number) == nil
-        && report.commitIndex == report.log.baseIndex && report.lastApplied == report.commitIndex,
-      happened + " Then it started again.", report,
-      reference: "a snapshot, and the entries up to \(before.log.lastIndex)")
-    try runs.expect(
-      happened + " Then it started again.", await scene.server.store, upTo: report.lastApplied)
-    let end = before.log.lastIndex.number + 3
-    await scene.follow(upTo: end, applying: end)
-    try runs.expect(
-      happened + " It started again, and its leader committed all entries up to \(end).",
-      await scene.server.store, upTo: LogIndex(end))
-    // What it saves from now on is there at its next start, too.
-    try await scene.server.save()
-    let again = try await scene.restarted(on: scene.disk()).persistent
-    let isThere = await again.has(scene.persistent)
-    try runs.expect(
-      isThere, happened + " It started again, saved what came, and started once more.",
-      [Fact("S1 has", "term \(again.currentTerm), entries up to \(again.log.lastIndex)")],
-      reference: "what it had saved")
-  }
-
-  /// Kills: a start that takes the older log for the whole truth, or for damage.
-  private static var everyMoment: Check {
+    // Kills: a start that takes the older log for the whole truth, or for damage.
     Check(
       "9.6.every-moment", "Whenever the power fails, a server can start, and has all that it saved."
     ) { runs in
@@ -120,11 +86,9 @@ extension SnapshotsChecks {
         }
       }
     }
-  }
 
-  /// The power failed between the two files. In the log stands another entry at the end of the
-  /// snapshot: a leader replaced it, and sent the snapshot.
-  private static var olderLog: Check {
+    // The power failed between the two files. In the log stands another entry at the end of the
+    // snapshot: a leader replaced it, and sent the snapshot.
     Check(
       "9.6.other-entries",
       "Where the log has another entry at the end of the snapshot, nothing behind it counts."
@@ -134,9 +98,9 @@ extension SnapshotsChecks {
           try await scene.server.open()
           let others = (1...count).map { LogEntry(term: term, command: Command("put k1 old\($0)")) }
           // One record for each entry.
-          for place in others.indices {
+          for offset in others.indices {
             await scene.hear(
-              AppendEntries(term: term, leaderID: 3, entries: Array(others[...place])))
+              AppendEntries(term: term, leaderID: 3, entries: Array(others[...offset])))
             try await scene.server.save()
           }
           await scene.hear(RequestVote(term: 5, candidateID: 3, lastLogIndex: 99, lastLogTerm: 4))
@@ -170,10 +134,10 @@ extension SnapshotsChecks {
         }
       }
     }
-  }
 
-  /// Kills: a start that believes what only the system's memory has.
-  private static var synced: Check {
+    damagedFiles
+
+    // Kills: a start that believes what only the system's memory has.
     Check("9.6.synced", "What a server has read is on the disk before it takes part.") { runs in
       for time in 1...12 {
         try runs.play(State.self, disk: DiskContents()) { scene in
@@ -194,9 +158,7 @@ extension SnapshotsChecks {
         }
       }
     }
-  }
 
-  private static var killed: Check {
     Check(
       "9.6.snapshot-first",
       "At a start, too, the disk knows the snapshot's name before the log gets shorter."
@@ -224,6 +186,37 @@ extension SnapshotsChecks {
         }
       }
     }
+  }
+
+  /// S1 has started with all that it had saved, and its store is that of the snapshot. It applies
+  /// what comes after that, and nothing twice.
+  private static func judge(
+    _ scene: Scene<State>, _ before: PersistentState, _ runs: CheckRuns,
+    _ happened: String
+  ) async throws {
+    let report = await scene.server.report
+    try runs.expect(
+      report.persistent.has(before)
+        && report.firstWrong(
+          after: report.log.baseIndex, upTo: before.log.lastIndex.number) == nil
+        && report.commitIndex == report.log.baseIndex && report.lastApplied == report.commitIndex,
+      happened + " Then it started again.", report,
+      reference: "a snapshot, and the entries up to \(before.log.lastIndex)")
+    try runs.expect(
+      happened + " Then it started again.", await scene.server.store, upTo: report.lastApplied)
+    let end = before.log.lastIndex.number + 3
+    await scene.follow(upTo: end, applying: end)
+    try runs.expect(
+      happened + " It started again, and its leader committed all entries up to \(end).",
+      await scene.server.store, upTo: LogIndex(end))
+    // What it saves from now on is there at its next start, too.
+    try await scene.server.save()
+    let again = try await scene.restarted(on: scene.disk()).persistent
+    let isThere = await again.has(scene.persistent)
+    try runs.expect(
+      isThere, happened + " It started again, saved what came, and started once more.",
+      [Fact("S1 has", "term \(again.currentTerm), entries up to \(again.log.lastIndex)")],
+      reference: "what it had saved")
   }
 }
 

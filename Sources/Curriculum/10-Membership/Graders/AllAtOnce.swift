@@ -1,42 +1,15 @@
-internal import Clusters
 internal import Contracts
 internal import Curriculum
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 
 /// 10.10: any number of servers change in one step, for which two lists count together.
 extension MembershipChecks {
-  static var allAtOnce: [Check] {
-    [follows, committedFirst, anotherLeader, bothMajorities, commits, newServer, oldNotes, atOnce]
-      .calling(
-        "goOnWithNewServers()", section: "§6")
-  }
+  @Checks static var allAtOnce: [Check] {
+    Checks.all(calling: "goOnWithNewServers()", section: "§6")
 
-  /// S1 to S3 have “servers 1 2 3 then 4 5 6” from S1, or had it from S2 before S1 led.
-  private static func change(
-    _ runs: CheckRuns, byEarlierLeader isOld: Bool = false, after delay: Int = 3,
-    _ judge: @escaping @Sendable (Scene<State>) async throws -> Void
-  ) throws {
-    let both = Command(servers: [1, 2, 3], then: [4, 5, 6])
-    let log = Log(isOld ? [LogEntry(term: 8, command: both)] : [])
-    let saved = PersistentState(currentTerm: isOld ? 9 : 0, log: log)
-    let followers = Followers([2, 3, 4, 5, 6], saved: [2: saved])
-    try runs.play(State.self, disk: DiskContents(), peers: followers.answering(after: delay)) {
-      scene in
-      if isOld { await scene.follow([both]) }
-      await scene.lead(withVotesOf: [2, 3, 4, 5, 6])
-      await scene.run(until: .milliseconds(300))
-      if !isOld {
-        _ = await scene.looking(at: "propose") { $0.propose(both) }
-        try await scene.server.save()
-      }
-      try await judge(scene)
-    }
-  }
-
-  private static var follows: Check {
     Check("10.10.follows", "When both lists are committed, the new one follows by itself.") {
       runs in
       try change(runs) { scene in
@@ -52,9 +25,7 @@ extension MembershipChecks {
           ], reference: "S4, S5 and S6, once, and S1 leaves")
       }
     }
-  }
 
-  private static var committedFirst: Check {
     Check("10.10.committed-first", "The new list does not follow before both are committed.") {
       runs in
       try change(runs, after: 90) { scene in
@@ -68,10 +39,8 @@ extension MembershipChecks {
           [Fact("S1's log", "has the new list")], reference: "does not have it yet")
       }
     }
-  }
 
-  /// Kills: a leader that finishes only what it has begun itself.
-  private static var anotherLeader: Check {
+    // Kills: a leader that finishes only what it has begun itself.
     Check("10.10.another-leader", "A new leader finishes what the old one has begun.") { runs in
       try change(runs, byEarlierLeader: true) { scene in
         await scene.run(until: .seconds(2))
@@ -83,9 +52,7 @@ extension MembershipChecks {
           reference: "S4, S5 and S6")
       }
     }
-  }
 
-  private static var bothMajorities: Check {
     Check(
       "10.10.both", "While two lists count, everything needs a majority of each.",
       calling: "isMajority(servers)"
@@ -110,35 +77,8 @@ extension MembershipChecks {
         }
       }
     }
-  }
 
-  /// Kills: a server that only the second list has, and that never stands; questions to one list.
-  private static var newServer: Check {
-    Check(
-      "10.10.elects", "A server of either list may stand, and asks the servers of both.",
-      calling: "electionTimeoutElapsed()"
-    ) { runs in
-      for (old, new) in [([2, 3], [1, 4, 5]), ([1, 2, 3], [4, 5])] as [([ServerID], [ServerID])] {
-        try runs.play(
-          State.self, servers: 5, disk: DiskContents(), founders: old, peers: voters()
-        ) { scene in
-          let both = Command(servers: old, then: new)
-          await scene.follow([both], committing: 1)
-          scene.electionTimeout()
-          await scene.wait(until: .milliseconds(100))
-          let report = await scene.server.report
-          try runs.expect(
-            report.role == .leader,
-            "S1 has “\(both)” in its log. Its election timer elapsed, and all would vote for it.",
-            [Fact("it sent to", scene.receiversInOrder), Fact("S1 has", report.told)],
-            reference: "term 10, leader")
-        }
-      }
-    }
-  }
-
-  /// Kills: elections with both lists, and commits with one.
-  private static var commits: Check {
+    // Kills: elections with both lists, and commits with one.
     Check(
       "10.10.commits", "An entry needs a majority of each list, too.",
       calling: "advanceCommitIndex()"
@@ -161,9 +101,30 @@ extension MembershipChecks {
           ], reference: "nothing at first, and then everything")
       }
     }
-  }
 
-  private static var oldNotes: Check {
+    // Kills: a server that only the second list has, and that never stands; questions to one list.
+    Check(
+      "10.10.elects", "A server of either list may stand, and asks the servers of both.",
+      calling: "electionTimeoutElapsed()"
+    ) { runs in
+      for (old, new) in [([2, 3], [1, 4, 5]), ([1, 2, 3], [4, 5])] as [([ServerID], [ServerID])] {
+        try runs.play(
+          State.self, servers: 5, disk: DiskContents(), founders: old, peers: voters()
+        ) { scene in
+          let both = Command(servers: old, then: new)
+          await scene.follow([both], committing: 1)
+          scene.electionTimeout()
+          await scene.wait(until: .milliseconds(100))
+          let report = await scene.server.report
+          try runs.expect(
+            report.role == .leader,
+            "S1 has “\(both)” in its log. Its election timer elapsed, and all would vote for it.",
+            [Fact("it sent to", scene.receiversInOrder), Fact("S1 has", report.told)],
+            reference: "term 10, leader")
+        }
+      }
+    }
+
     Check(
       "10.10.old-notes", "What a server confirmed in an earlier term does not count.",
       calling: "advanceCommitIndex()"
@@ -187,11 +148,31 @@ extension MembershipChecks {
           [Fact("S1 has committed", "up to \(index)")], reference: "up to 4")
       }
     }
-  }
 
-  private static var atOnce: Check {
-    .cluster(
+    Check.cluster(
       of: State.self, MembershipPromise.atOnce, [MembershipScenario.atOnce], servers: 2...6,
       seeds: 6)
+  }
+
+  /// S1 to S3 have “servers 1 2 3 then 4 5 6” from S1, or had it from S2 before S1 led.
+  private static func change(
+    _ runs: CheckRuns, byEarlierLeader isOld: Bool = false, after delay: Int = 3,
+    _ judge: @escaping @Sendable (Scene<State>) async throws -> Void
+  ) throws {
+    let both = Command(servers: [1, 2, 3], then: [4, 5, 6])
+    let log = Log(isOld ? [LogEntry(term: 8, command: both)] : [])
+    let saved = PersistentState(currentTerm: isOld ? 9 : 0, log: log)
+    let followers = Followers([2, 3, 4, 5, 6], saved: [2: saved])
+    try runs.play(State.self, disk: DiskContents(), peers: followers.answering(after: delay)) {
+      scene in
+      if isOld { await scene.follow([both]) }
+      await scene.lead(withVotesOf: [2, 3, 4, 5, 6])
+      await scene.run(until: .milliseconds(300))
+      if !isOld {
+        _ = await scene.looking(at: "propose") { $0.propose(both) }
+        try await scene.server.save()
+      }
+      try await judge(scene)
+    }
   }
 }

@@ -1,28 +1,95 @@
-internal import Clusters
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 
 /// 10.7: a server asks before it opens a new term.
 extension MembershipChecks {
-  static var askingFirst: [Check] {
-    [
-      question,
-      asked(
-        "10.7.majority", "A server would win if a majority would vote for it.",
-        [
-          (3, [2: 5], true), (3, [2: 5, 3: 5], true), (5, [2: 5, 4: 5], true), (5, [2: 5], false),
-          (4, [3: 5], false), (3, [:], false), (1, [:], true), (2, [2: 5], true),
-          (5, [3: 25, 5: 25], true),
-        ], othersAfter: 2),
-      asked(
-        "10.7.at-once", "All peers are asked at once, and the slow ones are not waited for.",
-        [(3, [2: 5, 3: 400], true), (3, [2: 400, 3: 5], true), (5, [2: 450, 4: 5, 5: 5], true)],
-        othersAfter: 300),
-      byItsList, anew, laterTerm,
-    ].calling("wouldWin()", section: "dissertation, §9.6")
+  @Checks static var askingFirst: [Check] {
+    Checks.all(calling: "wouldWin()", section: "dissertation, §9.6")
+
+    Check("10.7.question", "Every peer is asked, with the term and with where the log ends.") {
+      runs in
+      try runs.play(State.self, after: Past.all.filter(\.isMember)) { scene, past in
+        await scene.server.observe(10)
+        scene.simulation.spawn { _ = await scene.server.wouldWin() }
+        await scene.wait(until: .milliseconds(40))
+        let (log, peers) = (await scene.log, past.servers.filter { $0 != 1 })
+        let right = AnyMessage(
+          PreVote(term: 10, candidateID: 1, lastLogIndex: log.lastIndex, lastLogTerm: log.lastTerm))
+        let happened = "S1, in term 10, was to ask whether it would win. No answer has come yet."
+        for sent in scene.network.sendings {
+          try runs.expect(
+            sent.message == right, happened, past.facts + [Fact("it sent", sent.message.told)],
+            reference: right.told)
+        }
+        try runs.expect(
+          Set(scene.receivers) == Set(peers), happened,
+          past.facts + [Fact("it asked", scene.receiversInOrder)], reference: peers.told)
+      }
+    }
+
+    asked(
+      "10.7.majority", "A server would win if a majority would vote for it.",
+      [
+        (3, [2: 5], true), (3, [2: 5, 3: 5], true), (5, [2: 5, 4: 5], true), (5, [2: 5], false),
+        (4, [3: 5], false), (3, [:], false), (1, [:], true), (2, [2: 5], true),
+        (5, [3: 25, 5: 25], true),
+      ], othersAfter: 2)
+
+    asked(
+      "10.7.at-once", "All peers are asked at once, and the slow ones are not waited for.",
+      [(3, [2: 5, 3: 400], true), (3, [2: 400, 3: 5], true), (5, [2: 450, 4: 5, 5: 5], true)],
+      othersAfter: 300)
+
+    // Kills: a server that counts itself although it is not in the list.
+    Check("10.7.list", "The answers are counted by the last list, as votes are.") { runs in
+      for willing in [[], [2], [3, 4]] as [[ServerID]] {
+        try runs.play(State.self, after: Past.all.filter(\.isMember)) { _, peer in
+          .preVote(willing.contains(peer), after: 5)
+        } _: { scene, past in
+          await scene.server.observe(10)
+          let said = await scene.server.wouldWin()
+          let voters = past.servers.filter(([1] + willing).contains)
+          try runs.expect(
+            said == (2 * voters.count > past.servers.count),
+            "Of the servers in S1's last list, \(voters.told) would vote for S1.",
+            past.facts + [Fact("wouldWin()", "\(said)")], reference: "\(!said)")
+        }
+      }
+    }
+
+    Check("10.7.anew", "An answer counts for its own question, and not for the next one.") { runs in
+      let willing = Answers<[ServerID]>()
+      try runs.play(State.self, servers: 5, disk: DiskContents()) { _, peer in
+        .preVote(willing[1]?.contains(peer) == true, after: 5)
+      } _: { scene in
+        for peers in [[2], [3], [4, 5], []] as [[ServerID]] {
+          willing[1] = peers
+          let said = await scene.server.wouldWin()
+          try runs.expect(
+            said == (peers.count == 2),
+            "S1 is one of five, and asks again and again. This time, \(peers.told) said yes.",
+            [Fact("wouldWin()", "\(said)")], reference: "\(!said)")
+        }
+      }
+    }
+
+    // Kills: a server that asks in its old term for ever.
+    Check("10.7.later-term", "A reply from a later term says that this term is over.") { runs in
+      try runs.play(State.self, disk: DiskContents()) { _, _ in
+        .preVote(false, after: 5, term: 12)
+      } _: { scene in
+        scene.simulation.spawn { _ = await scene.server.wouldWin() }
+        await scene.wait(until: .milliseconds(50))
+        let report = await scene.server.report
+        try runs.expect(
+          report.currentTerm == 12 && report.role == .follower,
+          "S1 asked in term 0, and was answered from term 12.", [Fact("S1 has", report.told)],
+          reference: "term 12, follower")
+      }
+    }
   }
 
   /// S1 asks in a cluster of so many servers. Some say yes, after so many milliseconds. Of the
@@ -64,83 +131,6 @@ extension MembershipChecks {
             before == after, happened, [Fact("now S1 has", after.told)],
             reference: "what it had: it has only asked")
         }
-      }
-    }
-  }
-
-  private static var question: Check {
-    Check("10.7.question", "Every peer is asked, with the term and with where the log ends.") {
-      runs in
-      try runs.play(State.self, after: Past.all.filter(\.isMember)) { scene, past in
-        await scene.server.observe(10)
-        scene.simulation.spawn { _ = await scene.server.wouldWin() }
-        await scene.wait(until: .milliseconds(40))
-        let (log, peers) = (await scene.log, past.servers.filter { $0 != 1 })
-        let right = AnyMessage(
-          PreVote(term: 10, candidateID: 1, lastLogIndex: log.lastIndex, lastLogTerm: log.lastTerm))
-        let happened = "S1, in term 10, was to ask whether it would win. No answer has come yet."
-        for sent in scene.network.sendings {
-          try runs.expect(
-            sent.message == right, happened, past.facts + [Fact("it sent", sent.message.told)],
-            reference: right.told)
-        }
-        try runs.expect(
-          Set(scene.receivers) == Set(peers), happened,
-          past.facts + [Fact("it asked", scene.receiversInOrder)], reference: peers.told)
-      }
-    }
-  }
-
-  /// Kills: a server that counts itself although it is not in the list.
-  private static var byItsList: Check {
-    Check("10.7.list", "The answers are counted by the last list, as votes are.") { runs in
-      for willing in [[], [2], [3, 4]] as [[ServerID]] {
-        try runs.play(State.self, after: Past.all.filter(\.isMember)) { _, peer in
-          .preVote(willing.contains(peer), after: 5)
-        } _: { scene, past in
-          await scene.server.observe(10)
-          let said = await scene.server.wouldWin()
-          let voters = past.servers.filter(([1] + willing).contains)
-          try runs.expect(
-            said == (2 * voters.count > past.servers.count),
-            "Of the servers in S1's last list, \(voters.told) would vote for S1.",
-            past.facts + [Fact("wouldWin()", "\(said)")], reference: "\(!said)")
-        }
-      }
-    }
-  }
-
-  private static var anew: Check {
-    Check("10.7.anew", "An answer counts for its own question, and not for the next one.") { runs in
-      let willing = Answers<[ServerID]>()
-      try runs.play(State.self, servers: 5, disk: DiskContents()) { _, peer in
-        .preVote(willing[1]?.contains(peer) == true, after: 5)
-      } _: { scene in
-        for peers in [[2], [3], [4, 5], []] as [[ServerID]] {
-          willing[1] = peers
-          let said = await scene.server.wouldWin()
-          try runs.expect(
-            said == (peers.count == 2),
-            "S1 is one of five, and asks again and again. This time, \(peers.told) said yes.",
-            [Fact("wouldWin()", "\(said)")], reference: "\(!said)")
-        }
-      }
-    }
-  }
-
-  /// Kills: a server that asks in its old term for ever.
-  private static var laterTerm: Check {
-    Check("10.7.later-term", "A reply from a later term says that this term is over.") { runs in
-      try runs.play(State.self, disk: DiskContents()) { _, _ in
-        .preVote(false, after: 5, term: 12)
-      } _: { scene in
-        scene.simulation.spawn { _ = await scene.server.wouldWin() }
-        await scene.wait(until: .milliseconds(50))
-        let report = await scene.server.report
-        try runs.expect(
-          report.currentTerm == 12 && report.role == .follower,
-          "S1 asked in term 0, and was answered from term 12.", [Fact("S1 has", report.told)],
-          reference: "term 12, follower")
       }
     }
   }

@@ -1,26 +1,69 @@
-internal import Clusters
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 
 /// 10.3: when a change of the cluster may begin.
 extension MembershipChecks {
-  static var oneAtATime: [Check] {
-    [
-      changed("10.3.one", "A change adds one server or removes one.", is: true) { new, changes in
-        changes == 1 && !new.isEmpty
-      },
-      changed(
-        "10.3.no-more", "Two servers at once are one too many: there could be two majorities.",
-        is: false
-      ) { _, changes in changes > 1 },
-      changed(
-        "10.3.some", "A cluster never has no servers, and a change changes something.", is: false
-      ) { new, changes in changes == 0 || new.isEmpty },
-      ownTerm, underWay,
-    ].calling("mayChange(to: servers)", section: "dissertation, §4.1")
+  @Checks static var oneAtATime: [Check] {
+    Checks.all(calling: "mayChange(to: servers)", section: "dissertation, §4.1")
+
+    changed("10.3.one", "A change adds one server or removes one.", is: true) { new, changes in
+      changes == 1 && !new.isEmpty
+    }
+    changed(
+      "10.3.no-more", "Two servers at once are one too many: there could be two majorities.",
+      is: false
+    ) { _, changes in changes > 1 }
+    changed(
+      "10.3.some", "A cluster never has no servers, and a change changes something.", is: false
+    ) { new, changes in changes == 0 || new.isEmpty }
+
+    // The mistake that was found in 2015: see the text.
+    Check(
+      "10.3.own-term", "A leader first commits an entry of its own term.",
+      section: "chapter 10, One server at a time"
+    ) { runs in
+      try runs.play(State.self, after: Past.all.filter { $0.servers.contains(1) }) { scene, past in
+        // What it has committed in an earlier term of its own does not help either.
+        for term in 10...11 {
+          await scene.lead(withVotesOf: [2, 3, 4, 5])
+          for new in [past.servers + [6], past.servers.dropLast()] as [[ServerID]] {
+            try await expect(
+              runs, scene, new, false,
+              "S1 leads \(past.servers.told) in term \(term). No entry of this term is committed.")
+          }
+          try await scene.server.save()
+          await scene.confirm(past.servers)
+          try await expect(
+            runs, scene, past.servers + [6], true,
+            "S1 leads \(past.servers.told) in term \(term), and its whole log is committed.")
+        }
+      }
+    }
+
+    Check("10.3.one-by-one", "A change begins when the one before it is committed.") { runs in
+      for (before, after) in [(0, 0), (0, 2), (2, 0), (2, 2)] {
+        try runs.play(State.self, disk: DiskContents()) { scene in
+          await scene.lead([1, 2, 3])
+          await scene.propose(before)
+          _ = await scene.ask(for: [1, 2])
+          await scene.propose(after)
+          try await scene.server.save()
+          let (change, last) = (3 + before, 3 + before + after)
+          for committed in 2...last {
+            await scene.confirm([2], upTo: LogIndex(committed))
+            for new in committed < change ? everyList : [[1, 2, 3]] {
+              try await expect(
+                runs, scene, new, committed >= change,
+                "S1 leads with \(last) entries, of which \(committed) are committed. Entry "
+                  + "\(change) is “servers 1 2”.")
+            }
+          }
+        }
+      }
+    }
   }
 
   private static func expect(
@@ -55,55 +98,6 @@ extension MembershipChecks {
           try await ask("Then it took a snapshot.")
           await scene.propose(2)
           try await ask("Two commands of clients are under way.")
-        }
-      }
-    }
-  }
-
-  /// The mistake that was found in 2015: see the text.
-  private static var ownTerm: Check {
-    Check(
-      "10.3.own-term", "A leader first commits an entry of its own term.",
-      section: "chapter 10, One server at a time"
-    ) { runs in
-      try runs.play(State.self, after: Past.all.filter { $0.servers.contains(1) }) { scene, past in
-        // What it has committed in an earlier term of its own does not help either.
-        for term in 10...11 {
-          await scene.lead(withVotesOf: [2, 3, 4, 5])
-          for new in [past.servers + [6], past.servers.dropLast()] as [[ServerID]] {
-            try await expect(
-              runs, scene, new, false,
-              "S1 leads \(past.servers.told) in term \(term). No entry of this term is committed.")
-          }
-          try await scene.server.save()
-          await scene.confirm(past.servers)
-          try await expect(
-            runs, scene, past.servers + [6], true,
-            "S1 leads \(past.servers.told) in term \(term), and its whole log is committed.")
-        }
-      }
-    }
-  }
-
-  private static var underWay: Check {
-    Check("10.3.one-by-one", "A change begins when the one before it is committed.") { runs in
-      for (before, after) in [(0, 0), (0, 2), (2, 0), (2, 2)] {
-        try runs.play(State.self, disk: DiskContents()) { scene in
-          await scene.lead([1, 2, 3])
-          await scene.propose(before)
-          _ = await scene.ask(for: [1, 2])
-          await scene.propose(after)
-          try await scene.server.save()
-          let (change, last) = (3 + before, 3 + before + after)
-          for committed in 2...last {
-            await scene.confirm([2], upTo: LogIndex(committed))
-            for new in committed < change ? everyList : [[1, 2, 3]] {
-              try await expect(
-                runs, scene, new, committed >= change,
-                "S1 leads with \(last) entries, of which \(committed) are committed. Entry "
-                  + "\(change) is “servers 1 2”.")
-            }
-          }
         }
       }
     }

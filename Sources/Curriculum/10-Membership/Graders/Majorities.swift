@@ -1,30 +1,77 @@
-internal import Clusters
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 
 /// 10.2: who counts, in elections and for commits.
 extension MembershipChecks {
-  static var majorities: [Check] {
-    [
-      counted("10.2.more-than-half", "A majority is more than half of the servers.") { $0 },
-      counted("10.2.strangers", "Only servers of the cluster count, whoever else says yes.") { _ in
-        [1, 2, 3, 4, 5, 6]
-      },
-      committed(
-        "10.2.commits", "An entry is committed when a majority of the servers has it.",
-        lists.filter { $0.contains(1) }),
-      committed(
-        "10.2.removed", "A leader that the last entry has removed does not count itself.",
-        lists.filter { !$0.contains(1) }),
-      committed(
-        "10.2.newcomer", "A server that only gets the log does not count.", lists, others: [7, 8]),
-      committed(
-        "10.2.own-disk", "The leader counts itself for what its own disk has.", lists, unsaved: 3),
-      ownTerm, neverBack,
-    ].calling("advanceCommitIndex()", section: "dissertation, §4.1")
+  @Checks static var majorities: [Check] {
+    Checks.all(calling: "advanceCommitIndex()", section: "dissertation, §4.1")
+
+    counted("10.2.more-than-half", "A majority is more than half of the servers.") { $0 }
+    counted("10.2.strangers", "Only servers of the cluster count, whoever else says yes.") { _ in
+      [1, 2, 3, 4, 5, 6]
+    }
+    committed(
+      "10.2.commits", "An entry is committed when a majority of the servers has it.",
+      lists.filter { $0.contains(1) })
+    committed(
+      "10.2.removed", "A leader that the last entry has removed does not count itself.",
+      lists.filter { !$0.contains(1) })
+    committed(
+      "10.2.newcomer", "A server that only gets the log does not count.", lists, others: [7, 8])
+    committed(
+      "10.2.own-disk", "The leader counts itself for what its own disk has.", lists, unsaved: 3)
+
+    // Kills: entries of an earlier term that are committed because a majority has them.
+    Check(
+      "10.2.own-term", "Only a leader counts, and only for an entry of its own term.",
+      section: "§5.4.2"
+    ) { runs in
+      try runs.play(State.self, disk: DiskContents()) { scene in
+        await scene.follow(["put x 1", "put x 2"])
+        await scene.lead()
+        try await scene.server.save()
+        await scene.confirm([2, 3], upTo: 2)
+        let early = await scene.server.report.commitIndex
+        await scene.confirm([2])
+        let late = await scene.server.report
+        try runs.expect(
+          early == 0 && late.commitIndex == late.log.lastIndex,
+          "S1 leads. All have two entries of earlier terms. Later, S2 has S1's first entry, too.",
+          [
+            Fact("at first, S1 had committed", "up to \(early)"),
+            Fact("later", "up to \(late.commitIndex)"),
+          ], reference: "nothing at first, and later everything")
+        await scene.propose(1)
+        await scene.confirm([2])
+        await scene.followS3(after: 3)
+        try await scene.server.save()
+        let last = await scene.server.report.commitIndex
+        try runs.expect(
+          last == 3,
+          "S2 had confirmed S1's entry 4. Then S3 led, and S1 saved another entry in its place.",
+          [Fact("S1 has committed", "up to \(last)")], reference: "up to 3")
+      }
+    }
+
+    Check(
+      "10.2.never-back", "What is committed stays so, also if the next list's majority has less.",
+      preparing: { try $0.play(State.self) { _ = await $0.server.mayChange(to: [1, 3]) } },
+      { runs in
+        try runs.play(State.self, disk: DiskContents()) { scene in
+          await scene.lead([1, 2, 3])
+          await scene.propose(4)
+          try await scene.server.save()
+          await scene.confirm([2])
+          _ = await scene.ask(for: [1, 3])
+          let index = await scene.server.report.commitIndex
+          try runs.expect(
+            index == 6, "S1 and S2 had six entries, and S3 had two. S1 led, and removed S2.",
+            [Fact("S1 has committed", "up to \(index)")], reference: "up to 6")
+        }
+      })
   }
 
   /// Clusters of every size, with S1 and without it.
@@ -109,58 +156,5 @@ extension MembershipChecks {
         }
       }
     }
-  }
-
-  /// Kills: entries of an earlier term that are committed because a majority has them.
-  private static var ownTerm: Check {
-    Check(
-      "10.2.own-term", "Only a leader counts, and only for an entry of its own term.",
-      section: "§5.4.2"
-    ) { runs in
-      try runs.play(State.self, disk: DiskContents()) { scene in
-        await scene.follow(["put x 1", "put x 2"])
-        await scene.lead()
-        try await scene.server.save()
-        await scene.confirm([2, 3], upTo: 2)
-        let early = await scene.server.report.commitIndex
-        await scene.confirm([2])
-        let late = await scene.server.report
-        try runs.expect(
-          early == 0 && late.commitIndex == late.log.lastIndex,
-          "S1 leads. All have two entries of earlier terms. Later, S2 has S1's first entry, too.",
-          [
-            Fact("at first, S1 had committed", "up to \(early)"),
-            Fact("later", "up to \(late.commitIndex)"),
-          ], reference: "nothing at first, and later everything")
-        await scene.propose(1)
-        await scene.confirm([2])
-        await scene.followS3(after: 3)
-        try await scene.server.save()
-        let last = await scene.server.report.commitIndex
-        try runs.expect(
-          last == 3,
-          "S2 had confirmed S1's entry 4. Then S3 led, and S1 saved another entry in its place.",
-          [Fact("S1 has committed", "up to \(last)")], reference: "up to 3")
-      }
-    }
-  }
-
-  private static var neverBack: Check {
-    Check(
-      "10.2.never-back", "What is committed stays so, also if the next list's majority has less.",
-      preparing: { try $0.play(State.self) { _ = await $0.server.mayChange(to: [1, 3]) } },
-      { runs in
-        try runs.play(State.self, disk: DiskContents()) { scene in
-          await scene.lead([1, 2, 3])
-          await scene.propose(4)
-          try await scene.server.save()
-          await scene.confirm([2])
-          _ = await scene.ask(for: [1, 3])
-          let index = await scene.server.report.commitIndex
-          try runs.expect(
-            index == 6, "S1 and S2 had six entries, and S3 had two. S1 led, and removed S2.",
-            [Fact("S1 has committed", "up to \(index)")], reference: "up to 6")
-        }
-      })
   }
 }

@@ -1,37 +1,14 @@
-internal import Clusters
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 
 /// 10.4: what a newcomer needs before it joins.
 extension MembershipChecks {
-  static var newcomers: [Check] {
-    [catchesUp, byNow, another, backAgain, underLoad]
-      .calling("teach(newcomer)", section: "dissertation, §4.2.1")
-  }
+  @Checks static var newcomers: [Check] {
+    Checks.all(calling: "teach(newcomer)", section: "dissertation, §4.2.1")
 
-  /// Asks S1 again and again to take in the last of these servers, whose disk is empty.
-  private static func expectJoining(
-    _ runs: CheckRuns, _ scene: Scene<State>, _ servers: [ServerID], _ followers: Followers,
-    _ happened: String
-  ) async throws {
-    let (new, committed) = (servers[servers.count - 1], await scene.server.report.commitIndex)
-    // Long enough for a leader that goes back through its log one entry at a time.
-    let end = scene.simulation.now + .milliseconds(60 * committed.number + 2_000)
-    let isTaken = await scene.ask(for: servers, until: end)
-    let has = followers.log(of: new).lastIndex
-    try runs.expect(
-      isTaken && has >= committed,
-      happened + " S1 was asked again and again to take in \(new), whose disk was empty.",
-      [
-        Fact("S1 had committed", "up to \(committed)"), Fact("\(new) got", "entries up to \(has)"),
-        Fact("S1", isTaken ? "took it in" : "refused every time"),
-      ], reference: "takes it in when it has what is committed")
-  }
-
-  private static var catchesUp: Check {
     Check("10.4.catches-up", "A newcomer gets the log, and then it may join.") { runs in
       for (count, isCut) in [(0, false), (50, false), (1_200, false), (50, true)] {
         let followers = Followers([2, 3, 4])
@@ -46,10 +23,8 @@ extension MembershipChecks {
         }
       }
     }
-  }
 
-  /// Kills: a goal that is set once; a leader whose patience ends.
-  private static var byNow: Check {
+    // Kills: a goal that is set once; a leader whose patience ends.
     Check("10.4.waits", "A newcomer does not join while it lacks what is committed by now.") {
       runs in
       try runs.play(State.self, disk: DiskContents(), peers: Followers([2, 3]).answering()) {
@@ -72,10 +47,8 @@ extension MembershipChecks {
         }
       }
     }
-  }
 
-  /// Kills: a leader that teaches the first newcomer for ever.
-  private static var another: Check {
+    // Kills: a leader that teaches the first newcomer for ever.
     Check("10.4.another", "Another newcomer can take the place of one that is given up.") { runs in
       let followers = Followers([2, 3, 5])
       try runs.play(State.self, disk: DiskContents(), peers: followers.answering()) { scene in
@@ -89,10 +62,8 @@ extension MembershipChecks {
         try await expectJoining(runs, scene, [1, 2, 3, 5], followers, happened)
       }
     }
-  }
 
-  /// Kills: what the leader knew of a server when it was there before.
-  private static var backAgain: Check {
+    // Kills: what the leader knew of a server when it was there before.
     Check("10.4.back-again", "A server that comes back has to catch up like any other.") { runs in
       let followers = Followers([2, 3, 4])
       try runs.play(State.self, disk: DiskContents(), peers: followers.answering()) { scene in
@@ -108,10 +79,8 @@ extension MembershipChecks {
           "S4 once confirmed 11 entries to S1. Another leader removed S4, and now S1 leads again.")
       }
     }
-  }
 
-  /// Kills: a newcomer that must have everything at every moment.
-  private static var underLoad: Check {
+    // Kills: a newcomer that must have everything at every moment.
     Check("10.4.under-load", "A newcomer may join although new entries come all the time.") {
       runs in
       try runs.play(State.self, disk: DiskContents(), peers: Followers([2, 3, 4]).answering()) {
@@ -137,5 +106,24 @@ extension MembershipChecks {
           [Fact("teach(S4)", "false")], reference: "true")
       }
     }
+  }
+
+  /// Asks S1 again and again to take in the last of these servers, whose disk is empty.
+  private static func expectJoining(
+    _ runs: CheckRuns, _ scene: Scene<State>, _ servers: [ServerID], _ followers: Followers,
+    _ happened: String
+  ) async throws {
+    let (new, committed) = (servers[servers.count - 1], await scene.server.report.commitIndex)
+    // Long enough for a leader that goes back through its log one entry at a time.
+    let end = scene.simulation.now + .milliseconds(60 * committed.number + 2_000)
+    let isTaken = await scene.ask(for: servers, until: end)
+    let has = followers.log(of: new).lastIndex
+    try runs.expect(
+      isTaken && has >= committed,
+      happened + " S1 was asked again and again to take in \(new), whose disk was empty.",
+      [
+        Fact("S1 had committed", "up to \(committed)"), Fact("\(new) got", "entries up to \(has)"),
+        Fact("S1", isTaken ? "took it in" : "refused every time"),
+      ], reference: "takes it in when it has what is committed")
   }
 }

@@ -1,8 +1,7 @@
-internal import Clusters
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 
 /// 10.6: a server says whether it would vote for another one.
@@ -28,20 +27,68 @@ extension MembershipChecks {
     }
   }
 
-  static var wouldYouVote: [Check] {
-    [
-      onlyAQuestion,
-      answered("10.6.yes", "A server that hears no leader would vote for one with a good log."),
-      answered("10.6.log", "A candidate that lacks entries would not get the vote."),
-      answered("10.6.term", "A candidate of an earlier term would not get the vote."),
-      answered(
-        "10.6.leader", "A server that hears a leader, or leads, would vote for nobody.",
-        [.follows, .leads]),
-      answered(
-        "10.6.anybody", "Who is in the own list does not matter for a vote: lists may be old.",
-        section: "dissertation, §4.1"),
-      deaf,
-    ].calling("receive(request)", section: "dissertation, §9.6")
+  @Checks static var wouldYouVote: [Check] {
+    Checks.all(calling: "receive(request)", section: "dissertation, §9.6")
+
+    // Kills: a vote, a later term, or a timer that starts anew.
+    Check("10.6.changes-nothing", "It is only a question: whatever the answer, nothing changes.") {
+      runs in
+      for standing in Standing.allCases {
+        for term in [2, 10, 15] as [Term] {
+          try runs.play(State.self) { scene in
+            await scene.follow(["put x 1", "put x 2"])
+            await scene.begin(as: standing)
+            let before = await scene.server.report
+            _ = (scene.timers.election.take(), scene.timers.heartbeat.take())
+            await scene.hear(PreVote(term: term, candidateID: 3, lastLogIndex: 9, lastLogTerm: 9))
+            let after = await scene.server.report
+            let happened =
+              "S1 \(standing.rawValue). S3, in term \(term), asked whether it would get S1's vote."
+            try runs.expect(
+              before == after, happened,
+              [Fact("S1 had", before.told), Fact("now it has", after.told)],
+              reference: "what it had")
+            let timer = scene.timers.election.take() ?? scene.timers.heartbeat.take()
+            try runs.expect(
+              timer == nil, happened, [Fact("S1's timer was", timer.map { "\($0)" } ?? "")],
+              reference: "left alone")
+          }
+        }
+      }
+    }
+
+    answered("10.6.yes", "A server that hears no leader would vote for one with a good log.")
+    answered("10.6.log", "A candidate that lacks entries would not get the vote.")
+    answered("10.6.term", "A candidate of an earlier term would not get the vote.")
+    answered(
+      "10.6.leader", "A server that hears a leader, or leads, would vote for nobody.",
+      [.follows, .leads])
+    answered(
+      "10.6.anybody", "Who is in the own list does not matter for a vote: lists may be old.",
+      section: "dissertation, §4.1")
+
+    // Kills: a leader that steps down for whoever comes with a later term.
+    Check(
+      "10.6.undisturbed", "While a leader is heard, a candidate's later term changes nothing.",
+      section: "dissertation, §4.2.3", calling: "hearsLeader()"
+    ) { runs in
+      for leads in [true, false] {
+        try runs.play(State.self) { scene in
+          await scene.follow(["put x 1"])
+          if leads { await scene.lead() }
+          let before = await scene.server.report
+          let reply = await scene.hear(
+            RequestVote(term: 40, candidateID: 3, lastLogIndex: 90, lastLogTerm: 30))
+          let after = await scene.server.report
+          try runs.expect(
+            reply?.voteGranted == false && before == after,
+            "S1 \(leads ? "leads" : "hears S2, which leads"). S3 stood in term 40. Perhaps it was "
+              + "removed, and does not know.",
+            [Fact("now S1 has", after.told)],
+            reference: "term \(before.currentTerm), \(before.role.rawValue)")
+        }
+      }
+    }
   }
 
   /// Questions of S3 from an earlier, the same and a later term, with worse and better logs.
@@ -96,60 +143,6 @@ extension MembershipChecks {
                 Fact("S1 replied", "\(reply.voteGranted), term \(reply.term)"),
               ], reference: "\(right), term \(own.currentTerm)")
           }
-        }
-      }
-    }
-  }
-
-  /// Kills: a vote, a later term, or a timer that starts anew.
-  private static var onlyAQuestion: Check {
-    Check("10.6.changes-nothing", "It is only a question: whatever the answer, nothing changes.") {
-      runs in
-      for standing in Standing.allCases {
-        for term in [2, 10, 15] as [Term] {
-          try runs.play(State.self) { scene in
-            await scene.follow(["put x 1", "put x 2"])
-            await scene.begin(as: standing)
-            let before = await scene.server.report
-            _ = (scene.timers.election.take(), scene.timers.heartbeat.take())
-            await scene.hear(PreVote(term: term, candidateID: 3, lastLogIndex: 9, lastLogTerm: 9))
-            let after = await scene.server.report
-            let happened =
-              "S1 \(standing.rawValue). S3, in term \(term), asked whether it would get S1's vote."
-            try runs.expect(
-              before == after, happened,
-              [Fact("S1 had", before.told), Fact("now it has", after.told)],
-              reference: "what it had")
-            let timer = scene.timers.election.take() ?? scene.timers.heartbeat.take()
-            try runs.expect(
-              timer == nil, happened, [Fact("S1's timer was", timer.map { "\($0)" } ?? "")],
-              reference: "left alone")
-          }
-        }
-      }
-    }
-  }
-
-  /// Kills: a leader that steps down for whoever comes with a later term.
-  private static var deaf: Check {
-    Check(
-      "10.6.undisturbed", "While a leader is heard, a candidate's later term changes nothing.",
-      section: "dissertation, §4.2.3", calling: "hearsLeader()"
-    ) { runs in
-      for leads in [true, false] {
-        try runs.play(State.self) { scene in
-          await scene.follow(["put x 1"])
-          if leads { await scene.lead() }
-          let before = await scene.server.report
-          let reply = await scene.hear(
-            RequestVote(term: 40, candidateID: 3, lastLogIndex: 90, lastLogTerm: 30))
-          let after = await scene.server.report
-          try runs.expect(
-            reply?.voteGranted == false && before == after,
-            "S1 \(leads ? "leads" : "hears S2, which leads"). S3 stood in term 40. Perhaps it was "
-              + "removed, and does not know.",
-            [Fact("now S1 has", after.told)],
-            reference: "term \(before.currentTerm), \(before.role.rawValue)")
         }
       }
     }

@@ -1,22 +1,19 @@
-internal import Clusters
 internal import Contracts
 internal import Curriculum
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 
 /// 10.9: clusters whose servers are replaced while clients write.
 extension MembershipChecks {
-  static var cluster: [Check] {
-    [
-      check(.agrees, [.none], servers: 1...5, seeds: 2),
-      check(.changes, [.replaced], servers: 2...6, seeds: 3),
-      check(.undisturbed, [.removedServer], servers: 3...5, seeds: 3),
-      check(.elects, [.partlyCut], servers: 4...5, seeds: 6),
-      check(.safe, [.run2015], servers: 5...5, seeds: 4),
-      check(.safe, [.random], servers: 2...6, seeds: 8),
-    ]
+  @Checks static var cluster: [Check] {
+    check(.agrees, [.none], servers: 1...5, seeds: 2)
+    check(.changes, [.replaced], servers: 2...6, seeds: 3)
+    check(.undisturbed, [.removedServer], servers: 3...5, seeds: 3)
+    check(.elects, [.partlyCut], servers: 4...5, seeds: 6)
+    check(.safe, [.run2015], servers: 5...5, seeds: 4)
+    check(.safe, [.random], servers: 2...6, seeds: 8)
   }
 
   static func moreRuns(_ runs: Int) -> [Check] {

@@ -1,35 +1,14 @@
-internal import Clusters
 internal import Contracts
-internal import Grading
+internal import Lab
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 internal import Simulator
 
 /// 10.8: what a server does when its election timer elapses.
 extension MembershipChecks {
-  static var whenTheTimerElapses: [Check] {
-    [
-      stands, again, stays, forgets, heard, once, outsiders,
-      led(
-        "10.8.steps-down", "A leader that no majority answers any more steps down.",
-        leads: false),
-      led(
-        "10.8.leads-on", "A leader that a majority answers goes on leading.",
-        leads: true),
-    ].calling("electionTimeoutElapsed()", section: "dissertation, §9.6")
-  }
+  @Checks static var whenTheTimerElapses: [Check] {
+    Checks.all(calling: "electionTimeoutElapsed()", section: "dissertation, §9.6")
 
-  /// All peers answer after so many milliseconds: whether they would vote, and then with a vote.
-  static func voters(
-    _ isYes: Bool = true, after delay: Int = 3, votesAfter late: Int = 3
-  ) -> ScriptedPeers.Script {
-    { message, _ in
-      message.base is PreVote
-        ? .preVote(isYes, after: delay) : .vote(granted: isYes, after: .milliseconds(late))
-    }
-  }
-
-  private static var stands: Check {
     Check("10.8.stands", "A server that would win stands in the next term.") { runs in
       for servers in 1...5 {
         try runs.play(State.self, servers: servers, disk: DiskContents(), peers: voters()) {
@@ -44,10 +23,8 @@ extension MembershipChecks {
         }
       }
     }
-  }
 
-  /// Kills: a candidate that takes itself for somebody who hears a leader.
-  private static var again: Check {
+    // Kills: a candidate that takes itself for somebody who hears a leader.
     Check("10.8.again", "A candidate that has not won asks again, and stands again.") { runs in
       let hasTime = Answers<Bool>()
       try runs.play(State.self, disk: DiskContents()) { message, _ in
@@ -66,10 +43,8 @@ extension MembershipChecks {
           [Fact("S1 has", report.told)], reference: "term 2, leader")
       }
     }
-  }
 
-  /// Kills: a term that rises while a server cannot win; a timer that is not started again.
-  private static var stays: Check {
+    // Kills: a term that rises while a server cannot win; a timer that is not started again.
     Check("10.8.stays", "A server that would not win opens no new term, and tries again later.") {
       runs in
       try runs.play(State.self, disk: DiskContents(), peers: voters(false)) { scene in
@@ -98,10 +73,8 @@ extension MembershipChecks {
           [Fact("S1 has", report.told)], reference: "term 2")
       }
     }
-  }
 
-  /// Kills: a server that waits for a leader for ever.
-  private static var forgets: Check {
+    // Kills: a server that waits for a leader for ever.
     Check("10.8.forgets", "A server whose timer has elapsed hears no leader any more.") { runs in
       let pasts = Past.all.filter { $0.servers != [1] }
       try runs.play(State.self, after: pasts, peers: voters(false)) { scene, past in
@@ -121,9 +94,7 @@ extension MembershipChecks {
           ], reference: "yes, both times")
       }
     }
-  }
 
-  private static var heard: Check {
     Check(
       "10.8.heard", "If a leader is heard while a server asks, or a term begins, it does not stand."
     ) { runs in
@@ -151,10 +122,8 @@ extension MembershipChecks {
             + "they said yes.", [Fact("S1 has", report.told)], reference: "term 9, follower")
       }
     }
-  }
 
-  /// Kills: a leader that opens another term when a late yes arrives.
-  private static var once: Check {
+    // Kills: a leader that opens another term when a late yes arrives.
     Check("10.8.once", "A server that leads by now does not stand for an answer that is late.") {
       runs in
       for votes in [10, 20, 30] {
@@ -180,9 +149,7 @@ extension MembershipChecks {
         }
       }
     }
-  }
 
-  private static var outsiders: Check {
     Check(
       "10.8.members", "Only members stand, and one that is removed may until that is committed.",
       section: "dissertation, §4.2.2"
@@ -196,6 +163,23 @@ extension MembershipChecks {
           past.facts + [Fact("S1", hasStood ? "stood" : "did not stand")],
           reference: past.isMember ? "stands" : "does not stand")
       }
+    }
+
+    led(
+      "10.8.steps-down", "A leader that no majority answers any more steps down.",
+      leads: false)
+    led(
+      "10.8.leads-on", "A leader that a majority answers goes on leading.",
+      leads: true)
+  }
+
+  /// All peers answer after so many milliseconds: whether they would vote, and then with a vote.
+  static func voters(
+    _ isYes: Bool = true, after delay: Int = 3, votesAfter late: Int = 3
+  ) -> ScriptedPeers.Script {
+    { message, _ in
+      message.base is PreVote
+        ? .preVote(isYes, after: delay) : .vote(granted: isYes, after: .milliseconds(late))
     }
   }
 

@@ -1,4 +1,4 @@
-internal import Grading
+internal import Lab
 
 /// A word, a literal or a whole operator: tokens, with the signs that stand together joined.
 struct Piece: Hashable, Sendable {

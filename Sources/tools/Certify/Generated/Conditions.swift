@@ -1,4 +1,4 @@
-internal import Grading
+internal import Lab
 
 /// The conditions of an `if`, a `guard` or a `while`.
 struct Conditions: Sendable {

@@ -1,4 +1,4 @@
-internal import Grading
+internal import Lab
 
 /// The generated mutants that are right, each with the reason: no call can tell them from the
 /// solution.

@@ -1,5 +1,5 @@
 internal import Commands
-internal import Grading
+internal import Lab
 
 /// A solution with one small change that an operator makes, which some check ought to refuse.
 struct GeneratedMutant: Sendable {

@@ -1,5 +1,5 @@
 internal import Commands
-internal import Grading
+internal import Lab
 
 /// What came of grading a generated mutant.
 enum GeneratedOutcome: Hashable, Sendable {

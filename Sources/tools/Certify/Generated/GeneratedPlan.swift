@@ -1,5 +1,5 @@
 internal import Commands
-internal import Grading
+internal import Lab
 
 /// Which generated mutants are to be graded, and what is known of them.
 struct GeneratedPlan {

@@ -1,4 +1,4 @@
-internal import Grading
+internal import Lab
 
 /// What is left out, or asked too early.
 extension MutationOperator {

@@ -1,4 +1,4 @@
-internal import Grading
+internal import Lab
 
 /// A kind of mistake that people make anywhere, and all places of a body where it can be made.
 struct MutationOperator: Sendable {

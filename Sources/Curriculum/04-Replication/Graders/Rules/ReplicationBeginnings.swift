@@ -1,6 +1,5 @@
-internal import Clusters
 internal import Raft
-package import RaftGrading
+package import RaftLab
 
 // MARK: - Pasts of small clusters
 

@@ -1,7 +1,6 @@
-internal import Clusters
-internal import Grading
+internal import Lab
 internal import Raft
-package import RaftGrading
+package import RaftLab
 internal import Simulator
 
 extension ReplicationClauses {
@@ -25,7 +24,7 @@ extension ReplicationClauses {
   /// What another call than `advanceCommitIndex()` commits.
   ///
   /// - Parameter id: the rule that it commits at all.
-  @ClauseBuilder<Got>
+  @ListBuilder<Clause<Got>>
   static func committing<Got>(_ id: String, _ sentence: String) -> [Clause<Got>] {
 
     Clause(id, "§5.3", sentence)
@@ -36,7 +35,7 @@ extension ReplicationClauses {
     exactly()
   }
 
-  @ClauseBuilder<Got> private static func tooMuch<Got>() -> [Clause<Got>] {
+  @ListBuilder<Clause<Got>> private static func tooMuch<Got>() -> [Clause<Got>] {
 
     Clause("4.6.never-falls", "§5.3", "commitIndex never falls.")
       .ifThen { $0.has.commitIndex < $0.had.commitIndex }
@@ -74,7 +73,7 @@ extension ReplicationClauses {
     }
   }
 
-  @ClauseBuilder<Got> private static func exactly<Got>() -> [Clause<Got>] {
+  @ListBuilder<Clause<Got>> private static func exactly<Got>() -> [Clause<Got>] {
 
     Clause("4.6.majority", majority.rule.section, majority.rule.sentence)
       .when { $0.has.role == .leader }
@@ -86,7 +85,7 @@ extension ReplicationClauses {
 
   // MARK: - 4.7 Applying
 
-  @ClauseBuilder<Got>
+  @ListBuilder<Clause<Got>>
   static func applying<Got>(_ id: String, _ sentence: String) -> [Clause<Got>] {
 
     Clause(

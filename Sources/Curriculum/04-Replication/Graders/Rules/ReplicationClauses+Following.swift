@@ -1,6 +1,6 @@
-internal import Clusters
+internal import Lab
 package import Raft
-package import RaftGrading
+package import RaftLab
 internal import Simulator
 
 extension ReplicationClauses {

@@ -1,8 +1,8 @@
-internal import Clusters
 internal import Contracts
 internal import Curriculum03
+internal import Lab
 package import Raft
-package import RaftGrading
+package import RaftLab
 internal import Simulator
 
 extension ReplicationClauses {

@@ -1,7 +1,8 @@
 internal import Contracts
 internal import Curriculum03
+internal import Lab
 package import Raft
-package import RaftGrading
+package import RaftLab
 internal import Simulator
 
 /// Raft's rules of the log (§5.3, §5.4), as a server is asked about them.
@@ -12,7 +13,7 @@ package enum ReplicationClauses {
     .map { $0.told(\.comparison) }
 
   /// Which of two logs is more up to date, in whatever way the server says it.
-  @ClauseBuilder<Got>
+  @ListBuilder<Clause<Got>>
   private static func upToDate<Got>(
     _ answer: Field<Got, Bool>, to request: @escaping @Sendable (Turn<Got>) -> RequestVote
   ) -> [Clause<Got>] {

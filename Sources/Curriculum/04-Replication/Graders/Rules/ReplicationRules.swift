@@ -1,8 +1,7 @@
-internal import Clusters
 package import Contracts
 internal import Curriculum03
 package import Raft
-package import RaftGrading
+package import RaftLab
 package import Simulator
 
 /// The rules of chapter 4: 4.1 to 4.7.
@@ -39,7 +38,7 @@ package enum ReplicationRules<Server: ReplicationChapter>: RuleChapter {
   package static func search(_ situations: inout Situations<Server>) {
     var search = ReplicationSearch(situations)
     for starts in Start.withLogs {
-      for (place, start) in starts.enumerated() { search.go(from: start, at: place) }
+      for (offset, start) in starts.enumerated() { search.go(from: start, at: offset) }
     }
     situations = search.situations
   }
@@ -89,7 +88,7 @@ package enum ReplicationRules<Server: ReplicationChapter>: RuleChapter {
   /// A message of a present leader, or of one that could be elected now or in the next term.
   private static func message(
     from peer: Int, in term: Term, _ history: History, drawn generator: inout SeededGenerator
-  ) -> RaftGrading.Message? {
+  ) -> LeaderSends? {
     var term = Bool.random(using: &generator) ? term : term.next
     var with = history.cluster
     if let past = with.reigns.keys.sorted().randomElement(using: &generator),
@@ -103,8 +102,8 @@ package enum ReplicationRules<Server: ReplicationChapter>: RuleChapter {
       with.propose(fresh, in: term), let last = with.reigns[term]?.log.lastIndex.number
     else { return nil }
     let previous = Int.random(in: 0...last, using: &generator)
-    let commits: [RaftGrading.Message.Commit] = [.nothing, .known, .all]
-    return RaftGrading.Message(
+    let commits: [LeaderSends.Commit] = [.nothing, .known, .all]
+    return LeaderSends(
       leader: leader, term: term, fresh: fresh, previous: LogIndex(previous),
       count: Int.random(in: 0...last - previous, using: &generator),
       commit: commits.randomElement(using: &generator) ?? .known)

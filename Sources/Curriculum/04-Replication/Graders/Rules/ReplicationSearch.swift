@@ -1,11 +1,10 @@
-internal import Clusters
 internal import Contracts
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 
 /// Finds what can happen to a server of chapter 4, by short ways into each kind of situation.
 struct ReplicationSearch<Server: ReplicationChapter> {
-  typealias Situation = Situations<Server>.Situation
+  typealias Situation = Situations<Server>.Reached
 
   /// What makes two calls the same for a check: it does not matter which server leads or asks, and
   /// of terms only which is later.
@@ -174,11 +173,11 @@ extension ReplicationSearch {
         guard with.elect(peers[leader], in: term, asking: peers), with.propose(fresh, in: term),
           let log = with.reigns[term]?.log
         else { return [] }
-        let whole = RaftGrading.Message(
+        let whole = LeaderSends(
           leader: leader, term: term, fresh: fresh, count: log.lastIndex.number, commit: .all)
         if committing { return [whole] }
         // Commits that were known before are tried only in messages without new commands.
-        let commits: [RaftGrading.Message.Commit] =
+        let commits: [LeaderSends.Commit] =
           fresh == 0 ? [.nothing, .known, .all] : [.nothing, .all]
         return parts(of: log).flatMap { previous, count in
           commits.map { commit in

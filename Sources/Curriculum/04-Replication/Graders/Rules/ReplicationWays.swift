@@ -1,7 +1,6 @@
-internal import Clusters
 internal import Contracts
 internal import Raft
-internal import RaftGrading
+internal import RaftLab
 
 // Paths into situations, for the rules of each step of chapter 4.
 
@@ -16,7 +15,7 @@ extension ReplicationSearch {
     for leader in peers.indices.prefix(2) {
       for count in [1, 3] {
         ways.append([
-          RaftGrading.Message(leader: leader, term: term.next, fresh: 1, count: count, commit: .all)
+          LeaderSends(leader: leader, term: term.next, fresh: 1, count: count, commit: .all)
         ])
       }
     }
@@ -24,7 +23,7 @@ extension ReplicationSearch {
       let leader = peers.firstIndex(of: reign.leader)
     {
       ways.append([
-        RaftGrading.Message(
+        LeaderSends(
           leader: leader, term: term, count: reign.log.lastIndex.number, commit: .all)
       ])
     }
@@ -62,7 +61,7 @@ extension ReplicationSearch {
     let peers = Array(leader.history.peers.indices)
     guard situations.step == 3, let first = peers.first, let last = peers.last else { return [] }
     let later = leader.report.currentTerm.next
-    let message = RaftGrading.Message(
+    let message = LeaderSends(
       leader: last, term: later, fresh: 1, count: 1, commit: .nothing)
     let ways: [[any Event]] = [
       [], exchange(first, times: 2), [Propose()] + exchange(first),

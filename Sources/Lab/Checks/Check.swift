@@ -1,0 +1,103 @@
+package import Simulator
+
+/// One rule of a step, and the runs that tell whether the learner's code keeps it.
+public struct Check: Sendable {
+  public private(set) var rule: Rule
+  /// The call that is judged, as a learner would write it: shown when the call does not return.
+  private(set) var call: String
+  /// Calls the rules of later steps that this check needs, to see whether they are written and
+  /// return.
+  package let preparation: (@Sendable (CheckRuns) throws -> Void)?
+  private let body: @Sendable (CheckRuns) throws -> String?
+
+  /// `body` throws a `Finding` when the rule is broken. Any other error comes from the learner's
+  /// code. What `Checks.all` says for a whole list need not be said here.
+  ///
+  /// - Parameter preparation: calls the rules of later steps that the check needs. If the process
+  ///   ends there, the step is taken as far as it could be judged. Checks with a preparation come
+  ///   last in their step.
+  package init(
+    _ id: String, _ sentence: String, section: String = "", calling call: String = "",
+    preparing preparation: (@Sendable (CheckRuns) throws -> Void)? = nil,
+    _ body: @escaping @Sendable (CheckRuns) throws -> Void
+  ) {
+    rule = Rule(id, sentence, section: section)
+    self.call = call
+    self.preparation = preparation
+    self.body = { runs in
+      try body(runs)
+      return nil
+    }
+  }
+
+  /// A check that may say how much it has tried. Where the step passes, its line shows these words.
+  package init(
+    _ rule: Rule, calling call: String, telling body: @escaping @Sendable () throws -> String?
+  ) {
+    self.rule = rule
+    self.call = call
+    preparation = nil
+    self.body = { _ in try body() }
+  }
+
+  private var runs: CheckRuns { CheckRuns(rule: rule, call: call) }
+
+  func prepare() throws { try preparation?(runs) }
+
+  @discardableResult
+  func run() throws -> String? { try body(runs) }
+
+  func calling(_ call: String, section: String) -> Check {
+    var check = self
+    if check.call.isEmpty { check.call = call }
+    if rule.section.isEmpty {
+      check.rule = Rule(rule.id, rule.sentence, section: section)
+    }
+    return check
+  }
+}
+
+extension Rule {
+  /// A finding about this rule.
+  package func broken(
+    _ happened: String, _ facts: [Fact] = [], reference: String? = nil
+  ) -> Finding {
+    Finding(self, happened, facts: facts, reference: reference)
+  }
+}
+
+/// The limits for runs in a process that judges one step and ends.
+extension Limits {
+  package static var grading: Limits { Limits(steps: 200_000, trapsWhenEndless: true, watchdog: 1) }
+}
+
+/// Runs `body` under `count` seeds, beginning with the plain order of arrival.
+///
+/// A finding gets the trace of its run, unless it brought one.
+package func underSeeds<Value: Sendable>(
+  _ count: Int, _ body: @escaping @Sendable (Simulation) async throws -> Value
+) throws {
+  for seed in 0..<UInt64(count) {
+    let simulation = Simulation(
+      schedule: seed == 0 ? .inOrder : .seeded(seed), seed: seed, limits: .grading)
+    do {
+      _ = try simulation.run(body)
+    } catch var finding as Finding {
+      if finding.trace.isEmpty { finding.trace = simulation.trace }
+      throw finding
+    }
+    if let leak = simulation.leaks.first { throw leak }
+  }
+}
+
+/// Something wrong in a long run, and how to find it again in a shorter one.
+package struct ShrinkableFinding: Error {
+  package let finding: Finding
+  /// A finding of the same rule, in as short a run as is found with so much work; nil for none.
+  package let shrink: @Sendable () throws -> Finding?
+
+  package init(finding: Finding, shrink: @escaping @Sendable () throws -> Finding?) {
+    self.finding = finding
+    self.shrink = shrink
+  }
+}

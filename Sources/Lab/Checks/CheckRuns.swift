@@ -1,0 +1,162 @@
+internal import Raft
+package import Simulator
+internal import Synchronization
+
+/// The runs behind one rule: under every schedule, under seeds, or once.
+///
+/// A run in which every task waits is a finding here, with the table of how it came about: where
+/// code waits for locks or for answers, that is the most instructive mistake.
+package struct CheckRuns: Sendable {
+  /// What it means if a run never ends because all tasks wait.
+  package enum Hang: Sendable {
+    case breaksTheRule
+    /// It breaks the rule, and this is what happened; and the functions that may be wrong, where
+    /// the check does not call them itself.
+    case means(String, in: [String] = [])
+    /// Another check of the step reports it.
+    case isJudgedElsewhere
+  }
+
+  package let rule: Rule
+  package let call: String
+
+  package init(rule: Rule, call: String) {
+    self.rule = rule
+    self.call = call
+  }
+
+  package func broken(
+    _ happened: String, _ facts: [Fact] = [], reference: String? = nil
+  ) -> Finding {
+    rule.broken(happened, facts, reference: reference)
+  }
+
+  /// Throws a finding about the rule, unless this holds.
+  ///
+  /// - Parameters:
+  ///   - happened: what happened, in one sentence.
+  ///   - facts: the last one is what is wrong.
+  ///   - reference: what would be right in its place.
+  package func expect(
+    _ holds: Bool, _ happened: @autoclosure () -> String, _ facts: @autoclosure () -> [Fact] = [],
+    reference: @autoclosure () -> String? = nil
+  ) throws {
+    if !holds { throw broken(happened(), facts(), reference: reference()) }
+  }
+
+  /// Runs `body` under every schedule.
+  ///
+  /// The reference needs 1,680 of them at the most. Code that suspends more often may need too
+  /// many. Then seeds take over: they vary the whole run, while the first schedules of a search
+  /// vary only its end.
+  package func everySchedule(
+    hang: Hang = .breaksTheRule, _ body: @escaping @Sendable (Simulation) async throws -> Void
+  ) throws {
+    // A watchdog is a thread. One run of it is enough to catch a loop; thousands would be slow.
+    try once(hang: hang, body)
+    var limits = Limits.grading
+    limits.watchdog = nil
+    let coverage = try Exploration.run(most: 5_000, limits: limits, body) {
+      try judge($0, $1, hang: hang)
+      return true
+    }
+    if !coverage.isComplete { try seeds(300, hang: hang, body) }
+  }
+
+  /// Runs `body` under seeds 1 to `count`.
+  package func seeds(
+    _ count: UInt64, hang: Hang = .breaksTheRule, replay: ((UInt64) -> String)? = nil,
+    _ body: @escaping @Sendable (Simulation) async throws -> Void
+  ) throws {
+    for seed in 1...count {
+      let simulation = Simulation(schedule: .seeded(seed), seed: seed, limits: .grading)
+      do {
+        try judge(simulation, Result { try simulation.run(body) }, hang: hang)
+      } catch var finding as Finding {
+        if finding.replay == nil { finding.replay = replay?(seed) }
+        throw finding
+      }
+    }
+  }
+
+  /// Runs `body` once, in the plain order of arrival.
+  package func once(
+    hang: Hang = .breaksTheRule, _ body: @escaping @Sendable (Simulation) async throws -> Void
+  ) throws {
+    let simulation = Simulation(schedule: .inOrder, limits: .grading)
+    try judge(simulation, Result { try simulation.run(body) }, hang: hang)
+  }
+
+  private func judge(
+    _ simulation: Simulation, _ result: Result<Void, any Error>, hang: Hang
+  ) throws {
+    do {
+      try result.get()
+    } catch var finding as Finding {
+      if finding.trace.isEmpty { finding.trace = simulation.trace }
+      finding.recording = recording(of: simulation, breaking: finding)
+      throw finding
+    } catch SimulationError.stuck(let time) {
+      let happened: String
+      var functions: [String] = []
+      switch hang {
+      case .isJudgedElsewhere: return
+      case .means(let sentence, let named): (happened, functions) = (sentence, named)
+      case .breaksTheRule:
+        happened =
+          "\(call) never came back: everything waits, and nothing is left that could wake it."
+      }
+      var finding = broken(
+        happened, [Fact("it waits", "since \(Messages.describe(time)) of virtual time")])
+      finding.functions = functions
+      finding.trace = simulation.trace
+      finding.recording = recording(of: simulation, breaking: finding)
+      throw finding
+    }
+    if let leak = simulation.leaks.first { throw leak }
+  }
+
+  /// The run, for a picture; nil where it has no servers.
+  private func recording(of simulation: Simulation, breaking finding: Finding) -> Trace? {
+    guard let own = simulation.events.first?.server, let chapter = Int(rule.id.prefix { $0 != "." })
+    else {
+      return nil
+    }
+    // A message to a server that is not a peer needs a lane as well.
+    let last = simulation.events.compactMap(\.server).max() ?? own
+    var trace = Trace(
+      header: Trace.Header(
+        chapter: chapter, servers: last.number, seed: nil,
+        scenario: "\(call): \(own) is yours, its peers follow a script"),
+      events: simulation.events)
+    trace.fail(finding.rule.id, finding.happened, at: simulation.now, by: own)
+    return trace
+  }
+}
+
+/// Runs tasks 1 to `count` at once, and waits for all of them.
+///
+/// `task` makes the body of each: best, one call of a method of the actor and nothing after it.
+/// Each further job multiplies the number of schedules without adding different ones.
+package func atOnce(_ count: Int, _ task: (Int) -> @Sendable () async -> Void) async {
+  await withDiscardingTaskGroup { group in
+    for number in 1...count { group.addTask(operation: task(number)) }
+  }
+}
+
+/// What each of several tasks came to, by its number.
+package final class Answers<Value: Sendable>: Sendable {
+  private let values = Mutex<[Int: Value]>([:])
+
+  package init() {}
+
+  package subscript(number: Int) -> Value? {
+    get { values.withLock { $0[number] } }
+    set { values.withLock { $0[number] = newValue } }
+  }
+
+  /// The values, in the order of the tasks' numbers.
+  package var inOrder: [Value] {
+    values.withLock { values in values.sorted { $0.key < $1.key }.map(\.value) }
+  }
+}

@@ -1,0 +1,235 @@
+public import Foundation
+public import Platform
+internal import Synchronization
+
+/// A page on which a running cluster is seen and handled, for browsers on this machine alone.
+///
+/// It listens on loopback. Pages of other sites can reach it as well, from a browser on this
+/// machine. So it checks where a request comes from (`Host` and `Origin`), and a request that
+/// changes something needs a token that only its own page has.
+public final class LivePage: @unchecked Sendable {
+  /// What came of a command.
+  public struct Answer: Sendable {
+    let isDone: Bool
+    let lines: [String]
+
+    public init(isDone: Bool, _ lines: [String]) {
+      self.isDone = isDone
+      self.lines = lines
+    }
+  }
+
+  /// Carries out a line as it may be typed to the cluster.
+  public typealias Command = @Sendable (String) async -> Answer
+
+  /// Where a browser finds it: "http://127.0.0.1:8090/".
+  public let address: String
+  private let loop: EventLoop
+  private let command: Command
+  /// How many pages listen.
+  private let listeners = Atomic(0)
+
+  // The rest belongs to the loop's thread.
+
+  private let parts: [String: Data]
+  /// This machine as browsers write it in `Host`.
+  private let hosts: Set<String>
+  private let token: String
+  private var chance: any RandomNumberGenerator
+  private var port: ClientPort?
+  private var streams: [ObjectIdentifier: EventStream] = [:]
+  private var state = "{}"
+  private var trace: String?
+  private var isOver = false
+
+  private static let mostListeners = 16
+
+  private static func limits(patience seconds: Int64) -> NodeLimits {
+    var limits = NodeLimits()
+    limits.clients = 64
+    limits.body = 64 << 10
+    limits.backlog = 1 << 20
+    limits.patience = seconds * 1_000_000_000
+    return limits
+  }
+
+  /// Whether a browser shows the page.
+  public var isWatched: Bool { listeners.load(ordering: .relaxed) > 0 }
+
+  /// Takes the port, and serves until `stop`.
+  ///
+  /// - Parameters:
+  ///   - port: 0 is one that is free.
+  ///   - chance: must be impossible to guess, since the token comes from it.
+  ///   - script: what the page runs besides its own: tests drive it from within.
+  ///   - patience: how many seconds a command has for its answer: it may wait for a leader first.
+  /// - Throws: where the port is taken; `isAddressInUse` says so.
+  public init(
+    _ scene: Scene, port: Int, chance: any RandomNumberGenerator & Sendable, script: String = "",
+    patience: Int64 = 60, command: @escaping Command
+  ) throws(SystemError) {
+    guard var place = SocketAddress("127.0.0.1:0") else {
+      preconditionFailure("an address in digits")
+    }
+    place.port = port
+    loop = try EventLoop()
+    let listener = try Listener(at: place, on: loop)
+    address = "http://\(listener.address)/"
+    hosts = ["127.0.0.1:\(listener.address.port)", "localhost:\(listener.address.port)"]
+    var parts = scene.parts
+    parts["script"]?.append(Data(script.utf8))
+    self.parts = parts
+    self.command = command
+    var chance: any RandomNumberGenerator = chance
+    token = Self.secret(&chance)
+    self.chance = chance
+    self.port = ClientPort(listener, Self.limits(patience: patience)) { [weak self] in
+      self?.handle($0, then: $1)
+    }
+    loop.start("page")
+    loop.execute { [self] in
+      self.port?.start()
+      sweepLater()
+    }
+  }
+
+  /// Shows a new state on every page that is open.
+  ///
+  /// - Parameter state: a JSON object in one line.
+  public func show(_ state: String) {
+    loop.execute { [self] in
+      guard state != self.state else { return }
+      self.state = state
+      for stream in streams.values { stream.send(state) }
+    }
+  }
+
+  /// Has a run's trace ready for pages that fetch it.
+  ///
+  /// - Parameter trace: JSON lines, as `Trace` writes them.
+  public func offer(_ trace: Data) {
+    loop.execute { [self] in self.trace = String(decoding: trace, as: UTF8.self) }
+  }
+
+  /// Closes every connection.
+  public func stop() {
+    loop.execute { [self] in
+      isOver = true
+      port?.end()
+    }
+    loop.stop()
+  }
+
+  private func sweepLater() {
+    loop.after(1_000_000_000) { [weak self] in
+      guard let self, !isOver else { return }
+      port?.sweep(MonotonicClock.nanoseconds)
+      sweepLater()
+    }
+  }
+
+  /// 128 bits of chance, in hexadecimal digits.
+  private static func secret(_ chance: inout any RandomNumberGenerator) -> String {
+    (0..<2).map { _ in
+      let digits = String(chance.next() as UInt64, radix: 16)
+      return String(repeating: "0", count: 16 - digits.count) + digits
+    }.joined()
+  }
+}
+
+// MARK: - Requests
+
+extension LivePage {
+  private typealias Reply = @Sendable (HTTPResponse) -> Void
+
+  private func handle(_ request: HTTPRequest, then answer: @escaping Reply) {
+    do throws(HTTPError) {
+      try checkSender(of: request)
+      switch (request.path, request.method) {
+      case ("/", "GET"): answer(page())
+      case ("/events", "GET"): answer(try events())
+      case ("/trace", "GET"): answer(try writtenTrace())
+      case ("/command", "POST"): try run(request, answer)
+      case ("/", _), ("/events", _), ("/trace", _):
+        throw HTTPError(.methodNotAllowed, "This can only be read.", allowed: "GET")
+      case ("/command", _):
+        throw HTTPError(.methodNotAllowed, "A command is sent with POST.", allowed: "POST")
+      default: throw HTTPError(.notFound, "There is nothing here: the page is at /.")
+      }
+    } catch {
+      answer(HTTPResponse(error))
+    }
+  }
+
+  /// Refuses a request under another site's name for this machine, and one that another site's page
+  /// makes.
+  private func checkSender(of request: HTTPRequest) throws(HTTPError) {
+    guard let host = request.headers["host"], hosts.contains(host) else {
+      throw HTTPError(
+        .forbidden, "The page is for browsers on this machine, at 127.0.0.1 or localhost.")
+    }
+    guard let origin = request.headers["origin"] else { return }
+    guard origin == "http://\(host)" else {
+      throw HTTPError(.forbidden, "Pages of other sites may not ask for anything here.")
+    }
+  }
+
+  private func page() -> HTTPResponse {
+    let nonce = Self.secret(&chance)
+    var parts = self.parts
+    parts["nonce"] = Data(nonce.utf8)
+    parts["token"] = Data(token.utf8)
+    let page = Template(PackageResources.page_html).filled(with: parts)
+    let policy =
+      "default-src 'none'; script-src 'nonce-\(nonce)'; style-src 'nonce-\(nonce)'; "
+      + "connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
+    return HTTPResponse(
+      .ok, .text(String(decoding: page, as: UTF8.self), type: "text/html; charset=utf-8"),
+      headers: ["Content-Security-Policy: \(policy)"] + Self.headers)
+  }
+
+  private static let headers = [
+    "Cache-Control: no-store", "X-Content-Type-Options: nosniff", "Referrer-Policy: no-referrer",
+    "Cross-Origin-Resource-Policy: same-origin",
+  ]
+
+  private func writtenTrace() throws(HTTPError) -> HTTPResponse {
+    guard let trace else { throw HTTPError(.notFound, "There is no trace here.") }
+    return HTTPResponse(
+      .ok, .text(trace, type: "application/jsonl; charset=utf-8"), headers: Self.headers)
+  }
+
+  private func events() throws(HTTPError) -> HTTPResponse {
+    guard streams.count < Self.mostListeners else {
+      throw HTTPError(.unavailable, "\(streams.count) pages are open already: close one of them.")
+    }
+    let stream = EventStream(opening: state)
+    let name = ObjectIdentifier(stream)
+    streams[name] = stream
+    listeners.store(streams.count, ordering: .relaxed)
+    stream.onEnd = { [weak self] in
+      guard let self else { return }
+      streams[name] = nil
+      listeners.store(streams.count, ordering: .relaxed)
+    }
+    return HTTPResponse(.ok, .events(stream), headers: Self.headers)
+  }
+
+  private func run(_ request: HTTPRequest, _ answer: @escaping Reply) throws(HTTPError) {
+    guard request.headers["x-workbook-token"] == token else {
+      throw HTTPError(
+        .forbidden, "The token is missing, or is of a cluster that has ended: reload the page.")
+    }
+    let typed = try? JSONDecoder().decode([String: String].self, from: Data(request.body))
+    guard let line = typed?["line"] else {
+      throw HTTPError(.badRequest, #"The body should be like: {"line":"kill 3"}"#)
+    }
+    Task { [command, loop] in
+      let came = await command(line)
+      let said = JSON.object([
+        ("ok", .bool(came.isDone)), ("said", .list(came.lines.map(JSON.text))),
+      ])
+      loop.execute { answer(HTTPResponse(.ok, said)) }
+    }
+  }
+}

@@ -1,0 +1,99 @@
+internal import Contracts
+internal import Foundation
+internal import Lab
+internal import Platform
+internal import Running
+
+extension ClusterRunner {
+  private static var nodeUsage: String {
+    """
+    usage: runner node CHAPTER --subject learner|solution --id N --data FOLDER
+             --peers 1=HOST:PORT/HOST:PORT,2=… --client HOST:PORT [--founders 1,2,3]
+             [--election-timeout 300-600] [--heartbeat 75] [--open] [--tell] [--faults]
+             [--power-cuts]
+             [--trace FILE [--trace-start NANOSECONDS]]
+           Each of --peers: where the other servers find it, and behind the slash, clients.
+           Those that are not founders may join later, in chapter 10.
+    """
+  }
+
+  /// Hosts one server of a cluster until this process is ended.
+  ///
+  /// Exit codes: 0 after SIGINT or SIGTERM, 64 for wrong arguments, 69 where this build has no
+  /// such server, 71 where it cannot start, 73 where another program uses a port, 74 where the disk
+  /// fails, 75 where the parent has ended.
+  ///
+  /// - Parameter arguments: what stands behind `node`.
+  static func hostNode(_ arguments: [String]) -> Never {
+    ProcessGuard.endAfterParent()
+    ProcessGuard.limit(memory: 8 << 30, fileSize: 1 << 40)
+    ProcessGuard.allowManyFiles()
+    Interrupts.endProcess(code: 0) {}
+    do {
+      let (number, subject, rest) = try split(arguments)
+      let settings = try NodeSettings(arguments: rest)
+      if let warning = settings.warning { say(warning) }
+      let loop = try EventLoop()
+      guard let node = try node(chapter.state(subject).map(server), of: number, settings, loop)
+      else {
+        fail(
+          "Chapter \(number) has no server that could run here, or not in this build.", code: 69)
+      }
+      withExtendedLifetime(node) { loop.run() }
+      exit(0)
+    } catch let problem as Trouble {
+      fail("\(problem)\n\(nodeUsage)", code: 64)
+    } catch {
+      fail("\(error)", code: error.exitCode)
+    }
+  }
+
+  private static func split(
+    _ arguments: [String]
+  ) throws(Trouble) -> (Int, Subject, [String]) {
+    var rest = arguments
+    guard let chapter = rest.first.flatMap(Int.init) else {
+      throw Trouble("The chapter's number comes first.")
+    }
+    rest.removeFirst()
+    guard let place = rest.firstIndex(of: "--subject") else { return (chapter, .learner, rest) }
+    let subject = Subject(rawValue: rest.dropFirst(place + 1).first ?? "")
+    guard [.learner, .solution].contains(subject) else {
+      throw Trouble("--subject is learner or solution.")
+    }
+    rest.removeSubrange(place...place + 1)
+    return (chapter, subject, rest)
+  }
+
+  private static func node(
+    _ server: Any?, of chapter: Int, _ settings: NodeSettings, _ loop: EventLoop
+  ) throws -> RaftNode? {
+    let listeners = RaftNode.Listeners(note: say) {
+      fail("\($0)", code: $0.exitCode)
+    } begin: { client, peer in
+      print(#"{"ready":1,"client":"\#(client)","peer":"\#(peer)"}"#)
+    }
+    let chance = SystemRandomNumberGenerator()
+    return switch server {
+    case let server as any DisksChapter.Type:
+      try RaftNode(server, of: chapter, settings, on: loop, chance: chance, listeners)
+    case let server as any ReplicationChapter.Type:
+      try RaftNode(server, of: chapter, settings, on: loop, chance: chance, listeners)
+    case let server as any ElectionsChapter.Type:
+      try RaftNode(server, of: chapter, settings, on: loop, chance: chance, listeners)
+    default: nil
+    }
+  }
+}
+
+private func say(_ sentence: String) { Terminal.errors.write(sentence + "\n") }
+
+extension Error {
+  fileprivate var exitCode: Int32 {
+    switch self {
+    case is DiskProblem: 74
+    case let error as SystemError where error.isAddressInUse: 73
+    default: 71
+    }
+  }
+}

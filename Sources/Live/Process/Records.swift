@@ -1,0 +1,43 @@
+internal import Contracts
+internal import Foundation
+internal import Lab
+internal import Platform
+internal import Running
+
+extension ClusterRunner {
+  /// Lists what stands in a server's files, as the chapter's own code reads them. Exits with 1
+  /// where a file cannot be read to its end.
+  ///
+  /// - Parameter words: the chapter's number, and then options with their values: `--in FOLDER`,
+  ///   and `--subject`.
+  static func listRecords(_ words: [String]) -> Never {
+    func value(_ option: String) -> String? {
+      words.firstIndex(of: option).flatMap { words.dropFirst($0 + 1).first }
+    }
+    guard let folder = value("--in") else {
+      fail("usage: runner records N --in FOLDER", code: 64)
+    }
+    let subject = Subject(rawValue: value("--subject") ?? "learner")
+    guard let server = chapter.state(subject) as? any DisksChapter.Type else {
+      fail("The host saves for the servers of chapter \(words.first ?? "?").", code: 69)
+    }
+    list(server, URL(fileURLWithPath: folder))
+  }
+
+  private static func list<Server: DisksChapter>(_: Server.Type, _ folder: URL) -> Never {
+    do {
+      let loop = try EventLoop()
+      Task(executorPreference: loop) {
+        do {
+          exit(try await FileListing(Server.self, in: folder).write { print($0) } ? 0 : 1)
+        } catch {
+          fail("\(error)", code: 74)
+        }
+      }
+      loop.run()
+      exit(0)
+    } catch {
+      fail("\(error)", code: 71)
+    }
+  }
+}

@@ -1,0 +1,140 @@
+internal import Contracts
+
+/// A command that clients of Redis may send to a node.
+struct RedisCommand: Sendable {
+  /// One client's, with its words.
+  struct Call: Sendable {
+    var words: [[UInt8]]
+    let client: RedisClient
+    var answer: RedisClient.Answer
+    /// Puts the numbers behind ONCE beside an operation; nil where the client has given none.
+    var numbered: (@Sendable (KeyValue.Operation) -> NumberedCommand)?
+
+    /// A word as it names a command or an option, in capitals.
+    func name(_ index: Int) -> String {
+      String(decoding: words[index].prefix(64), as: UTF8.self).uppercased()
+    }
+  }
+
+  /// What is wrong with a call.
+  struct Problem: Error {
+    let text: String
+
+    init(_ text: String) { self.text = text }
+  }
+
+  /// How it is written: its name, and what stands behind it.
+  let usage: String
+  let name: String
+  /// How many words it has; at least so many where more may follow.
+  let words: Int
+  let takesMore: Bool
+  /// The place of its key among its words, 0 where it has none; and whether more keys may follow.
+  let key: Int
+  let takesKeys: Bool
+  let flags: [String]
+  let run: @Sendable (Service, Call) throws(Problem) -> Void
+
+  /// - Parameter usage: its name, what must follow, and in brackets what may.
+  init(
+    _ usage: String, _ flags: String...,
+    run: @escaping @Sendable (Service, Call) throws(Problem) -> Void
+  ) {
+    self.usage = usage
+    self.flags = flags
+    self.run = run
+    let words = usage.split(separator: " ")
+    let needed = words.prefix { !$0.hasPrefix("[") }
+    name = String(words[0])
+    self.words = needed.count
+    takesMore = needed.count < words.count
+    key = needed.firstIndex(of: "key") ?? 0
+    takesKeys = words.contains("[key")
+  }
+
+  /// Whether it can have so many words.
+  func takes(_ count: Int) -> Bool { count == words || (takesMore && count > words) }
+
+  func check(_ call: Call) throws(Problem) {
+    guard takes(call.words.count) else {
+      throw Problem(
+        "ERR wrong number of arguments for '\(name.lowercased())' command: it is \(usage)")
+    }
+  }
+
+  static let all: [RedisCommand] = groups.flatMap(\.commands)
+
+  /// Whether a client means this command by `word`. On bytes, since every command comes by here.
+  func isNamed(_ word: [UInt8]) -> Bool {
+    let name = name.utf8
+    // A letter's sixth bit says whether it is a small one.
+    return word.count == name.count && zip(word, name).allSatisfy { $0 & 0xDF == $1 }
+  }
+
+  static func named(_ word: [UInt8]) -> RedisCommand? { all.first { $0.isNamed(word) } }
+}
+
+extension Service {
+  /// Carries out a command of a client that speaks the protocol of Redis.
+  func carryOut(
+    _ words: [[UInt8]], for client: RedisClient, then answer: @escaping RedisClient.Answer
+  ) {
+    let call = RedisCommand.Call(words: words, client: client, answer: answer)
+    do throws(RedisCommand.Problem) {
+      guard let command = RedisCommand.named(words[0]) else {
+        let known = RedisCommand.all.map(\.name).joined(separator: ", ")
+        throw RedisCommand.Problem(
+          "ERR unknown command '\(call.name(0))': this server knows \(known)")
+      }
+      try command.check(call)
+      try command.run(self, call)
+    } catch {
+      answer(.error(error.text))
+    }
+  }
+}
+
+// MARK: - About the connection
+
+extension RedisCommand {
+  /// What clients send when they connect, answered as a server of a cluster does.
+  static let connection = [
+    RedisCommand("PING [text]", "fast") { _, call in
+      call.answer(call.words.count > 1 ? .bytes(call.words[1]) : .word("PONG"))
+    },
+    RedisCommand("ECHO text", "fast") { _, call in call.answer(.bytes(call.words[1])) },
+    RedisCommand("QUIT", "fast") { _, call in
+      call.client.finish()
+      call.answer(.ok)
+    },
+    RedisCommand("SELECT number", "fast") { _, call throws(Problem) in
+      guard call.words[1] == [UInt8(ascii: "0")] else {
+        throw Problem("ERR SELECT is not allowed in cluster mode: there is only database 0")
+      }
+      call.answer(.ok)
+    },
+    // What a server does with reads depends on its chapter, and not on these.
+    RedisCommand("READONLY", "fast") { _, call in call.answer(.ok) },
+    RedisCommand("READWRITE", "fast") { _, call in call.answer(.ok) },
+    RedisCommand("CLIENT word [words]", "noscript") { _, call throws(Problem) in
+      switch call.name(1) {
+      case "ID": call.answer(.number(call.client.id))
+      case "SETINFO", "SETNAME": call.answer(.ok)
+      default: throw unknownWord(of: call)
+      }
+    },
+    RedisCommand("CONFIG GET [names]", "admin") { _, call throws(Problem) in
+      guard call.name(1) == "GET" else { throw unknownWord(of: call) }
+      let settings = ["SAVE": "", "APPENDONLY": "yes", "APPENDFSYNC": "always"]
+      call.answer(
+        .map(
+          (2..<call.words.count).flatMap { index in
+            settings[call.name(index)].map { [.bytes(call.words[index]), .text($0)] } ?? []
+          }))
+    },
+  ]
+
+  static func unknownWord(of call: Call) -> Problem {
+    Problem("ERR unknown subcommand '\(call.name(1))' of \(call.name(0))")
+  }
+}

@@ -1,0 +1,177 @@
+public import Lab
+internal import Raft
+internal import Simulator
+
+/// A run as a person would tell it: who stood, who voted for whom, who led, what became of
+/// commands, and what went wrong.
+///
+/// Made of a run's events and of nothing else, so it is the same wherever the run is the same.
+public struct ClusterStory {
+  /// The cuts of this moment, and the indices of its commands: they share a line.
+  private var cuts: [(from: ServerID, to: ServerID)] = []
+  private var taken: [LogIndex] = []
+  private var hasRun: Set<ServerID> = []
+  private var messages: [Int: Trace.Message] = [:]
+  /// Leaders and their peers, while a snapshot is sent again and again. Only the first one is told.
+  private var offered: Set<[ServerID]> = []
+  private var received = ReceivedSnapshots()
+
+  /// One line per thing worth telling, in order, at most `width` columns wide.
+  public static func lines(_ events: [Trace.Event], width: Int = 100) -> [String] {
+    var (story, events) = (ClusterStory(), events)
+    // A server steps down first, and then it votes or appends.
+    for index in events.indices.dropFirst()
+    where events[index].kind == .role && events[index - 1].kind == .called {
+      events.swapAt(index - 1, index)
+    }
+    return events.indices.flatMap { index -> [String] in
+      guard let text = story.sentence(events[index], before: events[(index + 1)...]) else {
+        return []
+      }
+      let head = moment(.nanoseconds(events[index].time)) + "  "
+      let lines = Style(width: width, isColoured: false).wrapped(text, indent: head.count)
+      return [head + lines[0].dropFirst(head.count)] + lines.dropFirst()
+    }
+  }
+
+  /// Nil for what a story leaves out, or tells together with one of the later events.
+  private mutating func sentence(
+    _ event: Trace.Event, before later: ArraySlice<Trace.Event>
+  ) -> String? {
+    let installed = received.follow(event)
+    let atOnce = later.lazy.prefix { $0.time == event.time }
+    let isCutNext = atOnce.first?.kind == .cut
+    guard let id = event.server else {
+      // A partition opens every way first: the next line says what it cuts.
+      return event.kind == .healed && !isCutNext ? "every way is open" : event.sentence
+    }
+    let isFirst = [.started, .crashed].contains(event.kind) && hasRun.insert(id).inserted
+    switch event.kind {
+    case .started: return isFirst ? nil : event.after.map { "\(id) starts again, \($0.remembered)" }
+    case .crashed: return event.word == nil ? "\(id) crashes" : "\(id) loses its power"
+    case .paused: return "\(id) stands still"
+    case .resumed: return "\(id) goes on"
+    case .consumerBlocked: return "the consumer of \(id)'s commits stops reading"
+    case .consumerUnblocked: return "the consumer of \(id)'s commits reads again"
+    case .cut:
+      cuts.append((id, event.peer ?? id))
+      if isCutNext { return nil }
+      defer { cuts = [] }
+      return Self.cutSentence(cuts)
+    case .sent, .delivered: return offer(event, id)
+    case .submitted:
+      // The line of a refusal is enough.
+      let isRefused = atOnce.contains { $0.word == "refused" && $0.number == event.number }
+      return isRefused ? nil : "\(id) is handed “\(event.command ?? "")”"
+    case .called where event.command != nil:
+      let silent: [Trace.Kind] = [.saved, .timerSet, .timerFired, .timerElapsed, .sent]
+      return proposal(event, id, next: atOnce.first { !silent.contains($0.kind) })
+    case .called, .changed:
+      guard (event.message?.base as? RequestVote.Reply)?.voteGranted == true, let peer = event.peer,
+        let term = event.message?.term
+      else { return Self.moved(id, event, installed) }
+      return "\(id) votes for \(peer) in term \(term)"
+    case .broken: return "\(event.sentence ?? "") (\(event.word ?? ""))"
+    default: return event.sentence
+    }
+  }
+
+  private mutating func proposal(_ event: Trace.Event, _ id: ServerID, next: Trace.Event?)
+    -> String?
+  {
+    if event.commits { return event.sentence.map { $0 + ", and commits it" } }
+    guard let index = event.index else { return event.sentence }
+    taken.append(index)
+    if let next, next.kind == .called, next.server == id, next.index != nil, !next.commits {
+      return nil
+    }
+    defer { taken = [] }
+    return taken.count == 1
+      ? event.sentence : "\(id) takes \(taken.count) commands, from index \(taken[0]) on"
+  }
+
+  private mutating func offer(_ event: Trace.Event, _ id: ServerID) -> String? {
+    guard let number = event.number, let peer = event.peer else { return nil }
+    guard let message = event.message else {
+      if messages[number]?.base is InstallSnapshot.Reply { offered.remove([id, peer]) }
+      return nil
+    }
+    messages[number] = message
+    guard let request = message.base as? InstallSnapshot, offered.insert([id, peer]).inserted
+    else { return nil }
+    return "\(id) sends \(peer) its snapshot up to \(request.last)"
+  }
+
+  /// How a server's log and its commitIndex have changed; nil where they have not.
+  private static func moved(
+    _ id: ServerID, _ event: Trace.Event, _ installed: InstallSnapshot?
+  ) -> String? {
+    guard let before = event.before else { return nil }
+    let after = event.after ?? before
+    var deeds: [String] = []
+    if let change = event.log, change.kept < before.lastIndex {
+      let dropped = range(change.kept.next, before.lastIndex)
+      deeds.append("drops \(dropped)" + (event.peer.map { ", unlike \($0)'s log" } ?? ""))
+    }
+    if let installed {
+      deeds.append("installs \(installed.leaderID)'s snapshot up to \(installed.last)")
+    }
+    if let change = event.log, !change.appended.isEmpty {
+      let own = after.role == .leader ? " as leader of term \(after.term)" : ""
+      let source = event.peer.map { " from \($0)" } ?? own
+      deeds.append("appends \(range(change.kept.next, after.lastIndex))\(source)")
+    }
+    // What is in the leader's snapshot was committed before.
+    let known = max(before.commitIndex ?? 0, installed?.last ?? 0)
+    if let committed = after.commitIndex, committed > known {
+      deeds.append("commits \(range(known.next, committed))")
+    }
+    if let base = after.baseIndex, base > max(before.baseIndex ?? 0, installed?.last ?? 0) {
+      deeds.append("puts everything up to \(base) into a snapshot")
+    }
+    guard let last = deeds.popLast() else { return nil }
+    return "\(id) " + (deeds.isEmpty ? last : deeds.joined(separator: ", ") + ", and " + last)
+  }
+
+  private static func range(_ first: LogIndex, _ last: LogIndex) -> String {
+    first == last ? "index \(first)" : "indices \(first) to \(last)"
+  }
+
+  /// Cuts of one moment, in one line: "cut: S1 ↔ S2, S1 → S3".
+  private static func cutSentence(_ cuts: [(from: ServerID, to: ServerID)]) -> String {
+    var ways: [String] = []
+    for (offset, cut) in cuts.enumerated() {
+      let isBack = cuts.firstIndex { $0.from == cut.to && $0.to == cut.from }
+      if let isBack, isBack < offset { continue }
+      ways.append("\(cut.from) \(isBack == nil ? "→" : "↔") \(cut.to)")
+    }
+    return "cut: " + ways.joined(separator: ", ")
+  }
+
+  static func weather(_ conditions: NetworkConditions) -> String {
+    if conditions.lost == 0, conditions.slow == 0, conditions.duplicated == 0 {
+      return "the network is calm"
+    }
+    return "the network is rough: of 100 messages \(conditions.lost) are lost, "
+      + "\(conditions.duplicated) arrive twice, \(conditions.slow) are slow"
+  }
+
+  /// A virtual time to the millisecond: " 1.204 s".
+  static func moment(_ time: Duration) -> String {
+    let (seconds, rest) = (time.nanoseconds / 1_000_000).quotientAndRemainder(dividingBy: 1_000)
+    return "\(seconds).\(String(1_000 + rest).dropFirst()) s".rightAligned(to: 8)
+  }
+}
+
+extension Trace.Event {
+  fileprivate var commits: Bool { after?.commitIndex ?? 0 > before?.commitIndex ?? 0 }
+}
+
+extension Trace.State {
+  fileprivate var remembered: String {
+    let vote = votedFor.map { "its vote for \($0)" } ?? "no vote"
+    let snapshot = baseIndex.map { ", a snapshot up to \($0)" } ?? ""
+    let log = lastIndex > baseIndex ?? 0 ? ", and a log that ends at \(lastIndex)" : ""
+    return "remembering term \(term) and \(vote)\(snapshot)\(log)"
+  }
+}

@@ -1,0 +1,178 @@
+package import Contracts
+package import Lab
+internal import Raft
+internal import Simulator
+
+/// The rules of heartbeats, which are the same in every chapter: who sends them, to whom, and when.
+///
+/// Each check is judged at its own step: from chapter 4 on, heartbeats carry entries.
+package struct HeartbeatChecks<State: RaftServer> {
+  /// The step whose rules these are.
+  package let step: String
+  /// What peers reply where the reply does not matter.
+  package let reply: ScriptedPeers.Answer
+
+  package init(step: String, reply: ScriptedPeers.Answer) {
+    self.step = step
+    self.reply = reply
+  }
+
+  /// - Parameter section: where the text says what the paper does not.
+  func check(
+    _ name: String, _ sentence: String, section: String = "§5.2",
+    _ body: @escaping @Sendable (CheckRuns) throws -> Void
+  ) -> Check {
+    Check(
+      "\(step).\(name)", sentence, section: section, calling: "heartbeatIntervalElapsed()", body)
+  }
+
+  package var leadersOnly: Check {
+    check(
+      "leader-only", "Only a leader sends heartbeats: a server that gets one follows its sender."
+    ) { runs in
+      for role in ["a follower", "a candidate", "a leader until a moment ago"] {
+        try runs.once { simulation in
+          let scene = Scene<State>(simulation, servers: 2) { _, _ in .unreachable() }
+          if role == "a candidate" { _ = await scene.server.becomeCandidate() }
+          if role == "a leader until a moment ago" {
+            await scene.lead()
+            await scene.run(until: .milliseconds(60))
+            await scene.hear(RequestVote(term: 5, candidateID: 2))
+          }
+          let start = simulation.now
+          scene.heartbeatInterval()
+          await scene.wait(until: .seconds(2))
+          if let sent = scene.network.sendings.first(where: { $0.time >= start }) {
+            throw runs.broken(
+              "S1 is \(role), and sent something when a heartbeat interval elapsed.",
+              [
+                Fact("S1 had", await scene.server.report.told),
+                Fact(
+                  "\(Messages.describe(sent.time - start)) later it sent",
+                  "\(sent.peer) \(sent.message.told)"),
+              ], reference: "nothing")
+          }
+        }
+      }
+    }
+  }
+
+  package var tellsPeersOnly: Check {
+    check(
+      "peers-only", "A server sends to its peers alone: never to itself, never to strangers.",
+      section: "chapter 3, Sending heartbeats"
+    ) { runs in
+      try everySeat(of: 1...5) { servers, id in
+        try runs.once { simulation in
+          let scene = Scene<State>(simulation, servers: servers, id: id) { _, _ in reply }
+          _ = await scene.server.receive(RequestVote(term: 3, candidateID: 9))
+          await scene.lead()
+          await scene.run(until: .milliseconds(60))
+          if let stranger = scene.stranger {
+            throw runs.broken(
+              stranger == id
+                ? "\(id) sent a heartbeat to itself."
+                : "\(id) sent to \(stranger), which is no peer.",
+              [Fact("sent to", scene.receivers.listed)], reference: scene.peers.listed)
+          }
+        }
+      }
+    }
+  }
+
+  package var tellsEveryPeer: Check {
+    check("every-peer", "Every interval, a leader sends one heartbeat to every peer.") { runs in
+      try everySeat(of: 2...5) { servers, id in
+        try runs.once { simulation in
+          let scene = Scene<State>(
+            simulation, servers: servers, id: id, saved: PersistentState(currentTerm: 3)
+          ) { _, _ in reply }
+          await scene.lead()
+          await scene.run(until: .milliseconds(1_200))
+          try runs.expect(
+            Set(scene.receivers) == Set(scene.peers),
+            "\(id) led a cluster of \(servers) for a second, and did not send to every peer.",
+            [Fact("it sent to", scene.receiversInOrder)],
+            reference: scene.peers.map(\.description).joined(separator: ", "))
+          for (peer, sent) in scene.sentEntries
+          where sent.request.term != 4 || sent.request.leaderID != id {
+            throw runs.broken(
+              "\(id) leads in term 4 and sent \(peer) something else.",
+              [Fact("it sent", sent.request.toldInFull)],
+              reference: AppendEntries(term: 4, leaderID: id).told)
+          }
+        }
+      }
+    }
+  }
+
+  package var tellsAtOnce: Check {
+    check("at-once", "All peers hear at once: none waits for another's reply.") { runs in
+      for servers in 3...5 {
+        try runs.once { simulation in
+          let scene = Scene<State>(simulation, servers: servers) { _, peer in
+            .unreachable(after: .seconds(peer.number))
+          }
+          await scene.lead()
+          await scene.run(until: .milliseconds(2))
+          try runs.expect(
+            Set(scene.receivers) == Set(scene.peers),
+            "No peer had replied yet, and S1 had not told all of them.",
+            [Fact("it had told", scene.receivers.listed)], reference: scene.peers.listed)
+        }
+      }
+    }
+  }
+
+  /// Kills: a message made in the task that sends it, without asking whether S1 still leads.
+  package var ownTerm: Check {
+    check(
+      "own-term", "What a leader sends is of a term that it leads, and of its log in that term.",
+      section: "§5.1"
+    ) { runs in
+      let saved = PersistentState(currentTerm: 2, log: [LogEntry(term: 2, command: "a")])
+      try runs.everySchedule(of: 3, andSeedsOf: 5) { simulation, servers in
+        let scene = Scene<State>(simulation, servers: servers, saved: saved) { _, _ in
+          reply.taking(.milliseconds(1))
+        }
+        await scene.lead()
+        scene.heartbeatInterval()
+        simulation.spawn { await scene.candidateOfTermFive() }
+        await scene.wait(until: .milliseconds(10))
+        try judge(
+          scene.sentEntries, of: 3, await scene.log,
+          "S1 led in term 3, and S3 opened term 5 while the heartbeats went out.", runs)
+        let report = await scene.server.report
+        if report.currentTerm != 5 || report.role != .follower {
+          throw runs.broken(
+            "S3 opened term 5 while S1's heartbeats went out.",
+            [Fact("S1 has", report.told)], reference: "term 5, follower")
+        }
+      }
+      try runs.once { simulation in
+        let scene = Scene<State>(simulation, servers: 3, saved: saved) { _, _ in reply }
+        for term in [Term(3), 6] {
+          await scene.lead()
+          let start = simulation.now
+          await scene.run(until: start + .milliseconds(60))
+          try judge(
+            scene.sentEntries.filter { $0.sent.time >= start }, of: term, await scene.log,
+            "S1 led in term 3, and leads in term 6.", runs)
+          await scene.candidateOfTermFive()
+        }
+      }
+    }
+  }
+
+  private func judge(
+    _ messages: [(peer: ServerID, sent: SentEntries)], of term: Term, _ log: Log,
+    _ happened: String, _ runs: CheckRuns
+  ) throws {
+    for (peer, sent) in messages
+    where sent.request.term != term || sent.request.leaderID != 1 || !sent.isSlice(of: log) {
+      throw runs.broken(
+        happened, [Fact("S1 sent", "\(peer) \(sent.request.toldInFull)")],
+        reference: "a message of term \(term), or nothing")
+    }
+  }
+}

@@ -1,0 +1,211 @@
+package import Contracts
+package import Lab
+internal import Platform
+package import Raft
+package import Simulator
+
+extension CheckRuns {
+  /// Plays with the learner's server among scripted peers.
+  ///
+  /// - Parameters:
+  ///   - disk: what is on the server's own disk; nil where its host saves for it.
+  ///   - founders: the servers with which the cluster began; nil for all.
+  ///   - seeds: under how many seeds; nil for once, in the plain order of arrival.
+  ///   - script: what its peers answer. Where none is given, none can be reached.
+  package func play<State: RaftServer>(
+    _: State.Type, servers: Int = 3, id: ServerID = 1,
+    saved: PersistentState = PersistentState(), disk: DiskContents? = nil,
+    founders: [ServerID]? = nil, seeds: UInt64? = nil,
+    peers script: @escaping ScriptedPeers.Script = { _, _ in .unreachable() },
+    _ body: @escaping @Sendable (Scene<State>) async throws -> Void
+  ) throws {
+    @Sendable func play(_ simulation: Simulation) async throws {
+      let seed = UInt64(simulation.chance(1 << 30))
+      let folder = disk.map { SimulatedFolder($0, in: simulation, seed: seed) }
+      try await body(
+        Scene(
+          simulation, servers: servers, id: id, saved: saved, folder: folder, founders: founders,
+          script))
+    }
+    if let seeds { try self.seeds(seeds, play) } else { try once(play) }
+  }
+
+  /// Runs `body` for one size under every schedule, and for a larger one under seeds: there, even
+  /// the reference has too many schedules to try them all.
+  package func everySchedule(
+    of small: Int, andSeedsOf large: Int,
+    _ body: @escaping @Sendable (Simulation, _ servers: Int) async throws -> Void
+  ) throws {
+    try everySchedule { try await body($0, small) }
+    try seeds(100) { try await body($0, large) }
+  }
+}
+
+/// The learner's server among scripted peers: S1, unless its number is what a check is about.
+///
+/// The scene is the server's host. It starts a conversation in a task of its own and waits for
+/// none. So checks judge what the server sends and reports as time passes, and not when a call
+/// returns.
+package struct Scene<State: RaftServer>: Sendable {
+  package let simulation: Simulation
+  package let id: ServerID
+  package let peers: [ServerID]
+  package let network: ScriptedPeers
+  private let recorder: SceneRecorder
+  package let timers = RuleTimers()
+  /// When the heartbeat timer elapses next; nil while it does not run.
+  private let heartbeatDue = Shared<Duration?>(nil)
+  package let server: State
+  /// The server's own disk; nil where its host saves for it.
+  package let folder: SimulatedFolder?
+
+  package init(
+    _ simulation: Simulation, servers: Int, id: ServerID = 1,
+    saved: PersistentState = PersistentState(), folder: SimulatedFolder? = nil,
+    lease: Duration? = nil, founders: [ServerID]? = nil, _ script: @escaping ScriptedPeers.Script
+  ) {
+    self.simulation = simulation
+    self.id = id
+    self.folder = folder
+    peers = RaftLab.peers(of: id, in: servers)
+    simulation.forgetEvents()
+    recorder = SceneRecorder(simulation)
+    network = ScriptedPeers(of: id, simulation, recorder, script)
+    server = State(
+      ServerSetup(
+        id: id, peers: peers, network: network, electionTimer: timers.election,
+        heartbeatTimer: timers.heartbeat, saved: saved, folder: folder,
+        lease: lease.map { Lease(duration: $0) { simulation.now } }, founders: founders))
+    recorder.add(.started(id, ServerReport(persistent: saved)), of: id)
+    for peer in peers {
+      recorder.add(.started(peer, ServerReport(persistent: PersistentState())), of: peer)
+    }
+  }
+
+  /// Makes the server the leader of the next term, by its rules alone. Its first heartbeat is due.
+  package func lead() async {
+    let peers = peers
+    await looking(at: "becomeCandidate, and votes of its peers") { server in
+      let request = server.becomeCandidate()
+      for peer in peers where server.report.role == .candidate {
+        let reply = RequestVote.Reply(term: request.term, voteGranted: true)
+        server.receive(reply, from: peer, to: request)
+      }
+    }
+    timers.forget()
+    heartbeatDue.value = simulation.now
+    let report = await server.report
+    // Where a rule of elections is not right yet, the server does not lead, and its messages show
+    // that.
+    let deed = report.role == .leader ? "leads" : "has every vote, and is a \(report.role.rawValue)"
+    simulation.record("\(id)", "\(deed) in term \(report.currentTerm)")
+  }
+
+  /// S1 gets a request for its vote in term 5, from S3.
+  package func candidateOfTermFive() async { await hear(RequestVote(term: 5, candidateID: 3)) }
+
+  /// S1 gets a request of a peer.
+  ///
+  /// - Returns: what it replies.
+  @discardableResult
+  package func hear<R: RaftRequest>(_ request: R) async -> R.Reply? {
+    let message = AnyMessage(request)
+    simulation.record("\(request.sender)", "sends \(id) \(message.told)")
+    let number = recorder.sent(message, by: request.sender, to: id)
+    simulation.note(Trace.Event(.delivered, id, peer: request.sender, number: number))
+    let reply = await looking(at: message.kind.request) {
+      $0.deliver(message)
+    } describe: { event, reply in
+      (event.peer, event.number) = (request.sender, number)
+      event.message = reply.map { Trace.Message($0.base) }
+    }
+    return reply?.base as? R.Reply
+  }
+
+  /// Calls rules of the server as one step, and keeps for the picture what they changed.
+  @discardableResult
+  package func looking<Result: Sendable>(
+    at rule: String, _ call: @Sendable (isolated State) -> Result,
+    describe: (inout Trace.Event, Result) -> Void = { _, _ in }
+  ) async -> Result {
+    let (before, result, after) = await server.visit { ($0.report, call($0), $0.report) }
+    var event = Trace.Event.changed(id, by: rule, from: before, to: after)
+    describe(&event, result)
+    recorder.add(event, of: id)
+    return result
+  }
+
+  /// Notes for the picture what the server's disk holds now.
+  package func saved(_ disk: PersistentState, before: PersistentState) {
+    simulation.note(.saved(id, disk, before: before))
+  }
+
+  /// The election timer elapses.
+  package func electionTimeout() {
+    simulation.record("host", "election timeout")
+    simulation.note(.timer(.timerElapsed, .election, of: id))
+    timers.election.elapse()
+    simulation.spawn { await server.electionTimeoutElapsed() }
+  }
+
+  /// The heartbeat timer elapses.
+  package func heartbeatInterval() {
+    simulation.record("host", "heartbeat interval")
+    simulation.note(.timer(.timerElapsed, .heartbeat, of: id))
+    timers.heartbeat.elapse()
+    heartbeatDue.value = nil
+    simulation.spawn { await server.heartbeatIntervalElapsed() }
+  }
+
+  /// Lets virtual time pass until `time`; the timers stand still.
+  package func wait(until time: Duration) async {
+    if time > simulation.now { try? await simulation.clock.sleep(for: time - simulation.now) }
+  }
+
+  /// Lets virtual time pass until `time`, in which the heartbeat timer elapses whenever it is due:
+  /// after 50 ms, or at once where the server fires it.
+  ///
+  /// - Parameter pause: how often the host looks whether a rule has called the timer.
+  package func run(until time: Duration, looking pause: Duration = .milliseconds(1)) async {
+    while simulation.now < time {
+      switch timers.heartbeat.take() {
+      case .restarted: heartbeatDue.value = simulation.now + .milliseconds(50)
+      case .fired: heartbeatDue.value = simulation.now
+      case .stopped: heartbeatDue.value = nil
+      case nil: break
+      }
+      if let due = heartbeatDue.value, due <= simulation.now { heartbeatInterval() }
+      await wait(until: min(time, simulation.now + pause))
+    }
+  }
+
+  /// The receivers of the server's messages, in order.
+  package var receivers: [ServerID] { network.sendings.map(\.peer) }
+
+  /// The same in words, each receiver as often as it was sent something.
+  package var receiversInOrder: String {
+    receivers.isEmpty ? "no peer" : receivers.map(\.description).joined(separator: ", ")
+  }
+
+  /// A server that got a message although it is no peer, if there is one.
+  package var stranger: ServerID? { receivers.first { !peers.contains($0) } }
+}
+
+/// Every server of every cluster of these sizes.
+package func everySeat(
+  of sizes: ClosedRange<Int>, _ body: (_ servers: Int, _ id: ServerID) throws -> Void
+) rethrows {
+  for servers in sizes {
+    for number in 1...servers { try body(servers, ServerID(number)) }
+  }
+}
+
+/// The other servers of a cluster of that size.
+package func peers(of id: ServerID, in servers: Int) -> [ServerID] {
+  (1...servers).map { ServerID($0) }.filter { $0 != id }
+}
+
+extension Simulation {
+  /// One of `0..<count`, drawn from this run's seed.
+  package func chance(_ count: Int) -> Int { Int.random(in: 0..<count, using: &random) }
+}

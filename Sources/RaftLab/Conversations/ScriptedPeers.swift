@@ -1,0 +1,137 @@
+internal import Contracts
+internal import Lab
+package import Raft
+internal import Simulator
+internal import Synchronization
+
+/// A server's peers, whose answers are settled beforehand, and a record of what it sent them.
+package final class ScriptedPeers: Network {
+  /// What comes back for a message, and when.
+  package struct Answer: Sendable {
+    fileprivate let delay: Duration
+    /// Nil where the message or its reply is lost.
+    fileprivate let reply: @Sendable (AnyMessage) -> AnyMessage?
+
+    /// - Parameter reply: what comes back for a request of this type. None does for another type.
+    package init<R: RaftRequest>(
+      to type: R.Type = R.self, after delay: Duration, reply: @escaping @Sendable (R) -> R.Reply?
+    ) {
+      self.delay = delay
+      self.reply = { ($0.base as? R).flatMap(reply).map(AnyMessage.init) }
+    }
+
+    package static func vote(
+      granted isGranted: Bool, term: Term? = nil, after delay: Duration = .zero
+    ) -> Answer {
+      Answer(to: RequestVote.self, after: delay) {
+        RequestVote.Reply(term: term ?? $0.term, voteGranted: isGranted)
+      }
+    }
+
+    package static func heartbeat(
+      success: Bool, term: Term? = nil, conflict: AppendEntries.Conflict? = nil,
+      after delay: Duration = .zero
+    ) -> Answer {
+      Answer(to: AppendEntries.self, after: delay) {
+        // No peer refuses its leader a message that begins before the first entry: there all logs
+        // agree. Such a reply is lost, so that a leader that goes back at each refusal comes to an
+        // end.
+        guard success || term != nil || $0.prevLogIndex > 0 else { return nil }
+        return AppendEntries.Reply(term: term ?? $0.term, success: success, conflict: conflict)
+      }
+    }
+
+    package static func unreachable(after delay: Duration = .milliseconds(500)) -> Answer {
+      Answer(to: RequestVote.self, after: delay) { _ in nil }
+    }
+
+    /// The same answer, after another time.
+    func taking(_ delay: Duration) -> Answer { Answer(delay: delay, reply: reply) }
+
+    private init(delay: Duration, reply: @escaping @Sendable (AnyMessage) -> AnyMessage?) {
+      (self.delay, self.reply) = (delay, reply)
+    }
+  }
+
+  package struct Sending: Sendable {
+    package let message: AnyMessage
+    package let peer: ServerID
+    package let time: Duration
+    /// When its answer had come; nil while it is under way, or lost.
+    package fileprivate(set) var answered: Duration?
+    /// Whether a peer said yes to the entries in it.
+    var isAcknowledged = false
+    /// When the server cancelled the task that waited for the answer.
+    var cancelled: Duration?
+  }
+
+  package typealias Script = @Sendable (AnyMessage, ServerID) async -> Answer
+
+  private let sender: ServerID
+  private let simulation: Simulation
+  private let recorder: SceneRecorder
+  private let script: Script
+  private let log = Mutex<[Sending]>([])
+
+  init(
+    of sender: ServerID, _ simulation: Simulation, _ recorder: SceneRecorder,
+    _ script: @escaping Script
+  ) {
+    self.sender = sender
+    self.simulation = simulation
+    self.recorder = recorder
+    self.script = script
+  }
+
+  /// What the server sent, in order.
+  package var sendings: [Sending] { log.withLock { $0 } }
+
+  package func send<R: Request>(_ request: R, to peer: ServerID) async throws -> R.Reply {
+    guard let request = request as? any RaftRequest else { throw Unreachable(peer) }
+    let message = AnyMessage(request)
+    let place = log.withLock {
+      $0.append(Sending(message: message, peer: peer, time: simulation.now))
+      return $0.count - 1
+    }
+    simulation.record("\(sender)", "sends \(peer) \(message.told)")
+    let number = recorder.sent(message, by: sender, to: peer)
+    let answer = await script(message, peer)
+    guard let reply = answer.reply(message) else {
+      simulation.note(.lost(number, from: sender, to: peer, .cut))
+      // As the contract says, `send` throws once a deadline has passed, and not at once: a server
+      // that asks again and again is no endless loop.
+      try await wait(max(answer.delay, .milliseconds(10)), for: place)
+      simulation.note(Trace.Event(.unreachable, sender, peer: peer, number: number))
+      simulation.record("\(peer)", "is out of reach")
+      throw Unreachable(peer)
+    }
+    simulation.note(Trace.Event(.delivered, peer, peer: sender, number: number))
+    let back = recorder.sent(reply, by: peer, to: sender, answering: number)
+    try await wait(answer.delay, for: place)
+    log.withLock {
+      $0[place].answered = simulation.now
+      $0[place].isAcknowledged = (reply.base as? AppendEntries.Reply)?.success == true
+    }
+    let age = Messages.describe(simulation.now - log.withLock { $0[place].time })
+    simulation.record("\(sender)", "gets \(reply.told) from \(peer), for a message \(age) old")
+    simulation.note(Trace.Event(.delivered, sender, peer: peer, number: back))
+    guard let value = reply.base as? R.Reply else { throw Unreachable(peer) }
+    return value
+  }
+
+  /// Waits for the answer to the message at this place of the log.
+  private func wait(_ delay: Duration, for place: Int) async throws {
+    guard delay > .zero else { return }
+    do {
+      try await simulation.clock.sleep(for: delay)
+    } catch {
+      // The run is over, and the server did not cancel this. If it sends again after every failure,
+      // it would now do so for ever: so this call never returns.
+      guard Task.isCancelled else {
+        return await withUnsafeContinuation { (_: UnsafeContinuation<Void, Never>) in }
+      }
+      log.withLock { $0[place].cancelled = simulation.now }
+      throw error
+    }
+  }
+}

@@ -1,0 +1,12 @@
+public import Lab
+
+extension Timeline {
+  /// The operations as bars, one below the other.
+  public var facts: [Fact] {
+    zip(operations, bars).map { Fact($0.client, "\($1)   \($0.text)") }
+  }
+}
+
+extension Linearizability.Violation {
+  public var facts: [Fact] { timeline.facts }
+}
