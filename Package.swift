@@ -167,8 +167,8 @@ where ["Raft", "Contracts", "Simulator", "RaftLab", "Live"].contains(target.name
   target.swiftSettings?.append(.unsafeFlags(["-O"]))
 }
 
-// Servers that run as processes are built for release. There, the checks that a variable is not
-// used while it changes took an eighth of a leader's instructions. Tests run with these checks.
+// In a server that is built for release, the checks that a variable is not used
+// while it changes took an eighth of a leader's instructions. Tests run with these checks.
 for target in support where ["Platform", "Live"].contains(target.name) {
   target.swiftSettings?.append(
     .unsafeFlags(["-enforce-exclusivity=unchecked"], .when(configuration: .release)))

@@ -81,8 +81,8 @@ extension State {
     return .accepted(index: log.lastIndex, term: currentTerm)
   }
 
-  /// Whether a change may begin. A newcomer has to catch up first. Until then, whoever wants the
-  /// change asks again.
+  /// Whether a change may begin. A newcomer has to catch up first. Until then, the client asks
+  /// again and again.
   private func takes(_ new: [ServerID]) -> Bool {
     guard next.isEmpty, Set(new).count == new.count, mayChange(to: new) else { return false }
     guard let newcomer = new.first(where: { !servers.contains($0) }) else { return true }
@@ -90,8 +90,8 @@ extension State {
     return newcomer != id && teach(newcomer)
   }
 
-  /// The same for a change of several servers at once (10.10). Nobody has to catch up first: until
-  /// the new servers have the log, nothing is committed.
+  /// The same for a change of several servers at once (10.10). No server has to catch up first:
+  /// until the new servers have the log, nothing is committed.
   private func takes(_ new: [ServerID], inPlaceOf old: [ServerID]) -> Bool {
     // Where one more server could join, any change may begin.
     let another = ServerID((servers.map(\.number).max() ?? 0) + 1)

@@ -120,6 +120,17 @@ import Testing
     }
   }
 
+  /// A list of checks may be longer than a function: each check in it stands by itself.
+  @Test func `checks have at most 70 lines`() {
+    for file in House.swiftFiles(in: "Sources") {
+      let lines = file.lines
+      for start in lines.indices where lines[start].hasPrefix("    Check(") {
+        let end = lines[start...].firstIndex { $0 == "    }" || $0 == "  }" } ?? start
+        #expect(end - start < 70, "\(file.path):\(start + 1)")
+      }
+    }
+  }
+
   @Test(House.untouched) func `a skeleton has at most 150 lines`() {
     // What an earlier chapter has solved stands in files of its own, which is not written in.
     for file in House.swiftFiles(in: "Chapters") where file.path.hasSuffix("/State.swift") {

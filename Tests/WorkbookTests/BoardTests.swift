@@ -195,7 +195,7 @@ import Testing
     #expect(throws: Trouble.self) { try ScratchCopy(of: folder.url) }
   }
 
-  @Test(arguments: ["0", "3-2", "11", "1-2-3", "one", "-2", ""])
+  @Test(arguments: ["0", "3-2", "99", "1-2-3", "one", "-2", ""])
   func `chapters that are none are refused`(_ chapters: String) async throws {
     let folder = try Folder()
     defer { folder.remove() }

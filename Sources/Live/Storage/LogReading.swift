@@ -1,4 +1,5 @@
 internal import Contracts
+internal import Lab
 internal import Raft
 
 /// What the bytes of a log file say.

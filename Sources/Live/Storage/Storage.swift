@@ -66,3 +66,14 @@ struct DiskFigures: Hashable, Sendable {
     longest = max(longest, time)
   }
 }
+
+extension PersistentState {
+  /// How many bytes of outdated changes a file may hold before it is written anew.
+  private static let waste = 4 << 20
+
+  /// Whether a file of so many bytes would be much shorter if it held this state and nothing else.
+  func isWorthWriting(insteadOf size: Int) -> Bool {
+    guard size > Self.waste else { return false }
+    return size > log.entries.reduce(Self.waste) { $0 + 2 * ($1.command.text.utf8.count + 8) }
+  }
+}

@@ -137,7 +137,7 @@ package struct HeartbeatChecks<State: RaftServer> {
         }
         await scene.lead()
         scene.heartbeatInterval()
-        simulation.spawn { await scene.candidateOfTermFive() }
+        simulation.spawn { await scene.hearCandidateOfTermFive() }
         await scene.wait(until: .milliseconds(10))
         try judge(
           scene.sentEntries, of: 3, await scene.log,
@@ -158,7 +158,7 @@ package struct HeartbeatChecks<State: RaftServer> {
           try judge(
             scene.sentEntries.filter { $0.sent.time >= start }, of: term, await scene.log,
             "S1 led in term 3, and leads in term 6.", runs)
-          await scene.candidateOfTermFive()
+          await scene.hearCandidateOfTermFive()
         }
       }
     }

@@ -102,7 +102,7 @@ package struct Scene<State: RaftServer>: Sendable {
   }
 
   /// S1 gets a request for its vote in term 5, from S3.
-  package func candidateOfTermFive() async { await hear(RequestVote(term: 5, candidateID: 3)) }
+  package func hearCandidateOfTermFive() async { await hear(RequestVote(term: 5, candidateID: 3)) }
 
   /// S1 gets a request of a peer.
   ///
@@ -189,6 +189,11 @@ package struct Scene<State: RaftServer>: Sendable {
 
   /// A server that got a message although it is no peer, if there is one.
   package var stranger: ServerID? { receivers.first { !peers.contains($0) } }
+}
+
+extension Scene where State: SnapshotsChapter {
+  /// Has S1 take a snapshot, as its host may at any time.
+  package func takeSnapshot() async { await looking(at: "takeSnapshot") { $0.takeSnapshot() } }
 }
 
 /// Every server of every cluster of these sizes.

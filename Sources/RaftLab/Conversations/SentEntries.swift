@@ -28,7 +28,7 @@ extension Scene {
     get async { await server.report.persistent.log }
   }
 
-  /// What the server sent `peer`, in order, from `start` on.
+  /// The AppendEntries that the server sent `peer`, in order, from `start` on.
   package func sent(_ peer: ServerID, since start: Duration = .zero) -> [SentEntries] {
     sentEntries.filter { $0.peer == peer && $0.sent.time >= start }.map(\.sent)
   }

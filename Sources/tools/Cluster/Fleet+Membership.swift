@@ -40,10 +40,25 @@ extension Fleet {
     guard plan.spares > 0 else { throw notChanging }
     guard !isRemoved(server) else { throw Trouble("S\(server) was removed already.") }
     guard present.count > 1 else { throw Trouble("S\(server) is the last one.") }
+    let old = leader
     try await change { $0.filter { $0 != server } }
     processes.withLock { $0[server - 1].isRemoved = true }
     try Data().write(to: plan.folder.appendingPathComponent("removed-\(server)"))
     if [.running, .paused].contains(condition(of: server)) { try await kill(server) }
+    if let old, old.server == server { try await hastenElection(after: old.term) }
+  }
+
+  /// The leader is gone for good, so its followers need not wait for their election timers.
+  ///
+  /// The timers elapse one by one, or the votes would be split. The first servers only forget their
+  /// leader: one can win when a majority has. So those with the longest logs come last.
+  private func hastenElection(after term: Int) async throws {
+    for server in statuses.sorted(by: { $0.lastIndex ?? 0 < $1.lastIndex ?? 0 }).map(\.server) {
+      guard statuses.allSatisfy({ $0.term <= term }) else { return }
+      // If this fails, the timer elapses by itself.
+      try? elect(server)
+      try await Task.sleep(for: .milliseconds(20))
+    }
   }
 
   private var notChanging: Trouble {

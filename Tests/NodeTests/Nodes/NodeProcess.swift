@@ -16,7 +16,7 @@ final class NodeProcess: Sendable {
     #else
       let products = Bundle.main.bundleURL
     #endif
-    return products.appendingPathComponent("Runner0\(words[1])")
+    return products.appendingPathComponent("Runner" + "0\(words[1])".suffix(2))
   }
 
   private let child = Shared<RunningChild?>(nil)

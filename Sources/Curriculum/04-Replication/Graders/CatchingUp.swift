@@ -22,7 +22,7 @@ extension ReplicationChecks {
           await scene.lead()
           await scene.propose("x")
           await scene.run(until: .milliseconds(20))
-          await scene.candidateOfTermFive()
+          await scene.hearCandidateOfTermFive()
           await scene.lead()
           let log = await scene.log
           await scene.run(until: .milliseconds(310))
@@ -252,7 +252,7 @@ extension Scene where State: ReplicationChapter {
       await propose("x")
       await wait(until: .milliseconds(1))
       heartbeatInterval()
-    case "term 5": await candidateOfTermFive()
+    case "term 5": await hearCandidateOfTermFive()
     default: await propose(Command(deed))
     }
   }

@@ -41,7 +41,7 @@ extension ReplicationChecks {
             for command in [x, y] { clients.submit(command) }
             await scene.settle()
             if isSent || end == "a reply" { scene.heartbeatInterval() }
-            if end == "a candidate's request" { await scene.candidateOfTermFive() }
+            if end == "a candidate's request" { await scene.hearCandidateOfTermFive() }
             await scene.settle()
             await scene.overrun(from: 1)
             await scene.settle()
@@ -191,7 +191,7 @@ extension ReplicationChecks {
         let scene = Scene<State>(simulation, servers: 3) { _, _ in .unreachable() }
         await scene.lead()
         SceneClients(scene).submit(x)
-        simulation.spawn { await scene.candidateOfTermFive() }
+        simulation.spawn { await scene.hearCandidateOfTermFive() }
         await scene.settle()
         let log = await scene.log
         if log.lastTerm <= 1 { return }
@@ -216,7 +216,7 @@ extension ReplicationChecks {
           let clients = SceneClients(scene)
           for command in commands { clients.submit(command) }
           if isBeating { scene.heartbeatInterval() }
-          simulation.spawn { await scene.candidateOfTermFive() }
+          simulation.spawn { await scene.hearCandidateOfTermFive() }
           await scene.settle()
           let report = await scene.server.report
           let first = report.commitIndex.next

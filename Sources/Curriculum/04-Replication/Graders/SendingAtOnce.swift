@@ -28,7 +28,7 @@ extension ReplicationChecks {
             await scene.lead()
             // What was under way in an earlier term is so no longer.
             await scene.propose("earlier")
-            await scene.candidateOfTermFive()
+            await scene.hearCandidateOfTermFive()
             await scene.lead()
             // Between two intervals, when all replies are in.
             await scene.run(until: .milliseconds(120))

@@ -22,7 +22,7 @@ extension ReplicationChecks {
           case "a candidate": _ = await scene.server.becomeCandidate()
           case "a leader until a moment ago":
             await scene.lead()
-            await scene.candidateOfTermFive()
+            await scene.hearCandidateOfTermFive()
           default: break
           }
           let before = await scene.log

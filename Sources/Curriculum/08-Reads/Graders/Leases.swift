@@ -52,7 +52,7 @@ extension ReadsChecks {
         }
         await scene.lead()
         await scene.run(until: .milliseconds(90))
-        await scene.candidateOfTermFive()
+        await scene.hearCandidateOfTermFive()
         let question = scene.question
         await scene.run(until: .milliseconds(95))
         try runs.expect(

@@ -93,7 +93,7 @@ extension ReadsChecks {
         let scene = await beforeCommit(simulation, servers: 3, refusals: .max)
         let read = scene.read()
         await scene.run(until: .milliseconds(100))
-        await scene.candidateOfTermFive()
+        await scene.hearCandidateOfTermFive()
         await scene.run(until: .milliseconds(700))
         if case .refused(let hint) = read.answer, hint != 1 { return }
         try runs.expect(

@@ -127,7 +127,7 @@ extension ReadsChecks {
         let scene = Scene<State>(simulation, servers: 3) { _, _ in .heartbeat(success: true) }
         await scene.lead()
         scene.heartbeatInterval()
-        simulation.spawn { await scene.candidateOfTermFive() }
+        simulation.spawn { await scene.hearCandidateOfTermFive() }
         await scene.wait(until: .milliseconds(5))
         guard let sent = scene.network.sendings.first(where: { $0.message.term != 1 }) else {
           return
@@ -174,7 +174,7 @@ extension ReadsChecks {
         if role == "a candidate" { _ = await scene.server.becomeCandidate() }
         if role == "a leader until a moment ago" {
           await scene.lead()
-          await scene.candidateOfTermFive()
+          await scene.hearCandidateOfTermFive()
         }
         try await judge(scene, role)
       }

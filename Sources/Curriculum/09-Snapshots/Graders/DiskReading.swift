@@ -1,4 +1,5 @@
 internal import Contracts
+internal import Lab
 internal import Raft
 internal import RaftLab
 internal import Simulator
@@ -11,32 +12,14 @@ extension SnapshotsChapter {
     let snapshots = files.compactMap { try? snapshot(in: $0) }
     let logs = files.compactMap { try? records(in: $0).changes }
     return ([nil] + snapshots).flatMap { snapshot in
-      logs.compactMap { PersistentState($0, after: snapshot) }
+      logs.compactMap { changes in
+        try? changes.reduce(into: Replay(after: snapshot)) { try $0.apply($1) }.state
+      }
     }
   }
 }
 
 extension PersistentState {
-  /// What changes lead to that begin at a snapshot, or before it; nil where entries are missing.
-  fileprivate init?(_ changes: [Change], after snapshot: Snapshot?) {
-    let (last, term) = (snapshot?.lastIncludedIndex ?? 0, snapshot?.lastIncludedTerm ?? 0)
-    self.init(snapshot: snapshot)
-    var whole: Log?
-    for change in changes {
-      switch change {
-      case .promise(let term, let votedFor): (currentTerm, self.votedFor) = (term, votedFor)
-      case .entries(let entries, let index):
-        var log = whole ?? Log([], after: index, of: index == last ? term : 0)
-        guard index <= log.lastIndex, log.baseIndex <= last else { return nil }
-        log.truncate(after: index)
-        log.append(contentsOf: entries)
-        whole = log
-      }
-    }
-    let fits = whole?.term(at: last) == term
-    log = Log(fits ? whole?.suffix(from: last.next) ?? [] : [], after: last, of: term)
-  }
-
   /// Whether a server that starts with this has all that it had in an earlier state. In `Past`, no
   /// entry is ever removed.
   func has(_ earlier: PersistentState) -> Bool {

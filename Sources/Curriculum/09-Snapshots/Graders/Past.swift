@@ -110,9 +110,6 @@ extension Scene where State: SnapshotsChapter {
         leaderCommit: LogIndex(commit)))
   }
 
-  /// Has S1 take a snapshot, as its host may at any time.
-  func takeSnapshot() async { await looking(at: "takeSnapshot") { $0.takeSnapshot() } }
-
   /// S1 saves a snapshot up to 3, and then the entries up to `last`.
   func saveSnapshot(andEntriesUpTo last: Int, applying commit: Int) async throws {
     await follow(upTo: 4, applying: 3)

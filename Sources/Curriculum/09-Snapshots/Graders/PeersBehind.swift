@@ -45,7 +45,7 @@ extension SnapshotsChecks {
   }
 
   /// S1 leads with a snapshot up to 12 and entries up to 20; it knows nothing of its peers. S2 has
-  /// entries up to one of these, and S3 has them all. A new command comes.
+  /// entries up to one of these, and S3 has them all, unless both have none. A new command comes.
   ///
   /// - Parameter replies: whether peers reply to a snapshot. The rule for that is 9.9's.
   private static func led(
@@ -58,7 +58,8 @@ extension SnapshotsChecks {
           [2, 3],
           saved: [
             2: PersistentState(currentTerm: Past.present, log: log),
-            3: PersistentState(currentTerm: Past.present, log: Log((1...20).map(Past.entry))),
+            3: PersistentState(
+              currentTerm: Past.present, log: held == 0 ? log : Log((1...20).map(Past.entry))),
           ])
         let lost = Answers<Bool>()
         try runs.play(State.self, disk: DiskContents()) { message, peer in
@@ -80,7 +81,7 @@ extension SnapshotsChecks {
           await scene.run(until: .seconds(4))
           let happened =
             "S1 leads with a snapshot up to 12, and entries up to 20. S2 had "
-            + (held == 0 ? "nothing." : "entries up to \(held).")
+            + (held == 0 ? "nothing, and neither had S3." : "entries up to \(held).")
           try await judge(scene, happened, held, base, runs)
           guard replies else { return }
           let (has, all) = (followers.log(of: 2), await scene.log)
@@ -133,6 +134,9 @@ extension SnapshotsChecks {
       pause < .milliseconds(200), happened + " Its snapshot was lost on the way.",
       [Fact("S2 heard nothing", "for \(Messages.describe(pause))")],
       reference: "a heartbeat every 50 ms, or the snapshot again")
+    try runs.expect(
+      held > 0 || base == 0 || Set(snapshots.map(\.peer)) == [2, 3], happened,
+      [Fact("S1 sent its snapshot to", Set(snapshots.map(\.peer)).listed)], reference: "S2 and S3")
     let isNeeded = LogIndex(held) < base
     try runs.expect(
       isNeeded ? snapshots.count > 1 : snapshots.isEmpty, happened,

@@ -70,7 +70,8 @@ extension SnapshotsChecks {
     (1...300).flatMap { client in
       let value = String(repeating: "v", count: client == 7 ? 70_000 : client)
       return [
-        register, Past.once(client, 70_000, .put(key: "k\(client)", value: value)),
+        register,
+        Past.once(client, 70_000, .compareAndSet(key: "k\(client)", expected: nil, value: value)),
         KeyValue.Operation.get(key: "k\(client)").command,
       ]
     }

@@ -89,6 +89,7 @@ extension SnapshotsChecks {
         let entries = Array(repeating: LogEntry(term: 1, command: "get k1"), count: 9)
         await scene.hear(AppendEntries(term: 1, leaderID: 2, entries: entries, leaderCommit: 6))
         await scene.lead()
+        await scene.looking(at: "propose") { _ = $0.propose("get k1") }
         await scene.takeSnapshot()
         let report = await scene.server.report
         let happened = "S1 leads, and has applied six gets. It was to take a snapshot."
@@ -99,6 +100,13 @@ extension SnapshotsChecks {
         try runs.expect(
           match == 0, happened, [Fact("matchIndex of S2", "\(match)")],
           reference: "0: S2 has not answered")
+        let request = await scene.server.entries(for: 2)
+        await scene.server.receive(
+          AppendEntries.Reply(term: 2, success: true), from: 2, to: request)
+        let later = await scene.server.report
+        try runs.expect(
+          later.commitIndex == 6, happened + " S2 confirmed entry 10, which S1 has not saved.",
+          later, reference: "committed to 6: only one of three disks has entry 10")
       }
     }
   }

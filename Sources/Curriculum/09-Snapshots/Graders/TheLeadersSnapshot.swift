@@ -23,6 +23,22 @@ extension SnapshotsChecks {
       _, applied, last in last <= applied
     }
 
+    Check("9.8.same-store", "A later snapshot counts, also if the store in it is the same.") {
+      runs in
+      try runs.play(State.self) { scene in
+        let contents = State.Store().contents
+        for last: LogIndex in [3, 12] {
+          let snapshot = Snapshot(
+            lastIncludedIndex: last, lastIncludedTerm: 2, servers: [1, 2, 3], contents: contents)
+          await scene.hear(InstallSnapshot(term: Past.present, leaderID: 2, snapshot: snapshot))
+        }
+        let report = await scene.server.report
+        try runs.expect(
+          report.lastApplied == 12, "S1 got snapshots up to 3 and up to 12. All entries were gets.",
+          report, reference: "a snapshot up to 12")
+      }
+    }
+
     // Kills: a log that begins at 1 again; a snapshot that is not the server's own from then on.
     Check(
       "9.8.goes-on", "After a snapshot, the log goes on at the next index, also after a restart."
@@ -57,7 +73,7 @@ extension SnapshotsChecks {
     }
 
     // Kills: a snapshot that is no sign of a leader; one of a term that is over.
-    Check("9.8.leader", "Whoever sends a snapshot leads: S1 follows, and waits once more.") {
+    Check("9.8.leader", "A server that sends a snapshot leads: S1 follows, and waits once more.") {
       runs in
       for (term, applied) in [4, 12].flatMap({ [(9, $0), (10, $0), (12, $0)] }) as [(Term, Int)] {
         try runs.play(State.self) { scene in

@@ -67,11 +67,7 @@ extension SnapshotsChecks {
         for operation in 1...20 {
           try runs.play(State.self, disk: DiskContents()) { scene in
             guard let folder = scene.folder else { return }
-            try await scene.server.open()
-            try await scene.saveSnapshot(andEntriesUpTo: 9, applying: 7)
-            let before = await scene.persistent
-            await scene.takeSnapshot()
-            await scene.stop(folder, at: operation) { try await scene.server.save() }
+            let before = try await scene.stopSecondSnapshot(in: folder, at: operation)
             try await judge(
               scene.restarted(on: scene.disk(leaving: remains)), before, runs,
               "S1 saved a second snapshot, and at operation \(operation) the power failed.")
@@ -83,6 +79,20 @@ extension SnapshotsChecks {
               scene.restarted(on: starting.contents.afterPowerCut(leaving: remains)), before, runs,
               "While S1 started, the power failed at operation \(operation).")
           }
+        }
+      }
+      for seed in 1...8 as ClosedRange<UInt64> {
+        try runs.play(State.self, disk: DiskContents()) { scene in
+          guard let folder = scene.folder else { return }
+          try await scene.server.open()
+          await scene.follow(upTo: 3, applying: 0)
+          try await scene.server.save()
+          let before = await scene.persistent
+          await scene.follow(upTo: 5, applying: 0)
+          await scene.stop(folder, at: 2) { try await scene.server.save() }
+          try await judge(
+            scene.restarted(on: scene.disk(leaving: .part(seed))), before, runs,
+            "S1 had no snapshot yet. While it saved two entries, the power failed.")
         }
       }
     }
@@ -166,11 +176,7 @@ extension SnapshotsChecks {
       for operation in 1...12 {
         try runs.play(State.self, disk: DiskContents()) { scene in
           guard let folder = scene.folder else { return }
-          try await scene.server.open()
-          try await scene.saveSnapshot(andEntriesUpTo: 9, applying: 7)
-          let before = await scene.persistent
-          await scene.takeSnapshot()
-          await scene.stop(folder, at: operation) { try await scene.server.save() }
+          let before = try await scene.stopSecondSnapshot(in: folder, at: operation)
           for later in 1...8 {
             let starting = SimulatedFolder(folder.contents, in: scene.simulation)
             await scene.stop(starting, at: later) { _ = try await scene.restarted(in: starting) }
@@ -220,7 +226,21 @@ extension SnapshotsChecks {
   }
 }
 
-extension Scene {
+extension Scene where State: SnapshotsChapter {
+  /// S1 saves a snapshot. While it saves a second one, it stops at this operation of its disk.
+  ///
+  /// - Returns: what it had saved before.
+  fileprivate func stopSecondSnapshot(in folder: SimulatedFolder, at operation: Int) async throws
+    -> PersistentState
+  {
+    try await server.open()
+    try await saveSnapshot(andEntriesUpTo: 9, applying: 7)
+    let before = await persistent
+    await takeSnapshot()
+    await stop(folder, at: operation) { try await server.save() }
+    return before
+  }
+
   /// Lets `work` get as far as this operation of a disk, counted from now.
   fileprivate func stop(
     _ folder: SimulatedFolder, at operation: Int,

@@ -28,15 +28,18 @@ extension MembershipChecks {
 
     Check("10.10.committed-first", "The new list does not follow before both are committed.") {
       runs in
-      try change(runs, after: 90) { scene in
-        await scene.run(until: .milliseconds(320))
-        await scene.propose(1)
-        await scene.run(until: .milliseconds(380))
-        let report = await scene.server.report
-        try runs.expect(
-          report.log.entries.allSatisfy { $0.command.servers == nil },
-          "S1 led, and took “servers 1 2 3 then 4 5 6” and a command. No reply has come yet.",
-          [Fact("S1's log", "has the new list")], reference: "does not have it yet")
+      for past: [Command] in [[], ["servers 1 2 3 then 1 2", "servers 1 2", "servers 1 2 3"]] {
+        try change(runs, after: 90, past: past) { scene in
+          await scene.run(until: .milliseconds(320))
+          await scene.propose(1)
+          await scene.run(until: .milliseconds(380))
+          let report = await scene.server.report
+          try runs.expect(
+            report.log.entries.dropFirst(past.count).allSatisfy { $0.command.servers == nil },
+            "S1 led, and took “servers 1 2 3 then 4 5 6” and a command. No reply has come yet."
+              + (past.isEmpty ? "" : " An earlier change with two lists is still in its log."),
+            [Fact("S1's log", "has the new list")], reference: "does not have it yet")
+        }
       }
     }
 
@@ -107,10 +110,13 @@ extension MembershipChecks {
       "10.10.elects", "A server of either list may stand, and asks the servers of both.",
       calling: "electionTimeoutElapsed()"
     ) { runs in
-      for (old, new) in [([2, 3], [1, 4, 5]), ([1, 2, 3], [4, 5])] as [([ServerID], [ServerID])] {
-        try runs.play(
-          State.self, servers: 5, disk: DiskContents(), founders: old, peers: voters()
-        ) { scene in
+      for (old, new) in [([2, 3], [1, 4, 5]), ([1, 2, 3], [4, 5]), ([1, 2, 6], [4, 5, 7])]
+        as [([ServerID], [ServerID])]
+      {
+        try runs.play(State.self, servers: 7, disk: DiskContents(), founders: old) {
+          message, peer in
+          await voters(peer < 6, after: peer < 6 ? 9 : 3)(message, peer)
+        } _: { scene in
           let both = Command(servers: old, then: new)
           await scene.follow([both], committing: 1)
           scene.electionTimeout()
@@ -118,7 +124,7 @@ extension MembershipChecks {
           let report = await scene.server.report
           try runs.expect(
             report.role == .leader,
-            "S1 has “\(both)” in its log. Its election timer elapsed, and all would vote for it.",
+            "S1 has “\(both)” in its log. Its timer elapsed, and all up to S5 would vote for it.",
             [Fact("it sent to", scene.receiversInOrder), Fact("S1 has", report.told)],
             reference: "term 10, leader")
         }
@@ -157,6 +163,7 @@ extension MembershipChecks {
   /// S1 to S3 have “servers 1 2 3 then 4 5 6” from S1, or had it from S2 before S1 led.
   private static func change(
     _ runs: CheckRuns, byEarlierLeader isOld: Bool = false, after delay: Int = 3,
+    past: [Command] = [],
     _ judge: @escaping @Sendable (Scene<State>) async throws -> Void
   ) throws {
     let both = Command(servers: [1, 2, 3], then: [4, 5, 6])
@@ -165,6 +172,7 @@ extension MembershipChecks {
     let followers = Followers([2, 3, 4, 5, 6], saved: [2: saved])
     try runs.play(State.self, disk: DiskContents(), peers: followers.answering(after: delay)) {
       scene in
+      if !past.isEmpty { await scene.follow(past, committing: past.count) }
       if isOld { await scene.follow([both]) }
       await scene.lead(withVotesOf: [2, 3, 4, 5, 6])
       await scene.run(until: .milliseconds(300))

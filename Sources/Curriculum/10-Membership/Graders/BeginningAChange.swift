@@ -83,7 +83,10 @@ extension MembershipChecks {
     where applies: @escaping @Sendable (_ new: [ServerID], _ changes: Int) -> Bool
   ) -> Check {
     Check(id, sentence) { runs in
-      for old in [[1, 2, 3], [1, 2], [1], [4, 1, 3, 2]] as [[ServerID]] {
+      // A leader that has just been removed may refuse every change.
+      let lists: [[ServerID]] =
+        [[1, 2, 3], [1, 2], [1], [4, 1, 3, 2]] + (right ? [] : [[2, 3]])
+      for old in lists {
         try runs.play(State.self, servers: 4, disk: DiskContents()) { scene in
           var happened = "S1 leads a cluster of \(old.told)."
           func ask(_ news: String) async throws {

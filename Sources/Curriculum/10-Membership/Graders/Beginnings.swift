@@ -26,8 +26,6 @@ extension Scene where State: MembershipChapter {
         entries: [LogEntry(term: term, command: command)]))
   }
 
-  func takeSnapshot() async { await looking(at: "takeSnapshot") { $0.takeSnapshot() } }
-
   /// Clients hand S1 so many commands, each with a key of its own: then no snapshot is due.
   func propose(_ count: Int) async {
     // Not all at the same moment: then a server may take its time with what is not committed yet.

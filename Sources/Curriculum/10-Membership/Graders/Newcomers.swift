@@ -65,18 +65,22 @@ extension MembershipChecks {
 
     // Kills: what the leader knew of a server when it was there before.
     Check("10.4.back-again", "A server that comes back has to catch up like any other.") { runs in
-      let followers = Followers([2, 3, 4])
-      try runs.play(State.self, disk: DiskContents(), peers: followers.answering()) { scene in
-        await scene.lead([1, 2, 3, 4, 5])
-        await scene.propose(9)
-        await scene.confirm([4])
-        await scene.followS3(after: 2)
-        await scene.followS3(after: 3, with: "servers 1 2 3 5")
-        await scene.lead()
-        await scene.confirm([2, 3, 5])
-        try await expectJoining(
-          runs, scene, [1, 2, 3, 5, 4], followers,
-          "S4 once confirmed 11 entries to S1. Another leader removed S4, and now S1 leads again.")
+      for isAnotherFirst in [false, true] {
+        let followers = Followers([2, 3, 4])
+        try runs.play(State.self, disk: DiskContents(), peers: followers.answering()) { scene in
+          await scene.lead([1, 2, 3, 4, 5])
+          await scene.propose(9)
+          await scene.confirm([4])
+          await scene.followS3(after: 2)
+          await scene.followS3(after: 3, with: "servers 1 2 3 5")
+          await scene.lead()
+          await scene.confirm([2, 3, 5])
+          if isAnotherFirst { _ = await scene.server.teach(6) }
+          try await expectJoining(
+            runs, scene, [1, 2, 3, 5, 4], followers,
+            "S4 once confirmed 11 entries to S1. Another leader removed S4, and S1 leads again."
+              + (isAnotherFirst ? " S6 was to join, and did not answer." : ""))
+        }
       }
     }
 

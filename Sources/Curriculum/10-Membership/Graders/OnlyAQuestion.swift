@@ -34,16 +34,17 @@ extension MembershipChecks {
     Check("10.6.changes-nothing", "It is only a question: whatever the answer, nothing changes.") {
       runs in
       for standing in Standing.allCases {
-        for term in [2, 10, 15] as [Term] {
+        // The leader's own question may arrive after its first heartbeat.
+        for (term, id) in [(2, 3), (10, 3), (15, 3), (8, 2), (9, 2)] as [(Term, ServerID)] {
           try runs.play(State.self) { scene in
             await scene.follow(["put x 1", "put x 2"])
             await scene.begin(as: standing)
             let before = await scene.server.report
             _ = (scene.timers.election.take(), scene.timers.heartbeat.take())
-            await scene.hear(PreVote(term: term, candidateID: 3, lastLogIndex: 9, lastLogTerm: 9))
+            await scene.hear(PreVote(term: term, candidateID: id, lastLogIndex: 9, lastLogTerm: 9))
             let after = await scene.server.report
             let happened =
-              "S1 \(standing.rawValue). S3, in term \(term), asked whether it would get S1's vote."
+              "S1 \(standing.rawValue). \(id), in term \(term), asked whether S1 would vote for it."
             try runs.expect(
               before == after, happened,
               [Fact("S1 had", before.told), Fact("now it has", after.told)],
@@ -67,7 +68,7 @@ extension MembershipChecks {
       "10.6.anybody", "Who is in the own list does not matter for a vote: lists may be old.",
       section: "dissertation, §4.1")
 
-    // Kills: a leader that steps down for whoever comes with a later term.
+    // Kills: a leader that steps down for any candidate with a later term.
     Check(
       "10.6.undisturbed", "While a leader is heard, a candidate's later term changes nothing.",
       section: "dissertation, §4.2.3", calling: "hearsLeader()"

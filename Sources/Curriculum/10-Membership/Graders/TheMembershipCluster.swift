@@ -47,7 +47,7 @@ enum MembershipPromise: String, ClusterPromise {
       case .elects:
         ("Where a majority can reach each other, there is soon a leader.", "dissertation, §6.2")
       case .safe:
-        ("Whoever comes or goes: one leader a term, and what a client was told stays.", "Figure 3")
+        ("While servers change: one leader a term, and what a client was told stays.", "Figure 3")
       case .manners:
         ("A server sends to others alone, and not too much.", "chapter 10, The cluster")
       }

@@ -163,6 +163,14 @@ extension MembershipChecks {
           past.facts + [Fact("S1", hasStood ? "stood" : "did not stand")],
           reference: past.isMember ? "stands" : "does not stand")
       }
+      let members = Past.all.filter { $0.isMember && $0.servers != [1] }
+      try runs.play(State.self, after: members, peers: voters(false)) { scene, past in
+        scene.electionTimeout()
+        await scene.wait(until: .milliseconds(100))
+        try runs.expect(
+          scene.timers.election.isRunning, "S1's election timer elapsed, and its peers said no.",
+          past.facts + [Fact("its election timer", "does not run")], reference: "runs again")
+      }
     }
 
     led(

@@ -1,21 +1,21 @@
-internal import Contracts
-internal import Raft
+package import Contracts
+package import Raft
 
 /// What the changes in a log file add up to.
 ///
 /// It collects the entries in an array and not in a `Log`: a file of a hundred thousand entries is
 /// read at once, and the log is needed only at the end.
-struct Replay {
+package struct Replay {
   private var promise: PersistentState
   /// The index after which the file's entries begin: where the snapshot ends, or earlier.
   private var base: Int?
   private var entries: [LogEntry] = []
 
-  init(after snapshot: Snapshot?) { promise = PersistentState(snapshot: snapshot) }
+  package init(after snapshot: Snapshot?) { promise = PersistentState(snapshot: snapshot) }
 
   private var last: LogIndex { promise.snapshot?.lastIncludedIndex ?? 0 }
 
-  var state: PersistentState {
+  package var state: PersistentState {
     let term = promise.snapshot?.lastIncludedTerm ?? 0
     let known = last.number - (base ?? last.number)
     // After a crash between the two files, the log is older than the snapshot. If it has another
@@ -26,7 +26,7 @@ struct Replay {
     return state
   }
 
-  mutating func apply(_ change: Change) throws(Malformed) {
+  package mutating func apply(_ change: Change) throws(Malformed) {
     switch change {
     case .promise(let term, let votedFor):
       (promise.currentTerm, promise.votedFor) = (term, votedFor)
@@ -40,16 +40,5 @@ struct Replay {
       entries.removeLast(end - index.number)
       entries.append(contentsOf: more)
     }
-  }
-}
-
-extension PersistentState {
-  /// How many bytes of outdated changes a file may hold before it is written anew.
-  private static let waste = 4 << 20
-
-  /// Whether a file of so many bytes would be much shorter if it held this state and nothing else.
-  func isWorthWriting(insteadOf size: Int) -> Bool {
-    guard size > Self.waste else { return false }
-    return size > log.entries.reduce(Self.waste) { $0 + 2 * ($1.command.text.utf8.count + 8) }
   }
 }

@@ -1,0 +1,45 @@
+import Contracts
+import Curriculum
+import Lab
+import Raft
+import Solution10
+import Testing
+
+@testable import Curriculum09
+@testable import RaftLab
+
+/// What no mistake in a learner's file reaches: given code, and runs in which nothing is tried.
+@Suite struct SnapshotGuardTests {
+  @Test(arguments: [nil, "", " ", "two words", "\u{301}e", "\u{200D}"])
+  func `an answer comes back from its text`(_ value: String?) {
+    #expect(KeyValue.Answer(text: KeyValue.Answer.value(value).text) == .value(value))
+  }
+
+  @Test func `a leader without clients saves and commits its own entry`() throws {
+    let run = ClusterRun([.server(State.self)], seed: 1, duration: .zero)
+    _ = try run.outcome { cluster in
+      await cluster.run(for: .seconds(1))
+      #expect(cluster.situation(of: 1)?.commitIndex == 1)
+    }
+  }
+
+  @Test func `servers that take no snapshot do not pass`() throws {
+    let members = Array(repeating: ClusterMember.server(ModelNode.self), count: 3)
+    let run = ScenarioRun(SnapshotsScenario.followerAway, members: members, seed: 1)
+    let problem = try run.play(tracing: false).problem
+    #expect(problem?.happened == "The hosts asked for snapshots, and no server took one.")
+  }
+
+  @Test func `a run in which no client is answered does not pass`() throws {
+    let run = ClusterRun([.server(ModelNode.self)], seed: 1, duration: .zero)
+    let problem = #expect(throws: ClusterProblem<SnapshotsPromise>.self) {
+      try run.outcome { cluster in
+        cluster.apply(.crash(1))
+        _ = try await ClusterScene<SnapshotsPromise>(cluster: cluster, seed: 1).withClients {
+          await cluster.run(for: .seconds(1))
+        }
+      }
+    }
+    #expect(problem?.happened == "No client ever got an answer.")
+  }
+}
