@@ -140,7 +140,7 @@ extension SessionStore: SnapshotMachine {
     for (client, command) in last.sorted(by: { $0.key < $1.key }) {
       texts += ["\(client)", "\(command.number)", command.answer.text]
     }
-    for (key, value) in values.sorted(by: { $0.key < $1.key }) { texts += [key, value] }
+    for key in values.keys.sorted() { texts += [key, values[key, default: ""]] }
     return bytes(of: texts)
   }
 

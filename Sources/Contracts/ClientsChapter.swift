@@ -94,6 +94,9 @@ extension ClientRequest {
 
   /// The request that a command stands for, or nil if it is none.
   public init?(_ command: Command) {
+    // Every command comes here. To split a long value into words would take most of a server's
+    // time.
+    guard command == "register" || command.text.hasPrefix("once ") else { return nil }
     let words = command.text.split(separator: " ", maxSplits: 4, omittingEmptySubsequences: false)
     if words == ["register"] {
       self = .register

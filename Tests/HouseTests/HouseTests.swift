@@ -125,7 +125,7 @@ import Testing
     for file in House.swiftFiles(in: "Sources") {
       let lines = file.lines
       for start in lines.indices where lines[start].hasPrefix("    Check(") {
-        let end = lines[start...].firstIndex { $0 == "    }" || $0 == "  }" } ?? start
+        let end = lines[start...].firstIndex { ["    }", "      })", "  }"].contains($0) } ?? start
         #expect(end - start < 70, "\(file.path):\(start + 1)")
       }
     }

@@ -156,12 +156,11 @@ import Testing
     _ = try run.outcome { cluster in
       await cluster.wait(atMost: .seconds(3)) { $0.liveness.agreement != nil }
       let leader = try #require(cluster.liveness.agreement?.leader)
-      let server = try #require(cluster.server(leader) as? ModelNode)
-      let answer = await cluster.call(server, on: leader) { $0.propose("x = 4") }
+      let answer = await cluster.propose("x = 4", at: leader)
       #expect(answer == .accepted(index: 1, term: cluster.liveness.highestTerm))
       #expect(cluster.disk(of: leader)?.log.lastIndex == 1)
       cluster.apply(.crash(leader))
-      #expect(await cluster.call(server, on: leader) { $0.propose("x = 5") } == nil)
+      #expect(await cluster.propose("x = 5", at: leader) == nil)
     }
   }
 }

@@ -44,33 +44,9 @@ extension Cluster {
       if let patience { after(patience.nanoseconds) { life.tell(.late, to: number) } }
     }
   }
-
-  /// Calls a rule on behalf of a client, and saves before what the rule returned leaves the server.
-  ///
-  /// - Returns: nil if the server's life has ended by then, or if it stands still.
-  public func call<Server: RaftServer, Result: Sendable>(
-    _ server: Server, on id: ServerID,
-    _ rule: @escaping @Sendable (isolated Server) -> Result
-  ) async -> Result? {
-    guard let host = machine(id)?.incarnation?.host as? Host<Server>, host.anyServer === server
-    else { return nil }
-    return await host.call(rule)
-  }
 }
 
 extension Host {
-  func call<Result: Sendable>(
-    _ rule: @escaping @Sendable (isolated Server) -> Result
-  ) async -> Result? {
-    await server.visit { server in
-      guard !life.isOver, !life.machine.isPaused else { return nil }
-      _ = see(server, isLook: true)
-      let result = rule(server)
-      life.machine.save(see(server, isLook: true))
-      return result
-    }
-  }
-
   func propose(_ command: Command) async -> Proposal? {
     guard let commands else { return nil }
     // A server that saves by itself does so for the clients of `submit`.

@@ -1,5 +1,4 @@
 public import Contracts
-internal import Lab
 public import Raft
 
 /// A rule that a host called, and what it returned.

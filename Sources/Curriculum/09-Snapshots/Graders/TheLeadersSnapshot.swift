@@ -26,6 +26,7 @@ extension SnapshotsChecks {
     Check("9.8.same-store", "A later snapshot counts, also if the store in it is the same.") {
       runs in
       try runs.play(State.self) { scene in
+        await scene.follow(upTo: 0, applying: 0)
         let contents = State.Store().contents
         for last: LogIndex in [3, 12] {
           let snapshot = Snapshot(
