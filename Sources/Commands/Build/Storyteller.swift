@@ -98,8 +98,8 @@ package struct Storyteller: Sendable {
     case .exited(0), .exited(1), .exited(74): return lines
     case .exited(3):
       // The contract's `todo` writes its place last, and ends the process.
-      let index = (lines.last ?? "").replacingOccurrences(of: root.path + "/", with: "")
-      return lines.dropLast() + style.wrapped(index, indent: 0)
+      let place = (lines.last ?? "").replacingOccurrences(of: root.path + "/", with: "")
+      return lines.dropLast() + style.wrapped(place, indent: 0)
     case .exited, .signalled, .timedOut:
       let reason = end == .timedOut ? "came to no end" : "crashed"
       return lines.prefix { !$0.contains("Fatal error") && !$0.hasPrefix("***") }

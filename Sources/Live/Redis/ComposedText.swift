@@ -15,17 +15,17 @@ extension String {
     var letter = start
     var mayChange = false
     var before: Unicode.CanonicalCombiningClass = .notReordered
-    for offset in signs[first...].indices {
-      let isSteady = Self.isSteady(signs[offset])
-      let order = isSteady ? .notReordered : signs[offset].properties.canonicalCombiningClass
+    for position in signs[first...].indices {
+      let isSteady = Self.isSteady(signs[position])
+      let order = isSteady ? .notReordered : signs[position].properties.canonicalCombiningClass
       if order == .notReordered {
-        if mayChange, utf8.distance(from: start, to: offset) >= Self.piece {
-          guard Self.isSame(self[start..<offset]) else { return false }
+        if mayChange, utf8.distance(from: start, to: position) >= Self.piece {
+          guard Self.isSame(self[start..<position]) else { return false }
           mayChange = false
         }
         // A letter may also be put together with the one before it.
         if !mayChange { start = letter }
-        letter = offset
+        letter = position
       } else if before > order {
         return false
       }

@@ -147,7 +147,7 @@ extension MembershipScenario: ClusterScenario {
         + "and a later term began.", facts: scene.ends)
   }
 
-  /// Servers join and leave as chance wants it, and nobody waits for it to succeed.
+  /// Servers join and leave as chance wants it, and a change need not succeed.
   private func changeByChance(_ scene: ClusterScene<Promise>, until end: Duration) async {
     var random = SeededGenerator(seed: scene.seed)
     while scene.cluster.now < end, !scene.cluster.hasFindings {

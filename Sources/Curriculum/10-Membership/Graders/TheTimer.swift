@@ -24,7 +24,7 @@ extension MembershipChecks {
       }
     }
 
-    // Kills: a candidate that takes itself for somebody who hears a leader.
+    // Kills: a candidate for which `hearsLeader()` is true.
     Check("10.8.again", "A candidate that has not won asks again, and stands again.") { runs in
       let hasTime = Answers<Bool>()
       try runs.play(State.self, disk: DiskContents()) { message, _ in

@@ -116,7 +116,7 @@ extension MembershipChecks {
       "A server that is removed belongs to the cluster until that is committed."
     ) { $0.isMember && !$0.servers.contains(1) }
 
-    // Kills: a leader that leaves with the entry that removes it, so that nobody commits it.
+    // Kills: a leader that leaves before the entry that removes it is committed.
     Check("10.5.leads-on", "A leader that is removed leads until that is committed, and tells so.")
     { runs in
       let peers = Followers([2, 3]).answering(after: 70)
