@@ -5,8 +5,9 @@ import Raft
 extension State {
   /// A snapshot as it stands in its file: behind a checksum.
   func file(of snapshot: Snapshot) -> [UInt8] {
-    let bytes = snapshot.bytes
-    return checksum(bytes).bytes + bytes
+    var bytes = snapshot.bytes
+    bytes.insert(contentsOf: checksum(bytes).bytes, at: 0)
+    return bytes
   }
 
   /// The snapshot that stands in a file.

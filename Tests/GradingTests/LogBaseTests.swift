@@ -8,6 +8,7 @@ import Testing
 @testable import Curriculum05
 @testable import Curriculum08
 @testable import Habits
+@testable import Lab
 @testable import RaftLab
 
 /// The scenarios of earlier chapters accuse no right server whose log begins after a snapshot.
@@ -30,6 +31,16 @@ import Testing
     _ scenario: ReplicationScenario
   ) throws {
     try play(scenario, on: .server(NodeWith<TakesSnapshots>.self), seeds: 0...1)
+  }
+
+  /// The model leaves out the extra step, 4.11.
+  @Test func `the conversations of chapter 4, with the same model`() {
+    typealias Checks = ReplicationChecks<NodeWith<TakesSnapshots>>
+    let lists = [
+      [Checks.longLogs, Checks.fullMessage], Checks.sendingEntries, Checks.appendReplies,
+      Checks.counting, Checks.commitStream, Checks.tellingClients,
+    ]
+    for check in lists.joined() { #expect(throws: Never.self) { try check.run() } }
   }
 
   // The model has no files, and never steps down by itself. The last chapter's reference does both.

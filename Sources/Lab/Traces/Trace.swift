@@ -92,7 +92,8 @@ extension Trace {
     /// The sentence about it that a person reads.
     public var sentence: String?
 
-    public init(
+    // Inlinable, so that it is optimized in clusters, which record millions of events.
+    @inlinable public init(
       at time: Int64 = 0, _ kind: Kind, _ server: ServerID? = nil, peer: ServerID? = nil,
       number: Int? = nil, _ fill: (inout Event) -> Void = { _ in }
     ) {

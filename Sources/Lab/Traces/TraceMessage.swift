@@ -16,6 +16,10 @@ extension Trace {
         return
       }
       count = request.entries.count
+      guard !request.entries.isEmpty else {
+        self.message = AnyMessage(message)
+        return
+      }
       self.message = AnyMessage(
         AppendEntries(
           term: request.term, leaderID: request.leaderID, prevLogIndex: request.prevLogIndex,

@@ -16,7 +16,7 @@ extension Messages {
   /// The line of a step on a board, and nothing below it.
   public static func headline(for verdict: Verdict, style: Style = .plain) -> String {
     let step = verdict.step.number
-    let number = step.padded(to: max(4, step.count))
+    let number = step.padded(to: 4)
     let heading = "\(number) \(verdict.step.title)"
     switch verdict.status {
     case .passed:

@@ -11,8 +11,9 @@ final class ClusterRecorder {
   private var given: [ServerID: Int] = [:]
   private var received = ReceivedSnapshots()
 
-  func add(_ event: Trace.Event?) {
-    guard var event = event?.at(time) else { return }
+  func add(_ event: consuming Trace.Event?) {
+    guard var event = consume event else { return }
+    event.time = time
     guard let id = event.server else { return events.append(event) }
     event.installed = received.follow(event)?.last
     switch event.kind {

@@ -12,7 +12,7 @@ public struct ClusterStory {
   private var taken: [LogIndex] = []
   private var hasRun: Set<ServerID> = []
   private var messages: [Int: Trace.Message] = [:]
-  /// Leaders and their peers, while a snapshot is sent again and again. Only the first one is told.
+  /// Leaders and their peers, while a snapshot is sent again and again. Only the first gets a line.
   private var offered: Set<[ServerID]> = []
   private var received = ReceivedSnapshots()
 
@@ -68,7 +68,7 @@ public struct ClusterStory {
       return proposal(event, id, next: atOnce.first { !silent.contains($0.kind) })
     case .called, .changed:
       guard (event.message?.base as? RequestVote.Reply)?.voteGranted == true, let peer = event.peer,
-        let term = event.message?.term
+        let term = (event.number.flatMap { messages[$0] } ?? event.message)?.term
       else { return Self.moved(id, event, installed) }
       return "\(id) votes for \(peer) in term \(term)"
     case .broken: return "\(event.sentence ?? "") (\(event.word ?? ""))"

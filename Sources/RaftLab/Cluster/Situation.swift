@@ -39,16 +39,9 @@ public final class Situation: Sendable {
   public var lastApplied: LogIndex { report.lastApplied }
 }
 
-extension Situation: Hashable {
+extension Situation: Equatable {
   public static func == (left: Situation, right: Situation) -> Bool {
     left === right || left.report == right.report
-  }
-
-  /// Without the log, which may be long.
-  public func hash(into hasher: inout Hasher) {
-    hasher.combine(currentTerm)
-    hasher.combine(votedFor)
-    hasher.combine(role)
   }
 }
 

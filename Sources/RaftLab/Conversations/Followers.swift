@@ -42,8 +42,12 @@ package final class Followers: Sendable {
   /// The log of `peer`.
   package func log(of peer: ServerID) -> Log { servers.withLock { $0[peer]?.log ?? Log() } }
 
-  /// Those whose log is not this one.
+  /// Those whose log is not this one. It may be cut at another index.
   package func unlike(_ log: Log) -> [ServerID] {
-    servers.withLock { servers in servers.keys.sorted().filter { servers[$0]?.log != log } }
+    servers.withLock { $0.keys.sorted() }.filter {
+      let own = self.log(of: $0)
+      return (own.lastIndex, own.lastTerm) != (log.lastIndex, log.lastTerm)
+        || own.lastCommonIndex(with: log) < log.lastIndex
+    }
   }
 }

@@ -55,6 +55,8 @@ package struct Scene<State: RaftServer>: Sendable {
   package let timers = RuleTimers()
   /// When the heartbeat timer elapses next; nil while it does not run.
   private let heartbeatDue = Shared<Duration?>(nil)
+  /// Pieces of logs, for `whole`.
+  let seen: Shared<[Log]>
   package let server: State
   /// The server's own disk; nil where its host saves for it.
   package let folder: SimulatedFolder?
@@ -67,6 +69,7 @@ package struct Scene<State: RaftServer>: Sendable {
     self.simulation = simulation
     self.id = id
     self.folder = folder
+    seen = Shared([saved.log])
     peers = RaftLab.peers(of: id, in: servers)
     simulation.forgetEvents()
     recorder = SceneRecorder(simulation)
@@ -110,6 +113,7 @@ package struct Scene<State: RaftServer>: Sendable {
   @discardableResult
   package func hear<R: RaftRequest>(_ request: R) async -> R.Reply? {
     let message = AnyMessage(request)
+    if let new = request as? AppendEntries { remember(new.entries, after: new.prevLogIndex) }
     simulation.record("\(request.sender)", "sends \(id) \(message.told)")
     let number = recorder.sent(message, by: request.sender, to: id)
     simulation.note(Trace.Event(.delivered, id, peer: request.sender, number: number))

@@ -59,8 +59,8 @@ package final class ScriptedPeers: Network {
     package let time: Duration
     /// When its answer had come; nil while it is under way, or lost.
     package fileprivate(set) var answered: Duration?
-    /// Whether a peer said yes to the entries in it.
-    var isAcknowledged = false
+    /// Where the entries or the snapshot in it end, if the peer has said yes to them.
+    package fileprivate(set) var acknowledged: LogIndex?
     /// When the server cancelled the task that waited for the answer.
     var cancelled: Duration?
   }
@@ -110,7 +110,11 @@ package final class ScriptedPeers: Network {
     try await wait(answer.delay, for: place)
     log.withLock {
       $0[place].answered = simulation.now
-      $0[place].isAcknowledged = (reply.base as? AppendEntries.Reply)?.success == true
+      if (reply.base as? AppendEntries.Reply)?.success == true {
+        $0[place].acknowledged = (request as? AppendEntries)?.lastIndex
+      } else if reply.term == request.term {
+        $0[place].acknowledged = (request as? InstallSnapshot)?.last
+      }
     }
     let age = Messages.describe(simulation.now - log.withLock { $0[place].time })
     simulation.record("\(sender)", "gets \(reply.told) from \(peer), for a message \(age) old")

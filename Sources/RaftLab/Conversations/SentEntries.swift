@@ -43,7 +43,8 @@ extension Scene {
     network.sendings.compactMap {
       guard let request = $0.message.base as? AppendEntries else { return nil }
       let sent = SentEntries(
-        request: request, time: $0.time, answered: $0.answered, isAcknowledged: $0.isAcknowledged)
+        request: request, time: $0.time, answered: $0.answered,
+        isAcknowledged: $0.acknowledged != nil)
       return ($0.peer, sent)
     }
   }

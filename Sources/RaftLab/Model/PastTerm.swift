@@ -23,26 +23,26 @@ extension ModelCluster {
     self[me].restart()
   }
 
-  private func name(_ offset: Int) -> ServerID { ([me] + peers)[offset - 1] }
+  private func name(_ number: Int) -> ServerID { ([me] + peers)[number - 1] }
 
   private mutating func happen(_ past: PastTerm) -> Bool {
     switch past {
     case .seen(let term):
       self[me].observe(term)
       return true
-    case .vote(let term, let offset):
-      let candidate = name(offset)
+    case .vote(let term, let number):
+      let candidate = name(number)
       guard stand(candidate, in: term),
         let request = requests[Candidacy(term: term, candidate: candidate)]
       else { return false }
       return candidate == me || vote(me, on: request)
-    case .reign(let term, let offset, let commands, let reach):
+    case .reign(let term, let number, let commands, let reach):
       // The servers that the leader reached voted for it, where they could; the learner's server
       // only where it had to.
       let places = Array(1...peers.count + 1)
       let voters =
         places.filter { reach[$0] != nil } + places.filter { reach[$0] == nil }.reversed()
-      guard elect(name(offset), in: term, asking: voters.map(name)), propose(commands, in: term)
+      guard elect(name(number), in: term, asking: voters.map(name)), propose(commands, in: term)
       else { return false }
       for (follower, index) in reach.sorted(by: { $0.key < $1.key }) {
         guard replicate(term, to: name(follower), upTo: index) else { return false }

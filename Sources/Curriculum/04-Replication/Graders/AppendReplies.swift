@@ -133,7 +133,7 @@ extension ReplicationChecks {
 extension Scene {
   /// How far `peer` has said that its log is this server's: in any term, or in one.
   func acknowledged(by peer: ServerID, in term: Term? = nil) -> LogIndex {
-    sent(peer).filter { $0.isAcknowledged && (term == nil || $0.request.term == term) }
-      .map(\.request.lastIndex).max() ?? 0
+    network.sendings.filter { $0.peer == peer && (term == nil || $0.message.term == term) }
+      .compactMap(\.acknowledged).max() ?? 0
   }
 }

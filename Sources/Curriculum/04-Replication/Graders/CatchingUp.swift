@@ -194,7 +194,7 @@ extension ReplicationChecks {
     _ scene: Scene<State>, isDeposed: Bool, _ runs: CheckRuns
   ) async throws {
     let report = await scene.server.report
-    let log = report.persistent.log
+    let log = scene.whole(report.log)
     for (peer, sent) in scene.sentEntries
     where sent.request.term != 1 || !sent.isSlice(of: log) {
       throw runs.broken(

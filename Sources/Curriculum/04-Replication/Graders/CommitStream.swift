@@ -166,7 +166,7 @@ extension ReplicationChecks {
     _ runs: CheckRuns
   ) async throws {
     let report = await scene.server.report
-    let log = report.persistent.log
+    let log = scene.whole(report.log)
     let end = isAll ? log.lastIndex : report.commitIndex
     let right = log.suffix(from: 1).prefix(end.number).enumerated().map { place, entry in
       Commit(index: LogIndex(place + 1), term: entry.term, command: entry.command)

@@ -10,10 +10,24 @@ extension Scene where State: ReplicationChapter {
   func propose(_ command: Command) async -> Proposal {
     simulation.record("client", "proposes \(command.text.shortened)")
     return await looking(at: "propose") {
-      $0.propose(command)
+      remember(command, for: $0)
+      return $0.propose(command)
     } describe: { event, _ in
       event.command = Trace.short(command)
     }
+  }
+
+  /// Hands S1 a client's command, and waits for the outcome.
+  func submit(_ command: Command, to server: isolated State) async -> Outcome {
+    remember(command, for: server)
+    return await server.submit(command)
+  }
+
+  /// A server alone sends its entries to no peer, so they are noted here.
+  private func remember(_ command: Command, for server: isolated State) {
+    guard peers.isEmpty else { return }
+    let report = server.report
+    remember([LogEntry(term: report.currentTerm, command: command)], after: report.log.lastIndex)
   }
 
   /// The index that S1 gave the command; nil where it refused it.

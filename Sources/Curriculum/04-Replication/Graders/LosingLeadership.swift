@@ -16,7 +16,7 @@ extension ReplicationChecks {
   private static var x: Command { KeyValue.Operation.put(key: "a", value: "x").command }
   private static var y: Command { KeyValue.Operation.put(key: "a", value: "y").command }
 
-  @Checks static var leadershipOver: [Check] {
+  @Checks static var losingLeadership: [Check] {
     Checks.all(calling: call, section: section)
 
     // Kills: a client that waits for ever, or gets "applied" because another command was applied at
@@ -141,7 +141,7 @@ extension ReplicationChecks {
     }
   }
 
-  @Checks static var losingLeadership: [Check] {
+  @Checks static var clientsInTrouble: [Check] {
     Checks.all(calling: call, section: section)
 
     // Kills: a cancellation that takes others with it, or that takes the command out of the log.
@@ -232,7 +232,7 @@ extension ReplicationChecks {
   private static func judgeDeposed(
     _ clients: SceneClients<State>, _ commands: [Command], _ scene: Scene<State>, _ runs: CheckRuns
   ) async throws {
-    let log = await scene.log.entries.map(\.command)
+    let log = await scene.whole(scene.log).entries.map(\.command)
     for command in commands {
       if case .refused = clients[command], !log.contains(command) { continue }
       try await judgeLost(

@@ -20,7 +20,7 @@ final class SceneClients<State: ReplicationChapter>: Sendable {
   func submit(_ command: Command) {
     scene.simulation.record("client", "submits \(command.text.shortened)")
     let task = Task {
-      let outcome = await scene.server.submit(command)
+      let outcome = await scene.submit(command, to: scene.server)
       scene.simulation.record("client", "\(command.text.shortened): \(outcome.told)")
       book.withLock { $0.told[command, default: []].append(outcome) }
     }
@@ -54,7 +54,7 @@ extension Scene where State: ReplicationChapter {
     let report = await server.report
     var store = Store()
     var answers: [Command: KeyValue.Answer] = [:]
-    for entry in report.persistent.log.entries.prefix(report.lastApplied.number) {
+    for entry in whole(report.log).entries.prefix(report.lastApplied.number) {
       answers[entry.command] = store.apply(entry.command)
     }
     return answers

@@ -203,9 +203,9 @@ extension ReplicationChecks {
       }
     }
 
-    leadershipOver
-    clientsTogether
     losingLeadership
+    clientsTogether
+    clientsInTrouble
     manyClients
   }
 
@@ -217,7 +217,7 @@ extension ReplicationChecks {
     let answers = await scene.answers(KeyValue.Store.self)
     for command in commands {
       if let right = answers[command], clients[command] == .applied(right) { continue }
-      let log = await scene.log
+      let log = await scene.whole(scene.log)
       let right =
         log.entries.contains { $0.command == command }
         ? "what the store answers when it is applied" : "nothing: the command is not in the log"

@@ -15,9 +15,9 @@ struct RightClients {
   /// Logs of two to ten commands, the shortest first. Every second one is of client 1 alone, the
   /// others are of clients 1 and 2.
   var logs: [[NumberedCommand]] {
-    (0..<3_000).map { offset in
-      var chance = SeededGenerator(seed: UInt64(offset))
-      return log(length: 2 + offset * 9 / 3_000, of: 1 + offset % 2, using: &chance)
+    (0..<3_000).map { seed in
+      var chance = SeededGenerator(seed: UInt64(seed))
+      return log(length: 2 + seed * 9 / 3_000, of: 1 + seed % 2, using: &chance)
     } + (atOnce > 1 ? longLogs : [])
   }
 
@@ -35,8 +35,8 @@ struct RightClients {
 
   /// Many clients, and many commands under way. Numbers have to rise, and need not do so by one.
   private var longLogs: [[NumberedCommand]] {
-    (0..<60).map { offset in
-      var chance = SeededGenerator(seed: UInt64(offset))
+    (0..<60).map { seed in
+      var chance = SeededGenerator(seed: UInt64(seed))
       return log(length: 200, of: 12, steps: [1, 10, 100, 1_000], using: &chance)
     }
   }
