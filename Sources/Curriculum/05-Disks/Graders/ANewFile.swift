@@ -29,6 +29,14 @@ extension DisksChecks {
             "S1 wrote its file anew, and then saved a vote.", runs, in: simulation)
         }
       }
+      try runs.once { simulation in
+        let (scene, state) = try await aged(simulation)
+        try await scene.server.rewrite()
+        _ = try await open(
+          scene.folder.contents.afterPowerCut(), expecting: [state],
+          "S1 had long and many entries, and a vote for itself. It wrote its file anew.", runs,
+          in: simulation)
+      }
     }
 
     Check("5.9.shorter", "The new file has nothing but the present state.") { runs in
@@ -81,10 +89,13 @@ extension DisksChecks {
             let next = try await open(
               scene.folder.contents.afterPowerCut(leaving: remains), expecting: [scene.known[4]],
               happened, runs, in: simulation)
+            await next.learn(DiskScene<State>.requests[4])
+            try await next.server.save()
             try await next.server.rewrite()
             _ = try await open(
-              next.folder.contents.afterPowerCut(), expecting: [scene.known[4]],
-              happened + " S1 started, and wrote it anew once more.", runs, in: simulation)
+              next.folder.contents.afterPowerCut(), expecting: [next.known[1]],
+              happened + " S1 started, saved an entry, and wrote it anew once more.", runs,
+              in: simulation)
           }
         }
       }

@@ -81,7 +81,7 @@ enum Examples {
     let logs: [[LogEntry]] = [
       [], [entry(1, "a")], [entry(1, "a"), entry(1, "b")], [entry(1, "a"), entry(2, "c")],
       [entry(2, "d")], [entry(1, "a"), entry(1, "b"), entry(1, "e")],
-      [entry(1, "a"), entry(1, "b"), entry(3, "f")],
+      [entry(1, "a"), entry(1, "b"), entry(3, "f")], [entry(1, "a"), entry(3, "b")],
     ]
     return logs.flatMap { entries in
       (1...4).flatMap { term in

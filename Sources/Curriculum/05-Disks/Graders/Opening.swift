@@ -37,18 +37,11 @@ extension DisksChecks {
         }
       }
       try runs.once { simulation in
-        let scene = try await written(0, simulation)
-        for term in 1...3 as ClosedRange<Int> {
-          let text = String(repeating: "\(term)", count: 30_000)
-          await scene.learn(
-            AppendEntries(
-              term: Term(term), leaderID: 2, prevLogIndex: LogIndex(term - 1),
-              prevLogTerm: Term(term - 1), entries: [Examples.entry(Term(term), text)]))
-          try await scene.server.save()
-        }
+        let (scene, state) = try await aged(simulation)
         _ = try await open(
-          scene.folder.contents.withNames.afterPowerCut(), expecting: [scene.known[3]],
-          "S1 had saved three long entries, and then the power was cut.", runs, in: simulation)
+          scene.folder.contents.withNames.afterPowerCut(), expecting: [state],
+          "S1 had saved long and many entries, and a vote for itself. Then the power was cut.",
+          runs, in: simulation)
       }
     }
 
@@ -195,6 +188,21 @@ extension DisksChecks {
           }
         }
       }
+      try runs.once { simulation in
+        let scene = try await written(2, simulation)
+        let files = scene.folder.contents.files
+        guard files.count == 1, let file = files.first else { return }
+        let disk = SimulatedFolder(DiskContents([file.name: []]), in: simulation)
+        try await disk.append(file.bytes.dropLast(), to: file.name)
+        // A server that writes a new file at each save has no torn ends.
+        guard let next = try? await DiskScene<State>.opened(on: disk.contents, in: simulation)
+        else { return }
+        try await next.server.save()
+        _ = try await open(
+          next.folder.contents.afterPowerCut(), expecting: next.known,
+          "S1's process ended in the middle of a write. It started again, saved, and then the "
+            + "power was cut.", runs, in: simulation)
+      }
     }
   }
 
@@ -210,6 +218,23 @@ extension DisksChecks {
       try await scene.server.save()
     }
     return scene
+  }
+
+  /// A server that has saved three long entries, more short ones than a message holds, and a vote
+  /// for itself; and what it knows.
+  static func aged(_ simulation: Simulation) async throws -> (DiskScene<State>, PersistentState) {
+    let scene = try await written(0, simulation)
+    for term in [1, 2, 3] as [Term] {
+      let texts = [String(repeating: "\(term)", count: 30_000)] + (1...400).map { "\($0)" }
+      let log = await scene.scene.log
+      await scene.learn(
+        AppendEntries(
+          term: term, leaderID: 2, prevLogIndex: log.lastIndex, prevLogTerm: log.lastTerm,
+          entries: texts.map { Examples.entry(term, $0) }))
+      if term == 3 { _ = await scene.server.becomeCandidate() }
+      try await scene.server.save()
+    }
+    return (scene, await scene.server.report.persistent)
   }
 
   /// Has a server start from these files, and judges what it knows: the first of `known`, which was

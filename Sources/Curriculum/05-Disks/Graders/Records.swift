@@ -46,8 +46,14 @@ extension DisksChecks {
       "5.2.reads-back", "What was written is read again: every change, in order.", calling: call,
       of: State.self
     ) { server, runs in
-      for count in 0...Examples.withLong.count {
-        let changes = Array(Examples.withLong.prefix(count))
+      // One message may bring more than a megabyte. With another format than the text's, that may
+      // take a right reader longer than a check may run.
+      let (record, own) = (server.record(of: Examples.long), Examples.long.bytes)
+      let isUsual = record.count == own.count + 12 && UInt32(record[8..<12]) == checksum(own)
+      let large = Examples.entry(3, String(repeating: "x", count: 1_100_000))
+      let all = Examples.withLong + (isUsual ? [.entries([large], after: 4)] : [])
+      for count in 0...all.count {
+        let changes = Array(all.prefix(count))
         let bytes = changes.flatMap { server.record(of: $0) }
         let read = Result { try server.records(in: bytes) }
         if let read = try? read.get(), read.changes == changes, read.length == bytes.count {

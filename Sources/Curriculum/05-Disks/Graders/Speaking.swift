@@ -94,9 +94,14 @@ extension DisksChecks {
       "5.7.request", "A server leads once its disk knows its term, and its own vote.",
       section: "§5.2, Figure 2", calling: "electionTimeoutElapsed()"
     ) { runs in
-      try runs.seeds(5) { simulation in
+      try runs.seeds(10) { simulation in
         let scene = DiskScene<State>(simulation) { message, _ in
           message.base is RequestVote ? .vote(granted: true) : .heartbeat(success: true)
+        }
+        // It may have stood before, in vain.
+        if simulation.chance(2) == 0 {
+          _ = await scene.server.becomeCandidate()
+          try await scene.server.save()
         }
         scene.folder.syncTime = 20_000...30_000
         scene.scene.electionTimeout()

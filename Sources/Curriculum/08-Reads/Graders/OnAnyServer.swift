@@ -232,6 +232,7 @@ extension ReadsChecks {
     }
 
     sinceTheCall("8.6.old-question", "isStillLeader()") { $0.leadsByOldQuestion }
+    duringARead
   }
 
   private static func check(

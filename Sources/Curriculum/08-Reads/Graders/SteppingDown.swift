@@ -17,7 +17,7 @@ extension ReadsChecks {
     // Kills: a vote, or entries, that are taken back together with the lead.
     check(
       "8.5.keeps-all",
-      "A leader that steps down keeps its log, and gives no second vote in its term."
+      "A leader that steps down follows, keeps its log, and gives no second vote in its term."
     ) { runs in
       try runs.once { simulation in
         let saved = (1...4).map { LogEntry(term: 1, command: Command("put a \($0)")) }
@@ -28,7 +28,11 @@ extension ReadsChecks {
         for _ in 1...4 {
           scene.electionTimeout()
           await scene.wait(until: simulation.now + .milliseconds(5))
-          let log = await scene.log
+          let (log, report) = (await scene.log, await scene.server.report)
+          try runs.expect(
+            report.currentTerm > 2 || report.role != .candidate,
+            "S1 had won term 2, and stepped down.", [Fact("S1 is", report.told)],
+            reference: "a follower: a late vote must not elect it again")
           try runs.expect(
             log.lastIndex >= 4,
             "S1 had won term 2 with four entries, and stepped down.",
@@ -41,6 +45,8 @@ extension ReadsChecks {
         }
       }
     }
+
+    keepsTimer("8.5.timer", "isStillLeader()") { _ = $0.question }
 
     // Kills: a leader that wants the answers to its last rounds.
     check("8.5.slow-peers", "A leader whose peers answer late goes on leading.") { runs in

@@ -145,6 +145,8 @@ extension ReadsChecks {
     heartbeats.goesOn
     heartbeats.slowPeer
     heartbeats.everyReply
+    heartbeats.silentPeer
+    heartbeats.upToDatePeer
   }
 
   private static func check(

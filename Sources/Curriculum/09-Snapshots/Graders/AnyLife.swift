@@ -18,17 +18,22 @@ extension Scene where State: SnapshotsChapter {
   /// S1 lives as chance wants it, and saves now and then. `judge` is called after each save, with
   /// what has happened since the save before, and with what S1 knew.
   func live(_ judge: (_ happened: String, PersistentState) async throws -> Void) async throws {
-    await make(.votes)
     for number in 1...6 {
-      var moves = Move.allCases.filter { _ in simulation.chance(2) == 0 }
-      if moves.isEmpty { moves = [.reads, .applies, .cuts] }
-      for move in moves { await make(move) }
+      let happened = await liveOn()
       let state = await persistent
       try await server.save()
-      let told = moves.map(\.rawValue).joined(separator: ", ")
       try await judge(
-        "S1 \(told), and saved\(number > 1 ? " again" : ""). It lost its power.", state)
+        "\(happened), and saved\(number > 1 ? " again" : ""). It lost its power.", state)
     }
+  }
+
+  /// Lets some things happen to S1, by chance, and says which.
+  func liveOn() async -> String {
+    if await persistent.currentTerm == 0 { await make(.votes) }
+    var moves = Move.allCases.filter { _ in simulation.chance(2) == 0 }
+    if moves.isEmpty { moves = [.reads, .applies, .cuts] }
+    for move in moves { await make(move) }
+    return "S1 " + moves.map(\.rawValue).joined(separator: ", ")
   }
 
   private func make(_ move: Move) async {

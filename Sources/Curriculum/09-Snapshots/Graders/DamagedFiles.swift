@@ -6,10 +6,9 @@ internal import Simulator
 
 /// 9.6: files from which no server may start.
 extension SnapshotsChecks {
-
   @Checks static var damagedFiles: [Check] {
     // Kills: a start with an empty store, or with half of a snapshot.
-    Check("9.6.damage", "Without its snapshot, or with a damaged one, a server does not start.") {
+    Check("9.6.damage", "Without its snapshot, or with a damaged file, a server does not start.") {
       runs in
       for last in [11, 6] {
         try runs.play(State.self, disk: DiskContents()) { scene in
@@ -24,7 +23,8 @@ extension SnapshotsChecks {
           func judge(_ changed: [(name: String, bytes: [UInt8])], _ happened: String) async throws {
             let disk = DiskContents(of: changed)
             guard let report = try? await scene.restarted(on: disk).server.report else { return }
-            // It may have all entries in its log, too.
+            // It may have all entries in its log, too, or in another file.
+            if await report.persistent == scene.persistent { return }
             try runs.expect(
               report.firstWrong(after: 0, upTo: last) == nil, happened + " And S1 started.", report,
               reference: "an error")
@@ -38,6 +38,12 @@ extension SnapshotsChecks {
             try runs.expect(
               report.persistent.isLike(await scene.persistent),
               "The disk failed to read “\(name)”. And S1 started.", report, reference: "an error")
+          }
+          // The last record of a log may be taken for a torn one, so this is in the first.
+          for index in files.indices where files[index].bytes.count > 20 {
+            var changed = files
+            changed[index].bytes[5] ^= 4
+            try await judge(changed, "One bit had changed in “\(files[index].name)”.")
           }
           // Where a new log has a new name, too, it does not show which file has the snapshot.
           guard let offset = files.firstIndex(where: { old[$0.name] == nil }),
@@ -57,14 +63,32 @@ extension SnapshotsChecks {
       }
     }
 
+    Check("9.6.failed", "If the disk fails during a start, `open` throws.") { runs in
+      for operation in 1...12 {
+        try runs.play(State.self, disk: DiskContents()) { scene in
+          try await scene.server.open()
+          try await scene.saveSnapshot(andEntriesUpTo: 8, applying: 3)
+          let folder = SimulatedFolder(scene.disk(), in: scene.simulation)
+          folder.troubles[operation] = .fails
+          let start = try? await scene.restarted(in: folder)
+          try runs.expect(
+            start == nil || !folder.hasFailed,
+            "While S1 started, its disk failed at operation \(operation).",
+            [Fact("`open`", "returned")], reference: "throws")
+        }
+      }
+    }
+
     Check(
       "9.6.gap", "Where entries are missing, `replay` throws a Gap.", calling: "replay(changes)"
     ) { runs in
       try runs.play(State.self) { scene in
         await scene.follow(upTo: 5, applying: 5)
         await scene.takeSnapshot()
-        for (indices, last) in [([8], 5), ([6, 8], 6), ([5, 6, 8], 6)] as [([Int], LogIndex)] {
-          let right = Gap(after: last, before: 8)
+        for (indices, last) in [([8], 5), ([7], 5), ([6, 8], 6), ([5, 6, 8], 6)]
+          as [([Int], LogIndex)]
+        {
+          let right = Gap(after: last, before: LogIndex(indices[indices.count - 1]))
           var said = "returned"
           do {
             _ = try await scene.server.replay(

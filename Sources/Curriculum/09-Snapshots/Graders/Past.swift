@@ -62,9 +62,9 @@ extension StateMachine {
       if case .registered(let client) = copy.apply(ClientRequest.register.command) { client } else {
         0
       }
-    let isNew = copy.apply(Past.once(1, 7, .get(key: "none"))) == .value(nil)
+    let again = copy.apply(Past.once(1, 7, .get(key: "none")))
     return values.joined(separator: ", ") + ", \(next - 1) clients"
-      + (isNew ? "" : ", an answer for client 1")
+      + (again == .value(nil) ? "" : ", \(again == .done ? "an" : "a later") answer for client 1")
   }
 }
 

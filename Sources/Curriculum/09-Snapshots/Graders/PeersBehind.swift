@@ -15,12 +15,52 @@ extension SnapshotsChecks {
     heartbeats.tellsAtOnce
     heartbeats.goesOn
     heartbeats.slowPeer
+    heartbeats.slowReplies
+    heartbeats.everyReply
+    heartbeats.silentPeer
     led(
       "9.7.snapshot", "A peer that lacks entries which are in the snapshot gets the snapshot.",
       followersHave: [0, 3, 11])
     led(
       "9.7.entries", "A peer that lacks only what the log has gets entries, and no snapshot.",
       followersHave: [20, 15, 12])
+
+    Check("9.7.nothing-new", "A peer that lacks nothing gets heartbeats, also from an empty log.") {
+      runs in
+      try runs.play(State.self, disk: DiskContents()) { _, _ in
+        .heartbeat(success: true)
+      } _: { scene in
+        await scene.follow(upTo: 20, applying: 20)
+        await scene.takeSnapshot()
+        await scene.lead()
+        await scene.run(until: .milliseconds(500))
+        try runs.expect(
+          scene.sent(2).count >= 8,
+          "S1 led for ten intervals. Its snapshot has all entries, and so has S2.",
+          [Fact("S2 was sent", "\(scene.sent(2).count) heartbeats")], reference: "10")
+      }
+    }
+
+    Check("9.7.others", "A peer that needs the snapshot, and is away, disturbs no other.") { runs in
+      for wait in [10, 5_000] {
+        try runs.play(State.self, disk: DiskContents()) { _, peer in
+          peer == 2
+            ? .unreachable(after: .milliseconds(wait))
+            : .heartbeat(success: true, after: .milliseconds(30))
+        } _: { scene in
+          await scene.follow(upTo: 20, applying: 18)
+          await scene.takeSnapshot()
+          await scene.lead()
+          await scene.refuseEntries()
+          await scene.run(until: .milliseconds(500))
+          let count = scene.sent(3).count(where: \.isAcknowledged)
+          try runs.expect(
+            count >= 8,
+            "S1 led for ten intervals. Each snapshot for S2 failed after \(wait) ms, and S3 "
+              + "replied after 30 ms.", [Fact("S1 got", "\(count) replies of S3")], reference: "10")
+        }
+      }
+    }
 
     // Kills: a message that is made when another server leads already.
     Check("9.7.own-term", "What a leader sends is of the term that it leads.") { runs in

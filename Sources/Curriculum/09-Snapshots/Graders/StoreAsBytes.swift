@@ -50,11 +50,19 @@ extension SnapshotsChecks {
           (Past.unreadable.contents, "fifty times 255"),
           (bytes(of: ["these", "are", "words"]), "those of three words"),
         ]
+        if !State.Store().contents.isEmpty { others.append(([], "none at all")) }
         // Only where a store writes a key and its value as two texts.
         if let own = try? texts(in: Past.store(upTo: 1, of: State.Store.self).contents),
           own.suffix(2) == ["k1", "1"]
         {
           others.append((bytes(of: own.dropLast()), "its own, but the last key had no value"))
+        }
+        let done = KeyValue.Answer.done.text
+        if let own = try? texts(in: Past.store(upTo: 7, of: State.Store.self).contents),
+          own.contains(done)
+        {
+          let changed = own.map { $0 == done ? "nonsense" : $0 }
+          others.append((bytes(of: changed), "its own, but a client's answer was “nonsense”"))
         }
         for (bytes, name) in others {
           try runs.expect(
@@ -77,13 +85,13 @@ extension SnapshotsChecks {
     }
   }
 
-  /// So many commands of four clients at three keys; some come again.
+  /// So many commands at three keys; some come again. One of four clients never asks.
   private static func commands(_ count: Int, seed: UInt64) -> [Command] {
     var random = SeededGenerator(seed: seed)
     func chance(_ count: Int) -> Int { Int.random(in: 0..<count, using: &random) }
     var numbers = [Int](repeating: Int(seed / 1_000) * count, count: 4)
     return (0..<count).map { place in
-      let (client, key) = (chance(4), "k\(chance(3))")
+      let (client, key) = ((chance(3) + Int(seed)) % 4, "k\(chance(3))")
       if chance(8) == 0 { return register }
       if chance(4) > 0 { numbers[client] += 1 }
       let operations: [KeyValue.Operation] = [

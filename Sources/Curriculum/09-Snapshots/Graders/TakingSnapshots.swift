@@ -81,6 +81,17 @@ extension SnapshotsChecks {
             upTo: LogIndex(last))
         }
       }
+      try runs.play(State.self, seeds: 30) { scene in
+        for _ in 1...6 {
+          let happened = await scene.liveOn()
+          await scene.takeSnapshot()
+          let report = await scene.server.report
+          try runs.expect(
+            report.persistent.snapshot?.lastIncludedIndex ?? 0 == report.lastApplied,
+            "\(happened). Then it was to take a snapshot.", report,
+            reference: "a snapshot up to \(report.lastApplied)")
+        }
+      }
     }
 
     Check("9.2.leader", "A leader takes snapshots, too. It learns nothing of its peers by that.") {

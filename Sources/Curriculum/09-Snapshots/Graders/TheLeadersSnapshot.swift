@@ -142,7 +142,7 @@ extension SnapshotsChecks {
         (0, 0, 0), (5, 3, 0), (5, 5, 0), (10, 2, 0), (10, 0, 0), (10, 8, 0), (10, 5, 3),
         (10, 8, 8), (10, 10, 6), (1_200, 2, 0),
       ] {
-        for last in [12, 6, 3, 8, 9, 10, 11] where applies(has, applied, last) {
+        for last in [12, 6, 3, 8, 9, 10, 11, 18] where applies(has, applied, last) {
           for apart in termsApart {
             try runs.play(State.self) { scene in
               await scene.follow(upTo: has, applying: own)

@@ -67,10 +67,13 @@ extension SnapshotsChecks {
         for operation in 1...20 {
           try runs.play(State.self, disk: DiskContents()) { scene in
             guard let folder = scene.folder else { return }
-            let before = try await scene.stopSecondSnapshot(in: folder, at: operation)
-            try await judge(
-              scene.restarted(on: scene.disk(leaving: remains)), before, runs,
-              "S1 saved a second snapshot, and at operation \(operation) the power failed.")
+            let before = try await scene.stopSecondSnapshot(
+              in: folder, at: operation, entries: remains == .nothing ? 1_100 : 9)
+            for disk in [folder.contents, folder.contents.withNames] {
+              try await judge(
+                scene.restarted(on: disk.afterPowerCut(leaving: remains)), before, runs,
+                "S1 saved a second snapshot, and at operation \(operation) the power failed.")
+            }
             let starting = SimulatedFolder(scene.disk(), in: scene.simulation, seed: 7)
             await scene.stop(starting, at: operation) {
               _ = try await scene.restarted(in: starting)
@@ -216,13 +219,17 @@ extension SnapshotsChecks {
       happened + " It started again, and its leader committed all entries up to \(end).",
       await scene.server.store, upTo: LogIndex(end))
     // What it saves from now on is there at its next start, too.
-    try await scene.server.save()
-    let again = try await scene.restarted(on: scene.disk()).persistent
-    let isThere = await again.has(scene.persistent)
-    try runs.expect(
-      isThere, happened + " It started again, saved what came, and started once more.",
-      [Fact("S1 has", "term \(again.currentTerm), entries up to \(again.log.lastIndex)")],
-      reference: "what it had saved")
+    for saved in ["what came", "a new snapshot"] {
+      try await scene.server.save()
+      let again = try? await scene.restarted(on: scene.disk()).persistent
+      let state = await scene.persistent
+      try runs.expect(
+        again?.has(state) == true,
+        happened + " It started again, saved \(saved), and started once more.",
+        [Fact("S1 has", again?.promised ?? "files from which it cannot start")],
+        reference: state.promised)
+      await scene.takeSnapshot()
+    }
   }
 }
 
@@ -230,11 +237,13 @@ extension Scene where State: SnapshotsChapter {
   /// S1 saves a snapshot. While it saves a second one, it stops at this operation of its disk.
   ///
   /// - Returns: what it had saved before.
-  fileprivate func stopSecondSnapshot(in folder: SimulatedFolder, at operation: Int) async throws
+  fileprivate func stopSecondSnapshot(
+    in folder: SimulatedFolder, at operation: Int, entries: Int = 9
+  ) async throws
     -> PersistentState
   {
     try await server.open()
-    try await saveSnapshot(andEntriesUpTo: 9, applying: 7)
+    try await saveSnapshot(andEntriesUpTo: entries, applying: 7)
     let before = await persistent
     await takeSnapshot()
     await stop(folder, at: operation) { try await server.save() }

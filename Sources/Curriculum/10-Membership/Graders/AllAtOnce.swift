@@ -17,8 +17,8 @@ extension MembershipChecks {
         let report = await scene.server.report
         let lists = report.log.entries.compactMap(\.command.servers)
         try runs.expect(
-          lists == [[4, 5, 6]] && report.role == .follower,
-          "S1 led, and took “servers 1 2 3 then 4 5 6”. All confirm what they get.",
+          lists.map(Set.init) == [[4, 5, 6]] && report.role == .follower,
+          "S1 led, and took “servers 1 2 3 then 4 5 6”. S2, S4 and S5 confirm what they get.",
           [
             Fact("the lists that followed", lists.map(\.told).joined(separator: "; ")),
             Fact("S1 is", "a \(report.role.rawValue)"),
@@ -41,6 +41,12 @@ extension MembershipChecks {
             [Fact("S1's log", "has the new list")], reference: "does not have it yet")
         }
       }
+      try change(runs, byEarlierLeader: true, after: 400) { scene in
+        try runs.expect(
+          await scene.log.entries.allSatisfy { $0.command.servers == nil },
+          "S1 got “servers 1 2 3 then 4 5 6”, not committed. Now it leads. No reply has come yet.",
+          [Fact("S1's log", "has the new list")], reference: "does not have it yet")
+      }
     }
 
     // Kills: a leader that finishes only what it has begun itself.
@@ -49,7 +55,7 @@ extension MembershipChecks {
         await scene.run(until: .seconds(2))
         let lists = await scene.log.entries.compactMap(\.command.servers)
         try runs.expect(
-          lists == [[4, 5, 6]],
+          lists.map(Set.init) == [[4, 5, 6]],
           "S2 led, and put “servers 1 2 3 then 4 5 6” into S1's log. Then S1 led.",
           [Fact("the lists that followed", lists.map(\.told).joined(separator: "; "))],
           reference: "S4, S5 and S6")
@@ -61,20 +67,21 @@ extension MembershipChecks {
       calling: "isMajority(servers)"
     ) { runs in
       for new in [[4, 5, 6], [3, 4, 5], [1, 2, 3, 4, 5], [1, 2], [4]] as [[ServerID]] {
-        try runs.play(State.self) { scene in
+        try runs.play(State.self, founders: [1, 2]) { scene in
           let both = Command(servers: [1, 2, 3], then: new)
           func expect(_ lists: [[ServerID]], _ more: String) async throws {
             try await expectMajorities(
-              runs, scene, of: lists, among: [1, 2, 3, 4, 5, 6], "S1 got “\(both)”." + more)
+              runs, scene, of: lists, among: [1, 2, 3, 4, 5, 6],
+              "S1 got “servers 1 2 3” and “\(both)”." + more)
           }
-          await scene.follow([both])
+          await scene.follow(["servers 1 2 3", both], committing: 1)
           try await expect([[1, 2, 3], new], "")
-          await scene.follow([], committing: 1)
+          await scene.follow([], committing: 2)
           try await expect([[1, 2, 3], new], " It is committed.")
-          await scene.follow([Command(servers: new)], committing: 1)
+          await scene.follow([Command(servers: new)], committing: 2)
           try await expect([new], " The new list followed.")
           await scene.takeSnapshot()
-          await scene.followS3(after: 1)
+          await scene.followS3(after: 2)
           try await expect(
             [[1, 2, 3], new], " The new list followed, and the next leader overwrote that.")
         }
@@ -82,28 +89,12 @@ extension MembershipChecks {
     }
 
     // Kills: elections with both lists, and commits with one.
-    Check(
+    committed(
       "10.10.commits", "An entry needs a majority of each list, too.",
-      calling: "advanceCommitIndex()"
-    ) { runs in
-      try runs.play(State.self, disk: DiskContents()) { scene in
-        await scene.follow([Command(servers: [1, 2, 3], then: [4, 5, 6])])
-        await scene.lead(withVotesOf: [2, 3, 4, 5, 6])
-        try await scene.server.save()
-        await scene.confirm([2, 3, 4])
-        let early = await scene.server.report.commitIndex
-        await scene.confirm([5])
-        let late = await scene.server.report
-        try runs.expect(
-          early == 0 && late.commitIndex == 2,
-          "S1 leads, with “servers 1 2 3 then 4 5 6” in its log. S2, S3 and S4 confirmed all of "
-            + "it, and then S5, too.",
-          [
-            Fact("at first, S1 had committed", "up to \(early)"),
-            Fact("with S5", "up to \(late.commitIndex)"),
-          ], reference: "nothing at first, and then everything")
-      }
-    }
+      [[1, 2, 3], [2, 3], [2, 3, 4, 5, 6], [4]], next: [1, 4, 5])
+    led(
+      "10.10.steps-down", "A leader steps down unless a majority of each list answers it.",
+      leads: false, next: [1, 6])
 
     // Kills: a server that only the second list has, and that never stands; questions to one list.
     Check(
@@ -161,6 +152,7 @@ extension MembershipChecks {
   }
 
   /// S1 to S3 have “servers 1 2 3 then 4 5 6” from S1, or had it from S2 before S1 led.
+  /// One server of each list is out of reach.
   private static func change(
     _ runs: CheckRuns, byEarlierLeader isOld: Bool = false, after delay: Int = 3,
     past: [Command] = [],
@@ -169,7 +161,7 @@ extension MembershipChecks {
     let both = Command(servers: [1, 2, 3], then: [4, 5, 6])
     let log = Log(isOld ? [LogEntry(term: 8, command: both)] : [])
     let saved = PersistentState(currentTerm: isOld ? 9 : 0, log: log)
-    let followers = Followers([2, 3, 4, 5, 6], saved: [2: saved])
+    let followers = Followers([2, 4, 5], saved: [2: saved])
     try runs.play(State.self, disk: DiskContents(), peers: followers.answering(after: delay)) {
       scene in
       if !past.isEmpty { await scene.follow(past, committing: past.count) }

@@ -78,16 +78,23 @@ extension MembershipChecks {
 
     // Kills: a server that asks in its old term for ever.
     Check("10.7.later-term", "A reply from a later term says that this term is over.") { runs in
-      try runs.play(State.self, disk: DiskContents()) { _, _ in
-        .preVote(false, after: 5, term: 12)
-      } _: { scene in
-        scene.simulation.spawn { _ = await scene.server.wouldWin() }
-        await scene.wait(until: .milliseconds(50))
-        let report = await scene.server.report
-        try runs.expect(
-          report.currentTerm == 12 && report.role == .follower,
-          "S1 asked in term 0, and was answered from term 12.", [Fact("S1 has", report.told)],
-          reference: "term 12, follower")
+      for (isYes, term) in [(false, 0), (true, 0), (false, 12), (false, 14)] as [(Bool, Term)] {
+        try runs.play(State.self, disk: DiskContents()) { _, peer in
+          peer == 2 ? .preVote(false, after: 5, term: 12) : .preVote(isYes, after: 9)
+        } _: { scene in
+          scene.simulation.spawn { _ = await scene.server.wouldWin() }
+          await scene.wait(until: .milliseconds(2))
+          if term > 0 { await scene.hear(RequestVote(term: term, candidateID: 3)) }
+          await scene.wait(until: .milliseconds(50))
+          let report = await scene.server.report
+          let (right, vote) = (max(12, term), term > 0 ? ServerID(3) : nil)
+          try runs.expect(
+            report.currentTerm == right && report.votedFor == vote && report.role == .follower,
+            "S1 asked in term 0\(term > 0 ? ", and then voted for S3 in term \(term)" : ""). S2 "
+              + "answered from term 12, then S3 said \(isYes ? "yes" : "no").",
+            [Fact("S1 has", report.told)],
+            reference: "term \(right), votedFor \(vote.told), follower")
+        }
       }
     }
   }

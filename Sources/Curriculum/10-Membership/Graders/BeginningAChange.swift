@@ -44,7 +44,9 @@ extension MembershipChecks {
     }
 
     Check("10.3.one-by-one", "A change begins when the one before it is committed.") { runs in
-      for (before, after) in [(0, 0), (0, 2), (2, 0), (2, 2)] {
+      for (before, after, cuts) in [0, 2, 1_100].flatMap({
+        [($0, 0, false), ($0, 2, false), ($0, 2, true)]
+      }) {
         try runs.play(State.self, disk: DiskContents()) { scene in
           await scene.lead([1, 2, 3])
           await scene.propose(before)
@@ -52,13 +54,14 @@ extension MembershipChecks {
           await scene.propose(after)
           try await scene.server.save()
           let (change, last) = (3 + before, 3 + before + after)
-          for committed in 2...last {
+          for committed in 2...last where committed < 4 || committed > before {
             await scene.confirm([2], upTo: LogIndex(committed))
+            if cuts { await scene.takeSnapshot() }
             for new in committed < change ? everyList : [[1, 2, 3]] {
               try await expect(
                 runs, scene, new, committed >= change,
                 "S1 leads with \(last) entries, of which \(committed) are committed. Entry "
-                  + "\(change) is “servers 1 2”.")
+                  + "\(change) is “servers 1 2”." + (cuts ? " S1 has just taken a snapshot." : ""))
             }
           }
         }

@@ -98,8 +98,20 @@ extension [ServerID] {
   /// "S1, S2 and S3", or that there is none.
   var told: String { isEmpty ? "no server" : listed }
 
+  /// Whether these are more than half of each list that is not empty.
+  func isMajority(of lists: [[ServerID]]) -> Bool {
+    lists.allSatisfy { $0.isEmpty || 2 * $0.count(where: contains) > $0.count }
+  }
+
   /// Every choice among these servers, beginning with none.
   var subsets: [[ServerID]] { reduce([[]]) { sets, id in sets + sets.map { $0 + [id] } } }
+}
+
+extension Command {
+  /// One list, or two if `next` is not empty.
+  init(_ servers: [ServerID], next: [ServerID]) {
+    self = next.isEmpty ? Command(servers: servers) : Command(servers: servers, then: next)
+  }
 }
 
 extension Followers {

@@ -104,7 +104,7 @@ extension MembershipChecks {
   ) async throws {
     for voters in all.subsets {
       let said = await scene.server.isMajority(Set(voters))
-      let right = lists.allSatisfy { 2 * $0.count(where: voters.contains) > $0.count }
+      let right = voters.isMajority(of: lists)
       try runs.expect(
         said == right, happened, [Fact("isMajority of \(voters.told)", "\(said)")],
         reference: "\(right)")
@@ -117,18 +117,22 @@ extension MembershipChecks {
   /// - Parameters:
   ///   - others: servers that confirm entries, and are not in the list.
   ///   - unsaved: how many more entries S1 has that are not on its disk.
-  private static func committed(
+  ///   - next: a second list that counts, too.
+  static func committed(
     _ id: String, _ sentence: String, _ lists: [[ServerID]], others: [ServerID] = [],
-    unsaved: Int = 0
+    unsaved: Int = 0, next: [ServerID] = []
   ) -> Check {
-    Check(id, sentence) { runs in
+    Check(id, sentence, calling: "advanceCommitIndex()") { runs in
       for servers in lists {
-        try runs.play(State.self, servers: 8, disk: DiskContents(), seeds: 8) { scene in
-          let peers = servers.filter { $0 != 1 } + others
+        let founders = next.isEmpty ? nil : servers
+        try runs.play(State.self, servers: 8, disk: DiskContents(), founders: founders, seeds: 8) {
+          scene in
+          let list = Command(servers, next: next)
+          let peers = (servers + next).filter { $0 != 1 } + others
           // At first, its disk has many entries that are overwritten then.
           await scene.follow(Array(repeating: "no-op", count: 12))
           try await scene.server.save()
-          await scene.followS3(after: 0, with: Command(servers: servers))
+          await scene.followS3(after: 0, with: list)
           await scene.lead(withVotesOf: peers)
           await scene.propose(3)
           let saves = unsaved == 0 || scene.simulation.chance(3) > 0
@@ -140,10 +144,15 @@ extension MembershipChecks {
             if peer != 1 { held[peer] = max(held[peer] ?? 0, index) }
             await scene.confirm([peer], upTo: index)
             let report = await scene.server.report
-            let right = servers.map { held[$0] ?? 0 }.sorted(by: >)[servers.count / 2]
+            // The second list may follow as soon as both are committed.
+            if report.log.entries.last?.command.servers != nil { return }
+            let right =
+              held.values.filter { index in
+                held.filter { $0.value >= index }.map(\.key).isMajority(of: [servers, next])
+              }.max() ?? 0
             try runs.expect(
               report.commitIndex == right && report.lastApplied == right,
-              "S1 leads a cluster of \(servers.told). Its entries 2 to \(report.log.lastIndex) are "
+              "S1 leads with “\(list)”. Its entries 2 to \(report.log.lastIndex) are "
                 + "of its own term.",
               held.sorted { $0.key < $1.key }.map {
                 Fact("\($0)'s disk has", "S1's log up to \($1)")

@@ -46,6 +46,17 @@ extension MembershipChecks {
           await scene.lead()
         }
       }
+      try runs.play(State.self, disk: DiskContents()) { scene in
+        await scene.lead([1, 2, 3])
+        await scene.propose(4)
+        await scene.confirm([2, 3])
+        for index in 0...5 {
+          if index > 0 { await scene.confirm([4], upTo: LogIndex(index)) }
+          try runs.expect(
+            await !scene.server.teach(4), "S1 has committed 6 entries, and S4 has \(index).",
+            [Fact("teach(S4)", "true")], reference: "false")
+        }
+      }
     }
 
     // Kills: a leader that teaches the first newcomer for ever.

@@ -109,29 +109,33 @@ extension MembershipChecks {
           "S1's timer elapsed, and S1 asked the others. Before they said yes, S3 stood in term 4.",
           [Fact("S1 has", report.told)], reference: "term 4, follower")
       }
-      try runs.play(State.self, disk: DiskContents(), peers: voters(after: 60)) { scene in
-        await scene.follow(["put x 1"])
-        scene.electionTimeout()
-        await scene.wait(until: .milliseconds(30))
-        await scene.follow(["put x 2"])
-        await scene.wait(until: .milliseconds(200))
-        let report = await scene.server.report
-        try runs.expect(
-          report.currentTerm == 9 && report.role == .follower,
-          "S1's timer elapsed, and S1 asked the others. S2, the leader, was heard again before "
-            + "they said yes.", [Fact("S1 has", report.told)], reference: "term 9, follower")
+      for isYes in [true, false] {
+        try runs.play(State.self, disk: DiskContents(), peers: voters(isYes, after: 60)) { scene in
+          await scene.follow(["put x 1"])
+          scene.electionTimeout()
+          await scene.wait(until: .milliseconds(30))
+          await scene.follow(["put x 2"])
+          await scene.wait(until: .milliseconds(200))
+          let report = await scene.server.report
+          try runs.expect(
+            report.currentTerm == 9 && report.role == .follower && report.leader == 2,
+            "S1's timer elapsed, and S1 asked the others. S2, the leader, was heard again before "
+              + "they said \(isYes ? "yes" : "no").",
+            [Fact("S1 has", "\(report.told), leader \(report.leader.told)")],
+            reference: "term 9, follower, leader S2")
+        }
       }
     }
 
     // Kills: a leader that opens another term when a late yes arrives.
-    Check("10.8.once", "A server that leads by now does not stand for an answer that is late.") {
+    Check("10.8.once", "If a server leads by now, a late answer changes nothing.") {
       runs in
-      for votes in [10, 20, 30] {
+      for (votes, isYes) in [(10, true), (20, true), (30, true), (20, false)] {
         try runs.play(State.self, disk: DiskContents()) { message, _ in
           guard let request = message.base as? PreVote else {
             return .vote(granted: true, after: .milliseconds(votes))
           }
-          return .preVote(true, after: request.term == 0 ? 3 : 80)
+          return request.term == 0 ? .preVote(true, after: 3) : .preVote(isYes, after: 80)
         } _: { scene in
           scene.electionTimeout()
           await scene.wait(until: .milliseconds(9))
@@ -193,22 +197,29 @@ extension MembershipChecks {
 
   /// S1 leads with a list that is not committed, and teaches S6. All answer at first. Then only
   /// some do, and its election timer elapses several times.
-  private static func led(_ id: String, _ sentence: String, leads: Bool) -> Check {
-    Check(id, sentence, section: "dissertation, §6.2") { runs in
+  ///
+  /// - Parameter next: a second list that counts, too.
+  static func led(_ id: String, _ sentence: String, leads: Bool, next: [ServerID] = []) -> Check {
+    Check(id, sentence, section: "dissertation, §6.2", calling: "electionTimeoutElapsed()") {
+      runs in
       for servers in [[1, 2, 3], [1, 2, 3, 4], [1, 2, 3, 4, 5], [1, 2], [1], [2, 3]] as [[ServerID]]
       {
+        let list = Command(servers, next: next)
+        let founders = next.isEmpty ? nil : servers
         for answering in ([2, 3, 6] as [ServerID]).filter((servers + [6]).contains).subsets
-        where (2 * servers.count(where: ([1] + answering).contains) > servers.count) == leads {
+        where ([1] + answering).isMajority(of: [servers, next]) == leads {
           let isCut = Answers<Bool>()
-          try runs.play(State.self, servers: 6, disk: DiskContents()) { message, peer in
+          try runs.play(State.self, servers: 6, disk: DiskContents(), founders: founders) {
+            message, peer in
             guard isCut[1] == nil || answering.contains(peer) else { return .unreachable() }
-            // A refusal is an answer, too. With it, a leader that removes itself is not done.
+            // A refusal is an answer, too. With it, a change is not done.
             return .heartbeat(
-              success: servers.contains(1), term: message.term, after: .milliseconds(3))
+              success: servers.contains(1) && next.isEmpty, term: message.term,
+              after: .milliseconds(3))
           } _: { scene in
-            await scene.follow([Command(servers: servers)])
+            await scene.follow([list])
             await scene.lead()
-            if answering.contains(6) { _ = await scene.server.teach(6) }
+            if answering.contains(6), next.isEmpty { _ = await scene.server.teach(6) }
             for number in 1...6 {
               await scene.run(until: .milliseconds(200 * number), looking: .milliseconds(10))
               isCut[1] = true
@@ -220,7 +231,7 @@ extension MembershipChecks {
             let role: Role = leads ? .leader : .follower
             try runs.expect(
               report.role == role && report.currentTerm == 10 && report.votedFor == 1 && isWaiting,
-              "S1 led a cluster of \(servers.told). Of the others, \(answering.told) answered it "
+              "S1 led with “\(list)”. Of the others, \(answering.told) answered it "
                 + "for a second. Its election timer elapsed every 200 ms.",
               [
                 Fact("its election timer", isWaiting ? "runs" : "does not run"),
