@@ -33,6 +33,24 @@ extension ReplicationChecks {
       }
     }
 
+    Check("4.6.any-reply", "A reply may complete a majority for an entry before its own last one.")
+    { runs in
+      try runs.play(State.self, servers: 5) { scene in
+        await scene.lead()
+        var held: [LogIndex] = [0, 0, 0, 0, 0]
+        for peer in scene.peers {
+          held[0] = await scene.index("x") ?? 0
+          held[peer.number - 1] = held[0]
+          await scene.acknowledge(upTo: held[0], by: peer)
+          let (index, right) = (await scene.server.report.commitIndex, held.sorted()[2])
+          try runs.expect(
+            index == right, "S1 leads five servers, and \(peer) has just replied.",
+            [Fact("they hold its log up to", "\(held)"), Fact("commitIndex", "\(index)")],
+            reference: "\(right)")
+        }
+      }
+    }
+
     // Kills: acknowledgements kept from an earlier term, by index alone; a leader's own first entry
     // with an earlier term.
     Check(

@@ -32,12 +32,13 @@ extension ClientsChecks {
     ask("7.4.wrong-hint", "A hint may be old. In the end the client asks every server.") { runs in
       try everySeat(of: 4...5) { count, leader in
         let others = peers(of: leader, in: count)
-        for (cutOff, crashed) in [(others[0], others[1]), (others[1], others[0])] {
+        let pairs = others.flatMap { one in others.filter { $0 != one }.map { (one, $0) } }
+        for ((cutOff, crashed), isBack) in pairs.flatMap({ [($0, false), ($0, true)] }) {
           try runs.once { simulation in
             let scene = ClientScene<State>(simulation, servers: count) { asked, _ in
               switch asked.server {
               case leader: .applied(.done)
-              case crashed: nil
+              case crashed where !isBack: nil
               case cutOff: .refused(leader: crashed)
               default: .refused(leader: nil)
               }
@@ -45,11 +46,28 @@ extension ClientsChecks {
             let said = await scene.outcome { await $0.ask(request) }
             try runs.expect(
               said == .some(.done),
-              "\(leader) led. \(crashed) had crashed, and \(cutOff) still took it for the leader.",
+              "\(leader) led. \(crashed) had crashed, and \(cutOff) still took it for the leader."
+                + (isBack ? " It ran again, and knew no leader." : ""),
               [Fact("it asked", scene.servers.order), Fact("it returned", said.told)],
               reference: "done")
           }
         }
+      }
+    }
+
+    ask("7.4.asked-before", "A hint counts also for a server that has refused: it may have won.") {
+      runs in
+      try runs.once { simulation in
+        let first = Answers<ServerID>()
+        let scene = ClientScene<State>(simulation, servers: 5) { asked, _ in
+          defer { first[1] = first[1] ?? asked.server }
+          return asked.server == first[1] ? .applied(.done) : .refused(leader: first[1])
+        }
+        let said = await scene.outcome { await $0.ask(request) }
+        try runs.expect(
+          said == .some(.done) && scene.servers.asked.count <= 3,
+          "The first server that was asked knew no leader. Then it won, and the others said so.",
+          [Fact("it asked", scene.servers.order)], reference: "that one again, after the hint")
       }
     }
 

@@ -72,8 +72,9 @@ extension ClientsChecks {
       "7.2.memory", "Answers that their client has are not kept.", calling: call
     ) { machine, count in
       guard case .registered(let client) = machine.apply(.register) else { return }
-      // Three are under way at a time, and then the client has all three answers.
-      for number in 1...count {
+      // Three are under way at a time, and then the client has all three answers, or gives up the
+      // first, which has never arrived.
+      for number in 1...count where number % 3 != 1 || number < 10 {
         _ = machine.apply(
           .command(
             NumberedCommand(
