@@ -41,7 +41,8 @@ extension ReplicationChecks {
         for peer in scene.peers {
           held[0] = await scene.index("x") ?? 0
           held[peer.number - 1] = held[0]
-          await scene.acknowledge(upTo: held[0], by: peer)
+          await scene.acknowledge(upTo: held[0], by: peer, counting: false)
+          await scene.settle()
           let (index, right) = (await scene.server.report.commitIndex, held.sorted()[2])
           try runs.expect(
             index == right, "S1 leads five servers, and \(peer) has just replied.",
@@ -112,7 +113,10 @@ extension ReplicationChecks {
 
 extension Scene where State: ReplicationChapter {
   /// `peer` gets all that it is missing up to `index`, and acknowledges it.
-  fileprivate func acknowledge(upTo index: LogIndex, by peer: ServerID) async {
+  ///
+  /// - Parameter counting: whether the check then calls `advanceCommitIndex` itself.
+  fileprivate func acknowledge(upTo index: LogIndex, by peer: ServerID, counting: Bool = true) async
+  {
     await looking(at: "entries(for:), and a yes of \(peer)") { server in
       // A server that sends one entry at a time needs a message for each.
       var messages = 0
@@ -122,7 +126,7 @@ extension Scene where State: ReplicationChapter {
         let reply = AppendEntries.Reply(term: request.term, success: true)
         server.receive(reply, from: peer, to: request)
       }
-      server.advanceCommitIndex()
+      if counting { server.advanceCommitIndex() }
     }
   }
 }
