@@ -33,14 +33,17 @@ import Testing
     try play(scenario, on: .server(NodeWith<TakesSnapshots>.self), seeds: 0...1)
   }
 
-  /// The model leaves out the extra step, 4.11.
+  /// The model leaves out the extra step, 4.11. In `4.6.any-reply`, S4 would need the snapshot, and
+  /// that check hands its peers only entries.
   @Test func `the conversations of chapter 4, with the same model`() {
     typealias Checks = ReplicationChecks<NodeWith<TakesSnapshots>>
     let lists = [
       [Checks.longLogs, Checks.fullMessage], Checks.sendingEntries, Checks.appendReplies,
       Checks.counting, Checks.commitStream, Checks.tellingClients,
     ]
-    for check in lists.joined() { #expect(throws: Never.self) { try check.run() } }
+    for check in lists.joined() where check.rule.id != "4.6.any-reply" {
+      #expect(throws: Never.self) { try check.run() }
+    }
   }
 
   // The model has no files, and never steps down by itself. The last chapter's reference does both.
