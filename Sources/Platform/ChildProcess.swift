@@ -1,14 +1,6 @@
 public import Foundation
 internal import Synchronization
 
-#if canImport(Glibc)
-  internal import Glibc
-#elseif canImport(Musl)
-  internal import Musl
-#else
-  internal import Darwin
-#endif
-
 /// How a child process ended.
 public enum ChildEnd: Hashable, Sendable {
   case exited(Int32)
@@ -108,13 +100,13 @@ public struct ChildProcess: Sendable {
       Task {
         try await Task.sleep(for: limit)
         timedOut.value = true
-        ProcessTree(root: child).kill()
+        Children.killTree(of: child)
       }
     }
     await withTaskCancellationHandler {
       await Self.wait(for: ends)
     } onCancel: {
-      ProcessTree(root: child).kill()
+      Children.killTree(of: child)
     }
     killer?.cancel()
     try? lifeline.fileHandleForWriting.close()
@@ -147,20 +139,15 @@ public struct RunningChild: Hashable, Sendable {
 
 /// The children that run at the moment, so that an interrupted command leaves none behind.
 public enum Children {
-  private struct Running {
-    var children: Set<Int32> = []
-    /// Set when the process is about to end: nothing is started any more.
-    var isClosed = false
-  }
-
-  private static let running = Mutex(Running())
+  /// Nil once this process is about to end: nothing is started any more.
+  private static let running = Mutex<Set<Int32>?>([])
 
   /// Starts the process and remembers it, with no moment between the two.
   static func start(_ process: Process) throws -> Int32 {
     try running.withLock { running in
-      guard !running.isClosed else { throw CancellationError() }
+      guard running != nil else { throw CancellationError() }
       try process.run()
-      running.children.insert(process.processIdentifier)
+      running?.insert(process.processIdentifier)
       return process.processIdentifier
     }
   }
@@ -171,22 +158,19 @@ public enum Children {
   /// and a reader of this pipe would wait for the end of both children.
   static func makePipe() -> Pipe { running.withLock { _ in Pipe() } }
 
-  static func remove(_ child: Int32) { running.withLock { _ = $0.children.remove(child) } }
+  static func remove(_ child: Int32) { running.withLock { _ = $0?.remove(child) } }
 
   /// Sends a signal to a child, unless it has ended: its number may be another process's by then.
   static func send(_ signal: Int32, to child: RunningChild) {
     running.withLock { running in
-      if running.children.contains(child.process) { systemKill(child.process, signal) }
+      if running?.contains(child.process) == true { kill(child.process, signal) }
     }
   }
 
   /// Kills every child with all that it has started, and lets no other start.
   public static func terminateAll() {
     running.withLock { running in
-      running.isClosed = true
-      for child in running.children { ProcessTree(root: child).kill() }
+      for child in running.take() ?? [] { killTree(of: child) }
     }
   }
 }
-
-private func systemKill(_ process: Int32, _ signal: Int32) { _ = kill(process, signal) }

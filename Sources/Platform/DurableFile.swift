@@ -1,13 +1,5 @@
 public import Foundation
 
-#if canImport(Glibc)
-  internal import Glibc
-#elseif canImport(Musl)
-  internal import Musl
-#else
-  internal import Darwin
-#endif
-
 /// A file that is written at its end, and that says when what was written is on the disk.
 ///
 /// Used by one thread at a time. After an error the end of the file is unknown: open the file anew
@@ -140,8 +132,21 @@ public final class DurableFile: Sendable {
 
   /// Gives a file another name, in place of the file that had it.
   public static func rename(_ file: URL, to name: URL) throws(SystemError) {
-    guard systemRename(file.path, name.path) == 0 else { throw .last("renaming \(file.path)") }
+    guard Foundation.rename(file.path, name.path) == 0 else { throw .last("renaming \(file.path)") }
+  }
+
+  /// Writes a file anew, so that a crash leaves the old one or the whole new one: `write` fills a
+  /// draft, which then gets the file's name.
+  @discardableResult
+  public static func replace(
+    _ name: String, in folder: URL, by write: (DurableFile) throws -> Void
+  ) throws -> DurableFile {
+    let draft = folder.appendingPathComponent(name + ".new")
+    let file = try DurableFile(draft, isNew: true)
+    try write(file)
+    try file.synchronize()
+    try rename(draft, to: folder.appendingPathComponent(name))
+    try synchronize(folder: folder)
+    return file
   }
 }
-
-private func systemRename(_ old: String, _ new: String) -> Int32 { rename(old, new) }

@@ -1,13 +1,5 @@
 public import Foundation
 
-#if canImport(Glibc)
-  internal import Glibc
-#elseif canImport(Musl)
-  internal import Musl
-#else
-  internal import Darwin
-#endif
-
 /// A lock between processes, held until it is let go or this process ends, however it ends.
 public final class FileLock: Sendable {
   private let descriptor: Int32

@@ -6,12 +6,8 @@ public import Foundation
 /// editors that write in place as with those that put a new file where the old one was.
 public struct FileWatcher: Sendable {
   private let files: [URL]
-  private let interval: Duration
 
-  public init(_ files: [URL], interval: Duration = .milliseconds(50)) {
-    self.files = files
-    self.interval = interval
-  }
+  public init(_ files: [URL]) { self.files = files }
 
   /// One element for each save, or for several that come close together.
   public var changes: AsyncStream<Void> {
@@ -19,7 +15,7 @@ public struct FileWatcher: Sendable {
     var seen = state
     let watching = Task {
       while true {
-        try await Task.sleep(for: interval)
+        try await Task.sleep(for: .milliseconds(50))
         var now = state
         guard now != seen else { continue }
         // A file may be saved in several writes: wait until it has come to rest.

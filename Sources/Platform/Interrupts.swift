@@ -2,14 +2,6 @@ internal import Dispatch
 internal import Foundation
 internal import Synchronization
 
-#if canImport(Glibc)
-  internal import Glibc
-#elseif canImport(Musl)
-  internal import Musl
-#else
-  internal import Darwin
-#endif
-
 /// Ctrl-C, and a polite request to end.
 public enum Interrupts {
   /// What the next request to end does instead of ending the process.

@@ -1,12 +1,5 @@
+internal import Foundation
 internal import Synchronization
-
-#if canImport(Glibc)
-  internal import Glibc
-#elseif canImport(Musl)
-  internal import Musl
-#else
-  internal import Darwin
-#endif
 
 /// A connection to a port of this machine whose calls wait, but never for longer than they may.
 ///
@@ -39,7 +32,7 @@ public final class LoopbackConnection: Sendable {
     Socket.sendAtOnce(descriptor)
   }
 
-  deinit { Socket.close(descriptor) }
+  deinit { close(descriptor) }
 
   /// Whether another request may be sent: the other side has not closed it, and owes no answer.
   public var isIdle: Bool { !Self.wait(descriptor, for: Int16(POLLIN), until: 0) }
@@ -48,16 +41,8 @@ public final class LoopbackConnection: Sendable {
   public func send(_ bytes: [UInt8], until deadline: Int64) throws(Failure) {
     var sent = 0
     while sent < bytes.count {
-      let attempt = Socket.attempt("sending") {
-        bytes.withUnsafeBytes {
-          Socket.write(descriptor, $0.baseAddress! + sent, $0.count - sent)
-        }
-      }
-      switch attempt {
-      case .done(let count): sent += count
-      case .later:
-        guard Self.wait(descriptor, for: Int16(POLLOUT), until: deadline) else { throw .lost }
-      case .failed: throw .lost
+      sent += try retry(when: POLLOUT, until: deadline) {
+        try Socket.write(bytes, from: sent, to: descriptor)
       }
     }
   }
@@ -65,17 +50,20 @@ public final class LoopbackConnection: Sendable {
   /// What has come in, once something has; empty where the other side has ended.
   public func receive(atMost count: Int, until deadline: Int64) throws(Failure) -> [UInt8] {
     var bytes = [UInt8](repeating: 0, count: count)
-    while true {
-      let attempt = Socket.attempt("receiving") {
-        bytes.withUnsafeMutableBytes { Socket.read(descriptor, $0.baseAddress!, count) }
-      }
-      switch attempt {
-      case .done(let read): return Array(bytes.prefix(read))
-      case .later:
-        guard Self.wait(descriptor, for: Int16(POLLIN), until: deadline) else { throw .lost }
-      case .failed: throw .lost
-      }
+    let received = try retry(when: POLLIN, until: deadline) {
+      try Socket.attempt("reading") { read(descriptor, &bytes, count) }
     }
+    return Array(bytes.prefix(received))
+  }
+
+  /// Repeats `attempt` whenever `events` come, until it has read or written something.
+  private func retry(
+    when events: Int32, until deadline: Int64, _ attempt: () throws -> Int?
+  ) throws(Failure) -> Int {
+    repeat {
+      do { if let count = try attempt() { return count } } catch { throw .lost }
+    } while Self.wait(descriptor, for: Int16(events), until: deadline)
+    throw .lost
   }
 
   /// Whether `events`, or an end, came before the deadline.
@@ -125,7 +113,7 @@ public enum LoopbackPort {
     guard let address = SocketAddress("127.0.0.1:\(port)"),
       let (descriptor, _) = try? Socket.listening(at: address)
     else { return false }
-    Socket.close(descriptor)
+    close(descriptor)
     return true
   }
 }

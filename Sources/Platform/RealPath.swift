@@ -1,13 +1,5 @@
 public import Foundation
 
-#if canImport(Glibc)
-  internal import Glibc
-#elseif canImport(Musl)
-  internal import Musl
-#else
-  internal import Darwin
-#endif
-
 extension URL {
   /// The same place without symbolic links on the way, as the compiler names its files.
   ///

@@ -1,13 +1,5 @@
 internal import Foundation
 
-#if canImport(Glibc)
-  internal import Glibc
-#elseif canImport(Musl)
-  internal import Musl
-#else
-  internal import Darwin
-#endif
-
 /// What the operating system would not do, in a sentence for a person.
 public struct SystemError: Error, Hashable, Sendable, CustomStringConvertible {
   /// What was asked for: "writing node-1/log".
@@ -22,7 +14,6 @@ public struct SystemError: Error, Hashable, Sendable, CustomStringConvertible {
   /// The error of the system call that has just failed.
   static func last(_ attempt: String) -> SystemError { SystemError(attempt, code: errno) }
 
-  public var isDiskFull: Bool { code == ENOSPC || code == EDQUOT || code == EFBIG }
   public var isAddressInUse: Bool { code == EADDRINUSE }
   /// Whether the other machine answers, and no program there takes connections.
   public var isRefusal: Bool { code == ECONNREFUSED }

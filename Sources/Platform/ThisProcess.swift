@@ -1,13 +1,5 @@
 public import Foundation
 
-#if canImport(Glibc)
-  internal import Glibc
-#elseif canImport(Musl)
-  internal import Musl
-#else
-  internal import Darwin
-#endif
-
 /// The process that this code runs in.
 public enum ThisProcess {
   /// Goes on as another program: with the same terminal, folder and environment.

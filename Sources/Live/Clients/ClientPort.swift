@@ -1,4 +1,4 @@
-package import Platform
+internal import Platform
 
 /// A client's connection, whatever it speaks. On the loop's thread.
 protocol PortClient: AnyObject {
@@ -14,9 +14,9 @@ protocol PortClient: AnyObject {
 /// Accepts clients and reads their requests. On the loop's thread.
 ///
 /// Clients speak HTTP, or the protocol of Redis where a store is. `FirstLine` tells them apart.
-package final class ClientPort: @unchecked Sendable {
+final class ClientPort: @unchecked Sendable {
   /// Answers a request, now or later.
-  package typealias Handler = (HTTPRequest, @escaping @Sendable (HTTPResponse) -> Void) -> Void
+  typealias Handler = (HTTPRequest, @escaping @Sendable (HTTPResponse) -> Void) -> Void
 
   private let listener: Listener
   private let limits: NodeLimits
@@ -31,14 +31,8 @@ package final class ClientPort: @unchecked Sendable {
   /// How many are connected.
   var count: Int { clients.count }
 
-  package convenience init(
-    _ listener: Listener, _ limits: NodeLimits, handler: @escaping Handler
-  ) {
-    self.init(listener, limits, redis: nil, handler: handler)
-  }
-
   init(
-    _ listener: Listener, _ limits: NodeLimits, redis: RedisClient.Handler?,
+    _ listener: Listener, _ limits: NodeLimits, redis: RedisClient.Handler? = nil,
     handler: @escaping Handler
   ) {
     self.listener = listener
@@ -48,7 +42,7 @@ package final class ClientPort: @unchecked Sendable {
     self.handler = handler
   }
 
-  package func start() {
+  func start() {
     listener.onConnection = { [weak self] in self?.welcome($0) }
     listener.start()
   }
@@ -57,7 +51,7 @@ package final class ClientPort: @unchecked Sendable {
     guard clients.count < limits.clients else {
       let reason = "\(limits.clients) clients are connected: try later."
       if redis == nil {
-        let response = HTTPResponse(HTTPError(.unavailable, reason))
+        let response = HTTPResponse.error(.unavailable, reason)
         connection.send(response.bytes(keepsAlive: false))
       } else {
         connection.send(RedisValue.error("ERR max number of clients reached: \(reason)").bytes)
@@ -85,11 +79,11 @@ package final class ClientPort: @unchecked Sendable {
     client.start()
   }
 
-  package func sweep(_ now: Int64, patience: Int64? = nil) {
+  func sweep(_ now: Int64, patience: Int64? = nil) {
     for client in clients.values { client.sweep(now, patience: patience ?? limits.patience) }
   }
 
-  package func end() {
+  func end() {
     listener.close()
     for client in clients.values { client.close() }
   }
@@ -223,21 +217,21 @@ final class Client: PortClient, @unchecked Sendable {
     }
   }
 
-  private func refuse(_ error: HTTPError) {
-    connection.send(HTTPResponse(error).bytes(keepsAlive: false))
+  private func refuse(_ error: HTTPResponse) {
+    connection.send(error.bytes(keepsAlive: false))
     connection.end()
     leave()
   }
 
   /// Ends what has taken too long. Called now and then.
   func sweep(_ now: Int64, patience: Int64) {
-    if connection.unsent > 0, now - connection.lastTaken > limits.stall { return close() }
+    if connection.isStuck(for: limits.stall, at: now) { return close() }
     switch phase {
     case .idle: if now - since > limits.idle { close() }
     case .receiving:
       guard now - since > limits.request else { return }
       let seconds = limits.request / 1_000_000_000
-      refuse(HTTPError(.requestTimeout, "The request has not ended within \(seconds) seconds."))
+      refuse(.error(.requestTimeout, "The request has not ended within \(seconds) seconds."))
     case .listening: break
     case .answering(let number, _, _):
       if now - since > patience { answer(number, .unknown(after: patience)) }
@@ -248,16 +242,10 @@ final class Client: PortClient, @unchecked Sendable {
 extension HTTPResponse {
   fileprivate static func unknown(after nanoseconds: Int64) -> HTTPResponse {
     let seconds = nanoseconds / 1_000_000_000
+    let sentence =
+      "No answer came within \(seconds) seconds: the command may still be carried out, "
+      + "or never be."
     return HTTPResponse(
-      .gatewayTimeout,
-      .object([
-        ("outcome", .text("unknown")),
-        (
-          "error",
-          .text(
-            "No answer came within \(seconds) seconds: the command may still be carried out, "
-              + "or never be.")
-        ),
-      ]))
+      .gatewayTimeout, .object([("outcome", .text("unknown")), ("error", .text(sentence))]))
   }
 }

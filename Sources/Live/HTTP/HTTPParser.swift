@@ -15,8 +15,8 @@ struct HTTPParser {
   private var start = 0
   /// How far the end of the head has been looked for.
   private var searched = 0
-  /// A request whose body is not all there yet, and the length of that body.
-  private var waiting: (request: HTTPRequest, length: Int)?
+  /// A request whose body is not all there yet.
+  private var waiting: HTTPRequest?
   /// Whether the client waits for "100 Continue" before it sends the body (RFC 9110, 10.1.1).
   private var wantsToGoOn = false
 
@@ -44,24 +44,25 @@ struct HTTPParser {
   }
 
   /// The next request, or nil where its end has not come yet.
-  mutating func next() throws(HTTPError) -> HTTPRequest? {
+  ///
+  /// - Throws: where it is none. Close the connection then: the next request cannot be found.
+  mutating func next() throws(HTTPResponse) -> HTTPRequest? {
     if waiting == nil {
       skipEmptyLines()
       guard let end = try endOfHead() else { return nil }
-      waiting = try HTTPHead(bytes[start..<end]).request(bodyUpTo: bodyLimit)
+      waiting = try HTTPRequest(head: bytes[start..<end], bodyUpTo: bodyLimit)
       start = end
       searched = end
-      let expects = waiting?.request.headers["expect"]?.lowercased() == "100-continue"
+      let expects = waiting?.headers["expect"]?.lowercased() == "100-continue"
       wantsToGoOn = expects && count < waiting?.length ?? 0
     }
-    guard let (request, length) = waiting, count >= length else { return nil }
+    guard var request = waiting, count >= request.length else { return nil }
     waiting = nil
     wantsToGoOn = false
-    var whole = request
-    whole.body = Array(bytes[start..<start + length])
-    start += length
+    request.body = Array(bytes[start..<start + request.length])
+    start += request.length
     searched = start
-    return whole
+    return request
   }
 
   /// Empty lines before a request mean nothing (RFC 9112, 2.2).
@@ -72,7 +73,7 @@ struct HTTPParser {
 
   /// Where the empty line ends that ends the head. A line may end with LF alone: a person with a
   /// terminal types it so.
-  private mutating func endOfHead() throws(HTTPError) -> Int? {
+  private mutating func endOfHead() throws(HTTPResponse) -> Int? {
     while searched < bytes.count {
       if bytes[searched] == 10 {
         var next = searched + 1
@@ -89,11 +90,11 @@ struct HTTPParser {
     return nil
   }
 
-  private func checkSize(ofHead size: Int) throws(HTTPError) {
+  private func checkSize(ofHead size: Int) throws(HTTPResponse) {
     guard size > Self.mostOfHead else { return }
     let isLongLine = !bytes[start..<start + Self.mostOfHead].contains(10)
     throw isLongLine
-      ? HTTPError(.targetTooLong, "The first line is longer than \(Self.mostOfHead) bytes.")
-      : HTTPError(.headersTooLarge, "The headers are longer than \(Self.mostOfHead) bytes.")
+      ? .error(.targetTooLong, "The first line is longer than \(Self.mostOfHead) bytes.")
+      : .error(.headersTooLarge, "The headers are longer than \(Self.mostOfHead) bytes.")
   }
 }

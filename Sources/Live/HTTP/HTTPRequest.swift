@@ -1,34 +1,21 @@
 /// A request of a client, as HTTP/1.1 brings it.
-package struct HTTPRequest: Hashable, Sendable {
-  package let method: String
+struct HTTPRequest: Hashable, Sendable {
+  let method: String
   /// The path, percent signs resolved: "/faults/cut".
-  package let path: String
+  let path: String
   /// What stands behind the question mark, percent signs resolved; a name alone has the value "".
-  package let query: [String: String]
+  let query: [String: String]
   /// The headers, by their names in small letters.
-  package let headers: [String: String]
+  let headers: [String: String]
   /// Whether the connection stays open for another request.
   let keepsAlive: Bool
-  package var body: [UInt8] = []
-}
-
-/// What is wrong with a request, and the status that says so. The connection closes after it, since
-/// the beginning of the next request cannot be found.
-package struct HTTPError: Error, Hashable {
-  package let status: HTTPStatus
-  package let message: String
-  /// The methods that the path takes, where it does not take this one.
-  let allowed: String?
-
-  package init(_ status: HTTPStatus, _ message: String, allowed: String? = nil) {
-    self.status = status
-    self.message = message
-    self.allowed = allowed
-  }
+  /// How long the body is, also while it has not come yet.
+  let length: Int
+  var body: [UInt8] = []
 }
 
 /// The statuses that are answered here (RFC 9110).
-package enum HTTPStatus: Int, Sendable {
+enum HTTPStatus: Int, Sendable {
   case ok = 200
   case badRequest = 400
   case forbidden = 403

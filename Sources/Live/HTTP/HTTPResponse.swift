@@ -1,31 +1,34 @@
-/// An answer to a client: a status, some headers, and a body.
-package struct HTTPResponse: Sendable {
-  package enum Body: Sendable {
+/// An answer to a client: a status, some headers, and a body. A function that refuses a request
+/// throws the answer.
+struct HTTPResponse: Error {
+  enum Body {
     case json(JSON)
     case text(String, type: String)
     /// Goes on for as long as the client listens.
     case events(EventStream)
   }
 
-  package let status: HTTPStatus
-  package var headers: [String] = []
+  let status: HTTPStatus
   let body: Body
+  let headers: [String]
 
-  package init(_ status: HTTPStatus, _ body: Body, headers: [String] = []) {
+  init(_ status: HTTPStatus, _ body: Body, headers: [String] = []) {
     self.status = status
     self.headers = headers
     self.body = body
   }
 
-  package init(_ status: HTTPStatus, _ json: JSON, headers: [String] = []) {
+  init(_ status: HTTPStatus, _ json: JSON, headers: [String] = []) {
     self.init(status, .json(json), headers: headers)
   }
 
   /// An error, with its sentence as the body.
-  package init(_ error: HTTPError) {
-    self.init(
-      error.status, .object([("error", .text(error.message))]),
-      headers: error.allowed.map { ["Allow: \($0)"] } ?? [])
+  ///
+  /// - Parameter allowed: the methods that the path takes, where it does not take this one.
+  static func error(_ status: HTTPStatus, _ sentence: String, allowed: String? = nil) -> Self {
+    Self(
+      status, .object([("error", .text(sentence))]),
+      headers: allowed.map { ["Allow: \($0)"] } ?? [])
   }
 
   /// What goes over the connection.

@@ -15,24 +15,26 @@ final class HostTimer: RestartableTimer {
     var period: Int64 = 0
     /// When this timer next looks whether it is due. One such look serves many restarts.
     var lookAt = Int64.max
+
+    /// Ends the present run, and returns the generation that begins.
+    mutating func end() -> Int {
+      generation += 1
+      due = nil
+      return generation
+    }
   }
 
+  let kind: TimerKind
   private let state = Mutex(State())
-  private let kind: TimerKind
-  private let loop: EventLoop
-  private let tracer: Tracer?
-  /// Draws how long the timer runs, in nanoseconds.
-  private let period: @Sendable () -> Int64
-  private let onExpiry: @Sendable (Int) -> Void
+  private let world: HostWorld
+  private let onExpiry: @Sendable (HostTimer, Int) -> Void
 
   init(
-    _ kind: TimerKind, _ world: HostWorld, period: @escaping @Sendable () -> Int64,
-    onExpiry: @escaping @Sendable (_ generation: Int) -> Void
+    _ kind: TimerKind, _ world: HostWorld,
+    onExpiry: @escaping @Sendable (HostTimer, _ generation: Int) -> Void
   ) {
     self.kind = kind
-    loop = world.loop
-    tracer = world.tracer
-    self.period = period
+    self.world = world
     self.onExpiry = onExpiry
   }
 
@@ -44,7 +46,7 @@ final class HostTimer: RestartableTimer {
   func isPresent(_ generation: Int) -> Bool { state.withLock { $0.generation == generation } }
 
   func restart() {
-    let period = period()
+    let period = world.period(of: kind)
     let due = MonotonicClock.nanoseconds + period
     let mustLook = state.withLock { state in
       state.generation += 1
@@ -53,43 +55,35 @@ final class HostTimer: RestartableTimer {
       state.lookAt = due
       return true
     }
-    tracer?.timer(.timerSet, kind, dueIn: period)
+    world.tracer?.timer(.timerSet, kind, dueIn: period)
     if mustLook { look(at: due) }
   }
 
   func stop() {
-    state.withLock { state in
-      state.generation += 1
-      state.due = nil
-    }
-    tracer?.timer(.timerStopped, kind)
+    state.withLock { _ = $0.end() }
+    world.tracer?.timer(.timerStopped, kind)
   }
 
   func fire() {
-    let generation = state.withLock { state in
-      state.generation += 1
-      state.due = nil
-      return state.generation
-    }
-    tracer?.timer(.timerFired, kind)
-    onExpiry(generation)
+    let generation = state.withLock { $0.end() }
+    world.tracer?.timer(.timerFired, kind)
+    onExpiry(self, generation)
   }
 
   /// Takes its expiry before its time, if it runs; says whether it did.
   func takeExpiry() -> Bool {
     let ran = state.withLock { state in
       guard state.due != nil else { return false }
-      state.generation += 1
-      state.due = nil
+      _ = state.end()
       return true
     }
-    if ran { tracer?.timer(.timerFired, kind) }
+    if ran { world.tracer?.timer(.timerFired, kind) }
     return ran
   }
 
   private func look(at time: Int64) {
-    loop.perform { [self] in
-      loop.after(time - MonotonicClock.nanoseconds) { self.look(as: time) }
+    world.loop.perform { [self] in
+      world.loop.after(time - MonotonicClock.nanoseconds) { self.look(as: time) }
     }
   }
 
@@ -108,6 +102,6 @@ final class HostTimer: RestartableTimer {
       return (state.generation, nil)
     }
     if let later { look(at: later) }
-    if let expired { onExpiry(expired) }
+    if let expired { onExpiry(self, expired) }
   }
 }

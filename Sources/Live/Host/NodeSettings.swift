@@ -9,12 +9,7 @@ public struct NodeSettings: Sendable {
     /// The address for the other servers.
     public let peer: SocketAddress
     /// The address for clients; nil where none was given.
-    public let client: SocketAddress?
-
-    public init(peer: SocketAddress, client: SocketAddress? = nil) {
-      self.peer = peer
-      self.client = client
-    }
+    public var client: SocketAddress?
   }
 
   public let id: ServerID
@@ -44,7 +39,7 @@ public struct NodeSettings: Sendable {
   /// node's start. A file that is there is written over.
   public var trace: (file: URL, start: Int64?)?
 
-  public init(
+  init(
     id: ServerID, servers: [ServerID: Addresses], client: SocketAddress, folder: URL
   ) {
     self.id = id
@@ -66,7 +61,7 @@ public struct NodeSettings: Sendable {
 }
 
 /// How long a node waits, and how much it keeps. Times are in nanoseconds.
-package struct NodeLimits: Sendable {
+struct NodeLimits: Sendable {
   /// How long `send` waits for a reply: longer than an election timeout, so that replies of an
   /// election long over still arrive.
   var replyDeadline: Int64 = 1_000_000_000
@@ -77,7 +72,7 @@ package struct NodeLimits: Sendable {
   /// How long a connection may take nothing of what is sent to it.
   var stall: Int64 = 5_000_000_000
   /// How many bytes may wait for a server that reads slowly before messages to it are dropped.
-  package var backlog = 4 << 20
+  var backlog = 4 << 20
   /// How many requests of one server may be in work.
   var unansweredRequests = 64
   /// How many connections may be open that have not sent their hello yet.
@@ -85,10 +80,10 @@ package struct NodeLimits: Sendable {
   /// How many conversations with one peer may wait for replies.
   var questions = 4_096
 
-  package var clients = 4_096
+  var clients = 4_096
   /// How long a client waits before it is answered that the outcome is unknown. Many clients of
   /// Redis repeat a command by themselves after five seconds.
-  package var patience: Int64 = 4_000_000_000
+  var patience: Int64 = 4_000_000_000
   /// The same for the clients of a server that no majority answers: what it has in its log is not
   /// going to be committed soon. Some clients repeat a command after two seconds.
   var patienceAlone: Int64 = 1_400_000_000
@@ -109,7 +104,5 @@ package struct NodeLimits: Sendable {
   var pipeline = 256
   var atOnce = 2_048
   /// How many bytes the body of a request may have.
-  package var body = HTTPParser.mostOfBody
-
-  package init() {}
+  var body = HTTPParser.mostOfBody
 }

@@ -10,12 +10,7 @@ internal import Synchronization
 final class Outbox: Sendable {
   typealias Departure = @Sendable () -> Void
 
-  private struct Gathered {
-    var state: PersistentState?
-    var departures: [Departure] = []
-  }
-
-  private let gathered = Mutex(Gathered())
+  private let gathered = Mutex<Batch<Departure>?>(nil)
   private let departed = Atomic(0)
   private let loop: EventLoop
   private let storage: Storage
@@ -48,27 +43,23 @@ final class Outbox: Sendable {
       }
     }
     let isFirst = gathered.withLock { gathered in
-      defer {
-        gathered.state = state
-        gathered.departures.append(departure)
-      }
-      return gathered.departures.isEmpty
+      if gathered == nil { gathered = Batch(state: state) }
+      gathered?.add(departure, for: state)
+      return gathered?.waiting.count == 1
     }
     guard isFirst else { return }
     loop.perform { [self] in loop.atEndOfTurn { self.save() } }
   }
 
   private func save() {
-    let (state, departures) = gathered.withLock { gathered in
-      defer { gathered.departures = [] }
-      return (gathered.state, gathered.departures)
+    guard let batch = gathered.withLock({ $0.take() }), case .log(let saver, _) = storage else {
+      return
     }
-    guard let state, case .log(let saver, _) = storage else { return }
-    saver.save(state) { [self] error in
+    saver.save(batch.state) { [self] error in
       loop.perform { [self] in
         if let error { return onFailure(error) }
-        tracer?.saved(state)
-        depart(departures)
+        tracer?.saved(batch.state)
+        depart(batch.waiting)
       }
     }
   }

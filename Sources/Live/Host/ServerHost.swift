@@ -14,14 +14,10 @@ protocol AnyServerHost: AnyObject, Sendable {
   func deliver(
     _ request: AnyMessage, as number: Int, from peer: ServerID,
     then answer: @escaping @Sendable (AnyMessage) -> Void)
-  /// Starts the conversation of a timer that has elapsed.
-  func elapse(_ kind: TimerKind, generation: Int)
   /// Has the server stand for election, if its timer runs, and calls `tell` with whether it did.
   func elect(then tell: @escaping @Sendable (Bool) -> Void)
   /// Calls `tell` with the server's report, once its persistent part is on the disk.
   func look(then tell: @escaping @Sendable (ServerReport) -> Void)
-  /// Saves, and then puts the question to the peer.
-  func dispatch(_ question: Question) async
   /// Whether clients may hand in commands: from chapter 4 on.
   var takesCommands: Bool { get }
   /// Whether gets have no entry in the log.
@@ -35,8 +31,6 @@ protocol AnyServerHost: AnyObject, Sendable {
     _ command: Command, isAside: Bool, then tell: @escaping @Sendable (Outcome) -> Void)
   /// The timer after which the server stands for election.
   var electionTimer: HostTimer { get }
-  /// Adds to the trace, if there is one, what a conversation will have done in a moment.
-  func lookSoon()
   /// Delivers nothing any more.
   func end()
 }
@@ -51,12 +45,13 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
   private let loop: EventLoop
   private let storage: Storage
   private let outbox: Outbox
-  private let timers: Timers
+  let electionTimer: HostTimer
+  private let heartbeatTimer: HostTimer
   private let commands: Commands<Server>?
   /// Nil where the host saves for the server.
   private let saving: Saving<Server>?
   private let ask: @Sendable (Question) -> Void
-  private let itself: Shared<(any AnyServerHost)?>
+  private let itself: Shared<ServerHost?>
   private let tracer: Tracer?
   private var isLookDue = false
 
@@ -65,13 +60,14 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
     _ world: HostWorld, _ commands: Commands<Server>?, _ saving: Saving<Server>?,
     ask: @escaping @Sendable (Question) -> Void
   ) {
-    let host = Shared<(any AnyServerHost)?>(nil)
+    let host = Shared<ServerHost?>(nil)
     itself = host
     loop = world.loop
     storage = world.storage
     outbox = world.outbox
     tracer = world.tracer
-    timers = Timers(world) { host.value?.elapse($0, generation: $1) }
+    electionTimer = HostTimer(.election, world) { host.value?.elapse($0, generation: $1) }
+    heartbeatTimer = HostTimer(.heartbeat, world) { host.value?.elapse($0, generation: $1) }
     self.commands = commands
     self.saving = saving
     self.ask = ask
@@ -85,7 +81,7 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
       ServerSetup(
         id: world.settings.id,
         peers: world.settings.founders.filter { $0 != world.settings.id }, network: line,
-        electionTimer: timers.election, heartbeatTimer: timers.heartbeat, saved: storage.saved,
+        electionTimer: electionTimer, heartbeatTimer: heartbeatTimer, saved: storage.saved,
         folder: storage.folder, founders: world.settings.founders))
     host.value = self
     if let commits = commands?.commits(server) {
@@ -111,7 +107,7 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
       }
       await server.visit { server in
         tracer?.begin(with: server.report)
-        timers.election.restart()
+        electionTimer.restart()
       }
       loop.perform(begin)
     }
@@ -120,10 +116,10 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
   var takesCommands: Bool { commands != nil }
   var readsAside: Bool { commands?.readsAside ?? false }
   var changesServers: Bool { server is any MembershipChapter }
-  var electionTimer: HostTimer { timers.election }
 
   func end() {
-    timers.end()
+    electionTimer.stop()
+    heartbeatTimer.stop()
     // The server knows its network, the network its host, and the host its server.
     itself.value = nil
   }
@@ -149,11 +145,12 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
     }
   }
 
-  func elapse(_ kind: TimerKind, generation: Int) {
+  /// Starts the conversation of a timer that has elapsed.
+  private func elapse(_ timer: HostTimer, generation: Int) {
     Task(executorPreference: loop) { [self] in
-      await server.elapse(kind) { server in
-        guard timers.isPresent(kind, generation) else { return false }
-        tellElapsed(kind, at: server)
+      await server.elapse(timer.kind) { server in
+        guard timer.isPresent(generation) else { return false }
+        tellElapsed(timer.kind, at: server)
         return true
       }
     }
@@ -164,7 +161,7 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
       await server.elapse(.election) { server in
         // Not before this visit: a heartbeat that is already on its way to the server would restart
         // the timer.
-        let runs = timers.election.takeExpiry()
+        let runs = electionTimer.takeExpiry()
         if runs { tellElapsed(.election, at: server) }
         outbox.leave(with: server.report.persistent) { tell(runs) }
         return runs
@@ -181,7 +178,8 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
     }
   }
 
-  func dispatch(_ question: Question) async {
+  /// Saves, and then puts the question to the peer.
+  private func dispatch(_ question: Question) async {
     await server.visit { server in
       tracer?.see(server.report)
       outbox.leave(with: server.report.persistent) { [self] in ask(question) }
@@ -216,7 +214,8 @@ extension ServerHost {
     lookSoon()
   }
 
-  func lookSoon() {
+  /// Adds to the trace, if there is one, what a conversation will have done in a moment.
+  private func lookSoon() {
     guard let tracer else { return }
     loop.perform { [self] in
       guard !isLookDue else { return }

@@ -11,11 +11,12 @@ public struct JudgePage: Sendable {
     let script = [
       PackageResources.elements_js, PackageResources.orders_js, PackageResources.judge_js,
     ]
-    html = Template(PackageResources.judge_html).filled(with: [
+    let parts = [
       "style": Data(PackageResources.base_css + PackageResources.judge_css),
       "script": Data(script.joined()),
       "history": Picture.harmless(try Self.json(history)),
-    ])
+    ]
+    html = Data(template: PackageResources.judge_html, parts)
   }
 
   /// The operations, each with a text for people.

@@ -40,18 +40,8 @@ public final class LivePage: @unchecked Sendable {
   private var streams: [ObjectIdentifier: EventStream] = [:]
   private var state = "{}"
   private var trace: String?
-  private var isOver = false
 
   private static let mostListeners = 16
-
-  private static func limits(patience seconds: Int64) -> NodeLimits {
-    var limits = NodeLimits()
-    limits.clients = 64
-    limits.body = 64 << 10
-    limits.backlog = 1 << 20
-    limits.patience = seconds * 1_000_000_000
-    return limits
-  }
 
   /// Whether a browser shows the page.
   public var isWatched: Bool { listeners.load(ordering: .relaxed) > 0 }
@@ -83,13 +73,13 @@ public final class LivePage: @unchecked Sendable {
     var chance: any RandomNumberGenerator = chance
     token = Self.secret(&chance)
     self.chance = chance
-    self.port = ClientPort(listener, Self.limits(patience: patience)) { [weak self] in
-      self?.handle($0, then: $1)
-    }
+    let limits = NodeLimits(
+      backlog: 1 << 20, clients: 64, patience: patience * 1_000_000_000, body: 64 << 10)
+    self.port = ClientPort(listener, limits, handler: { [weak self] in self?.handle($0, then: $1) })
     loop.start("page")
     loop.execute { [self] in
       self.port?.start()
-      sweepLater()
+      loop.every(1_000_000_000) { [weak self] in self?.port?.sweep(MonotonicClock.nanoseconds) }
     }
   }
 
@@ -113,19 +103,8 @@ public final class LivePage: @unchecked Sendable {
 
   /// Closes every connection.
   public func stop() {
-    loop.execute { [self] in
-      isOver = true
-      port?.end()
-    }
+    loop.execute { [self] in port?.end() }
     loop.stop()
-  }
-
-  private func sweepLater() {
-    loop.after(1_000_000_000) { [weak self] in
-      guard let self, !isOver else { return }
-      port?.sweep(MonotonicClock.nanoseconds)
-      sweepLater()
-    }
   }
 
   /// 128 bits of chance, in hexadecimal digits.
@@ -143,7 +122,7 @@ extension LivePage {
   private typealias Reply = @Sendable (HTTPResponse) -> Void
 
   private func handle(_ request: HTTPRequest, then answer: @escaping Reply) {
-    do throws(HTTPError) {
+    do throws(HTTPResponse) {
       try checkSender(of: request)
       switch (request.path, request.method) {
       case ("/", "GET"): answer(page())
@@ -151,26 +130,26 @@ extension LivePage {
       case ("/trace", "GET"): answer(try writtenTrace())
       case ("/command", "POST"): try run(request, answer)
       case ("/", _), ("/events", _), ("/trace", _):
-        throw HTTPError(.methodNotAllowed, "This can only be read.", allowed: "GET")
+        throw .error(.methodNotAllowed, "This can only be read.", allowed: "GET")
       case ("/command", _):
-        throw HTTPError(.methodNotAllowed, "A command is sent with POST.", allowed: "POST")
-      default: throw HTTPError(.notFound, "There is nothing here: the page is at /.")
+        throw .error(.methodNotAllowed, "A command is sent with POST.", allowed: "POST")
+      default: throw .error(.notFound, "There is nothing here: the page is at /.")
       }
     } catch {
-      answer(HTTPResponse(error))
+      answer(error)
     }
   }
 
   /// Refuses a request under another site's name for this machine, and one that another site's page
   /// makes.
-  private func checkSender(of request: HTTPRequest) throws(HTTPError) {
+  private func checkSender(of request: HTTPRequest) throws(HTTPResponse) {
     guard let host = request.headers["host"], hosts.contains(host) else {
-      throw HTTPError(
+      throw .error(
         .forbidden, "The page is for browsers on this machine, at 127.0.0.1 or localhost.")
     }
     guard let origin = request.headers["origin"] else { return }
     guard origin == "http://\(host)" else {
-      throw HTTPError(.forbidden, "Pages of other sites may not ask for anything here.")
+      throw .error(.forbidden, "Pages of other sites may not ask for anything here.")
     }
   }
 
@@ -179,7 +158,7 @@ extension LivePage {
     var parts = self.parts
     parts["nonce"] = Data(nonce.utf8)
     parts["token"] = Data(token.utf8)
-    let page = Template(PackageResources.page_html).filled(with: parts)
+    let page = Data(template: PackageResources.page_html, parts)
     let policy =
       "default-src 'none'; script-src 'nonce-\(nonce)'; style-src 'nonce-\(nonce)'; "
       + "connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
@@ -193,15 +172,15 @@ extension LivePage {
     "Cross-Origin-Resource-Policy: same-origin",
   ]
 
-  private func writtenTrace() throws(HTTPError) -> HTTPResponse {
-    guard let trace else { throw HTTPError(.notFound, "There is no trace here.") }
+  private func writtenTrace() throws(HTTPResponse) -> HTTPResponse {
+    guard let trace else { throw .error(.notFound, "There is no trace here.") }
     return HTTPResponse(
       .ok, .text(trace, type: "application/jsonl; charset=utf-8"), headers: Self.headers)
   }
 
-  private func events() throws(HTTPError) -> HTTPResponse {
+  private func events() throws(HTTPResponse) -> HTTPResponse {
     guard streams.count < Self.mostListeners else {
-      throw HTTPError(.unavailable, "\(streams.count) pages are open already: close one of them.")
+      throw .error(.unavailable, "\(streams.count) pages are open already: close one of them.")
     }
     let stream = EventStream(opening: state)
     let name = ObjectIdentifier(stream)
@@ -215,14 +194,14 @@ extension LivePage {
     return HTTPResponse(.ok, .events(stream), headers: Self.headers)
   }
 
-  private func run(_ request: HTTPRequest, _ answer: @escaping Reply) throws(HTTPError) {
+  private func run(_ request: HTTPRequest, _ answer: @escaping Reply) throws(HTTPResponse) {
     guard request.headers["x-workbook-token"] == token else {
-      throw HTTPError(
+      throw .error(
         .forbidden, "The token is missing, or is of a cluster that has ended: reload the page.")
     }
     let typed = try? JSONDecoder().decode([String: String].self, from: Data(request.body))
     guard let line = typed?["line"] else {
-      throw HTTPError(.badRequest, #"The body should be like: {"line":"kill 3"}"#)
+      throw .error(.badRequest, #"The body should be like: {"line":"kill 3"}"#)
     }
     Task { [command, loop] in
       let came = await command(line)

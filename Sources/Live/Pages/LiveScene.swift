@@ -36,6 +36,6 @@ extension LivePage.Scene {
   }
 
   private static func controls(_ template: [UInt8]) -> Data {
-    Template(template).filled(with: ["deeds": Data(PackageResources.deeds_html)])
+    Data(template: template, ["deeds": Data(PackageResources.deeds_html)])
   }
 }

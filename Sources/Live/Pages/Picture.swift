@@ -18,7 +18,7 @@ public struct Picture: Sendable {
       "script": Data(script.joined()),
       "trace": Self.harmless(trace.lines),
     ]
-    html = Template(PackageResources.picture_html).filled(with: parts)
+    html = Data(template: PackageResources.picture_html, parts)
   }
 
   /// The lines without "<", which could end the script that they stand in. In JSON it stands in

@@ -1,21 +1,16 @@
 internal import Foundation
 
-/// A page with places for what is put together when it is made: a name between two marks.
-struct Template {
-  private let text: String
-
-  init(_ bytes: [UInt8]) { text = String(decoding: bytes, as: UTF8.self) }
-
-  /// The page with each place filled. A place that has no part stays empty.
-  func filled(with parts: [String: Data]) -> Data {
-    var page = Data()
-    for (index, piece) in text.split(separator: /\{\{|\}\}/).enumerated() {
+extension Data {
+  /// A page in which each name between two marks is replaced by its part, or by nothing.
+  init(template: [UInt8], _ parts: [String: Data]) {
+    self.init()
+    let pieces = String(decoding: template, as: UTF8.self).split(separator: /\{\{|\}\}/)
+    for (index, piece) in pieces.enumerated() {
       if index.isMultiple(of: 2) {
-        page.append(contentsOf: piece.utf8)
+        append(contentsOf: piece.utf8)
       } else if let part = parts[String(piece)] {
-        page.append(part)
+        append(part)
       }
     }
-    return page
   }
 }

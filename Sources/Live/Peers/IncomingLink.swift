@@ -6,8 +6,6 @@ internal import Raft
 /// A connection that another program has opened to this server. On the loop's thread.
 final class IncomingLink: @unchecked Sendable {
   var onHello: ((Hello) -> Void)?
-  /// Called with a request, its number and its sender.
-  var onRequest: ((AnyMessage, Int, ServerID, @escaping @Sendable (AnyMessage) -> Void) -> Void)?
   /// Called when the connection ends, with what the other side did wrong, if anything.
   var onEnd: ((String?) -> Void)?
   /// The server at the other end, once it is let in.
@@ -16,6 +14,7 @@ final class IncomingLink: @unchecked Sendable {
   private let connection: Connection
   private let queue: SendQueue
   private let world: HostWorld
+  private let host: any AnyServerHost
   private var limits: NodeLimits { world.limits }
   private var reader = FrameReader(limit: PeerMessage.mostOfHello)
   /// How many requests are in work, and how many bytes they had.
@@ -24,9 +23,10 @@ final class IncomingLink: @unchecked Sendable {
   private var isCut = false
   private let since = MonotonicClock.nanoseconds
 
-  init(_ connection: Connection, _ world: HostWorld) {
+  init(_ connection: Connection, _ world: HostWorld, _ host: any AnyServerHost) {
     self.connection = connection
     self.world = world
+    self.host = host
     queue = SendQueue(connection, world)
   }
 
@@ -72,14 +72,14 @@ final class IncomingLink: @unchecked Sendable {
     guard !isLeaving else { return }
     isLeaving = true
     let tell = onEnd
-    (onHello, onRequest, onEnd) = (nil, nil, nil)
+    (onHello, onEnd) = (nil, nil)
     tell?(complaint)
   }
 
   /// Closes a connection that sends no hello, or reads nothing. Called now and then.
   func sweep(_ now: Int64) {
     if peer == nil, now - since > limits.greeting { return close() }
-    if connection.unsent > 0, now - connection.lastTaken > limits.stall { close() }
+    if connection.isStuck(for: limits.stall, at: now) { close() }
   }
 
   private func read(_ bytes: UnsafeRawBufferPointer) {
@@ -116,7 +116,9 @@ final class IncomingLink: @unchecked Sendable {
       }
       unanswered.count += 1
       unanswered.bytes += size
-      onRequest?(request, number, peer) { [weak self] in self?.answer(number, $0, to: size) }
+      host.deliver(request, as: number, from: peer) { [weak self] in
+        self?.answer(number, $0, to: size)
+      }
     default: close(because: "it said what has no place there")
     }
   }

@@ -14,7 +14,6 @@ final class Link: @unchecked Sendable {
   private let peer: ServerID
   private let address: SocketAddress
   private let world: HostWorld
-  private let notices: Notices
   private var connection: Connection?
   private var queue: SendQueue?
   private var reader = FrameReader()
@@ -44,11 +43,10 @@ final class Link: @unchecked Sendable {
 
   var state: State { isCut ? .cut : isWelcome ? .connected : .connecting }
 
-  init(to peer: ServerID, at address: SocketAddress, _ world: HostWorld, _ notices: Notices) {
+  init(to peer: ServerID, at address: SocketAddress, _ world: HostWorld) {
     self.peer = peer
     self.address = address
     self.world = world
-    self.notices = notices
     backoff = world.limits.backoff.lowerBound
   }
 
@@ -85,7 +83,7 @@ final class Link: @unchecked Sendable {
     let isSnapshot = request.base is InstallSnapshot
     guard !queue.isFull, !isSnapshot || snapshot == nil else { return .dropped }
     guard let frame = PeerMessage.raft(number: number, request).frame else {
-      notices.note(
+      world.note(
         "long \(peer)",
         "A message to \(peer) is longer than \(PeerMessage.most >> 20) MB, and was not sent: "
           + "log.batch(from:) takes what goes well into one message, and a snapshot has to fit.")
@@ -137,7 +135,7 @@ extension Link {
     attempt += 1
     let present = attempt
     since = MonotonicClock.nanoseconds
-    Connecting.begin(to: address, on: world.loop) { [weak self] result in
+    Connection.begin(to: address, on: world.loop) { [weak self] result in
       guard let self, attempt == present, !isOver, !isCut else { return }
       switch result {
       case .success(let connection): begin(connection)
@@ -181,7 +179,7 @@ extension Link {
     guard !isOver, !isCut else { return }
     attempt += 1
     let present = attempt
-    let pause = world.chance.pick(from: backoff / 2...backoff)
+    let pause = world.pick(from: backoff / 2...backoff)
     backoff = min(backoff * 2, world.limits.backoff.upperBound)
     world.loop.after(pause) { [weak self] in
       guard let self, attempt == present else { return }
@@ -193,8 +191,7 @@ extension Link {
   func sweep(_ now: Int64) {
     guard let connection else { return }
     let isLate = !isWelcome && now - since > world.limits.greeting
-    let isStuck = connection.unsent > 0 && now - connection.lastTaken > world.limits.stall
-    if isLate || isStuck { lose() }
+    if isLate || connection.isStuck(for: world.limits.stall, at: now) { lose() }
   }
 }
 
@@ -208,7 +205,7 @@ extension Link {
         guard take(message) else { return lose() }
       }
     } catch {
-      notices.note("broken \(peer)", "\(peer) at \(address) sent what is no message: \(error).")
+      world.note("broken \(peer)", "\(peer) at \(address) sent what is no message: \(error).")
       lose()
     }
   }
@@ -229,10 +226,10 @@ extension Link {
       question?.answer(.success(reply))
       return true
     case .refusal(let reason):
-      notices.note("refused \(peer)", "\(peer) at \(address) refused this server: \(reason)")
+      world.note("refused \(peer)", "\(peer) at \(address) refused this server: \(reason)")
       return false
     default:
-      notices.note("broken \(peer)", "\(peer) at \(address) sent a message that was not expected.")
+      world.note("broken \(peer)", "\(peer) at \(address) sent a message that was not expected.")
       return false
     }
   }

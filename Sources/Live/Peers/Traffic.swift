@@ -76,8 +76,7 @@ final class Traffic: @unchecked Sendable {
 
   /// Notes that no reply came in time.
   func gaveUp(_ question: Int, to peer: ServerID) {
-    tracer?.tell(
-      .unreachable, peer: peer, number: Self.number(question, from: id, isReply: false))
+    tracer?.gaveUp(Self.number(question, from: id, isReply: false), to: peer)
   }
 
   private func keep(_ number: Int, _ peer: ServerID, _ message: AnyMessage, _ loss: Loss?) {

@@ -68,19 +68,30 @@ extension ClusterRunner {
   private static func node(
     _ server: Any?, of chapter: Int, _ settings: NodeSettings, _ loop: EventLoop
   ) throws -> RaftNode? {
-    let listeners = RaftNode.Listeners(note: say) {
-      fail("\($0)", code: $0.exitCode)
-    } begin: { client, peer in
-      print(#"{"ready":1,"client":"\#(client)","peer":"\#(peer)"}"#)
+    func node<Server: RaftServer>(
+      _: Server.Type, _ commands: Commands<Server>?, _ saving: Saving<Server>?
+    ) throws -> RaftNode {
+      let world = try HostWorld(
+        settings, NodeLimits(), on: loop, chapter: chapter, savesItself: saving != nil,
+        chance: SystemRandomNumberGenerator(), say: say, fail: { fail("\($0)", code: $0.exitCode) })
+      return try RaftNode(Server.self, of: chapter, commands, saving, in: world) { client, peer in
+        print(#"{"ready":1,"client":"\#(client)","peer":"\#(peer)"}"#)
+      }
     }
-    let chance = SystemRandomNumberGenerator()
+    // `Commands` and `Saving` need the server's type, which only a generic function has.
+    func saving(_ type: (some DisksChapter).Type) throws -> RaftNode {
+      try node(type, Commands(), Saving())
+    }
+    func replicating(_ type: (some ReplicationChapter).Type) throws -> RaftNode {
+      try node(type, Commands(), nil)
+    }
+    func electing(_ type: (some ElectionsChapter).Type) throws -> RaftNode {
+      try node(type, nil, nil)
+    }
     return switch server {
-    case let server as any DisksChapter.Type:
-      try RaftNode(server, of: chapter, settings, on: loop, chance: chance, listeners)
-    case let server as any ReplicationChapter.Type:
-      try RaftNode(server, of: chapter, settings, on: loop, chance: chance, listeners)
-    case let server as any ElectionsChapter.Type:
-      try RaftNode(server, of: chapter, settings, on: loop, chance: chance, listeners)
+    case let server as any DisksChapter.Type: try saving(server)
+    case let server as any ReplicationChapter.Type: try replicating(server)
+    case let server as any ElectionsChapter.Type: try electing(server)
     default: nil
     }
   }
@@ -91,7 +102,7 @@ private func say(_ sentence: String) { Terminal.errors.write(sentence + "\n") }
 extension Error {
   fileprivate var exitCode: Int32 {
     switch self {
-    case is DiskProblem: 74
+    case is StorageError: 74
     case let error as SystemError where error.isAddressInUse: 73
     default: 71
     }

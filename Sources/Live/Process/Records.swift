@@ -21,15 +21,12 @@ extension ClusterRunner {
     guard let server = chapter.state(subject) as? any DisksChapter.Type else {
       fail("The host saves for the servers of chapter \(words.first ?? "?").", code: 69)
     }
-    list(server, URL(fileURLWithPath: folder))
-  }
-
-  private static func list<Server: DisksChapter>(_: Server.Type, _ folder: URL) -> Never {
     do {
       let loop = try EventLoop()
       Task(executorPreference: loop) {
         do {
-          exit(try await FileListing(Server.self, in: folder).write { print($0) } ? 0 : 1)
+          let isWhole = try await server.listFiles(in: URL(fileURLWithPath: folder)) { print($0) }
+          exit(isWhole ? 0 : 1)
         } catch {
           fail("\(error)", code: 74)
         }

@@ -180,7 +180,7 @@ final class RedisClient: PortClient, @unchecked Sendable {
 
   /// Ends what has taken too long. Called now and then.
   func sweep(_ now: Int64, patience: Int64) {
-    if connection.unsent > 0, now - connection.lastTaken > limits.stall { return close() }
+    if connection.isStuck(for: limits.stall, at: now) { return close() }
     if answered == taken.count, now - lastUse > limits.idle { return close() }
     endPatience(now - patience)
     // The client may have read what it had to read before the next commands are taken.

@@ -6,11 +6,11 @@ extension RedisCommand {
   /// others are its replicas.
   static let cluster = [
     RedisCommand("HELLO [version [AUTH user password] [SETNAME name]]", "fast") {
-      service, call throws(Problem) in
+      node, call throws(RedisValue) in
       let client = call.client
       client.version = try version(in: call)
       let (id, version) = (client.id, client.version)
-      service.look(call) { cluster in
+      node.look(call) { cluster in
         .map([
           .text("server"), .text("redis"), .text("version"), .text(Members.version),
           .text("proto"), .number(version), .text("id"), .number(id),
@@ -20,16 +20,16 @@ extension RedisCommand {
         ])
       }
     },
-    RedisCommand("INFO [sections]", "loading") { service, call in
-      service.look(call) { cluster in
+    RedisCommand("INFO [sections]", "loading") { node, call in
+      node.look(call) { cluster in
         .text(
           """
           # Server\r
           redis_version:\(Members.version)\r
           redis_mode:cluster\r
-          tcp_port:\(service.world.settings.client.port)\r
+          tcp_port:\(node.world.settings.client.port)\r
           # Clients\r
-          connected_clients:\(service.port?.count ?? 0)\r
+          connected_clients:\(node.port?.count ?? 0)\r
           # Persistence\r
           loading:0\r
           # Replication\r
@@ -40,7 +40,7 @@ extension RedisCommand {
           """)
       }
     },
-    RedisCommand("CLUSTER word [words]", "loading") { service, call throws(Problem) in
+    RedisCommand("CLUSTER word [words]", "loading") { node, call throws(RedisValue) in
       let answer: @Sendable (Members) -> RedisValue
       switch call.name(1) {
       case "SLOTS": answer = \.slots
@@ -49,35 +49,35 @@ extension RedisCommand {
       case "INFO": answer = \.info
       default: throw unknownWord(of: call)
       }
-      service.look(call, answer)
+      node.look(call, answer)
     },
   ]
 
   /// The version of the protocol that a HELLO asks for. There are no passwords here: as with a
   /// Redis that has none, any is right for the user "default".
-  private static func version(in call: Call) throws(Problem) -> Int {
+  private static func version(in call: Call) throws(RedisValue) -> Int {
     guard call.words.count > 1 else { return call.client.version }
     guard let version = Int(call.name(1)) else {
-      throw Problem("ERR Protocol version is not an integer or out of range")
+      throw .error("ERR Protocol version is not an integer or out of range")
     }
-    guard 2...3 ~= version else { throw Problem("NOPROTO unsupported protocol version") }
+    guard 2...3 ~= version else { throw .error("NOPROTO unsupported protocol version") }
     var place = 2
     while place < call.words.count {
       switch (call.name(place), call.words.count - place) {
       case ("AUTH", 3...):
         guard call.words[place + 1].elementsEqual("default".utf8) else {
-          throw Problem("WRONGPASS invalid username-password pair or user is disabled.")
+          throw .error("WRONGPASS invalid username-password pair or user is disabled.")
         }
         place += 3
       case ("SETNAME", 2...): place += 2
-      default: throw Problem("ERR Syntax error in HELLO option '\(call.name(place))'")
+      default: throw .error("ERR Syntax error in HELLO option '\(call.name(place))'")
       }
     }
     return version
   }
 }
 
-extension Service {
+extension RaftNode {
   fileprivate func look(
     _ call: RedisCommand.Call, _ answer: @escaping @Sendable (Members) -> RedisValue
   ) {
@@ -113,23 +113,23 @@ private struct Members {
   /// Those whose addresses are known, the master first.
   let members: [Member]
 
-  init(_ service: Service, _ report: ServerReport) {
-    let (settings, links) = (service.world.settings, service.links)
-    let leader = service.leader(in: report)
+  init(_ node: RaftNode, _ report: ServerReport) {
+    let (settings, peers) = (node.world.settings, node.peers)
+    let leader = node.leader(in: report)
     let own = settings.id
     self.own = own
     term = report.currentTerm
     isLed = leader != nil
     // Clients want to hear of a master at any time, and turn to it. Where this server knows no
     // leader, another one may.
-    let candidates = [leader, service.informant].compactMap { $0 } + settings.peers + [own]
+    let candidates = [leader, node.informant].compactMap { $0 } + settings.peers + [own]
     let master = candidates.first { settings.clientAddress(of: $0) != nil }
     members =
-      service.servers(in: report).compactMap { id in
+      node.servers(in: report).compactMap { id in
         settings.clientAddress(of: id).map {
           Member(
             id: id, address: $0, isMaster: id == master,
-            isConnected: id == own || links.isConnected(to: id))
+            isConnected: id == own || peers.isConnected(to: id))
         }
       }
       .sorted { ($1.isMaster ? 1 : 0, $0.id) < ($0.isMaster ? 1 : 0, $1.id) }

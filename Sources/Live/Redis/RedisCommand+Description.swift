@@ -26,7 +26,7 @@ extension RedisCommand {
   ]
 
   private static let command = RedisCommand("COMMAND [word [words]]", "loading") {
-    _, call throws(Problem) in
+    _, call throws(RedisValue) in
     guard call.words.count > 1 else { return call.answer(.list(all.map(\.description))) }
     let names = Array(call.words[2...])
     switch call.name(1) {
@@ -46,14 +46,14 @@ extension RedisCommand {
   }
 
   /// The keys among the words of a command.
-  private static func keys(in words: [[UInt8]]) throws(Problem) -> ArraySlice<[UInt8]> {
+  private static func keys(in words: [[UInt8]]) throws(RedisValue) -> ArraySlice<[UInt8]> {
     guard let command = words.first.flatMap(named) else {
-      throw Problem("ERR Invalid command specified")
+      throw .error("ERR Invalid command specified")
     }
     guard command.takes(words.count) else {
-      throw Problem("ERR Invalid number of arguments specified for command")
+      throw .error("ERR Invalid number of arguments specified for command")
     }
-    guard command.key > 0 else { throw Problem("ERR The command has no key arguments") }
+    guard command.key > 0 else { throw .error("ERR The command has no key arguments") }
     return words[command.key...(command.takesKeys ? words.count - 1 : command.key)]
   }
 

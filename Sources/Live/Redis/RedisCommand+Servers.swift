@@ -4,23 +4,23 @@ internal import Raft
 extension RedisCommand {
   /// For people who replace a machine: chapter 10's servers come and go. Redis has no such command.
   static let servers = [
-    RedisCommand("SERVERS [number ...]", "admin") { service, call throws(Problem) in
-      guard service.host.changesServers else {
-        throw Problem("ERR The servers of this cluster do not change: that is chapter 10.")
+    RedisCommand("SERVERS [number ...]", "admin") { node, call throws(RedisValue) in
+      guard node.host.changesServers else {
+        throw .error("ERR The servers of this cluster do not change: that is chapter 10.")
       }
-      if call.words.count == 1 { return service.tellServers(call) }
+      if call.words.count == 1 { return node.tellServers(call) }
       let numbers = call.words.dropFirst().map { Int(String(decoding: $0, as: UTF8.self)) }
       let servers = numbers.compactMap { $0.map { ServerID($0) } }
-      let known = service.world.settings.servers
+      let known = node.world.settings.servers
       guard servers.count == numbers.count, servers.allSatisfy({ known[$0] != nil }) else {
-        throw Problem("ERR Behind SERVERS stand the numbers of servers that are known here.")
+        throw .error("ERR Behind SERVERS stand the numbers of servers that are known here.")
       }
-      try service.change(to: servers, call)
+      try node.change(to: servers, call)
     }
   ]
 }
 
-extension Service {
+extension RaftNode {
   /// The servers that the cluster has, as far as this one knows.
   func servers(in report: ServerReport) -> [ServerID] {
     let settings = world.settings
@@ -36,10 +36,8 @@ extension Service {
   }
 
   /// Asks the cluster to have these servers from now on.
-  func change(to servers: [ServerID], _ call: RedisCommand.Call) throws(RedisCommand.Problem) {
-    guard commands < world.limits.commands else {
-      throw RedisCommand.Problem("TRYAGAIN \(commands) commands wait for their answers.")
-    }
+  func change(to servers: [ServerID], _ call: RedisCommand.Call) throws(RedisValue) {
+    try checkRoom()
     call.client.noteChange()
     commands += 1
     host.submit(Command(servers: servers), isAside: false) { [self] outcome in

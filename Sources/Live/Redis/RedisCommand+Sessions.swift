@@ -4,16 +4,16 @@ extension RedisCommand {
   /// For clients that ask again: chapter 7's servers carry out a command with a number at most
   /// once. Redis has no such commands.
   static let sessions = [
-    RedisCommand("REGISTER", "write") { service, call throws(Problem) in
-      try service.submit(ClientRequest.register.command, call) {
-        if case .registered(let client) = $0 { .number(client) } else { Service.misfit($0) }
+    RedisCommand("REGISTER", "write") { node, call throws(RedisValue) in
+      try node.submit(ClientRequest.register.command, call) {
+        if case .registered(let client) = $0 { .number(client) } else { RaftNode.misfit($0) }
       }
     },
     RedisCommand("ONCE client number awaited command key [word ...]", "write") {
-      service, call throws(Problem) in
+      node, call throws(RedisValue) in
       let numbers = call.words[1...3].compactMap { Int(String(decoding: $0, as: UTF8.self)) }
       guard numbers.count == 3, numbers.allSatisfy({ $0 > 0 }) else {
-        throw Problem(
+        throw .error(
           "ERR Behind ONCE stand three numbers: the client's, the command's, and that of the first "
             + "command whose answer the client awaits.")
       }
@@ -25,10 +25,10 @@ extension RedisCommand {
       }
       let name = own.name(0)
       guard let command = store.first(where: { $0.name == name }) else {
-        throw Problem("ERR ONCE is for \(store.map(\.name).joined(separator: ", "))")
+        throw .error("ERR ONCE is for \(store.map(\.name).joined(separator: ", "))")
       }
       try command.check(own)
-      try command.run(service, own)
+      try command.run(node, own)
     },
   ]
 }

@@ -4,30 +4,30 @@ internal import Raft
 extension RedisCommand {
   /// The store. What is done to a key is one entry of the log: nothing happens between its parts.
   static let store = [
-    RedisCommand("GET key", "readonly", "fast") { service, call throws(Problem) in
-      try service.submit(.get(key: key(call)), call)
+    RedisCommand("GET key", "readonly", "fast") { node, call throws(RedisValue) in
+      try node.submit(.get(key: key(call)), call)
     },
-    RedisCommand("SET key value [NX | IFEQ value]", "write") { service, call throws(Problem) in
-      try service.submit(try set(call), call)
+    RedisCommand("SET key value [NX | IFEQ value]", "write") { node, call throws(RedisValue) in
+      try node.submit(try set(call), call)
     },
-    RedisCommand("DEL key [key ...]", "write") { service, call throws(Problem) in
-      try service.submitEach(call) { call throws(Problem) in .delete(key: try key(call)) }
+    RedisCommand("DEL key [key ...]", "write") { node, call throws(RedisValue) in
+      try node.submitEach(call) { call throws(RedisValue) in .delete(key: try key(call)) }
     },
-    RedisCommand("EXISTS key [key ...]", "readonly", "fast") { service, call throws(Problem) in
-      try service.submitEach(call) { call throws(Problem) in .get(key: try key(call)) }
+    RedisCommand("EXISTS key [key ...]", "readonly", "fast") { node, call throws(RedisValue) in
+      try node.submitEach(call) { call throws(RedisValue) in .get(key: try key(call)) }
     },
   ]
 
   private static let mostOfKey = 4 << 10
 
-  private static func key(_ call: Call) throws(Problem) -> String {
+  private static func key(_ call: Call) throws(RedisValue) -> String {
     guard call.words[1].count <= mostOfKey else {
-      throw Problem("ERR A key has at most \(mostOfKey) bytes.")
+      throw .error("ERR A key has at most \(mostOfKey) bytes.")
     }
     return StoredText.text(of: call.words[1])
   }
 
-  private static func set(_ call: Call) throws(Problem) -> KeyValue.Operation {
+  private static func set(_ call: Call) throws(RedisValue) -> KeyValue.Operation {
     let key = try key(call)
     let value = StoredText.text(of: call.words[2])
     switch (call.words.count, call.words.count > 3 ? call.name(3) : "") {
@@ -36,18 +36,18 @@ extension RedisCommand {
     case (5, "IFEQ"):
       let expected = StoredText.text(of: call.words[4])
       return .compareAndSet(key: key, expected: expected, value: value)
-    default: throw Problem("ERR syntax error: it is SET key value [NX | IFEQ value]")
+    default: throw .error("ERR syntax error: it is SET key value [NX | IFEQ value]")
     }
   }
 }
 
-extension Service {
+extension RaftNode {
   /// Hands an operation to the cluster, and answers what became of it.
   ///
   /// - Parameter asksOnlyWhether: whether only matters that there is a value, and not which.
   func submit(
     _ operation: KeyValue.Operation, _ call: RedisCommand.Call, asksOnlyWhether: Bool = false
-  ) throws(RedisCommand.Problem) {
+  ) throws(RedisValue) {
     let request = call.numbered.map { ClientRequest.command($0(operation)) }
     // With a number, a get has to be known to its session.
     let isRead = if case .get = operation { request == nil } else { false }
@@ -64,17 +64,15 @@ extension Service {
   func submit(
     _ command: Command, isRead: Bool = false, _ call: RedisCommand.Call,
     _ value: @escaping @Sendable (KeyValue.Answer) -> RedisValue
-  ) throws(RedisCommand.Problem) {
+  ) throws(RedisValue) {
     guard host.takesCommands else {
-      throw RedisCommand.Problem(
+      throw .error(
         "ERR Servers of chapter \(chapter) elect leaders and keep no store: that is chapter 4.")
     }
-    guard commands < world.limits.commands else {
-      throw RedisCommand.Problem("TRYAGAIN \(commands) commands wait for their answers.")
-    }
+    try checkRoom()
     // What a leader without a majority takes into its log is not going to be committed soon, and
     // may be lost.
-    guard !links.isAlone else { return refuse(call) }
+    guard !peers.isAlone else { return refuse(call) }
     if !isRead { call.client.noteChange() }
     commands += 1
     let isAside = isRead && host.readsAside && call.client.reads()
@@ -86,6 +84,12 @@ extension Service {
       case .unknown where isRead: refuse(call)
       case .unknown: call.answer(.unknown("Leadership was lost before the commit was seen"))
       }
+    }
+  }
+
+  func checkRoom() throws(RedisValue) {
+    guard commands < world.limits.commands else {
+      throw .error("TRYAGAIN \(commands) commands wait for their answers.")
     }
   }
 

@@ -16,13 +16,6 @@ struct RedisCommand: Sendable {
     }
   }
 
-  /// What is wrong with a call.
-  struct Problem: Error {
-    let text: String
-
-    init(_ text: String) { self.text = text }
-  }
-
   /// How it is written: its name, and what stands behind it.
   let usage: String
   let name: String
@@ -33,12 +26,13 @@ struct RedisCommand: Sendable {
   let key: Int
   let takesKeys: Bool
   let flags: [String]
-  let run: @Sendable (Service, Call) throws(Problem) -> Void
+  /// Answers the call now or later, or throws the error that is the answer.
+  let run: @Sendable (RaftNode, Call) throws(RedisValue) -> Void
 
   /// - Parameter usage: its name, what must follow, and in brackets what may.
   init(
     _ usage: String, _ flags: String...,
-    run: @escaping @Sendable (Service, Call) throws(Problem) -> Void
+    run: @escaping @Sendable (RaftNode, Call) throws(RedisValue) -> Void
   ) {
     self.usage = usage
     self.flags = flags
@@ -55,9 +49,9 @@ struct RedisCommand: Sendable {
   /// Whether it can have so many words.
   func takes(_ count: Int) -> Bool { count == words || (takesMore && count > words) }
 
-  func check(_ call: Call) throws(Problem) {
+  func check(_ call: Call) throws(RedisValue) {
     guard takes(call.words.count) else {
-      throw Problem(
+      throw .error(
         "ERR wrong number of arguments for '\(name.lowercased())' command: it is \(usage)")
     }
   }
@@ -74,22 +68,21 @@ struct RedisCommand: Sendable {
   static func named(_ word: [UInt8]) -> RedisCommand? { all.first { $0.isNamed(word) } }
 }
 
-extension Service {
+extension RaftNode {
   /// Carries out a command of a client that speaks the protocol of Redis.
   func carryOut(
     _ words: [[UInt8]], for client: RedisClient, then answer: @escaping RedisClient.Answer
   ) {
     let call = RedisCommand.Call(words: words, client: client, answer: answer)
-    do throws(RedisCommand.Problem) {
+    do throws(RedisValue) {
       guard let command = RedisCommand.named(words[0]) else {
         let known = RedisCommand.all.map(\.name).joined(separator: ", ")
-        throw RedisCommand.Problem(
-          "ERR unknown command '\(call.name(0))': this server knows \(known)")
+        throw .error("ERR unknown command '\(call.name(0))': this server knows \(known)")
       }
       try command.check(call)
       try command.run(self, call)
     } catch {
-      answer(.error(error.text))
+      answer(error)
     }
   }
 }
@@ -107,23 +100,23 @@ extension RedisCommand {
       call.client.finish()
       call.answer(.ok)
     },
-    RedisCommand("SELECT number", "fast") { _, call throws(Problem) in
+    RedisCommand("SELECT number", "fast") { _, call throws(RedisValue) in
       guard call.words[1] == [UInt8(ascii: "0")] else {
-        throw Problem("ERR SELECT is not allowed in cluster mode: there is only database 0")
+        throw .error("ERR SELECT is not allowed in cluster mode: there is only database 0")
       }
       call.answer(.ok)
     },
     // What a server does with reads depends on its chapter, and not on these.
     RedisCommand("READONLY", "fast") { _, call in call.answer(.ok) },
     RedisCommand("READWRITE", "fast") { _, call in call.answer(.ok) },
-    RedisCommand("CLIENT word [words]", "noscript") { _, call throws(Problem) in
+    RedisCommand("CLIENT word [words]", "noscript") { _, call throws(RedisValue) in
       switch call.name(1) {
       case "ID": call.answer(.number(call.client.id))
       case "SETINFO", "SETNAME": call.answer(.ok)
       default: throw unknownWord(of: call)
       }
     },
-    RedisCommand("CONFIG GET [names]", "admin") { _, call throws(Problem) in
+    RedisCommand("CONFIG GET [names]", "admin") { _, call throws(RedisValue) in
       guard call.name(1) == "GET" else { throw unknownWord(of: call) }
       let settings = ["SAVE": "", "APPENDONLY": "yes", "APPENDFSYNC": "always"]
       call.answer(
@@ -134,7 +127,7 @@ extension RedisCommand {
     },
   ]
 
-  static func unknownWord(of call: Call) -> Problem {
-    Problem("ERR unknown subcommand '\(call.name(1))' of \(call.name(0))")
+  static func unknownWord(of call: Call) -> RedisValue {
+    .error("ERR unknown subcommand '\(call.name(1))' of \(call.name(0))")
   }
 }

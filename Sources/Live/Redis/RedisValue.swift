@@ -1,7 +1,8 @@
-/// A value in the protocol of Redis (RESP): a client's command, or an answer.
+/// A value in the protocol of Redis (RESP): a client's command, or an answer. A function that
+/// refuses a command throws the answer.
 ///
 /// See redis.io/docs/latest/develop/reference/protocol-spec.
-package enum RedisValue: Hashable, Sendable {
+package enum RedisValue: Error, Hashable {
   /// A short word of the protocol, such as OK.
   case word(String)
   /// A code in capitals, by which clients know what to do, and a sentence for people.

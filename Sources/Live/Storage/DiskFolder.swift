@@ -8,7 +8,7 @@ internal import Synchronization
 /// One thread does what is asked for, in the order of the calls. After the first failure it does
 /// nothing any more: what the disk holds is unknown from then on. Every caller waits for its call,
 /// so that no more can gather here than the host lets into the server.
-final class DiskFolder: DataFolder {
+final class DiskFolder: DataFolder, @unchecked Sendable {
   /// How many files a server may have. All of them stay open.
   static let mostOfFiles = 64
 
@@ -21,20 +21,14 @@ final class DiskFolder: DataFolder {
     var figures = DiskFigures()
   }
 
-  /// What only the worker touches.
-  private final class Files: @unchecked Sendable {
-    var open: [String: DurableFile] = [:]
-    /// Nil where no power cuts are played.
-    let notes: PowerNotes?
-
-    init(_ notes: PowerNotes?) { self.notes = notes }
-  }
-
   private let folder: URL
   /// Keeps the folder for this process.
   private let lock: FileLock
   private let worker = Worker("raft files")
-  private let files: Files
+  /// The open files, by their names. Only the worker touches them, and the notes.
+  private var files: [String: DurableFile] = [:]
+  /// Nil where no power cuts are played.
+  private let notes: PowerNotes?
   private let state = Mutex(State())
   private let onFailure: @Sendable (any Error) -> Void
   /// Whether the server is to write its file anew at this start, however short it is.
@@ -56,8 +50,8 @@ final class DiskFolder: DataFolder {
     self.onFailure = onFailure
     lock = try FileLock.ofServer(in: folder)
     try Self.claim(folder, for: owner)
-    files = Files(try tellsOfLoss.map { try PowerNotes(folder, tell: $0) })
-    wantsRewrite = files.notes?.wantsRewrite ?? false
+    notes = try tellsOfLoss.map { try PowerNotes(folder, tell: $0) }
+    wantsRewrite = notes?.wantsRewrite ?? false
   }
 
   /// Sees to it that the folder is this server's: a small file there says whose it is.
@@ -75,12 +69,7 @@ final class DiskFolder: DataFolder {
       throw StorageError.foreign(file: folder.appendingPathComponent(name).path, asked: owner)
     }
     // Whole or not there: the server begins its own files only after this one.
-    let draft = folder.appendingPathComponent(".owner.new")
-    let file = try DurableFile(draft, isNew: true)
-    try file.append(Array(owner.utf8))
-    try file.synchronize()
-    try DurableFile.rename(draft, to: note)
-    try DurableFile.synchronize(folder: folder)
+    try DurableFile.replace(".owner", in: folder) { try $0.append(Array(owner.utf8)) }
   }
 
   var figures: DiskFigures { state.withLock { $0.figures } }
@@ -131,7 +120,7 @@ final class DiskFolder: DataFolder {
     try await run { [self] in
       let file = try begun(file)
       guard try length < file.size else { return }
-      try files.notes?.willCut(file, to: max(0, length))
+      try notes?.willCut(file, to: max(0, length))
       try file.truncate(to: max(0, length))
     }
   }
@@ -145,7 +134,7 @@ final class DiskFolder: DataFolder {
       guard let file = try find(file) else { return }
       let start = MonotonicClock.nanoseconds
       try file.synchronize()
-      try files.notes?.synced(file)
+      try notes?.synced(file)
       let time = MonotonicClock.nanoseconds - start
       state.withLock { $0.figures.add(time, serving: 1) }
     }
@@ -157,17 +146,17 @@ final class DiskFolder: DataFolder {
         throw StorageError.missing(file: try url(draft).path)
       }
       let (old, new) = (try url(draft), try url(file))
-      try files.notes?.willReplace(file, with: draft)
+      try notes?.willReplace(file, with: draft)
       try DurableFile.rename(old, to: new)
-      files.open[draft] = nil
-      files.open[file] = renamed
+      files[draft] = nil
+      files[file] = renamed
     }
   }
 
   nonisolated(nonsending) func syncFolder() async throws {
     try await run { [self] in
       try DurableFile.synchronize(folder: folder)
-      try files.notes?.syncedFolder()
+      try notes?.syncedFolder()
     }
   }
 
@@ -201,13 +190,13 @@ final class DiskFolder: DataFolder {
 
   /// The file, if there is one of this name.
   private func find(_ name: String) throws -> DurableFile? {
-    if let file = files.open[name] { return file }
+    if let file = files[name] { return file }
     let url = try url(name)
-    guard files.open.count < Self.mostOfFiles else {
+    guard files.count < Self.mostOfFiles else {
       throw StorageError.tooMany(folder: folder.path)
     }
     let file = try DurableFile(existing: url)
-    files.open[name] = file
+    files[name] = file
     return file
   }
 
@@ -215,8 +204,8 @@ final class DiskFolder: DataFolder {
   private func begun(_ name: String) throws -> DurableFile {
     if let file = try find(name) { return file }
     let file = try DurableFile(url(name))
-    try files.notes?.begun(file, as: name)
-    files.open[name] = file
+    try notes?.begun(file, as: name)
+    files[name] = file
     return file
   }
 }

@@ -1,36 +1,29 @@
-public import Contracts
-public import Foundation
+internal import Contracts
+internal import Foundation
 internal import Lab
 internal import Platform
 internal import Raft
 internal import Simulator
 
-/// What stands in a server's files, for a person: record by record, as the server's own code reads
-/// them.
-public struct FileListing<Server: DisksChapter>: Sendable {
-  private let server: Server
-  private let folder: URL
-
-  public init(_: Server.Type, in folder: URL) {
-    // It only reads, so it needs neither peers nor time.
-    server = Server(
-      ServerSetup(
-        id: 1, peers: [], network: NoNetwork(), electionTimer: NoTimer(), heartbeatTimer: NoTimer(),
-        folder: UnchangedFolder(folder: folder)))
-    self.folder = folder
-  }
-
-  /// Hands over each line.
+extension DisksChapter {
+  /// Lists what stands in a server's files, for a person: record by record, as the server's own
+  /// code reads them.
   ///
   /// - Returns: whether all files can be read to their end.
-  public func write(_ tell: @Sendable (String) -> Void) async throws -> Bool {
+  static func listFiles(in folder: URL, _ tell: @Sendable (String) -> Void) async throws -> Bool {
+    let files = UnchangedFolder(folder: folder)
+    // It only reads, so it needs neither peers nor time.
+    let server = Self(
+      ServerSetup(
+        id: 1, peers: [], network: NoNetwork(), electionTimer: NoTimer(), heartbeatTimer: NoTimer(),
+        folder: files))
     var isWhole = true
     let names = try FileManager.default.contentsOfDirectory(atPath: folder.path)
     let taker = server as? any SnapshotsChapter
     // Only with its snapshot can the server read a log that was cut. The list says what is wrong.
     if taker != nil { try? await server.open() }
     for name in names.sorted() where !name.hasPrefix(".") {
-      let bytes = try UnchangedFolder(folder: folder).contents(of: name) ?? []
+      let bytes = try await files.read(name) ?? []
       tell("\(name), \(bytes.count) bytes")
       if taker != nil, name.hasSuffix(".new") {
         tell("  A draft that was not finished. A server does not read it.")
@@ -48,11 +41,10 @@ public struct FileListing<Server: DisksChapter>: Sendable {
 private struct UnchangedFolder: DataFolder {
   let folder: URL
 
-  func contents(of file: String) throws -> [UInt8]? {
+  func read(_ file: String) async throws -> [UInt8]? {
     try DurableFile(existing: folder.appendingPathComponent(file))?.contents()
   }
 
-  func read(_ file: String) async throws -> [UInt8]? { try contents(of: file) }
   func append(_ bytes: [UInt8], to file: String) async throws {}
   func cut(_ file: String, to length: Int) async throws {}
   func sync(_ file: String) async throws {}
@@ -70,8 +62,7 @@ extension DisksChapter {
   /// Hands over a line for each record, and says whether the bytes can be read to their end.
   fileprivate func list(_ bytes: [UInt8], _ tell: (String) -> Void) -> Bool {
     func show(at place: Int, _ text: String) {
-      let number = "\(place)"
-      tell(number.rightAligned(to: 10) + "  " + text)
+      tell("\(place)".rightAligned(to: 10) + "  " + text)
     }
     func tellAll(_ changes: [Change]) {
       var place = 0

@@ -1,7 +1,7 @@
 internal import Contracts
-public import Foundation
+internal import Foundation
 internal import Platform
-public import Raft
+internal import Raft
 
 /// The durable log of one server: what it must still know after a crash (Raft, Figure 2).
 ///
@@ -9,16 +9,16 @@ public import Raft
 /// when the disk has it. Used by one thread at a time; `Saver` sees to that.
 ///
 /// A snapshot stands in a file beside it. With each new one, the log's file is written anew.
-public final class LogFile {
+final class LogFile {
   /// The version of the file's format.
-  public static let version: UInt32 = 3
+  static let version: UInt32 = 3
 
   /// What is on the disk.
-  public private(set) var state: PersistentState
+  private(set) var state: PersistentState
   /// What was put right when the file was opened, in a sentence; nil where nothing was wrong.
-  public let repair: String?
+  let repair: String?
   /// How long the file is, in bytes.
-  public private(set) var size: Int
+  private(set) var size: Int
 
   private let lock: FileLock
   private var file: DurableFile
@@ -30,7 +30,7 @@ public final class LogFile {
   ///
   /// - Throws: `StorageError` where the file is another's or damaged, `SystemError` where the
   ///   system or the disk does not do its part.
-  public init(_ folder: URL, of id: ServerID) throws {
+  init(_ folder: URL, of id: ServerID) throws {
     lock = try FileLock.ofServer(in: folder)
     self.id = id
     let snapshot = try Snapshot.stored(in: folder)
@@ -71,7 +71,7 @@ public final class LogFile {
   /// - Throws: where the disk fails. From then on every save throws: after a failed fsync it is
   ///   unknown what the disk holds, and a second one that succeeds would prove nothing.
   @discardableResult
-  public func save(_ next: PersistentState) throws -> Bool {
+  func save(_ next: PersistentState) throws -> Bool {
     if let failure { throw failure }
     let snapshot = next.snapshot == state.snapshot ? nil : next.snapshot
     let frames = snapshot == nil ? Self.frames(from: state, to: next) : []
@@ -100,21 +100,18 @@ public final class LogFile {
   private static func rewrite(
     _ state: PersistentState, of id: ServerID, in folder: URL
   ) throws -> (DurableFile, Int) {
-    let draft = folder.appendingPathComponent("log.new")
-    let file = try DurableFile(draft, isNew: true)
-    var bytes = LogReading.header(of: id)
-    try file.append(bytes)
-    var size = bytes.count
+    let header = LogReading.header(of: id)
+    var size = header.count
     // Even without entries, the file says where the log begins: then a lost snapshot is noticed.
     let base: [[Change]] = state.snapshot == nil ? [] : [[.entries([], after: state.log.baseIndex)]]
-    for changes in base + frames(from: PersistentState(), to: state) {
-      bytes = StoredFrame.encode(changes, at: size)
-      try file.append(bytes)
-      size += bytes.count
+    let file = try DurableFile.replace("log", in: folder) { file in
+      try file.append(header)
+      for changes in base + frames(from: PersistentState(), to: state) {
+        let frame = StoredFrame.encode(changes, at: size)
+        try file.append(frame)
+        size += frame.count
+      }
     }
-    try file.synchronize()
-    try DurableFile.rename(draft, to: folder.appendingPathComponent("log"))
-    try DurableFile.synchronize(folder: folder)
     return (file, size)
   }
 

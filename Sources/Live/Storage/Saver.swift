@@ -2,43 +2,43 @@ internal import Platform
 internal import Raft
 internal import Synchronization
 
+/// Calls that wait for one save. Its state supersedes the earlier ones that they have brought.
+struct Batch<Call: Sendable> {
+  var state: PersistentState
+  var waiting: [Call] = []
+
+  mutating func add(_ call: Call, for state: PersistentState) {
+    self.state = state
+    waiting.append(call)
+  }
+}
+
 /// Saves a server's state before its messages leave: many saves, one fsync.
 ///
 /// Saves that come while the disk is busy wait, and the next fsync serves all of them. So a disk
 /// that takes long makes batches larger, and not the queue longer.
-final class Saver: Sendable {
+final class Saver: @unchecked Sendable {
   /// What becomes of a save: nil once the disk has it, or why it never will.
   typealias Completion = @Sendable ((any Error)?) -> Void
-
-  private struct Batch {
-    var state: PersistentState
-    var completions: [Completion]
-  }
 
   private struct Queue {
     var saved: PersistentState
     /// What the worker is writing.
-    var present: Batch?
+    var present: Batch<Completion>?
     /// What it will write after that.
-    var next: Batch?
+    var next: Batch<Completion>?
     var failure: (any Error)?
     var figures = DiskFigures()
   }
 
-  private let worker: Worker
-  private let file: Confined
+  private let worker = Worker("raft log")
+  /// Only the worker touches it.
+  private let file: LogFile
   private let queue: Mutex<Queue>
-
-  /// The file, which only the worker touches.
-  private final class Confined: @unchecked Sendable {
-    let file: LogFile
-    init(_ file: LogFile) { self.file = file }
-  }
 
   init(_ file: sending LogFile) {
     queue = Mutex(Queue(saved: file.state))
-    self.file = Confined(file)
-    worker = Worker("raft log")
+    self.file = file
   }
 
   var figures: DiskFigures { queue.withLock { $0.figures } }
@@ -52,18 +52,17 @@ final class Saver: Sendable {
     let (isAnswered, failure, starts) = queue.withLock { queue -> (Bool, (any Error)?, Bool) in
       if let failure = queue.failure { return (true, failure, false) }
       if queue.next != nil {
-        queue.next?.state = state
-        queue.next?.completions.append(completion)
+        queue.next?.add(completion, for: state)
       } else if let present = queue.present {
         if present.state == state {
-          queue.present?.completions.append(completion)
+          queue.present?.waiting.append(completion)
         } else {
-          queue.next = Batch(state: state, completions: [completion])
+          queue.next = Batch(state: state, waiting: [completion])
         }
       } else if queue.saved == state {
         return (true, nil, false)
       } else {
-        queue.present = Batch(state: state, completions: [completion])
+        queue.present = Batch(state: state, waiting: [completion])
         return (false, nil, true)
       }
       return (false, nil, false)
@@ -72,20 +71,11 @@ final class Saver: Sendable {
     if starts { worker.run { [self] in work() } }
   }
 
-  /// Saves `state`, and returns once it is on the disk.
-  func save(_ state: PersistentState) async throws {
-    try await withCheckedThrowingContinuation { (waiting: CheckedContinuation<Void, any Error>) in
-      save(state) { error in
-        if let error { waiting.resume(throwing: error) } else { waiting.resume() }
-      }
-    }
-  }
-
   /// Writes batches as long as there are any.
   private func work() {
     while let state = queue.withLock({ $0.present?.state }) {
       let start = MonotonicClock.nanoseconds
-      let result = Result { try file.file.save(state) }
+      let result = Result { try file.save(state) }
       let time = MonotonicClock.nanoseconds - start
       switch result {
       case .success: finish(state, after: time)
@@ -96,7 +86,7 @@ final class Saver: Sendable {
 
   private func finish(_ state: PersistentState, after time: Int64) {
     let completions = queue.withLock { queue in
-      let completions = queue.present?.completions ?? []
+      let completions = queue.present?.waiting ?? []
       queue.saved = state
       queue.present = queue.next
       queue.next = nil
@@ -109,7 +99,7 @@ final class Saver: Sendable {
   /// Fails every save that waits, and every later one.
   private func fail(_ error: any Error) {
     let completions = queue.withLock { queue in
-      let completions = (queue.present?.completions ?? []) + (queue.next?.completions ?? [])
+      let completions = (queue.present?.waiting ?? []) + (queue.next?.waiting ?? [])
       queue.present = nil
       queue.next = nil
       queue.failure = error

@@ -21,11 +21,7 @@ extension Snapshot {
 
   /// Puts this one in its place, all at once.
   func store(in folder: URL) throws {
-    let (draft, bytes) = (folder.appendingPathComponent("snapshot.new"), bytes)
-    let file = try DurableFile(draft, isNew: true)
-    try file.append(checksum(bytes).bytes + bytes)
-    try file.synchronize()
-    try DurableFile.rename(draft, to: folder.appendingPathComponent("snapshot"))
-    try DurableFile.synchronize(folder: folder)
+    let bytes = bytes
+    try DurableFile.replace("snapshot", in: folder) { try $0.append(checksum(bytes).bytes + bytes) }
   }
 }

@@ -16,7 +16,7 @@ enum Storage: Sendable {
   static func open(
     _ settings: NodeSettings, _ chapter: Int, isOwn: Bool, note: @escaping (String) -> Void,
     onFailure: @escaping @Sendable (any Error) -> Void
-  ) throws(DiskProblem) -> Storage {
+  ) throws(StorageError) -> Storage {
     do {
       guard isOwn else {
         let file = try LogFile(settings.folder, of: settings.id)
@@ -29,7 +29,7 @@ enum Storage: Sendable {
           settings.folder, of: "\(settings.id) of chapter \(chapter)",
           tellsOfLoss: settings.losesPower ? note : nil, onFailure: onFailure))
     } catch {
-      throw DiskProblem(error)
+      throw StorageError(error)
     }
   }
 

@@ -1,9 +1,9 @@
 internal import Foundation
 internal import Platform
-public import Raft
+internal import Raft
 
 /// Why a server cannot use its disk, in a sentence.
-public enum StorageError: Error, Hashable, Sendable, CustomStringConvertible {
+enum StorageError: Error, Hashable, Sendable, CustomStringConvertible {
   /// Another process has the folder.
   case inUse(folder: String)
   /// The file begins like no log.
@@ -14,6 +14,8 @@ public enum StorageError: Error, Hashable, Sendable, CustomStringConvertible {
   case damaged(file: String, offset: Int, reason: String)
   /// One command is longer than the format allows.
   case tooLarge(file: String)
+  /// The system or the disk does not do its part, in a sentence.
+  case failed(String)
 
   // About the files of a server that saves by itself.
 
@@ -27,7 +29,9 @@ public enum StorageError: Error, Hashable, Sendable, CustomStringConvertible {
   case noPlainName(String)
   case tooMany(folder: String)
 
-  public var description: String {
+  init(_ error: any Error) { self = error as? StorageError ?? .failed("\(error)") }
+
+  var description: String {
     switch self {
     case .inUse(let folder):
       "Another server is running in \(folder). A folder belongs to one process at a time."
@@ -45,6 +49,7 @@ public enum StorageError: Error, Hashable, Sendable, CustomStringConvertible {
         + "cannot read. Restore the file from a copy."
     case .tooLarge(let file):
       "A command is too long for \(file): \(StoredFrame.most >> 20) MB is the most."
+    case .failed(let sentence): sentence
     case .ofAnother(let folder, let owner, let asked):
       "\(folder) belongs to \(owner), and this server is \(asked). Give each its own folder."
     case .foreign(let file, let asked):

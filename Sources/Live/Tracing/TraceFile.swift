@@ -8,59 +8,46 @@ internal import Synchronization
 /// wait for the disk.
 ///
 /// If the process is killed, the last moment is missing, and the last line may be cut off.
-final class TraceFile: Sendable {
-  /// How much may be written. Then a last line says so, and later events are left out.
-  struct Bounds {
-    var bytes = 64 << 20
-    /// How many events may wait for the disk.
-    var waiting = 50_000
-  }
-
+final class TraceFile: @unchecked Sendable {
   private struct Queue {
     var waiting: [Trace.Event] = []
     var isWriting = false
     var isOver = false
   }
 
-  /// What only the worker touches.
-  private final class Confined: @unchecked Sendable {
-    let file: FileHandle
-    let writer = Trace.LineWriter()
-    var bytes = 0
-
-    init(_ file: FileHandle) { self.file = file }
-
-    func write(_ lines: Data) throws {
-      try file.write(contentsOf: lines)
-      bytes += lines.count
-    }
-  }
-
   private let id: ServerID
   private let start: Int64
-  private let bounds: Bounds
+  private let mostOfBytes, mostOfWaiting: Int
   private let queue = Mutex(Queue())
-  private let confined: Confined
   private let worker = Worker("trace")
 
-  /// Begins a new file.
+  // Only the worker touches the rest.
+
+  private let file: FileHandle
+  private let writer = Trace.LineWriter()
+  private var size = 0
+
+  /// Begins a new file. Once it reaches a limit, a last line says so, and later events are left
+  /// out.
   ///
-  /// - Parameter start: time 0, as `MonotonicClock` counts.
-  /// - Throws: `DiskProblem`, where it cannot be written.
+  /// - Parameters:
+  ///   - start: time 0, as `MonotonicClock` counts.
+  ///   - mostOfWaiting: how many events may wait for the disk.
   init(
-    _ file: URL, of id: ServerID, header: Trace.Header, since start: Int64,
-    _ bounds: Bounds = Bounds()
-  ) throws(DiskProblem) {
+    _ url: URL, of id: ServerID, header: Trace.Header, since start: Int64,
+    mostOfBytes: Int = 64 << 20, mostOfWaiting: Int = 50_000
+  ) throws(StorageError) {
     self.id = id
     self.start = start
-    self.bounds = bounds
+    self.mostOfBytes = mostOfBytes
+    self.mostOfWaiting = mostOfWaiting
     do {
-      try Data().write(to: file)
-      confined = Confined(try FileHandle(forWritingTo: file))
-      try confined.write(confined.writer.line(header))
+      try Data().write(to: url)
+      file = try FileHandle(forWritingTo: url)
+      try append(writer.line(header))
     } catch {
-      throw DiskProblem(
-        "The trace \(file.path) cannot be written: the folder may be missing, or the disk full.")
+      throw .failed(
+        "The trace \(url.path) cannot be written: the folder may be missing, or the disk full.")
     }
   }
 
@@ -69,7 +56,7 @@ final class TraceFile: Sendable {
     let mustWrite = queue.withLock { queue -> Bool in
       guard !queue.isOver else { return false }
       let time = MonotonicClock.nanoseconds - start
-      if queue.waiting.count < bounds.waiting {
+      if queue.waiting.count < mostOfWaiting {
         queue.waiting.append(event(time))
       } else {
         queue.waiting.append(end(time, "more happens than can be written"))
@@ -93,24 +80,29 @@ final class TraceFile: Sendable {
       var lines = Data()
       do {
         for event in events {
-          guard confined.bytes + lines.count < bounds.bytes else {
-            let last = end(event.time, "its trace is \(bounds.bytes) bytes long")
-            lines += confined.writer.line(last)
-            try confined.write(lines)
+          guard size + lines.count < mostOfBytes else {
+            let last = end(event.time, "its trace is \(mostOfBytes) bytes long")
+            lines += writer.line(last)
+            try append(lines)
             return close()
           }
-          lines += confined.writer.line(event)
+          lines += writer.line(event)
           if lines.count > 64 << 10 {
-            try confined.write(lines)
+            try append(lines)
             lines.removeAll(keepingCapacity: true)
           }
         }
-        try confined.write(lines)
+        try append(lines)
       } catch {
         // The servers go on without a trace.
         return close()
       }
     }
+  }
+
+  private func append(_ lines: Data) throws {
+    try file.write(contentsOf: lines)
+    size += lines.count
   }
 
   private func take() -> [Trace.Event]? {

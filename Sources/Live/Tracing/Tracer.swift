@@ -25,7 +25,7 @@ final class Tracer: Sendable {
   /// again applies its whole log.
   private static let mostOfApplied = 1_000
 
-  init(_ file: TraceFile?, _ teller: RoleTeller? = nil, of id: ServerID) {
+  init(_ file: TraceFile?, _ teller: RoleTeller?, of id: ServerID) {
     self.id = id
     self.file = file
     self.teller = teller
@@ -41,13 +41,6 @@ final class Tracer: Sendable {
       memory.saved = Trace.State(report.persistent)
     }
     add(.started(id, report))
-  }
-
-  func tell(
-    _ kind: Trace.Kind, peer: ServerID? = nil, number: Int? = nil,
-    _ fill: (inout Trace.Event) -> Void = { _ in }
-  ) {
-    add(Trace.Event(kind, id, peer: peer, number: number, fill))
   }
 
   private func add(_ event: @autoclosure () -> Trace.Event) { file?.add { event().at($0) } }
@@ -143,6 +136,11 @@ final class Tracer: Sendable {
   /// A message is lost on its way between two servers, of which this is one.
   func lost(_ number: Int, from sender: ServerID, to receiver: ServerID, _ loss: Loss) {
     add(.lost(number, from: sender, to: receiver, loss))
+  }
+
+  /// No reply to a request came in time.
+  func gaveUp(_ number: Int, to peer: ServerID) {
+    add(Trace.Event(.unreachable, id, peer: peer, number: number) { _ in })
   }
 
   /// A message arrives. The event has the whole message, since its sender may be killed before it

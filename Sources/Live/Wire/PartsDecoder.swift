@@ -2,7 +2,7 @@ internal import Contracts
 internal import Raft
 
 /// Reads what `PartsEncoder` wrote, out of bytes that may be anything.
-final class PartsDecoder: Decoder {
+final class PartsDecoder: Decoder, SingleValueDecodingContainer {
   fileprivate(set) var reader: ByteReader
 
   init(_ reader: ByteReader) { self.reader = reader }
@@ -14,9 +14,10 @@ final class PartsDecoder: Decoder {
     KeyedDecodingContainer(Struct(parts: self))
   }
   func unkeyedContainer() throws -> any UnkeyedDecodingContainer { try List(self) }
-  func singleValueContainer() -> any SingleValueDecodingContainer { Single(parts: self) }
+  func singleValueContainer() -> any SingleValueDecodingContainer { self }
+  func decodeNil() -> Bool { false }
 
-  fileprivate func take<Value: Decodable>(_ type: Value.Type) throws -> Value {
+  func decode<Value: Decodable>(_ type: Value.Type) throws -> Value {
     let value: Any =
       switch type {
       case is Int.Type: try reader.number()
@@ -50,7 +51,7 @@ private struct Struct<Key: CodingKey>: KeyedDecodingContainerProtocol {
 
   func contains(_: Key) -> Bool { true }
   func decode<Value: Decodable>(_ type: Value.Type, forKey: Key) throws -> Value {
-    try parts.take(type)
+    try parts.decode(type)
   }
   /// Asked before a part that may be missing.
   func decodeNil(forKey: Key) throws -> Bool { try !parts.reader.flag() }
@@ -83,7 +84,7 @@ private struct List: UnkeyedDecodingContainer {
 
   mutating func decode<Value: Decodable>(_ type: Value.Type) throws -> Value {
     currentIndex += 1
-    return try parts.take(type)
+    return try parts.decode(type)
   }
 
   func decodeNil() -> Bool { false }
@@ -96,12 +97,4 @@ private struct List: UnkeyedDecodingContainer {
     return try List(parts)
   }
   func superDecoder() -> any Decoder { parts }
-}
-
-private struct Single: SingleValueDecodingContainer {
-  let parts: PartsDecoder
-  var codingPath: [any CodingKey] { [] }
-
-  func decodeNil() -> Bool { false }
-  func decode<Value: Decodable>(_ type: Value.Type) throws -> Value { try parts.take(type) }
 }

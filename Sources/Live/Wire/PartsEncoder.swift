@@ -5,7 +5,7 @@ internal import Raft
 ///
 /// Both sides of a wire have the same types, so the order says which part is which, and a message
 /// needs no code of its own: what Swift makes for `Codable` is enough. `PartsDecoder` reads it.
-final class PartsEncoder: Encoder {
+final class PartsEncoder: Encoder, SingleValueEncodingContainer {
   fileprivate(set) var writer: ByteWriter
 
   /// Goes on behind what is written already.
@@ -18,9 +18,10 @@ final class PartsEncoder: Encoder {
     KeyedEncodingContainer(Struct(parts: self))
   }
   func unkeyedContainer() -> any UnkeyedEncodingContainer { List(self) }
-  func singleValueContainer() -> any SingleValueEncodingContainer { Single(parts: self) }
+  func singleValueContainer() -> any SingleValueEncodingContainer { self }
+  func encodeNil() throws { throw Malformed("only a part can be missing") }
 
-  fileprivate func put<Value: Encodable>(_ value: Value) throws {
+  func encode<Value: Encodable>(_ value: Value) throws {
     switch value {
     case let number as Int: writer.put(number)
     case let isTrue as Bool: writer.put(isTrue)
@@ -36,7 +37,7 @@ final class PartsEncoder: Encoder {
   /// What may be missing, behind a flag that says whether it is there.
   fileprivate func put<Value: Encodable>(ifPresent value: Value?) throws {
     writer.put(value != nil)
-    if let value { try put(value) }
+    if let value { try encode(value) }
   }
 }
 
@@ -55,7 +56,7 @@ private struct Struct<Key: CodingKey>: KeyedEncodingContainerProtocol {
   let parts: PartsEncoder
   var codingPath: [any CodingKey] { [] }
 
-  func encode<Value: Encodable>(_ value: Value, forKey: Key) throws { try parts.put(value) }
+  func encode<Value: Encodable>(_ value: Value, forKey: Key) throws { try parts.encode(value) }
   func encodeNil(forKey: Key) throws { parts.writer.put(false) }
   func encodeIfPresent<Value: Encodable>(_ value: Value?, forKey: Key) throws {
     try parts.put(ifPresent: value)
@@ -88,7 +89,7 @@ private struct List: UnkeyedEncodingContainer {
 
   mutating func encode<Value: Encodable>(_ value: Value) throws {
     countOne()
-    try parts.put(value)
+    try parts.encode(value)
   }
 
   private mutating func countOne() {
@@ -106,12 +107,4 @@ private struct List: UnkeyedEncodingContainer {
     return List(parts)
   }
   mutating func superEncoder() -> any Encoder { parts }
-}
-
-private struct Single: SingleValueEncodingContainer {
-  let parts: PartsEncoder
-  var codingPath: [any CodingKey] { [] }
-
-  func encode<Value: Encodable>(_ value: Value) throws { try parts.put(value) }
-  func encodeNil() throws { throw Malformed("only a part can be missing") }
 }

@@ -1,10 +1,4 @@
-#if canImport(Glibc)
-  internal import Glibc
-#elseif canImport(Musl)
-  internal import Musl
-#else
-  internal import Darwin
-#endif
+internal import Foundation
 
 /// A connection of TCP that belongs to an event loop.
 ///
@@ -38,8 +32,7 @@ public final class Connection: Watched, @unchecked Sendable {
   public var unsent: Int { gathered.count - written }
   /// When the other side last took something, or there was nothing for it to take; as
   /// `MonotonicClock` counts.
-  public private(set) var lastTaken = MonotonicClock.nanoseconds
-  public var isClosed: Bool { phase == .closed }
+  private var lastTaken = MonotonicClock.nanoseconds
 
   /// Whether what comes is read. Otherwise it waits on the other side, which sees itself slowed.
   public var isReading = true {
@@ -72,7 +65,12 @@ public final class Connection: Watched, @unchecked Sendable {
   }
 
   deinit {
-    if phase != .closed { Socket.close(descriptor) }
+    if phase != .closed { Foundation.close(descriptor) }
+  }
+
+  /// Whether the other side has taken nothing of what waits for longer than so many nanoseconds.
+  public func isStuck(for time: Int64, at now: Int64) -> Bool {
+    unsent > 0 && now - lastTaken > time
   }
 
   /// Sends `bytes` at the end of the turn, behind what waits already.
@@ -105,7 +103,7 @@ public final class Connection: Watched, @unchecked Sendable {
     guard phase != .closed else { return }
     phase = .closed
     loop.forget(self)
-    Socket.close(descriptor)
+    Foundation.close(descriptor)
     (onOpen, onBytes, onEnd) = (nil, nil, nil)
     (gathered, written) = ([], 0)
   }
@@ -145,19 +143,23 @@ extension Connection {
 
   private func read() {
     let scratch = loop.scratch
-    let attempt = Socket.attempt("reading") {
-      Socket.read(descriptor, scratch.baseAddress!, scratch.count)
+    do {
+      let count = try Socket.attempt("reading") {
+        Foundation.read(descriptor, scratch.baseAddress!, scratch.count)
+      }
+      guard let count else { return }
+      if count == 0 { return hearEnd() }
+      onBytes?(UnsafeRawBufferPointer(rebasing: scratch[..<count]))
+    } catch {
+      end(with: error)
     }
-    switch attempt {
-    case .done(0):
-      hasHeardAll = true
-      if phase == .ending { return close() }
-      loop.update(self)
-      onEnd?(nil)
-    case .done(let count): onBytes?(UnsafeRawBufferPointer(rebasing: scratch[..<count]))
-    case .later: break
-    case .failed(let error): end(with: error)
-    }
+  }
+
+  private func hearEnd() {
+    hasHeardAll = true
+    if phase == .ending { return close() }
+    loop.update(self)
+    onEnd?(nil)
   }
 
   /// Writes as much of what waits as the system takes.
@@ -165,26 +167,20 @@ extension Connection {
     isAwaitingTurn = false
     guard phase == .open || phase == .ending else { return }
     let wasBlocked = isBlocked
-    isBlocked = false
-    while unsent > 0, !isBlocked {
-      let attempt = gathered.withUnsafeBytes { bytes in
-        Socket.attempt("writing") {
-          Socket.write(descriptor, bytes.baseAddress! + written, bytes.count - written)
-        }
-      }
-      switch attempt {
-      case .done(let count):
+    do {
+      while unsent > 0, let count = try Socket.write(gathered, from: written, to: descriptor) {
         written += count
         lastTaken = MonotonicClock.nanoseconds
-      case .later: isBlocked = true
-      case .failed(let error): return end(with: error)
       }
+    } catch {
+      return end(with: error)
     }
+    isBlocked = unsent > 0
     if unsent == 0 {
       // A buffer that was large once is not kept for ever.
       gathered.removeAll(keepingCapacity: gathered.capacity <= 64 << 10)
       written = 0
-      if phase == .ending { Socket.endSending(descriptor) }
+      if phase == .ending { shutdown(descriptor, Int32(SHUT_WR)) }
     } else if written > 1 << 20, written > gathered.count / 2 {
       gathered.removeFirst(written)
       written = 0

@@ -1,14 +1,6 @@
 internal import Foundation
 internal import Synchronization
 
-#if canImport(Glibc)
-  internal import Glibc
-#elseif canImport(Musl)
-  internal import Musl
-#else
-  internal import Darwin
-#endif
-
 /// One thread that waits for sockets, for the time, and for what other threads hand over.
 ///
 /// It does one thing at a time, so what belongs to the loop needs no lock. It is a task executor as
@@ -22,17 +14,10 @@ public final class EventLoop: TaskExecutor, @unchecked Sendable {
     case body(@Sendable () -> Void)
   }
 
-  private struct Arrivals: Sendable {
-    var work: [Work] = []
-    /// Whether the loop has already been woken for the waiting arrivals.
-    var isTold = false
-    /// Whether the loop has run to its end.
-    var isOver = false
-  }
-
   private static let current = ThreadLocal<EventLoop>()
 
-  private let arrivals = Mutex(Arrivals())
+  /// What other threads have handed over; nil once the loop has run to its end.
+  private let arrivals = Mutex<[Work]?>([])
   private var ready: [Work] = []
   private var hooks: [() -> Void] = []
   private var unwritten: [Connection] = []
@@ -68,11 +53,7 @@ public final class EventLoop: TaskExecutor, @unchecked Sendable {
     poller.removeAll()
     (timers, hooks, unwritten, ready) = (TimerHeap(), [], [], [])
     Self.current.value = nil
-    let late = arrivals.withLock { arrivals in
-      defer { arrivals.work = [] }
-      arrivals.isOver = true
-      return arrivals.work
-    }
+    let late = arrivals.withLock { $0.take() }
     // Released outside of the lock: a deinit may call this loop.
     _ = late
   }
@@ -104,10 +85,9 @@ public final class EventLoop: TaskExecutor, @unchecked Sendable {
     let mustTell = arrivals.withLock { arrivals in
       // A loop that has ended must keep nothing: it would stay alive itself, with any file it had
       // open.
-      guard !arrivals.isOver else { return false }
-      arrivals.work.append(work)
-      defer { arrivals.isTold = true }
-      return !arrivals.isTold
+      arrivals?.append(work)
+      // The first arrival wakes the loop for all that follow.
+      return arrivals?.count == 1
     }
     if mustTell { wake.write() }
   }
@@ -115,6 +95,14 @@ public final class EventLoop: TaskExecutor, @unchecked Sendable {
   /// Runs `body` after so many nanoseconds. On the loop's thread only.
   public func after(_ nanoseconds: Int64, _ body: @escaping () -> Void) {
     timers.add(due: MonotonicClock.nanoseconds + nanoseconds, body)
+  }
+
+  /// Runs `body` again and again, until the loop ends. On the loop's thread only.
+  public func every(_ nanoseconds: Int64, _ body: @escaping () -> Void) {
+    after(nanoseconds) { [self] in
+      body()
+      every(nanoseconds, body)
+    }
   }
 
   /// Runs `body` once at the end of this turn. On the loop's thread only.
@@ -152,12 +140,10 @@ extension EventLoop {
   }
 
   private func takeArrivals() {
-    let work = arrivals.withLock { arrivals in
-      defer { arrivals.work = [] }
-      arrivals.isTold = false
-      return arrivals.work
+    ready += arrivals.withLock { arrivals in
+      defer { arrivals?.removeAll() }
+      return arrivals ?? []
     }
-    ready.append(contentsOf: work)
   }
 
   private func runReady() {

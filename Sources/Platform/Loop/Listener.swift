@@ -1,10 +1,4 @@
-#if canImport(Glibc)
-  internal import Glibc
-#elseif canImport(Musl)
-  internal import Musl
-#else
-  internal import Darwin
-#endif
+internal import Foundation
 
 /// A port at which an event loop takes connections. Used on the loop's thread, once it is made.
 public final class Listener: Watched, @unchecked Sendable {
@@ -33,7 +27,7 @@ public final class Listener: Watched, @unchecked Sendable {
   }
 
   deinit {
-    if !isClosed { Socket.close(descriptor) }
+    if !isClosed { Foundation.close(descriptor) }
   }
 
   public func start() { loop.watch(self) }
@@ -43,19 +37,20 @@ public final class Listener: Watched, @unchecked Sendable {
     isClosed = true
     loop.forget(self)
     onConnection = nil
-    Socket.close(descriptor)
+    Foundation.close(descriptor)
   }
 
   /// Accepts some of the waiting connections; the loop calls again for the others.
   func isReady(toRead: Bool, toWrite: Bool) {
-    for _ in 0..<128 where !isClosed {
-      switch Socket.accepting(descriptor) {
-      case .done(let accepted):
+    do {
+      for _ in 0..<128 where !isClosed {
+        let accepted = try Socket.attempt("accepting") { Int(accept(descriptor, nil, nil)) }
+        guard let accepted else { return }
         let connection = Connection(accepted: Int32(accepted), on: loop)
         if let onConnection { onConnection(connection) } else { connection.close() }
-      case .later: return
-      case .failed: return rest()
       }
+    } catch {
+      rest()
     }
   }
 
@@ -68,31 +63,5 @@ public final class Listener: Watched, @unchecked Sendable {
       isResting = false
       loop.update(self)
     }
-  }
-}
-
-/// Connecting to a server that may be known by a name.
-public enum Connecting {
-  private static let names = NameSearch()
-
-  /// Begins to connect, and tells `then` on the loop's thread what came of it. The connection is
-  /// not open yet: `onOpen` or `onEnd` follows.
-  public static func begin(
-    to address: SocketAddress, on loop: EventLoop,
-    then: @escaping @Sendable (Result<Connection, SystemError>) -> Void
-  ) {
-    if let resolved = try? address.resolved(asking: false) {
-      return then(attempt(resolved, loop))
-    }
-    // Looking up a name may take long, and the loop's other connections must not wait for it.
-    names.start(address) { answer in
-      loop.execute { then(answer.flatMap { attempt($0, loop) }) }
-    }
-  }
-
-  private static func attempt(
-    _ resolved: SocketAddress.Resolved, _ loop: EventLoop
-  ) -> Result<Connection, SystemError> {
-    Result { () throws(SystemError) in try Connection(to: resolved, on: loop) }
   }
 }

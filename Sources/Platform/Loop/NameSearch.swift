@@ -34,3 +34,28 @@ final class NameSearch: Sendable {
     }.start()
   }
 }
+
+extension Connection {
+  private static let names = NameSearch()
+
+  /// Begins to connect to a server that may be known by a name, and calls `then` on the loop's
+  /// thread. The connection is not open yet: `onOpen` or `onEnd` follows.
+  public static func begin(
+    to address: SocketAddress, on loop: EventLoop,
+    then: @escaping @Sendable (Result<Connection, SystemError>) -> Void
+  ) {
+    if let resolved = try? address.resolved(asking: false) {
+      return then(attempt(resolved, loop))
+    }
+    // Looking up a name may take long, and the loop's other connections must not wait for it.
+    names.start(address) { answer in
+      loop.execute { then(answer.flatMap { attempt($0, loop) }) }
+    }
+  }
+
+  private static func attempt(
+    _ resolved: SocketAddress.Resolved, _ loop: EventLoop
+  ) -> Result<Connection, SystemError> {
+    Result { () throws(SystemError) in try Connection(to: resolved, on: loop) }
+  }
+}

@@ -1,10 +1,4 @@
-#if canImport(Glibc)
-  internal import Glibc
-#elseif canImport(Musl)
-  internal import Musl
-#else
-  internal import Darwin
-#endif
+internal import Foundation
 
 /// Something with a descriptor that a loop waits for.
 protocol Watched: AnyObject {
@@ -99,18 +93,18 @@ final class WakePipe: Watched {
   }
 
   deinit {
-    Socket.close(descriptor)
-    Socket.close(writing)
+    close(descriptor)
+    close(writing)
   }
 
   /// A full pipe needs no further byte: it wakes the loop anyway.
   func write() {
     var byte: UInt8 = 1
-    _ = Socket.write(writing, &byte, 1)
+    _ = Foundation.write(writing, &byte, 1)
   }
 
   func isReady(toRead: Bool, toWrite: Bool) {
     var bytes: [UInt8] = Array(repeating: 0, count: 64)
-    while Socket.read(descriptor, &bytes, bytes.count) == bytes.count {}
+    while read(descriptor, &bytes, bytes.count) == bytes.count {}
   }
 }

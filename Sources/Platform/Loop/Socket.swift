@@ -1,10 +1,4 @@
-#if canImport(Glibc)
-  internal import Glibc
-#elseif canImport(Musl)
-  internal import Musl
-#else
-  internal import Darwin
-#endif
+internal import Foundation
 
 /// The system calls of sockets that never wait, with the systems' differences in this one place.
 enum Socket {
@@ -86,50 +80,29 @@ enum Socket {
     return code == 0 ? nil : SystemError("connecting", code: code)
   }
 
-  /// What came of an attempt to read, to write or to accept.
-  enum Attempt {
-    case done(Int)
-    /// Nothing for now.
-    case later
-    case failed(SystemError)
-  }
-
-  static func attempt(_ what: String, _ call: () -> Int) -> Attempt {
+  /// Reads, writes or accepts by `call`, again if a signal interrupts it.
+  ///
+  /// - Returns: what the call returns, or nil where there is nothing to do for now.
+  static func attempt(_ what: String, _ call: () -> Int) throws(SystemError) -> Int? {
     while true {
       let result = call()
-      if result >= 0 { return .done(result) }
+      if result >= 0 { return result }
       switch errno {
       case EINTR: continue
-      case EAGAIN, ECONNABORTED: return .later
-      default: return .failed(.last(what))
+      case EAGAIN, ECONNABORTED: return nil
+      default: throw .last(what)
       }
     }
   }
 
-  static func accepting(_ descriptor: Int32) -> Attempt {
-    attempt("accepting a connection") { Int(accept(descriptor, nil, nil)) }
+  /// Writes what the system takes of the bytes from `start` on, and returns how many that are.
+  static func write(
+    _ bytes: [UInt8], from start: Int, to descriptor: Int32
+  ) throws(SystemError) -> Int? {
+    try attempt("writing") {
+      bytes.withUnsafeBytes {
+        Foundation.write(descriptor, $0.baseAddress! + start, $0.count - start)
+      }
+    }
   }
-
-  static func read(_ descriptor: Int32, _ bytes: UnsafeMutableRawPointer, _ count: Int) -> Int {
-    systemRead(descriptor, bytes, count)
-  }
-
-  static func write(_ descriptor: Int32, _ bytes: UnsafeRawPointer, _ count: Int) -> Int {
-    systemWrite(descriptor, bytes, count)
-  }
-
-  static func close(_ descriptor: Int32) { systemClose(descriptor) }
-
-  /// Tells the other side that nothing more will come.
-  static func endSending(_ descriptor: Int32) { shutdown(descriptor, Int32(SHUT_WR)) }
 }
-
-private func systemRead(_ file: Int32, _ bytes: UnsafeMutableRawPointer, _ count: Int) -> Int {
-  read(file, bytes, count)
-}
-
-private func systemWrite(_ file: Int32, _ bytes: UnsafeRawPointer, _ count: Int) -> Int {
-  write(file, bytes, count)
-}
-
-private func systemClose(_ file: Int32) { _ = close(file) }

@@ -1,10 +1,4 @@
-#if canImport(Glibc)
-  internal import Glibc
-#elseif canImport(Musl)
-  internal import Musl
-#else
-  internal import Darwin
-#endif
+internal import Foundation
 
 /// Where a server listens: a host, and a port of it. "127.0.0.1:7101", "[::1]:7101".
 public struct SocketAddress: Hashable, Sendable, CustomStringConvertible {

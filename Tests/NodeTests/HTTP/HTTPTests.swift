@@ -100,7 +100,7 @@ import Testing
   func `what is wrong is shown with its status`(_ number: Int) {
     let (text, status) = Self.wrong[number]
     for pieces in [1, 1_000_000] {
-      let error = #expect(throws: HTTPError.self, "\(text.prefix(60))") {
+      let error = #expect(throws: HTTPResponse.self, "\(text.prefix(60))") {
         try all(text, pieces: pieces)
       }
       #expect(error?.status == status, "\(text.prefix(60))")

@@ -44,16 +44,11 @@ import Testing
     let settings = NodeSettings(
       id: 1, servers: [1: .init(peer: address), 2: .init(peer: address)],
       client: address, folder: scratch.folder)
-    let storage = try Storage.open(settings, 9, isOwn: false) { _ in
-    } onFailure: { _ in
-    }
     var limits = NodeLimits.patient
     limits.replyDeadline = 300_000_000_000
-    let world = HostWorld(
-      settings: settings, limits: limits, loop: loop, storage: storage,
-      outbox: Outbox(loop, storage, nil) { _ in }, chance: Live.Chance(Chance(1)),
-      traffic: Traffic(of: 1, since: 0), tracer: nil)
-    return Link(to: 2, at: address, world, Notices { _ in })
+    let world = try HostWorld(
+      settings, limits, on: loop, chapter: 9, chance: Chance(1), say: { _ in }, fail: { _ in })
+    return Link(to: 2, at: address, world)
   }
 }
 

@@ -24,7 +24,7 @@ final class RawClient: @unchecked Sendable {
     self.arrivals = arrivals
     connection = try await withCheckedThrowingContinuation { opening in
       Self.loop.execute {
-        Connecting.begin(to: address, on: Self.loop) { result in
+        Connection.begin(to: address, on: Self.loop) { result in
           guard case .success(let connection) = result else {
             return opening.resume(with: result)
           }

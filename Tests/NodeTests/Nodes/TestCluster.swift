@@ -47,14 +47,11 @@ final class TestCluster {
   /// What the nodes have said.
   let notices = Shared<[String]>([])
   private var running: [ServerID: (node: RaftNode, loop: EventLoop)] = [:]
-  private let begin: (NodeSettings, NodeLimits, EventLoop, RaftNode.Listeners) throws -> RaftNode
+  private let chapter: Int
 
   /// Servers of chapter 4.
   static func replication(_ servers: Int, _ limits: NodeLimits = .patient) throws -> TestCluster {
-    try TestCluster(servers, limits) {
-      try RaftNode(
-        ModelNode.self, 4, Commands(), $0, $1, $2, Chance(UInt64($0.id.number)), $3)
-    }
+    try TestCluster(servers, limits, chapter: 4)
   }
 
   /// Servers of chapter 4 that run, led by S1 as long as the test may take: no timer runs out by
@@ -79,19 +76,13 @@ final class TestCluster {
 
   /// Servers of chapter 3.
   static func elections(_ servers: Int) throws -> TestCluster {
-    try TestCluster(servers, .patient) {
-      try RaftNode(
-        ModelNode.self, 3, nil, $0, $1, $2, Chance(UInt64($0.id.number)), $3)
-    }
+    try TestCluster(servers, .patient, chapter: 3)
   }
 
-  private init(
-    _ servers: Int, _ limits: NodeLimits,
-    _ begin: @escaping (NodeSettings, NodeLimits, EventLoop, RaftNode.Listeners) throws -> RaftNode
-  ) throws {
+  private init(_ servers: Int, _ limits: NodeLimits, chapter: Int) throws {
     scratch = try Scratch()
     self.limits = limits
-    self.begin = begin
+    self.chapter = chapter
     ids = (1...servers).map { ServerID($0) }
     let ports = try Self.freePorts(2 * servers)
     let addresses = Dictionary(
@@ -137,12 +128,12 @@ final class TestCluster {
   func start(_ ids: [ServerID]? = nil) throws {
     for id in ids ?? self.ids where running[id] == nil {
       let loop = try EventLoop()
-      let listeners = RaftNode.Listeners { [notices] sentence in
-        notices.withLock { $0.append(sentence) }
-      } fail: { [notices] problem in
-        notices.withLock { $0.append("\(problem)") }
-      }
-      let node = try begin(settings[id]!, limits, loop, listeners)
+      let say = { @Sendable [notices] (line: String) in notices.withLock { $0.append(line) } }
+      let world = try HostWorld(
+        settings[id]!, limits, on: loop, chapter: chapter, chance: Chance(UInt64(id.number)),
+        say: say, fail: { say("\($0)") })
+      let commands: Commands<ModelNode>? = chapter > 3 ? Commands() : nil
+      let node = try RaftNode(ModelNode.self, of: chapter, commands, nil, in: world) { _, _ in }
       running[id] = (node, loop)
       loop.start("\(id)")
     }

@@ -92,7 +92,18 @@ import Testing
         atPath: scratch.folder.appendingPathComponent("log.new").path,
         withDestinationPath: "/dev/full")
       let error = #expect(throws: SystemError.self) { try LogFile(scratch.folder, of: 1) }
-      #expect(error?.isDiskFull == true)
+      #expect(error?.code == ENOSPC)
     }
   #endif
+}
+
+extension Saver {
+  /// Saves `state`, and returns once it is on the disk.
+  fileprivate func save(_ state: PersistentState) async throws {
+    try await withCheckedThrowingContinuation { (waiting: CheckedContinuation<Void, any Error>) in
+      save(state) { error in
+        if let error { waiting.resume(throwing: error) } else { waiting.resume() }
+      }
+    }
+  }
 }

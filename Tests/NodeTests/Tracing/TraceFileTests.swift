@@ -9,10 +9,10 @@ import Testing
 @Suite struct TraceFileTests {
   private let header = Trace.Header(chapter: 4, servers: 3, seed: nil, scenario: "S2")
 
-  private func file(_ scratch: Scratch, _ bounds: TraceFile.Bounds) throws -> (TraceFile, URL) {
-    let url = scratch.folder.appendingPathComponent("trace")
-    return (try TraceFile(url, of: 2, header: header, since: 0, bounds), url)
-  }
+  private let scratch: Scratch
+  private var url: URL { scratch.folder.appendingPathComponent("trace") }
+
+  init() throws { scratch = try Scratch() }
 
   /// What stands there once so many events do.
   private func trace(_ url: URL, of count: Int) async throws -> Trace {
@@ -23,8 +23,7 @@ import Testing
   }
 
   @Test func `events stand there in the order of their times`() async throws {
-    let scratch = try Scratch()
-    let (file, url) = try file(scratch, TraceFile.Bounds())
+    let file = try TraceFile(url, of: 2, header: header, since: 0)
     for number in 1...500 { file.add { Trace.Event(at: $0, .sent, 2, peer: 1, number: number) } }
     let trace = try await trace(url, of: 500)
     #expect(trace.header == header)
@@ -34,10 +33,7 @@ import Testing
   }
 
   @Test func `a trace that is full says so, and takes no more`() async throws {
-    let scratch = try Scratch()
-    var bounds = TraceFile.Bounds()
-    bounds.bytes = 1_000
-    let (file, url) = try file(scratch, bounds)
+    let file = try TraceFile(url, of: 2, header: header, since: 0, mostOfBytes: 1_000)
     for _ in 1...100 { file.add { Trace.Event(at: $0, .crashed, 2) } }
     let last = try await eventually("an end") {
       let trace = try Trace(lines: try Data(contentsOf: url))
@@ -48,10 +44,7 @@ import Testing
   }
 
   @Test func `what the disk cannot keep up with ends a trace`() async throws {
-    let scratch = try Scratch()
-    var bounds = TraceFile.Bounds()
-    bounds.waiting = 0
-    let (file, url) = try file(scratch, bounds)
+    let file = try TraceFile(url, of: 2, header: header, since: 0, mostOfWaiting: 0)
     for _ in 1...3 { file.add { Trace.Event(at: $0, .crashed, 2) } }
     let trace = try await trace(url, of: 1)
     #expect(trace.events.map(\.kind) == [.untold])
@@ -62,7 +55,7 @@ import Testing
   @Test func `where no trace can be written, that is reported`() {
     let nowhere = URL(fileURLWithPath: "/nowhere/trace")
     #expect(
-      throws: DiskProblem(
+      throws: StorageError.failed(
         "The trace /nowhere/trace cannot be written: the folder may be missing, or the disk full.")
     ) { try TraceFile(nowhere, of: 2, header: header, since: 0) }
   }

@@ -1,19 +1,19 @@
 internal import Platform
 internal import Raft
 
-extension Service {
+extension RaftNode {
   static let mostOfEntries = 1_000
 
-  func handleStatus(_ request: HTTPRequest, _ answer: @escaping Answer) throws(HTTPError) {
+  func handleStatus(_ request: HTTPRequest, _ answer: @escaping Answer) throws(HTTPResponse) {
     guard ["GET", "HEAD"].contains(request.method) else {
-      throw HTTPError(
+      throw .error(
         .methodNotAllowed, "The status can only be read: GET /status.", allowed: "GET, HEAD")
     }
     let count = try Self.number("entries", of: request, upTo: Self.mostOfEntries)
     let from = try Self.number("from", of: request, upTo: 1 << 60)
     let since = try Self.number("since", of: request, upTo: 1 << 60)
     guard request.query.keys.allSatisfy({ ["entries", "from", "since"].contains($0) }) else {
-      throw HTTPError(.badRequest, "The status takes ?entries=N, ?from=INDEX and ?since=PLACE.")
+      throw .error(.badRequest, "The status takes ?entries=N, ?from=INDEX and ?since=PLACE.")
     }
     host.look { [self] report in
       let members = status(report, entries: count, from: from) + traffic(since: since)
@@ -23,10 +23,10 @@ extension Service {
 
   private static func number(
     _ name: String, of request: HTTPRequest, upTo most: Int
-  ) throws(HTTPError) -> Int? {
+  ) throws(HTTPResponse) -> Int? {
     guard let text = request.query[name] else { return nil }
     guard let number = Int(text), (0...most).contains(number) else {
-      throw HTTPError(.badRequest, "\(name) is a number from 0 to \(most).")
+      throw .error(.badRequest, "\(name) is a number from 0 to \(most).")
     }
     return number
   }
@@ -56,9 +56,9 @@ extension Service {
       ]
       members.append(("snapshot", .object(parts)))
     }
-    let peers = links.states.map { ("\($0.0.number)", JSON.text($0.1.rawValue)) }
+    let states = peers.states.map { ("\($0.0.number)", JSON.text($0.1.rawValue)) }
     members += [
-      ("peers", .object(peers)), ("storage", storage),
+      ("peers", .object(states)), ("storage", storage),
       ("clients", .number(port?.count ?? 0)), ("memory", .number(ProcessGuard.peakMemory)),
     ]
     return members

@@ -1,21 +1,20 @@
 internal import Contracts
 
-extension Service {
+extension RaftNode {
   /// Hands in an operation for each key of a command, and answers how many keys had a value.
   ///
   /// The store's operations know one key each. So, other than with Redis, another client may see
   /// the store between the first key and the last.
   func submitEach(
     _ call: RedisCommand.Call,
-    _ operation: (RedisCommand.Call) throws(RedisCommand.Problem) ->
-      KeyValue.Operation
-  ) throws(RedisCommand.Problem) {
+    _ operation: (RedisCommand.Call) throws(RedisValue) -> KeyValue.Operation
+  ) throws(RedisValue) {
     let keys = call.words.dropFirst()
     guard keys.count == 1 || call.numbered == nil else {
-      throw RedisCommand.Problem("ERR ONCE is for one key: each has a number of its own.")
+      throw .error("ERR ONCE is for one key: each has a number of its own.")
     }
     guard Set(keys.map(HashSlot.number)).count == 1 else {
-      throw RedisCommand.Problem("CROSSSLOT Keys in request don't hash to the same slot")
+      throw .error("CROSSSLOT Keys in request don't hash to the same slot")
     }
     let answers = KeyAnswers(of: call, keys.count)
     var parts: [(RedisCommand.Call, KeyValue.Operation)] = []
@@ -26,10 +25,10 @@ extension Service {
       parts.append((part, try operation(part)))
     }
     for (part, operation) in parts {
-      do throws(RedisCommand.Problem) {
+      do throws(RedisValue) {
         try submit(operation, part, asksOnlyWhether: true)
       } catch {
-        answers.add(.error(error.text))
+        answers.add(error)
       }
     }
   }

@@ -1,54 +1,44 @@
-/// The lines above a request's body.
-struct HTTPHead {
-  private let lines: [ArraySlice<UInt8>]
-
-  init(_ bytes: ArraySlice<UInt8>) {
-    lines = bytes.split(separator: 10).map { $0.last == 13 ? $0.dropLast() : $0 }
-      .filter { !$0.isEmpty }
-  }
-
-  /// The request, still without its body, and how long that will be.
+extension HTTPRequest {
+  /// Reads the lines above a request's body.
   ///
   /// - Parameter most: how long the body may be, in bytes.
-  func request(bodyUpTo most: Int) throws(HTTPError) -> (HTTPRequest, Int) {
-    guard let first = lines.first else { throw HTTPError(.badRequest, "The request is empty.") }
+  init(head: ArraySlice<UInt8>, bodyUpTo most: Int) throws(HTTPResponse) {
+    let lines = head.split(separator: 10).map { $0.last == 13 ? $0.dropLast() : $0 }
+      .filter { !$0.isEmpty }
+    guard let first = lines.first else { throw .error(.badRequest, "The request is empty.") }
     let words = first.split(separator: 32, omittingEmptySubsequences: false)
     guard words.count == 3, let method = Self.word(words[0]) else {
-      throw HTTPError(
-        .badRequest, "The first line should be like: GET /status HTTP/1.1")
+      throw .error(.badRequest, "The first line should be like: GET /status HTTP/1.1")
     }
+    self.method = method
     let isOld = try Self.isOld(version: words[2])
-    let (path, query) = try Self.target(words[1])
-    let headers = try self.headers()
+    (path, query) = try Self.target(words[1])
+    headers = try Self.headers(lines.dropFirst())
     guard isOld || headers["host"] != nil else {
-      throw HTTPError(.badRequest, "HTTP/1.1 asks for a Host header.")
+      throw .error(.badRequest, "HTTP/1.1 asks for a Host header.")
     }
-    let length = try Self.length(headers, upTo: most)
+    length = try Self.length(headers, upTo: most)
     let wishes = (headers["connection"] ?? "").lowercased().split { $0 == "," || $0 == " " }
-    let keepsAlive = isOld ? wishes.contains("keep-alive") : !wishes.contains("close")
-    let request = HTTPRequest(
-      method: method, path: path, query: query,
-      headers: headers, keepsAlive: keepsAlive)
-    return (request, length)
+    keepsAlive = isOld ? wishes.contains("keep-alive") : !wishes.contains("close")
   }
 
-  private static func isOld(version: ArraySlice<UInt8>) throws(HTTPError) -> Bool {
+  private static func isOld(version: ArraySlice<UInt8>) throws(HTTPResponse) -> Bool {
     switch String(decoding: version, as: UTF8.self) {
     case "HTTP/1.1": return false
     case "HTTP/1.0": return true
     case let other where other.hasPrefix("HTTP/"):
-      throw HTTPError(.versionNotSupported, "This server speaks HTTP/1.1.")
+      throw .error(.versionNotSupported, "This server speaks HTTP/1.1.")
     default:
-      throw HTTPError(.badRequest, "The first line should end with HTTP/1.1.")
+      throw .error(.badRequest, "The first line should end with HTTP/1.1.")
     }
   }
 
   /// Path and query, with their percent signs resolved.
   private static func target(
     _ bytes: ArraySlice<UInt8>
-  ) throws(HTTPError) -> (String, [String: String]) {
+  ) throws(HTTPResponse) -> (String, [String: String]) {
     guard bytes.first == UInt8(ascii: "/"), bytes.allSatisfy({ $0 > 32 && $0 != 127 }) else {
-      throw HTTPError(.badRequest, "The path should begin with a slash.")
+      throw .error(.badRequest, "The path should begin with a slash.")
     }
     let parts = bytes.split(separator: 63, maxSplits: 1, omittingEmptySubsequences: false)
     var query: [String: String] = [:]
@@ -61,7 +51,7 @@ struct HTTPHead {
     return (try text(parts[0]), query)
   }
 
-  private static func text(_ bytes: ArraySlice<UInt8>) throws(HTTPError) -> String {
+  private static func text(_ bytes: ArraySlice<UInt8>) throws(HTTPResponse) -> String {
     var plain: [UInt8] = []
     plain.reserveCapacity(bytes.count)
     var rest = bytes
@@ -72,42 +62,39 @@ struct HTTPHead {
       }
       guard let high = rest.popFirst().flatMap(digit), let low = rest.popFirst().flatMap(digit)
       else {
-        throw HTTPError(.badRequest, "A percent sign wants two digits after it, as in %20.")
+        throw .error(.badRequest, "A percent sign wants two digits after it, as in %20.")
       }
       plain.append(high << 4 | low)
     }
     guard let text = String(validating: plain, as: UTF8.self) else {
-      throw HTTPError(.badRequest, "The path is not UTF-8.")
+      throw .error(.badRequest, "The path is not UTF-8.")
     }
     return text
   }
 
   private static func digit(_ byte: UInt8) -> UInt8? {
-    switch byte {
-    case 48...57: byte - 48
-    case 65...70: byte - 55
-    case 97...102: byte - 87
-    default: nil
-    }
+    Character(Unicode.Scalar(byte)).hexDigitValue.map(UInt8.init)
   }
 
-  private func headers() throws(HTTPError) -> [String: String] {
-    guard lines.count - 1 <= HTTPParser.mostOfHeaders else {
-      throw HTTPError(.headersTooLarge, "More than \(HTTPParser.mostOfHeaders) headers.")
+  private static func headers(
+    _ lines: ArraySlice<ArraySlice<UInt8>>
+  ) throws(HTTPResponse) -> [String: String] {
+    guard lines.count <= HTTPParser.mostOfHeaders else {
+      throw .error(.headersTooLarge, "More than \(HTTPParser.mostOfHeaders) headers.")
     }
     var headers: [String: String] = [:]
-    for line in lines.dropFirst() {
+    for line in lines {
       let parts = line.split(separator: 58, maxSplits: 1, omittingEmptySubsequences: false)
       guard parts.count == 2, let name = Self.word(parts[0])?.lowercased(),
         parts[1].allSatisfy({ $0 >= 32 && $0 != 127 || $0 == 9 })
-      else { throw HTTPError(.badRequest, "A header should be like: Name: value") }
+      else { throw .error(.badRequest, "A header should be like: Name: value") }
       let blanks: (UInt8) -> Bool = { $0 == 32 || $0 == 9 }
       let value = String(
         decoding: parts[1].drop(while: blanks).reversed().drop(while: blanks).reversed(),
         as: UTF8.self)
       if let earlier = headers[name], earlier != value {
         guard name != "content-length", name != "host" else {
-          throw HTTPError(.badRequest, "Two different headers called \(name).")
+          throw .error(.badRequest, "Two different headers called \(name).")
         }
         headers[name] = earlier + ", " + value
       } else {
@@ -119,17 +106,17 @@ struct HTTPHead {
 
   private static func length(
     _ headers: [String: String], upTo most: Int
-  ) throws(HTTPError) -> Int {
+  ) throws(HTTPResponse) -> Int {
     guard headers["transfer-encoding"] == nil else {
-      throw HTTPError(
+      throw .error(
         .lengthRequired, "Send the body in one piece, with its length in Content-Length.")
     }
     guard let text = headers["content-length"] else { return 0 }
     guard !text.isEmpty, text.utf8.allSatisfy({ (48...57).contains($0) }) else {
-      throw HTTPError(.badRequest, "Content-Length is no number.")
+      throw .error(.badRequest, "Content-Length is no number.")
     }
     guard let length = Int(text), length <= most else {
-      throw HTTPError(.contentTooLarge, "The body is longer than \(most) bytes.")
+      throw .error(.contentTooLarge, "The body is longer than \(most) bytes.")
     }
     return length
   }

@@ -10,14 +10,14 @@ struct RefusedCommand {
   var hasWaited = false
 }
 
-extension Service {
+extension RaftNode {
   /// The server that clients can turn to, if the report of this one is right about the leader.
   ///
   /// A server takes a leader that is gone for its leader until its election timer elapses. And a
   /// leader that no majority answers may not know that there is another one.
   func leader(in report: ServerReport) -> ServerID? {
     guard let leader = report.leader else { return nil }
-    let isThere = leader == world.settings.id ? !links.isAlone : links.isConnected(to: leader)
+    let isThere = leader == world.settings.id ? !peers.isAlone : peers.isConnected(to: leader)
     return isThere ? leader : nil
   }
 
@@ -57,7 +57,7 @@ extension Service {
   /// Without a majority on any side, a client would be sent to and fro without end. So this happens
   /// only so many times a second.
   private var otherSide: ServerID? {
-    guard links.isAlone, let server = informant else { return nil }
+    guard peers.isAlone, let server = informant else { return nil }
     let now = MonotonicClock.nanoseconds
     if now - guesses.since > 1_000_000_000 { guesses = (now, 0) }
     guesses.count += 1
@@ -67,7 +67,7 @@ extension Service {
   /// A server that may know a leader that this server does not know. Another one each second, as
   /// one may be down.
   var informant: ServerID? {
-    let all = links.informants.filter { world.settings.clientAddress(of: $0) != nil }
+    let all = peers.informants.filter { world.settings.clientAddress(of: $0) != nil }
     let second = Int(MonotonicClock.nanoseconds / 1_000_000_000)
     return all.isEmpty ? nil : all[second % all.count]
   }
@@ -76,7 +76,7 @@ extension Service {
   private func answer(to command: RefusedCommand, _ leader: ServerID?) -> RedisValue? {
     guard let leader else {
       let isLate = MonotonicClock.nanoseconds >= command.deadline
-      return links.isAlone || isLate ? .leaderless : nil
+      return peers.isAlone || isLate ? .leaderless : nil
     }
     // Sent on to this server itself, the client would come back at once, and be refused for ever
     // where the server is wrong.

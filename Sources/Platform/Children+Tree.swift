@@ -1,42 +1,25 @@
 internal import Foundation
 
-#if canImport(Glibc)
-  internal import Glibc
-#elseif canImport(Musl)
-  internal import Musl
-#else
+#if canImport(Darwin)
   internal import Darwin
 #endif
 
-/// A process and everything that it has started, however deep.
-///
-/// A build starts compilers in process groups of their own, so that no single signal reaches them.
-struct ProcessTree {
-  let root: Int32
-
-  /// Kills all of it.
+extension Children {
+  /// Kills a process and everything that it has started, however deep.
   ///
+  /// A build starts compilers in process groups of their own, so that no single signal reaches
+  /// them.
   /// Every process is stopped before the first is killed: a stopped process starts no others that
   /// this would miss.
-  func kill() {
+  static func killTree(of root: Int32) {
     var stopped: Set<Int32> = []
     var fresh: Set<Int32> = [root]
     while !fresh.isEmpty {
-      for process in fresh { send(SIGSTOP, to: process) }
+      for process in fresh { kill(process, SIGSTOP) }
       stopped.formUnion(fresh)
-      fresh = Set(stopped.flatMap(Self.children)).subtracting(stopped)
+      fresh = Set(stopped.flatMap(children)).subtracting(stopped)
     }
-    for process in stopped { send(SIGKILL, to: process) }
-  }
-
-  private func send(_ signal: Int32, to process: Int32) {
-    #if canImport(Glibc)
-      _ = Glibc.kill(process, signal)
-    #elseif canImport(Musl)
-      _ = Musl.kill(process, signal)
-    #else
-      _ = Darwin.kill(process, signal)
-    #endif
+    for process in stopped { kill(process, SIGKILL) }
   }
 
   #if os(Linux)

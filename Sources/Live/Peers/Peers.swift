@@ -1,0 +1,125 @@
+internal import Platform
+internal import Raft
+
+/// The connections to all peers and from them, and what may pass over them. On the loop's thread.
+final class Peers: @unchecked Sendable {
+  private let world: HostWorld
+  private let listener: Listener
+  private let links: [ServerID: Link]
+  private var incoming: [ObjectIdentifier: IncomingLink] = [:]
+  /// Whether no majority has been within reach for a while, this server included: then it cannot
+  /// commit anything or win an election, and the others may have another leader.
+  ///
+  /// Never where servers come and go: there, a leader without a majority steps down by itself.
+  private(set) var isAlone = false
+
+  init(_ listener: Listener, _ world: HostWorld) {
+    self.listener = listener
+    self.world = world
+    var links: [ServerID: Link] = [:]
+    for peer in world.settings.peers {
+      guard let address = world.settings.servers[peer]?.peer else { continue }
+      links[peer] = Link(to: peer, at: address, world)
+    }
+    self.links = links
+  }
+
+  var states: [(ServerID, Link.State)] {
+    links.sorted { $0.key < $1.key }.map { ($0.key, $0.value.state) }
+  }
+
+  /// Connects to the peers, and hands their requests to `host` from now on.
+  func start(for host: any AnyServerHost) {
+    listener.onConnection = { [weak self] in self?.welcome($0, for: host) }
+    listener.start()
+    for link in links.values { link.connect() }
+  }
+
+  func ask(_ question: Question) {
+    if let link = links[question.peer] { link.ask(question) }
+  }
+
+  func isConnected(to peer: ServerID) -> Bool { links[peer]?.state == .connected }
+
+  /// The peers that may know a leader that this server does not know. Where no majority is on its
+  /// side of a cut, these are the peers on the other one.
+  var informants: [ServerID] {
+    links.filter { isAlone ? $1.state != .connected && !$1.isDown : $1.state == .connected }
+      .keys.sorted()
+  }
+
+  /// Lets nothing pass between this server and these peers; for all others again.
+  func cut(from peers: Set<ServerID>) {
+    for (peer, link) in links { link.isCut = peers.contains(peer) }
+    for link in incoming.values {
+      if let peer = link.peer, peers.contains(peer) { link.cut() }
+    }
+  }
+
+  /// Holds back what is sent from now on for so many nanoseconds.
+  func slow(by delay: Int64) {
+    guard world.traffic.delay != delay else { return }
+    world.traffic.delay = delay
+    for link in links.values { link.release() }
+    for link in incoming.values { link.release() }
+  }
+
+  func sweep(_ now: Int64) {
+    for link in links.values { link.sweep(now) }
+    let away = links.values.count { $0.isAway(for: world.limits.silence, at: now) }
+    isAlone = !world.settings.hasNewcomers && 2 * away > links.count
+    for link in incoming.values { link.sweep(now) }
+  }
+
+  func end() {
+    listener.close()
+    for link in incoming.values { link.close() }
+    for link in links.values { link.end() }
+  }
+
+  // MARK: - Connections that others open
+
+  private func welcome(_ connection: Connection, for host: any AnyServerHost) {
+    guard incoming.values.count(where: { $0.peer == nil }) < world.limits.strangers else {
+      return connection.close()
+    }
+    let link = IncomingLink(connection, world, host)
+    incoming[ObjectIdentifier(link)] = link
+    link.onHello = { [weak self, unowned link] in self?.greet(link, $0) }
+    link.onEnd = { [weak self, unowned link] complaint in
+      self?.incoming[ObjectIdentifier(link)] = nil
+      guard let complaint else { return }
+      let name = link.peer.map { "\($0)" } ?? "A stranger"
+      self?.world.note("incoming \(name)", "\(name) was shown the door: \(complaint).")
+    }
+    link.start()
+  }
+
+  /// Lets in a peer of this cluster, and refuses every other program with the reason.
+  private func greet(_ link: IncomingLink, _ hello: Hello) {
+    if let reason = refusal(of: hello) { return link.refuse(reason) }
+    // Closed without an answer, as if the network had lost the hello.
+    guard links[hello.from]?.isCut != true else { return link.close() }
+    // A peer that connects again has lost its earlier connection, even if this side has not
+    // noticed.
+    for other in incoming.values where other.peer == hello.from { other.close() }
+    link.letIn(hello.from)
+    // The peer is there, so the link to it can connect, too.
+    links[hello.from]?.connectSoon()
+  }
+
+  private func refusal(of hello: Hello) -> String? {
+    let settings = world.settings
+    if hello.version != Hello.version {
+      return "it speaks version \(Hello.version) of the protocol, and you speak version "
+        + "\(hello.version)."
+    }
+    if hello.to != settings.id { return "it is \(settings.id), and you look for \(hello.to)." }
+    if hello.servers != settings.servers.count {
+      return "its cluster has \(settings.servers.count) servers, and yours \(hello.servers)."
+    }
+    if hello.from == settings.id { return "it is itself \(settings.id), and so you are not." }
+    if settings.servers[hello.from] == nil { return "no \(hello.from) is in its cluster." }
+    return nil
+  }
+}
