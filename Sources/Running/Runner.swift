@@ -49,7 +49,7 @@ extension ChapterRunner {
       fail(RunnerRequest.usage, code: 64)
     }
     let checks = grader(for: request).checks(on: step, runs: request.options.number("runs", or: 0))
-    Examination.run(checks, reportPath: report) { trace in
+    checks.examine(reportPath: report) { trace in
       guard let folder = request.options["pictures"] else { return nil }
       let name = "\(step).html"
       let file = URL(fileURLWithPath: folder).appendingPathComponent(name)

@@ -21,7 +21,7 @@ public enum Pace {
 
   /// Runs every schedule of `tasks` tasks that increment one counter, each rightly.
   public static func schedules(tasks: Int) throws -> Coverage {
-    try Exploration.run(
+    try Simulation.explore(
       { _ in
         let counter = Counter()
         await withDiscardingTaskGroup { group in

@@ -10,7 +10,10 @@ internal import Synchronization
 /// Confined to the thread that calls `run`: jobs run there and nowhere else, which is why the
 /// class can be `Sendable` without locks. What a foreign thread wakes goes through `inbox`.
 public final class Simulation: @unchecked Sendable {
-  private var chooser: Chooser
+  /// Draws the decisions of a seeded schedule; nil for any other.
+  private var chooser: SeededGenerator?
+  /// The decisions that are still to be replayed.
+  private var replayed: ArraySlice<Int> = []
   private let limits: Limits
   private let inbox = Mutex<[ReadyJob]>([])
   private let hasForeignJobs = Atomic(false)
@@ -45,7 +48,8 @@ public final class Simulation: @unchecked Sendable {
   public private(set) var attachments: [any Sendable] = []
 
   public init(schedule: Schedule, seed: UInt64 = 0, limits: Limits = Limits()) {
-    chooser = Chooser(schedule)
+    if case .seeded(let seed) = schedule { chooser = SeededGenerator(seed: seed) }
+    if case .replay(let picks) = schedule { replayed = picks[...] }
     random = SeededGenerator(seed: seed ^ 0x5DEE_CE66D)
     self.limits = limits
     taskExecutor = SimulatedTaskExecutor(self)
@@ -166,7 +170,9 @@ extension Simulation {
   private func runNext(recording: Bool) {
     var pick = 0
     if ready.count > 1 {
-      pick = chooser.choose(from: ready.count)
+      // A recorded decision that no longer fits is taken as far as it goes.
+      pick =
+        chooser?.pick(from: ready.count) ?? min(max(replayed.popFirst() ?? 0, 0), ready.count - 1)
       if recording { decisions.append(Decision(pick: pick, count: ready.count)) }
     }
     let next = ready.remove(at: pick)
@@ -219,4 +225,34 @@ struct ReadyJob {
 /// Where the body's result is put by its task and found by the loop, both on one thread.
 private final class ResultBox<Value>: @unchecked Sendable {
   var result: Result<Value, any Error>?
+}
+
+/// Where the tasks of a simulation run: default actors and code without isolation.
+///
+/// Apart from the serial executor, since the runtime's main-actor checks compare executors by
+/// identity. `simulation` is weak: a foreign thread may wake a task when the run is over and the
+/// simulation gone.
+final class SimulatedTaskExecutor: TaskExecutor, @unchecked Sendable {
+  private weak var simulation: Simulation?
+
+  init(_ simulation: Simulation) { self.simulation = simulation }
+
+  func enqueue(_ job: consuming ExecutorJob) {
+    // The running simulation is found faster than a weak reference is read, and is nearly always
+    // this executor's own.
+    if let running = Simulation.running.value, running.taskExecutor === self {
+      running.enqueue(UnownedJob(job))
+    } else {
+      simulation?.enqueue(UnownedJob(job))
+    }
+  }
+}
+
+/// The main actor of a simulation.
+final class SimulatedSerialExecutor: SerialExecutor, @unchecked Sendable {
+  private weak var simulation: Simulation?
+
+  init(_ simulation: Simulation) { self.simulation = simulation }
+
+  func enqueue(_ job: consuming ExecutorJob) { simulation?.enqueue(UnownedJob(job), on: self) }
 }

@@ -1,3 +1,5 @@
+internal import Platform
+
 /// The time of a simulation. A task that sleeps on it does not wait in real time.
 public struct VirtualClock: Clock {
   public struct Instant: InstantProtocol {
@@ -25,12 +27,13 @@ public struct VirtualClock: Clock {
 
   public func sleep(until deadline: Instant, tolerance: Duration? = nil) async throws {
     try Task.checkCancellation()
-    let sleeper = Sleeper()
+    // Which sleeper this has become, for its cancellation.
+    let sleeper = Shared<Int?>(nil)
     try await withTaskCancellationHandler {
       try await withUnsafeThrowingContinuation {
         (continuation: UnsafeContinuation<Void, any Error>) in
         if Task.isCancelled { return continuation.resume(throwing: CancellationError()) }
-        sleeper.number = simulation.sleepers.add(due: deadline.nanoseconds) { cancelled in
+        sleeper.value = simulation.sleepers.add(due: deadline.nanoseconds) { cancelled in
           if cancelled {
             continuation.resume(throwing: CancellationError())
           } else {
@@ -39,15 +42,10 @@ public struct VirtualClock: Clock {
         }
       }
     } onCancel: {
-      guard let number = sleeper.number else { return }
+      guard let number = sleeper.value else { return }
       simulation.sleepers.cancel(number)?.wake(true)
     }
   }
-}
-
-/// Which sleeper a sleep became, for its cancellation. Used on the simulation's thread alone.
-private final class Sleeper: @unchecked Sendable {
-  var number: Int?
 }
 
 extension Int64 {

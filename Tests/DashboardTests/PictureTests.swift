@@ -15,7 +15,7 @@ func trace(
   options.isTraced = true
   options.conditions = .rough
   let outcome = try ClusterRun(
-    Array(repeating: .server(ModelNode.self), count: servers), seed: seed, plan: plan,
+    Array(repeating: ModelNode.self, count: servers), seed: seed, plan: plan,
     duration: .zero, options: options
   ).outcome { cluster in
     await cluster.wait(atMost: .seconds(1)) { $0.liveness.agreement != nil }

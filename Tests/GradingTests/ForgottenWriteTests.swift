@@ -24,7 +24,7 @@ import Testing
       (.milliseconds(1_200), .command(KeyValue.Operation.get(key: "x").command)),
     ])
     let run = ClusterRun(
-      Array(repeating: .server(ModelNode.self), count: 3), seed: 1, plan: plan,
+      Array(repeating: ModelNode.self, count: 3), seed: 1, plan: plan,
       duration: .seconds(2), options: options)
     return ClusterStory.lines(try run.outcome().events)
   }

@@ -1,12 +1,12 @@
 import Curriculum
 import Raft
-import RaftLab
 import Simulator
 import Testing
 
 @testable import Curriculum03
 @testable import Curriculum04
 @testable import Lab
+@testable import RaftLab
 
 /// What a person does to a simulated cluster by hand.
 @Suite struct HandMadeFaultsTests {
@@ -31,9 +31,9 @@ import Testing
 
   private func events(_ text: String?) throws -> [Trace.Event] {
     try ScenarioRun(
-      ReplicationScenario.none, members: Array(repeating: .server(ModelNode.self), count: 3),
+      ReplicationScenario.none, members: Array(repeating: ModelNode.self, count: 3),
       seed: 1, byHand: text.flatMap { HandMadeFaults($0, servers: 3) }
-    ).told().trace.events
+    ).play(tracing: true).outcome.events
   }
 
   @Test func `up to the first, the run is the one of its seed; then it goes another way`() throws {
@@ -102,12 +102,12 @@ import Testing
   }
 
   @Test func `the command that plays it again names it`() throws {
-    let run = try ScenarioRun(
-      ElectionScenario.none, members: Array(repeating: .server(ModelNode.self), count: 3),
+    let run = ScenarioRun(
+      ElectionScenario.none, members: Array(repeating: ModelNode.self, count: 3),
       seed: 7, byHand: HandMadeFaults("300 kill 1", servers: 3)
-    ).told()
+    )
     #expect(
-      run.trace.header.command
+      run.trace(of: try run.play(tracing: true)).header.command
         == "swift run workbook simulate 3 --servers 3 --seed 7 --by-hand '300 kill 1'")
   }
 }

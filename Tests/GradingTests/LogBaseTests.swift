@@ -14,7 +14,7 @@ import Testing
 /// The scenarios of earlier chapters accuse no right server whose log begins after a snapshot.
 @Suite struct LogBaseTests {
   private func play<Plain: ClusterScenario>(
-    _ scenario: Plain, on member: ClusterMember, seeds: ClosedRange<UInt64>
+    _ scenario: Plain, on member: any RaftServer.Type, seeds: ClosedRange<UInt64>
   ) throws {
     for seed in seeds {
       let count = min(scenario.sizes.lowerBound + 2, scenario.sizes.upperBound)
@@ -30,30 +30,30 @@ import Testing
   func `chapter 4, with a model that takes a snapshot after every entry`(
     _ scenario: ReplicationScenario
   ) throws {
-    try play(scenario, on: .server(NodeWith<TakesSnapshots>.self), seeds: 0...1)
+    try play(scenario, on: NodeWith<TakesSnapshots>.self, seeds: 0...1)
   }
 
-  /// The model leaves out the extra step, 4.11. In `4.6.any-reply`, S4 would need the snapshot, and
-  /// that check hands its peers only entries.
+  /// The model leaves out the extra step, 4.11.
   @Test func `the conversations of chapter 4, with the same model`() {
     typealias Checks = ReplicationChecks<NodeWith<TakesSnapshots>>
     let lists = [
       [Checks.longLogs, Checks.fullMessage], Checks.sendingEntries, Checks.appendReplies,
       Checks.counting, Checks.commitStream, Checks.tellingClients,
     ]
-    for check in lists.joined() where check.rule.id != "4.6.any-reply" {
+    for check in lists.joined() {
       #expect(throws: Never.self) { try check.run() }
     }
   }
 
   // The model has no files, and never steps down by itself. The last chapter's reference does both.
+  // For the conversations, each of the two chapters has a variant: a-snapshot-after-every-entry.
 
   @Test(arguments: DisksScenario.allCases) func `chapter 5`(_ scenario: DisksScenario) throws {
-    try play(scenario, on: .server(Solution10.State.self), seeds: 1...2)
+    try play(scenario, on: Solution10.State.self, seeds: 1...2)
   }
 
   @Test(arguments: ReadsScenario.allCases) func `chapter 8`(_ scenario: ReadsScenario) throws {
-    try play(scenario, on: .server(Solution10.State.self), seeds: 1...2)
+    try play(scenario, on: Solution10.State.self, seeds: 1...2)
   }
 }
 
@@ -69,27 +69,27 @@ private struct Cut<Plain: ClusterScenario>: ClusterScenario {
   }
 
   static var chapter: Int { Plain.chapter }
+  static var promises: Promises { Plain.promises }
   static var none: Self { Self(plain: .none) }
   static var allCases: [Self] { Plain.allCases.map(Self.init(plain:)) }
   var rawValue: String { plain.rawValue }
 
-  func setting(servers count: Int, seed: UInt64) -> ClusterSetting {
-    var setting = plain.setting(servers: count, seed: seed)
-    setting.options.snapshotEvery = 1
-    guard seed == 0, setting.disks.isEmpty else { return setting }
+  func adjust(_ options: inout ClusterOptions, servers count: Int, seed: UInt64) {
+    plain.adjust(&options, servers: count, seed: seed)
+    options.snapshotEvery = 1
+    guard seed == 0, options.disks.isEmpty else { return }
     let snapshot = Snapshot(
       lastIncludedIndex: 100, lastIncludedTerm: 1, servers: (1...count).map { ServerID($0) },
       contents: KeyValue.Store().contents)
     let disk = PersistentState(currentTerm: 1, log: Log([], after: 100, of: 1), snapshot: snapshot)
-    setting.disks = Array(repeating: disk, count: count)
-    return setting
+    options.disks = Array(repeating: disk, count: count)
   }
 
   func plan(servers count: Int, seed: UInt64) -> FaultPlan {
     plain.plan(servers: count, seed: seed)
   }
 
-  func play(in scene: ClusterScene<Plain.Promise>, _ plan: FaultPlan) async throws -> [String] {
+  func play(in scene: ClusterScene, _ plan: FaultPlan) async throws -> [String] {
     let remarks = try await plain.play(in: scene, plan)
     let isCut = scene.servers.contains { scene.cluster.situation(of: $0)?.log.baseIndex ?? 0 > 0 }
     return remarks + [isCut ? "cut" : "no log was cut"]

@@ -16,7 +16,7 @@ import Testing
   private func run(
     _ scenario: ReplicationScenario, servers: Int, seed: UInt64
   ) -> ScenarioRun<ReplicationScenario> {
-    let members = Array(repeating: ClusterMember.server(ModelNode.self), count: servers)
+    let members = Array(repeating: ModelNode.self, count: servers)
     return ScenarioRun(scenario, members: members, seed: seed)
   }
 
@@ -42,7 +42,8 @@ import Testing
   }
 
   @Test func `a story ends with the logs, and what the clients did`() throws {
-    let lines = try run(.none, servers: 3, seed: 1).told().story(width: 80)
+    let run = run(.none, servers: 3, seed: 1)
+    let lines = run.story(of: try run.play(tracing: true), width: 80)
     #expect(lines.first == "3 servers, faults: none, seed 1")
     #expect(lines.contains { $0.hasPrefix("index ") })
     #expect(
@@ -62,26 +63,26 @@ import Testing
   @Test func `a cluster without a majority never agrees, and is reported`() throws {
     let problem = try #require(
       try runWithoutMajority().problem, "two of three servers were down")
-    #expect(problem.promise == .elects)
+    #expect(problem.rule == .elects)
     #expect(problem.happened.hasSuffix("the servers had not agreed on a leader."))
     #expect(problem.facts.map(\.label) == ["S1", "S2", "S3"])
   }
 
   private func runWithoutMajority() throws -> ScenarioRun<Lonely>.Result {
-    let members = Array(repeating: ClusterMember.server(ModelNode.self), count: 3)
+    let members = Array(repeating: ModelNode.self, count: 3)
     return try ScenarioRun(Lonely.none, members: members, seed: 1).play(tracing: false)
   }
 
   @Test func `a term that no server is in any more keeps no cluster from agreeing`() throws {
-    let members = Array(repeating: ClusterMember.server(ModelNode.self), count: 3)
+    let members = Array(repeating: ModelNode.self, count: 3)
     let result = try ScenarioRun(Forgotten.none, members: members, seed: 1).play(tracing: false)
     #expect(result.problem == nil)
   }
 
   @Test func `more runs go through every scenario and every size, each with its own seed`() throws {
     let played = Mutex<[String]>([])
-    let checks: [Check] = .runs(5, of: ModelNode.self, [(Forgotten.none, servers: 3...4)])
-    #expect([Check].runs(0, of: ModelNode.self, [(Forgotten.none, servers: 3...4)]).isEmpty)
+    let checks = Forgotten.more(5, of: [(.none, servers: 3...4)])
+    #expect(Forgotten.more(0, of: [(.none, servers: 3...4)]).isEmpty)
     #expect(checks.count == 1)
     let note: @Sendable (String) -> Void = { text in played.withLock { $0.append(text) } }
     try Forgotten.$tell.withValue(note) {
@@ -91,7 +92,7 @@ import Testing
   }
 
   @Test func `a finding has the end of its diagram, and the whole run`() throws {
-    let members = Array(repeating: ClusterMember.server(ModelNode.self), count: 3)
+    let members = Array(repeating: ModelNode.self, count: 3)
     let found = #expect(throws: ShrinkableFinding.self) {
       try ScenarioRun(Lonely.none, members: members, seed: 1).judge()
     }
@@ -118,20 +119,23 @@ import Testing
 }
 
 /// A server stands again and again while it is cut off, and goes down before the others hear of it.
-private enum Forgotten: String, ClusterScenario {
-  typealias Promise = ReplicationPromise
+private enum Forgotten: String, ClusterScenario, ClusterGrader {
+  typealias Server = ModelNode
+  typealias Scenario = Self
   case none
 
+  static func checks(on step: String, runs: Int) -> [Check] { [] }
+
   static let chapter = 4
+  static let promises = ReplicationScenario.promises
   /// Called with the number of servers, and the seed.
   @TaskLocal static var tell: @Sendable (String) -> Void = { _ in }
 
-  func setting(servers count: Int, seed: UInt64) -> ClusterSetting {
+  func adjust(_ options: inout ClusterOptions, servers count: Int, seed: UInt64) {
     Self.tell("\(count), \(seed)")
-    return ClusterSetting()
   }
 
-  func play(in scene: ReplicationScene, _ plan: FaultPlan) async throws -> [String] {
+  func play(in scene: ClusterScene, _ plan: FaultPlan) async throws -> [String] {
     let leader = try await scene.leader("after the start")
     let lonely = scene.others(than: leader)[0]
     scene.cluster.apply(.isolate(lonely))
@@ -144,12 +148,12 @@ private enum Forgotten: String, ClusterScenario {
 
 /// Two of three servers are down.
 private enum Lonely: String, ClusterScenario {
-  typealias Promise = ReplicationPromise
   case none
 
   static let chapter = 4
+  static let promises = ReplicationScenario.promises
 
-  func play(in scene: ReplicationScene, _ plan: FaultPlan) async throws -> [String] {
+  func play(in scene: ClusterScene, _ plan: FaultPlan) async throws -> [String] {
     scene.cluster.apply(.crash(2))
     scene.cluster.apply(.crash(3))
     try await scene.leader("with two of three down")

@@ -1,4 +1,5 @@
 import Contracts
+import Curriculum
 import Raft
 import Simulator
 import Testing
@@ -16,16 +17,16 @@ import Testing
   private func elections<Own: Habit>(
     _: Own.Type, _ start: SearchStart
   ) throws -> ClusterSearch<NodeWith<Own>>.Result {
-    try SearchRun<ElectionsPromise, NodeWith<Own>>(
-      chapter: 3, start: start, rules: .elections
+    try SearchRun<ElectionScenario, NodeWith<Own>>(
+      start: start, rules: .elections
     ).result(situations: Self.situations)
   }
 
   private func replication<Own: Habit>(
     _: Own.Type, _ start: SearchStart
   ) throws -> ClusterSearch<NodeWith<Own>>.Result {
-    try SearchRun<ReplicationPromise, NodeWith<Own>>(
-      chapter: 4, start: start, rules: .replication
+    try SearchRun<ReplicationScenario, NodeWith<Own>>(
+      start: start, rules: .replication
     ).result(situations: Self.situations)
   }
 
@@ -102,8 +103,8 @@ import Testing
 
   @Test func `a find is shown in the chapter's words`() throws {
     let start = SearchStart.replication[1]
-    let run = SearchRun<ReplicationPromise, NodeWith<CommitsOldTerms>>(
-      chapter: 4, start: start, rules: .replication)
+    let run = SearchRun<ReplicationScenario, NodeWith<CommitsOldTerms>>(
+      start: start, rules: .replication)
     let breach = try #require(try run.result(situations: Self.situations).breach)
     let finding = run.finding(breach)
     #expect(finding.rule.id == "4.10.safe")

@@ -12,7 +12,7 @@ import Testing
 /// The report of a failing run has as few faults and messages as can be found.
 @Suite struct ShrinkingTests {
   private var run: ScenarioRun<Fragile> {
-    let members = Array(repeating: ClusterMember.server(ModelNode.self), count: 3)
+    let members = Array(repeating: ModelNode.self, count: 3)
     return ScenarioRun(Fragile.random, members: members, seed: 9)
   }
 
@@ -26,8 +26,8 @@ import Testing
     #expect(smallest.kept?.numbers == [4])
     // It is about progress, and that may fail where messages are lost.
     #expect(smallest.lost.numbers.isEmpty)
-    #expect(try run.play(tracing: false).problem?.promise == .returns)
-    #expect(try smallest.play(tracing: false).problem?.promise == .returns)
+    #expect(try run.play(tracing: false).problem?.rule == .returns)
+    #expect(try smallest.play(tracing: false).problem?.rule == .returns)
     #expect(smallest.cast == "3 servers, faults: random, 1 of them")
     #expect(smallest.command.hasSuffix(" --keep \(smallest.kept?.seed ?? 0):4"))
   }
@@ -39,7 +39,7 @@ import Testing
 
   /// Servers that count votes of every election, in elections upon elections.
   private var unsafe: ScenarioRun<ElectionScenario> {
-    let members = Array(repeating: ClusterMember.server(NodeWith<CountsOldVotes>.self), count: 4)
+    let members = Array(repeating: NodeWith<CountsOldVotes>.self, count: 4)
     return ScenarioRun(.manyElections, members: members, seed: 2)
   }
 
@@ -49,7 +49,7 @@ import Testing
     var unlost = smallest
     unlost.lost = LostMessages()
     let (less, more) = (try smallest.play(tracing: true), try unlost.play(tracing: true))
-    #expect(less.problem?.promise == .waits && more.problem?.promise == .waits)
+    #expect(less.problem?.rule == .waits && more.problem?.rule == .waits)
     let lost = smallest.lost.numbers.count
     #expect(lost > 0)
     #expect(less.outcome.liveness.messages + 5 * lost < more.outcome.liveness.messages)
@@ -101,10 +101,10 @@ import Testing
 
 /// Something is wrong as soon as S2 is down.
 private enum Fragile: String, ClusterScenario {
-  typealias Promise = ElectionsPromise
   case random
 
   static let chapter = 3
+  static let promises = ElectionScenario.promises
   static let none = Fragile.random
 
   func plan(servers count: Int, seed: UInt64) -> FaultPlan {
@@ -116,11 +116,11 @@ private enum Fragile: String, ClusterScenario {
   }
 
   func play(
-    in scene: ClusterScene<ElectionsPromise>, _ plan: FaultPlan
+    in scene: ClusterScene, _ plan: FaultPlan
   ) async throws -> [String] {
     scene.cluster.schedule(plan)
     let isDown = await scene.cluster.wait(atMost: .seconds(1)) { $0.situation(of: 2) == nil }
-    if isDown { throw ClusterProblem(promise: ElectionsPromise.returns, happened: "S2 is down.") }
+    if isDown { throw Rule.returns.broken("S2 is down.") }
     return []
   }
 }

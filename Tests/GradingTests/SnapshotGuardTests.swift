@@ -16,7 +16,7 @@ import Testing
   }
 
   @Test func `a leader without clients saves and commits its own entry`() throws {
-    let run = ClusterRun([.server(State.self)], seed: 1, duration: .zero)
+    let run = ClusterRun([State.self], seed: 1, duration: .zero)
     _ = try run.outcome { cluster in
       await cluster.run(for: .seconds(1))
       #expect(cluster.situation(of: 1)?.commitIndex == 1)
@@ -24,18 +24,18 @@ import Testing
   }
 
   @Test func `servers that take no snapshot do not pass`() throws {
-    let members = Array(repeating: ClusterMember.server(ModelNode.self), count: 3)
+    let members = Array(repeating: ModelNode.self, count: 3)
     let run = ScenarioRun(SnapshotsScenario.followerAway, members: members, seed: 1)
     let problem = try run.play(tracing: false).problem
     #expect(problem?.happened == "The hosts asked for snapshots, and no server took one.")
   }
 
   @Test func `a run in which no client is answered does not pass`() throws {
-    let run = ClusterRun([.server(ModelNode.self)], seed: 1, duration: .zero)
-    let problem = #expect(throws: ClusterProblem<SnapshotsPromise>.self) {
+    let run = ClusterRun([ModelNode.self], seed: 1, duration: .zero)
+    let problem = #expect(throws: Finding.self) {
       try run.outcome { cluster in
         cluster.apply(.crash(1))
-        _ = try await ClusterScene<SnapshotsPromise>(cluster: cluster, seed: 1).withClients {
+        _ = try await ClusterScene(cluster, SnapshotsScenario.promises).withClients {
           await cluster.run(for: .seconds(1))
         }
       }

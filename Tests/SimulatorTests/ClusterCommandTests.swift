@@ -6,8 +6,8 @@ import Simulator
 import Testing
 
 /// `count` servers that keep the contract of chapter 4.
-func replicas(_ count: Int) -> [ClusterMember] {
-  Array(repeating: .server(ModelNode.self), count: count)
+func replicas(_ count: Int) -> [any RaftServer.Type] {
+  Array(repeating: ModelNode.self, count: count)
 }
 
 /// Whether every server's commits have been read up to an index.
@@ -23,9 +23,9 @@ func isEverywhere(_ index: LogIndex) -> @Sendable (Cluster) -> Bool {
     _ body: @escaping @Sendable (Cluster) async throws -> Void
   ) throws -> ClusterOutcome {
     var options = options
-    options.isTraced = true
+    (options.isTraced, options.disks) = (true, disks)
     let outcome = try ClusterRun(
-      replicas(count), seed: seed, duration: .zero, options: options, disks: disks
+      replicas(count), seed: seed, duration: .zero, options: options
     ).outcome(body)
     #expect(outcome.broken == [])
     #expect(outcome.misuses == [])

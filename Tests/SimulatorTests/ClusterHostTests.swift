@@ -152,7 +152,7 @@ import Testing
 
   @Test func `a client's answer comes after the save`() throws {
     let run = ClusterRun(
-      Array(repeating: .server(ModelNode.self), count: 3), seed: 2, duration: .zero)
+      Array(repeating: ModelNode.self, count: 3), seed: 2, duration: .zero)
     _ = try run.outcome { cluster in
       await cluster.wait(atMost: .seconds(3)) { $0.liveness.agreement != nil }
       let leader = try #require(cluster.liveness.agreement?.leader)

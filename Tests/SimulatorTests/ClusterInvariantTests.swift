@@ -16,7 +16,7 @@ private func found(
   options.stopsAtFirstFinding = false
   return try seeds.flatMap { seed in
     try ClusterRun(
-      Array(repeating: .server(kind), count: count), seed: seed,
+      Array(repeating: kind, count: count), seed: seed,
       plan: .seeded(seed, servers: count, until: .seconds(4)), duration: .seconds(5),
       options: options
     ).outcome().broken

@@ -1,10 +1,10 @@
 import Contracts
 import Raft
-import RaftLab
 import Simulator
 import Testing
 
 @testable import Habits
+@testable import RaftLab
 
 /// Every few milliseconds, hands a command to each server that takes itself for the leader: by the
 /// rule and by the conversation in turn.
@@ -39,7 +39,7 @@ private func outcomes(
       seed, servers: count, until: calm,
       kinds: seed.isMultiple(of: 2) ? .all : FaultPlan.Kinds.all.union(.consumers))
     return try ClusterRun(
-      Array(repeating: .server(kind), count: count), seed: seed, plan: plan, duration: .zero,
+      Array(repeating: kind, count: count), seed: seed, plan: plan, duration: .zero,
       options: options
     ).outcome { cluster in
       await load(cluster, until: calm + .seconds(1))
@@ -189,6 +189,17 @@ private var rough: ClusterOptions {
     try breaks(10, NodeWith<LeavesSnapshots>.self, saying: " that it holds index ")
   }
 
+  @Test func `a server that loses its first snapshot in a crash knows the cluster again`() {
+    let log = Log([LogEntry(term: 1, command: "a"), LogEntry(term: 1, command: "servers 1 2")])
+    var history = LogHistory(servers: 3, founders: [1, 2, 3])
+    _ = history.follow(1, to: log) { _, _, _ in }
+    history.restore(
+      1, from: Snapshot(lastIncludedIndex: 2, lastIncludedTerm: 1, servers: [1, 2], contents: []))
+    _ = history.follow(1, to: Log([], after: 2, of: 1)) { _, _, _ in }
+    _ = history.follow(1, to: log) { _, _, _ in }
+    #expect(history.memberships(of: 1).map(\.servers) == [[1, 2, 3], [1, 2]])
+  }
+
   @Test func `commits that are left out or repeated`() throws {
     try breaks(14, NodeWith<LosesACommit>.self, saying: " handed on index 4 after index 2.")
     try breaks(14, NodeWith<RepeatsACommit>.self, saying: " handed on index 3 after index 3.")
@@ -201,10 +212,11 @@ private var rough: ClusterOptions {
       let entries = terms.map { LogEntry(term: $0, command: Command("of term \($0)")) }
       return PersistentState(currentTerm: 3, votedFor: nil, log: Log(entries))
     }
-    let disks = [log(1, 2), log(1, 2), log(1), log(1), log(1, 3)]
+    var options = ClusterOptions()
+    options.disks = [log(1, 2), log(1, 2), log(1), log(1), log(1, 3)]
     func play(_ kind: (some RaftServer).Type) throws -> ClusterOutcome {
       try ClusterRun(
-        Array(repeating: .server(kind), count: 5), seed: 1, duration: .zero, disks: disks
+        Array(repeating: kind, count: 5), seed: 1, duration: .zero, options: options
       ).outcome { cluster in
         cluster.apply(.partition([[1, 2, 3], [4], [5]]))
         await cluster.run(for: .seconds(2))

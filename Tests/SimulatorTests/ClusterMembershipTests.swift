@@ -32,7 +32,7 @@ import Testing
     var options = ClusterOptions()
     options.founders = 3
     options.conditions = .rough
-    let members = Array(repeating: ClusterMember.server(NodeWith<ChangesServers>.self), count: 6)
+    let members = Array(repeating: NodeWith<ChangesServers>.self, count: 6)
     let outcome = try ClusterRun(members, seed: seed, duration: .zero, options: options).outcome {
       cluster in
       for (old, new) in [(ServerID(1), ServerID(4)), (2, 5), (3, 6)] {
@@ -61,7 +61,7 @@ import Testing
   private func playRunOf2015(_ kind: (some RaftServer).Type) throws -> [InvariantBroken] {
     var options = ClusterOptions()
     options.founders = 4
-    let members = Array(repeating: ClusterMember.server(kind), count: 5)
+    let members = Array(repeating: kind, count: 5)
     return try ClusterRun(members, seed: 1, duration: .zero, options: options).outcome { cluster in
       func lead(_ id: ServerID, among groups: [[ServerID]]) async {
         cluster.apply(.partition(groups))

@@ -10,7 +10,7 @@ import Testing
 @Suite struct ClusterMisuseTests {
   private func misuses(_ kind: (some RaftServer).Type, count: Int = 3) throws -> [Misuse] {
     try ClusterRun(
-      Array(repeating: .server(kind), count: count), seed: 5, duration: .seconds(5)
+      Array(repeating: kind, count: count), seed: 5, duration: .seconds(5)
     ).outcome().misuses
   }
 

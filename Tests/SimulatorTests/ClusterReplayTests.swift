@@ -9,7 +9,7 @@ import Testing
 /// The same seed gives the same run, and a run costs no more than what it keeps.
 @Suite struct ClusterReplayTests {
   private func run(
-    _ members: [ClusterMember] = sketches(5), seed: UInt64, isTraced: Bool = true,
+    _ members: [any RaftServer.Type] = sketches(5), seed: UInt64, isTraced: Bool = true,
     seconds: Int = 5
   ) throws -> ClusterOutcome {
     var options = ClusterOptions()
@@ -80,9 +80,9 @@ import Testing
   }
 
   @Test func `servers of several kinds elect together`() throws {
-    let mixed: [ClusterMember] = [
-      .server(ModelNode.self), .server(ModelNode.self),
-      .server(ModelNode.self), .server(ModelNode.self),
+    let mixed: [any RaftServer.Type] = [
+      ModelNode.self, ModelNode.self,
+      ModelNode.self, ModelNode.self,
     ]
     for seed in 0..<20 as Range<UInt64> {
       let outcome = try run(mixed, seed: seed)
@@ -104,7 +104,7 @@ import Testing
   }
 
   @Test(arguments: [sketches(3), replicas(3)])
-  func `a cluster that has ended is let go`(_ members: [ClusterMember]) throws {
+  func `a cluster that has ended is let go`(_ members: [any RaftServer.Type]) throws {
     let simulation = Simulation(schedule: .seeded(1), limits: Limits(steps: .max))
     let weakly = try simulation.run { simulation in
       let cluster = Cluster(members, in: simulation, seed: 1)

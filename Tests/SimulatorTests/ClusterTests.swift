@@ -5,8 +5,8 @@ import Simulator
 import Testing
 
 /// `count` servers that keep the contract of chapter 3.
-func sketches(_ count: Int) -> [ClusterMember] {
-  Array(repeating: .server(ModelNode.self), count: count)
+func sketches(_ count: Int) -> [any RaftServer.Type] {
+  Array(repeating: ModelNode.self, count: count)
 }
 
 /// Clusters of servers that keep the contract: they elect, and nothing is found.

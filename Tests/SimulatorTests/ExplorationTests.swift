@@ -9,7 +9,7 @@ import Testing
     most: Int = .max, delays: Int? = nil, _ body: @escaping @Sendable (Simulation) async -> Int
   ) throws -> (values: Set<Int>, coverage: Coverage) {
     var values: Set<Int> = []
-    let coverage = try Exploration.run(most: most, delays: delays, body) { _, result in
+    let coverage = try Simulation.explore(most: most, delays: delays, body) { _, result in
       values.insert(try result.get())
       return true
     }
@@ -34,7 +34,7 @@ import Testing
 
   @Test func `no schedule is run twice`() throws {
     var seen: Set<[Int]> = []
-    let coverage = try Exploration.run(
+    let coverage = try Simulation.explore(
       { _ in await race(2) },
       judge: { simulation, _ in seen.insert(simulation.decisions.map(\.pick)).inserted })
     #expect(coverage.isComplete)
@@ -49,7 +49,7 @@ import Testing
 
   @Test func `a bound on delays is kept, and is no complete search`() throws {
     var most = 0
-    let coverage = try Exploration.run(
+    let coverage = try Simulation.explore(
       delays: 2, { _ in await race(2) },
       judge: { simulation, _ in
         most = max(most, simulation.decisions.reduce(0) { $0 + $1.pick })
@@ -61,7 +61,7 @@ import Testing
 
   @Test func `the schedule that fails replays`() throws {
     var failing: [Int]?
-    _ = try Exploration.run(
+    _ = try Simulation.explore(
       { _ in await race(2) },
       judge: { simulation, result in
         guard try result.get() == 1 else { return true }
@@ -75,7 +75,7 @@ import Testing
   @Test func `code that draws on chance of its own is found out`() throws {
     var runs = 0
     #expect(throws: SimulationError.notReproducible) {
-      try Exploration.run(
+      try Simulation.explore(
         { _ in
           let tasks = coin.flip()
           await withDiscardingTaskGroup { group in

@@ -75,7 +75,7 @@ import Testing
     var options = ClusterOptions()
     options.isTraced = true
     let outcome = try ClusterRun(
-      Array(repeating: .server(NodeWith<TakesSnapshots>.self), count: 3), seed: 7, duration: .zero,
+      Array(repeating: NodeWith<TakesSnapshots>.self, count: 3), seed: 7, duration: .zero,
       options: options
     ).outcome { cluster in
       await cluster.run(for: .milliseconds(205))

@@ -16,7 +16,7 @@ private func run(
   options.isTraced = true
   let end = Duration.seconds(4)
   let outcome = try ClusterRun(
-    Array(repeating: .server(kind), count: count), seed: seed,
+    Array(repeating: kind, count: count), seed: seed,
     plan: .seeded(seed, servers: count, until: end), duration: .zero, options: options
   ).outcome { await load($0, until: end) }
   let header = Trace.Header(chapter: 4, servers: count, seed: seed, scenario: "test")

@@ -56,7 +56,7 @@ package struct CheckRuns: Sendable {
     try once(hang: hang, body)
     var limits = Limits.grading
     limits.watchdog = nil
-    let coverage = try Exploration.run(most: 5_000, limits: limits, body) {
+    let coverage = try Simulation.explore(most: 5_000, limits: limits, body) {
       try judge($0, $1, hang: hang)
       return true
     }

@@ -4,35 +4,37 @@ internal import Platform
 internal import Simulator
 
 /// The child's side of grading: one step's checks, in order, up to the first broken rule.
-public enum Examination {
-  /// Runs `checks` and ends the process. Whatever the code under test does, the report stays.
+extension [Check] {
+  /// Runs the checks and ends the process. Whatever the code under test does, the report stays.
   ///
   /// - Parameter draw: makes a picture of a run that broke a rule, and says where it is.
-  public static func run(
-    _ checks: [Check], reportPath: String, draw: (Trace) -> String? = { _ in nil }
-  ) -> Never {
-    precondition(!checks.isEmpty, "a step without checks would pass whatever it holds")
-    guard let report = try? ReportWriter(path: reportPath) else {
+  public func examine(reportPath: String, draw: (Trace) -> String?) -> Never {
+    precondition(!isEmpty, "a step without checks would pass whatever it holds")
+    if !FileManager.default.fileExists(atPath: reportPath) {
+      _ = FileManager.default.createFile(atPath: reportPath, contents: nil)
+    }
+    guard let file = FileHandle(forWritingAtPath: reportPath), (try? file.seekToEnd()) != nil else {
       FileHandle.standardError.write(Data("cannot write the report \(reportPath)\n".utf8))
       exit(74)
     }
+    @Sendable func report(_ line: ReportLine) { line.write(to: file) }
     Todo.onReached { heading, path, line in
-      report.add(.unwritten(heading: heading, path: path, line: line))
+      report(.unwritten(heading: heading, path: path, line: line))
       _exit(0)
     }
-    for check in checks {
+    for check in self {
       if check.preparation != nil {
-        report.add(.preparing)
+        report(.preparing)
         // If this fails, the step's own checks say which rule is broken.
         try? check.prepare()
       }
-      report.add(.checking(check.rule, call: check.call))
-      if let line = outcome(of: check, report.add, draw) {
-        report.add(line)
+      report(.checking(check.rule, call: check.call))
+      if let line = outcome(of: check, report, draw) {
+        report(line)
         exit(0)
       }
     }
-    report.add(.passed(peakMemory: ProcessGuard.peakMemory))
+    report(.passed(peakMemory: ProcessGuard.peakMemory))
     exit(0)
   }
 
@@ -41,7 +43,7 @@ public enum Examination {
   /// - Parameter report: called with how much was tried, and with a finding before a shorter run is
   ///   looked for. That runs the learner's code again, and if it crashes then, this finding is
   ///   already in the report.
-  private static func outcome(
+  private func outcome(
     of check: Check, _ report: (ReportLine) -> Void, _ draw: (Trace) -> String?
   ) -> ReportLine? {
     do {
@@ -63,6 +65,42 @@ public enum Examination {
       return .failed(Messages.leaked(leak, in: check))
     } catch {
       return .failed(Messages.threw(error, in: check))
+    }
+  }
+}
+
+/// A line of a child's report.
+///
+/// The report is append-only and written line by line, so whatever ends the child, the lines
+/// before that say how far it came.
+enum ReportLine: Codable, Hashable, Sendable {
+  /// A check begins: if this is the last line, the code crashed or never returned in it.
+  case checking(Rule, call: String)
+  /// Rules of later steps are called, to get to what is judged next. If this is the last line,
+  /// or the last but "unwritten", nothing is held against the step.
+  case preparing
+  case unwritten(heading: String, path: String, line: Int)
+  /// The last one counts: a later one shows the same breach in a shorter run.
+  case failed(Finding)
+  /// Nothing is left to run, and the call has not come back.
+  case stuck(Finding)
+  /// How much a check has tried that passed, in words.
+  case tried(String)
+  /// Every check passed; the most memory that took, in bytes.
+  case passed(peakMemory: Int)
+}
+
+extension ReportLine {
+  func write(to report: FileHandle) {
+    guard var data = try? JSONEncoder().encode(self) else { return }
+    data.append(UInt8(ascii: "\n"))
+    try? report.write(contentsOf: data)
+  }
+
+  /// The lines of a report; a last line that was cut off is left out.
+  static func read(_ data: Data) -> [ReportLine] {
+    data.split(separator: UInt8(ascii: "\n")).compactMap {
+      try? JSONDecoder().decode(ReportLine.self, from: Data($0))
     }
   }
 }

@@ -47,6 +47,10 @@ public struct Finding: Error, Hashable, Codable, Sendable {
   public var picture: String?
   /// The command that runs exactly this again.
   public var replay: String?
+  /// In a cluster: when it happened, if that was before the run ended.
+  public var time: Duration?
+  /// Whether its diagram shows what clients asked, and no messages between servers.
+  public var isAboutClients = false
 
   private enum CodingKeys: String, CodingKey {
     case rule, happened, facts, reference, functions, trace, diagram, picture, replay

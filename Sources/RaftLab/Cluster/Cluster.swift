@@ -3,44 +3,6 @@ public import Lab
 public import Raft
 public import Simulator
 
-/// Which implementation a server of a cluster runs: clusters may be mixed.
-public struct ClusterMember: Sendable {
-  let start: @Sendable (Incarnation, PersistentState) -> any AnyHost
-  /// What the server knows that starts from this disk; nil where hosts save for their servers.
-  var read: (@Sendable (DiskContents) throws -> PersistentState)?
-
-  /// A server of type `Server`: a learner's `State`, or the reference's.
-  public static func server<Server: RaftServer>(_ server: Server.Type) -> ClusterMember {
-    if let server = server as? any SnapshotsChapter.Type { return .compacting(server) }
-    if let server = server as? any DisksChapter.Type { return .saving(server) }
-    if let replica = server as? any ReplicationChapter.Type { return .replica(replica) }
-    return ClusterMember { Host<Server>($0, restoring: $1, commands: nil) }
-  }
-
-  /// A server that takes commands too, whatever its type was known as.
-  private static func replica<Server: ReplicationChapter>(_: Server.Type) -> ClusterMember {
-    ClusterMember { Host<Server>($0, restoring: $1, commands: Commands()) }
-  }
-
-  /// A server that takes snapshots, too.
-  private static func compacting<Server: SnapshotsChapter>(_: Server.Type) -> ClusterMember {
-    saving(Saving<Server>())
-  }
-
-  /// A server that saves by itself.
-  private static func saving<Server: DisksChapter>(_: Server.Type) -> ClusterMember {
-    saving(Saving<Server>())
-  }
-
-  private static func saving<Server: DisksChapter>(_ saving: Saving<Server>) -> ClusterMember {
-    ClusterMember {
-      Host<Server>($0, restoring: $1, commands: Commands(), saving: saving)
-    } read: {
-      try Server.state(on: $0)
-    }
-  }
-}
-
 /// One to five servers, each with its host, on a network that misbehaves as asked, in virtual time.
 ///
 /// Everything that chance decides is drawn from `seed` here and from the simulation's schedule, so
@@ -80,11 +42,10 @@ public final class Cluster: @unchecked Sendable {
   /// What the cluster's liveness is judged by.
   public internal(set) var liveness = Liveness()
 
-  /// Starts the servers, all of them as followers, from `disks`: S1's first, and so on. A server
-  /// beyond the last starts from an empty one.
+  /// Starts the servers, all of them as followers. They may be of different types.
   public init(
-    _ members: [ClusterMember], in simulation: Simulation, seed: UInt64,
-    options: ClusterOptions = ClusterOptions(), disks: [PersistentState] = []
+    _ members: [any RaftServer.Type], in simulation: Simulation, seed: UInt64,
+    options: ClusterOptions = ClusterOptions()
   ) {
     self.simulation = simulation
     self.options = options
@@ -96,7 +57,7 @@ public final class Cluster: @unchecked Sendable {
     timeouts = SeededGenerator(seed: seed ^ 0x7E4A_11ED)
     invariants = Invariants(servers: members.count, founders: founders)
     recorder = options.isTraced ? ClusterRecorder() : nil
-    let disks = disks.prefix(members.count)
+    let disks = options.disks.prefix(members.count)
     let empty = Array(repeating: PersistentState(), count: members.count - disks.count)
     machines = zip(zip(servers, members), disks + empty).map {
       SimulatedMachine($0.0, $0.1, $1, in: self)

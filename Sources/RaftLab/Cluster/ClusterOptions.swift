@@ -1,3 +1,5 @@
+public import Raft
+
 /// How a cluster's hosts and its network behave, beyond what is scripted.
 public struct ClusterOptions: Hashable, Sendable {
   /// The election timeout is drawn from these milliseconds at each restart of the timer (§5.2).
@@ -23,6 +25,8 @@ public struct ClusterOptions: Hashable, Sendable {
   public var leases = false
   /// How many servers begin the cluster; nil for all. An entry in the log may add the others.
   public var founders: Int?
+  /// What is on the servers' disks when they start: S1's first. The other disks are empty.
+  public var disks: [PersistentState] = []
   /// Whether events are kept. A run is faster without them.
   public var isTraced = false
   /// Whether `run` ends at the first broken invariant or misuse.

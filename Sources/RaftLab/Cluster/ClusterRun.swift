@@ -1,25 +1,21 @@
 public import Contracts
 public import Lab
-public import Raft
 public import Simulator
 
 /// A cluster's run from beginning to end: what is to happen, to whom, and what came of it.
 ///
 /// The members and the seed decide everything; the same run gives the same outcome.
 public struct ClusterRun: Sendable {
-  public var members: [ClusterMember]
+  public var members: [any RaftServer.Type]
   public var seed: UInt64
   public var plan: FaultPlan
   public var duration: Duration
   public var options: ClusterOptions
   public var limits: Limits
-  /// What is on the servers' disks when they start; empty disks where this has none.
-  public var disks: [PersistentState]
 
   public init(
-    _ members: [ClusterMember], seed: UInt64, plan: FaultPlan = .none, duration: Duration,
-    options: ClusterOptions = ClusterOptions(), limits: Limits = Limits(steps: 10_000_000),
-    disks: [PersistentState] = []
+    _ members: [any RaftServer.Type], seed: UInt64, plan: FaultPlan = .none, duration: Duration,
+    options: ClusterOptions = ClusterOptions(), limits: Limits = Limits(steps: 10_000_000)
   ) {
     self.members = members
     self.seed = seed
@@ -27,7 +23,6 @@ public struct ClusterRun: Sendable {
     self.duration = duration
     self.options = options
     self.limits = limits
-    self.disks = disks
   }
 
   /// Runs the plan for the whole duration, or to the first finding.
@@ -41,8 +36,7 @@ public struct ClusterRun: Sendable {
   ) throws -> ClusterOutcome {
     let simulation = Simulation(schedule: .seeded(seed), seed: seed, limits: limits)
     return try simulation.run { [self] simulation in
-      let cluster = Cluster(
-        members, in: simulation, seed: seed, options: options, disks: disks)
+      let cluster = Cluster(members, in: simulation, seed: seed, options: options)
       cluster.schedule(plan)
       defer { cluster.end() }
       try await body(cluster)

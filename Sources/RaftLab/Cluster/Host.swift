@@ -47,8 +47,8 @@ final class Host<Server: RaftServer>: AnyHost, @unchecked Sendable {
     server = Server(
       ServerSetup(
         id: life.id, peers: life.cluster.founders.filter { $0 != life.id },
-        network: SimulatedNetwork(life),
-        electionTimer: life.electionTimer, heartbeatTimer: life.heartbeatTimer, saved: saved,
+        network: life, electionTimer: life.electionTimer, heartbeatTimer: life.heartbeatTimer,
+        saved: saved,
         folder: life.folder, lease: life.lease, founders: life.cluster.founders))
     firstSituation = Situation(ServerReport(persistent: saved))
   }
@@ -84,6 +84,27 @@ final class Host<Server: RaftServer>: AnyHost, @unchecked Sendable {
       let situation = see(server, isLook: true)
       return life.send(request, to: peer, as: situation, answering: nil)
     }
+  }
+}
+
+extension Incarnation {
+  /// A host that does all that a server of this type can: commands, files of its own, snapshots.
+  func makeHost<Server: RaftServer>(
+    of type: Server.Type, restoring saved: PersistentState
+  ) -> any AnyHost {
+    func compacting<Own: SnapshotsChapter>(_: Own.Type) -> any AnyHost {
+      Host<Own>(self, restoring: saved, commands: Commands(), saving: Saving<Own>())
+    }
+    func saving<Own: DisksChapter>(_: Own.Type) -> any AnyHost {
+      Host<Own>(self, restoring: saved, commands: Commands(), saving: Saving<Own>())
+    }
+    func replicating<Own: ReplicationChapter>(_: Own.Type) -> any AnyHost {
+      Host<Own>(self, restoring: saved, commands: Commands())
+    }
+    if let type = type as? any SnapshotsChapter.Type { return compacting(type) }
+    if let type = type as? any DisksChapter.Type { return saving(type) }
+    if let type = type as? any ReplicationChapter.Type { return replicating(type) }
+    return Host<Server>(self, restoring: saved, commands: nil)
   }
 }
 
@@ -146,20 +167,16 @@ extension Host {
   }
 }
 
-/// One server's way to its peers, for one life.
-struct SimulatedNetwork: Network {
-  private let life: Incarnation
-
-  init(_ life: Incarnation) { self.life = life }
-
+/// The server's way to its peers.
+extension Incarnation: Network {
   func send<R: Request>(_ request: R, to peer: ServerID) async throws -> R.Reply {
     try Task.checkCancellation()
     guard let request = request as? any RaftRequest else { throw Unreachable(peer) }
-    guard let number = await life.host?.dispatch(AnyMessage(request), to: peer) else {
-      _ = try await life.waitForTheEnd()
+    guard let number = await host?.dispatch(AnyMessage(request), to: peer) else {
+      _ = try await waitForTheEnd()
       throw CancellationError()
     }
-    let reply = try await life.reply(to: number, from: peer)
+    let reply = try await self.reply(to: number, from: peer)
     guard let reply = reply.base as? R.Reply else { throw Unreachable(peer) }
     return reply
   }

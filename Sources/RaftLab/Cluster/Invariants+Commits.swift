@@ -8,20 +8,15 @@ internal import Raft
 /// those servers are in: from then on every majority that elects a leader includes a server that
 /// holds it. A leader learns of it later, and followers later still.
 struct CommitHistory {
-  struct Last {
-    let index: LogIndex
-    let term: Term
-  }
-
   /// The last committed entry of each term in which there was one, in order.
-  private var lasts: [Last] = []
+  private var lasts: [EntryID] = []
   /// A log that holds all that is committed, but for what was in a snapshot at the beginning.
   private var log = Log()
 
   var index: LogIndex { lasts.last?.index ?? 0 }
 
   /// The last entry that was committed in a term before this one.
-  func last(before term: Term) -> Last? { lasts.last { $0.term < term } }
+  func last(before term: Term) -> EntryID? { lasts.last { $0.term < term } }
 
   /// The committed entry at `index`; nil where none is, or where no log was seen with it: a server
   /// may take an entry, apply it and put it into a snapshot in one step.
@@ -36,7 +31,7 @@ struct CommitHistory {
     let last = self.index
     guard index > last else { return }
     if lasts.last?.term == term { lasts.removeLast() }
-    lasts.append(Last(index: index, term: term))
+    lasts.append(EntryID(index: index, term: term))
     if log.baseIndex <= self.log.baseIndex || log.baseIndex > last {
       self.log = log
     } else {

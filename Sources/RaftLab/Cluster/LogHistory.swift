@@ -1,15 +1,16 @@
 internal import Raft
 
+/// What tells an entry from all others (§5.3).
+struct EntryID: Hashable {
+  let index: LogIndex
+  let term: Term
+}
+
 /// Every entry that was ever seen in a log, and what stood before it: what Log Matching is about.
 ///
 /// Each entry has a number that stands for itself and all before it. So whether two logs agree up
 /// to an index is one comparison, and a server that appends costs what it appends.
 struct LogHistory {
-  private struct Place: Hashable {
-    let index: LogIndex
-    let term: Term
-  }
-
   private struct Known {
     let number: Int
     let server: ServerID
@@ -39,11 +40,13 @@ struct LogHistory {
     var members: [Membership]
   }
 
-  private var known: [Place: Known] = [:]
+  private var known: [EntryID: Known] = [:]
   private var count = 0
   private var seen: [Seen]
+  private let founders: [ServerID]
 
   init(servers: Int, founders: [ServerID]) {
+    self.founders = founders
     seen = Array(repeating: Seen(members: [(0, founders)]), count: servers)
   }
 
@@ -67,22 +70,24 @@ struct LogHistory {
   mutating func follow(
     _ id: ServerID, to log: Log, found: (LogIndex, LogEntry, Problem) -> Void
   ) -> Log.Change {
-    let place = id.number - 1
-    let change = log.changes(since: seen[place].log)
-    let numbered = min(change.kept, rebase(place, to: log))
-    seen[place].log = log
-    seen[place].numbers.removeLast(
-      seen[place].numbers.count - (numbered.number - log.baseIndex.number))
-    while let last = seen[place].members.last, last.from > numbered {
-      seen[place].members.removeLast()
+    let offset = id.number - 1
+    let change = log.changes(since: seen[offset].log)
+    let numbered = min(change.kept, rebase(offset, to: log))
+    seen[offset].log = log
+    seen[offset].numbers.removeLast(
+      seen[offset].numbers.count - (numbered.number - log.baseIndex.number))
+    while let last = seen[offset].members.last, last.from > numbered {
+      seen[offset].members.removeLast()
     }
+    // The server crashed before its first snapshot was saved, and has its whole log again.
+    if seen[offset].members.isEmpty { seen[offset].members = [(0, founders)] }
     var index = numbered
     for entry in numbered == change.kept ? change.appended : log.suffix(from: numbered.next) {
       index = index.next
-      let previous = seen[place].numbers.last ?? seen[place].base
+      let previous = seen[offset].numbers.last ?? seen[offset].base
       let (number, problem) = enter(entry, at: index, after: previous, by: id)
-      seen[place].numbers.append(number)
-      if let servers = entry.command.servers { seen[place].members.append((index, servers)) }
+      seen[offset].numbers.append(number)
+      if let servers = entry.command.servers { seen[offset].members.append((index, servers)) }
       if let problem { found(index, entry, problem) }
     }
     return change
@@ -91,28 +96,28 @@ struct LogHistory {
   /// Lets the numbers of a log begin where it begins now.
   ///
   /// - Returns: the last index that has a number.
-  private mutating func rebase(_ place: Int, to log: Log) -> LogIndex {
-    let old = seen[place]
+  private mutating func rebase(_ offset: Int, to log: Log) -> LogIndex {
+    let old = seen[offset]
     if log.baseIndex > 0 || old.log.baseIndex > 0 {
-      let base = number(ofBaseOf: log, by: ServerID(place + 1))
+      let base = number(ofBaseOf: log, by: ServerID(offset + 1))
       let dropped = log.baseIndex.number - old.log.baseIndex.number
       let isSame =
         dropped == 0 && old.base == base
         || old.numbers.indices.contains(dropped - 1) && old.numbers[dropped - 1] == base
-      seen[place].base = base
+      seen[offset].base = base
       if dropped != 0 || !isSame {
-        seen[place].numbers = isSame ? Array(old.numbers.dropFirst(dropped)) : []
+        seen[offset].numbers = isSame ? Array(old.numbers.dropFirst(dropped)) : []
       }
     }
-    return LogIndex(log.baseIndex.number + seen[place].numbers.count)
+    return LogIndex(log.baseIndex.number + seen[offset].numbers.count)
   }
 
   private mutating func number(ofBaseOf log: Log, by id: ServerID) -> Int {
     guard log.baseIndex > 0 else { return 0 }
-    let place = Place(index: log.baseIndex, term: log.baseTerm)
-    if let base = known[place] { return base.number }
+    let key = EntryID(index: log.baseIndex, term: log.baseTerm)
+    if let base = known[key] { return base.number }
     count += 1
-    known[place] = Known(number: count, server: id)
+    known[key] = Known(number: count, server: id)
     return count
   }
 
@@ -120,11 +125,11 @@ struct LogHistory {
   private mutating func enter(
     _ entry: LogEntry, at index: LogIndex, after previous: Int, by id: ServerID
   ) -> (Int, Problem?) {
-    let place = Place(index: index, term: entry.term)
-    guard let other = known[place], let seen = other.entry else {
-      if known[place] == nil { count += 1 }
-      let number = known[place]?.number ?? count
-      known[place] = Known(number: number, server: id, entry: (previous, entry.command))
+    let key = EntryID(index: index, term: entry.term)
+    guard let other = known[key], let seen = other.entry else {
+      if known[key] == nil { count += 1 }
+      let number = known[key]?.number ?? count
+      known[key] = Known(number: number, server: id, entry: (previous, entry.command))
       return (number, nil)
     }
     if seen.command == entry.command, seen.previous == previous { return (other.number, nil) }

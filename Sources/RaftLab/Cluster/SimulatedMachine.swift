@@ -7,7 +7,9 @@ internal import Simulator
 final class SimulatedMachine: @unchecked Sendable {
   let id: ServerID
   let peers: [ServerID]
-  let member: ClusterMember
+  private let member: any RaftServer.Type
+  /// The same type, if its servers save by themselves; nil where hosts save for them.
+  private let saver: (any DisksChapter.Type)?
   /// Nil once the cluster has ended, since cluster and machine refer to each other.
   private(set) var cluster: Cluster!
 
@@ -28,10 +30,12 @@ final class SimulatedMachine: @unchecked Sendable {
   /// How many messages the server may still send before it crashes; nil for any number.
   var messagesLeft: Int?
 
-  init(_ id: ServerID, _ member: ClusterMember, _ disk: PersistentState, in cluster: Cluster) {
+  init(_ id: ServerID, _ member: any RaftServer.Type, _ disk: PersistentState, in cluster: Cluster)
+  {
     self.id = id
     self.disk = disk
     self.member = member
+    saver = member as? any DisksChapter.Type
     self.cluster = cluster
     peers = cluster.servers.filter { $0 != id }
   }
@@ -45,8 +49,8 @@ final class SimulatedMachine: @unchecked Sendable {
     lives += 1
     let life = Incarnation(self)
     incarnation = life
-    if member.read != nil { life.folder = folder(of: life) }
-    let host = member.start(life, disk)
+    if saver != nil { life.folder = folder(of: life) }
+    let host = life.makeHost(of: member, restoring: disk)
     life.host = host
     host.open { [self] in begin(life, host) }
   }
@@ -58,7 +62,7 @@ final class SimulatedMachine: @unchecked Sendable {
     life.situation = situation
     life.consumer.note(situation.persistent.snapshot, since: 0)
     cluster.record(.started(id, situation.report))
-    cluster.judge { $0.started(id, situation, savesItself: member.read != nil) }
+    cluster.judge { $0.started(id, situation, savesItself: saver != nil) }
     cluster.noteSituations()
     life.electionTimer.restart()
     host.look()
@@ -129,7 +133,7 @@ final class SimulatedMachine: @unchecked Sendable {
 
   /// Saves what must survive a crash, before something leaves.
   func save(_ situation: Situation) {
-    guard member.read == nil, cluster.options.savesPromises else { return }
+    guard saver == nil, cluster.options.savesPromises else { return }
     let isNew =
       disk.currentTerm != situation.currentTerm || disk.votedFor != situation.votedFor
       || disk.log != situation.log
@@ -187,10 +191,10 @@ extension SimulatedMachine {
   /// The server's host has something to say of the disk: what a server would know that starts from
   /// it after a power cut.
   private func readDisk(of life: Incarnation) {
-    guard let read = member.read, let folder = life.folder, cluster.options.checksInvariants
+    guard let saver, let folder = life.folder, cluster.options.checksInvariants
     else { return }
     do {
-      let state = try read(folder.contents.afterPowerCut())
+      let state = try saver.state(on: folder.contents.afterPowerCut())
       guard state != disk else { return }
       cluster.record(.saved(id, state, before: disk))
       disk = state

@@ -18,7 +18,7 @@ extension HeartbeatChecks {
           await scene.lead()
           await scene.run(until: .milliseconds(500))
           for peer in scene.peers {
-            let count = scene.sent(peer).count
+            let count = scene.heartbeats(for: peer).count
             // Entries that a peer lacks may be sent in messages of their own.
             if (8...40).contains(count) { continue }
             if await scene.hasLostItsMajority { return }
@@ -101,14 +101,15 @@ extension HeartbeatChecks {
   ) async throws {
     let end = scene.simulation.now
     for peer in peers {
-      let (count, intervals) = (scene.sent(peer).count, Int(end / .milliseconds(50)))
+      let heard = scene.heartbeats(for: peer)
+      let (count, intervals) = (heard.count, Int(end / .milliseconds(50)))
       // What a peer lacks may be sent in messages of their own, and again where it is lost.
       if count > 4 * intervals + 10 {
         throw runs.broken(
           "S1 led for \(intervals) intervals. " + happened,
           [Fact("\(peer) was sent", "\(count) messages")], reference: "\(intervals)")
       }
-      let times = [.zero] + scene.sent(peer).map(\.time) + [end]
+      let times = [.zero] + heard + [end]
       let pauses = zip(times, times.dropFirst())
       guard let pause = pauses.first(where: { $1 - $0 > .milliseconds(110) }) else { continue }
       if await scene.hasLostItsMajority { return }
@@ -187,6 +188,13 @@ extension HeartbeatChecks {
 }
 
 extension Scene {
+  /// When the server told `peer` that it leads: with entries or none, or with a snapshot.
+  fileprivate func heartbeats(for peer: ServerID) -> [Duration] {
+    network.sendings.filter {
+      $0.peer == peer && ($0.message.base is AppendEntries || $0.message.base is InstallSnapshot)
+    }.map(\.time)
+  }
+
   /// Whether the server no longer leads, and no majority answered it: then it was right to step
   /// down.
   fileprivate var hasLostItsMajority: Bool {

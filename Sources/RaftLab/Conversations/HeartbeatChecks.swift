@@ -94,11 +94,11 @@ package struct HeartbeatChecks<State: RaftServer> {
             "\(id) led a cluster of \(servers) for a second, and did not send to every peer.",
             [Fact("it sent to", scene.receiversInOrder)],
             reference: scene.peers.map(\.description).joined(separator: ", "))
-          for (peer, sent) in scene.sentEntries
-          where sent.request.term != 4 || sent.request.leaderID != id {
+          for sent in scene.sentEntries
+          where sent.message.term != 4 || sent.message.leaderID != id {
             throw runs.broken(
-              "\(id) leads in term 4 and sent \(peer) something else.",
-              [Fact("it sent", sent.request.toldInFull)],
+              "\(id) leads in term 4 and sent \(sent.peer) something else.",
+              [Fact("it sent", sent.message.toldInFull)],
               reference: AppendEntries(term: 4, leaderID: id).told)
           }
         }
@@ -156,7 +156,7 @@ package struct HeartbeatChecks<State: RaftServer> {
           let start = simulation.now
           await scene.run(until: start + .milliseconds(60))
           try judge(
-            scene.sentEntries.filter { $0.sent.time >= start }, of: term, await scene.log,
+            scene.sentEntries.filter { $0.time >= start }, of: term, await scene.log,
             "S1 led in term 3, and leads in term 6.", runs)
           await scene.hearCandidateOfTermFive()
         }
@@ -165,13 +165,13 @@ package struct HeartbeatChecks<State: RaftServer> {
   }
 
   private func judge(
-    _ messages: [(peer: ServerID, sent: SentEntries)], of term: Term, _ log: Log,
+    _ messages: [Sending<AppendEntries>], of term: Term, _ log: Log,
     _ happened: String, _ runs: CheckRuns
   ) throws {
-    for (peer, sent) in messages
-    where sent.request.term != term || sent.request.leaderID != 1 || !sent.isSlice(of: log) {
+    for sent in messages
+    where sent.message.term != term || sent.message.leaderID != 1 || !sent.isSlice(of: log) {
       throw runs.broken(
-        happened, [Fact("S1 sent", "\(peer) \(sent.request.toldInFull)")],
+        happened, [Fact("S1 sent", "\(sent.peer) \(sent.message.toldInFull)")],
         reference: "a message of term \(term), or nothing")
     }
   }

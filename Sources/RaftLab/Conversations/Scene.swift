@@ -51,7 +51,6 @@ package struct Scene<State: RaftServer>: Sendable {
   package let id: ServerID
   package let peers: [ServerID]
   package let network: ScriptedPeers
-  private let recorder: SceneRecorder
   package let timers = RuleTimers()
   /// When the heartbeat timer elapses next; nil while it does not run.
   private let heartbeatDue = Shared<Duration?>(nil)
@@ -72,16 +71,15 @@ package struct Scene<State: RaftServer>: Sendable {
     seen = Shared([saved.log])
     peers = RaftLab.peers(of: id, in: servers)
     simulation.forgetEvents()
-    recorder = SceneRecorder(simulation)
-    network = ScriptedPeers(of: id, simulation, recorder, script)
+    network = ScriptedPeers(of: id, simulation, script)
     server = State(
       ServerSetup(
         id: id, peers: peers, network: network, electionTimer: timers.election,
         heartbeatTimer: timers.heartbeat, saved: saved, folder: folder,
         lease: lease.map { Lease(duration: $0) { simulation.now } }, founders: founders))
-    recorder.add(.started(id, ServerReport(persistent: saved)), of: id)
+    network.note(.started(id, ServerReport(persistent: saved)), of: id)
     for peer in peers {
-      recorder.add(.started(peer, ServerReport(persistent: PersistentState())), of: peer)
+      network.note(.started(peer, ServerReport(persistent: PersistentState())), of: peer)
     }
   }
 
@@ -115,7 +113,7 @@ package struct Scene<State: RaftServer>: Sendable {
     let message = AnyMessage(request)
     if let new = request as? AppendEntries { remember(new.entries, after: new.prevLogIndex) }
     simulation.record("\(request.sender)", "sends \(id) \(message.told)")
-    let number = recorder.sent(message, by: request.sender, to: id)
+    let number = network.noteSent(message, by: request.sender, to: id)
     simulation.note(Trace.Event(.delivered, id, peer: request.sender, number: number))
     let reply = await looking(at: message.kind.request) {
       $0.deliver(message)
@@ -135,7 +133,7 @@ package struct Scene<State: RaftServer>: Sendable {
     let (before, result, after) = await server.visit { ($0.report, call($0), $0.report) }
     var event = Trace.Event.changed(id, by: rule, from: before, to: after)
     describe(&event, result)
-    recorder.add(event, of: id)
+    network.note(event, of: id)
     return result
   }
 

@@ -4,6 +4,19 @@ package import Raft
 internal import Simulator
 internal import Synchronization
 
+/// A message that a scene's server sent, and what became of it.
+package struct Sending<Message: Sendable>: Sendable {
+  package let message: Message
+  package let peer: ServerID
+  package let time: Duration
+  /// When its answer had come; nil while it is under way, or lost.
+  package var answered: Duration?
+  /// Where the entries or the snapshot in it end, if the peer has said yes to them.
+  package var acknowledged: LogIndex?
+  /// When the server cancelled the task that waited for the answer.
+  var cancelled: Duration?
+}
+
 /// A server's peers, whose answers are settled beforehand, and a record of what it sent them.
 package final class ScriptedPeers: Network {
   /// What comes back for a message, and when.
@@ -28,16 +41,21 @@ package final class ScriptedPeers: Network {
       }
     }
 
+    /// The reply to a leader's entries. A snapshot in their place is always taken.
     package static func heartbeat(
       success: Bool, term: Term? = nil, conflict: AppendEntries.Conflict? = nil,
       after delay: Duration = .zero
     ) -> Answer {
-      Answer(to: AppendEntries.self, after: delay) {
+      Answer(delay: delay) { message in
+        let own = term ?? message.term
+        if message.base is InstallSnapshot { return AnyMessage(InstallSnapshot.Reply(term: own)) }
         // No peer refuses its leader a message that begins before the first entry: there all logs
         // agree. Such a reply is lost, so that a leader that goes back at each refusal comes to an
         // end.
-        guard success || term != nil || $0.prevLogIndex > 0 else { return nil }
-        return AppendEntries.Reply(term: term ?? $0.term, success: success, conflict: conflict)
+        guard let request = message.base as? AppendEntries,
+          success || term != nil || request.prevLogIndex > 0
+        else { return nil }
+        return AnyMessage(AppendEntries.Reply(term: own, success: success, conflict: conflict))
       }
     }
 
@@ -53,38 +71,23 @@ package final class ScriptedPeers: Network {
     }
   }
 
-  package struct Sending: Sendable {
-    package let message: AnyMessage
-    package let peer: ServerID
-    package let time: Duration
-    /// When its answer had come; nil while it is under way, or lost.
-    package fileprivate(set) var answered: Duration?
-    /// Where the entries or the snapshot in it end, if the peer has said yes to them.
-    package fileprivate(set) var acknowledged: LogIndex?
-    /// When the server cancelled the task that waited for the answer.
-    var cancelled: Duration?
-  }
-
   package typealias Script = @Sendable (AnyMessage, ServerID) async -> Answer
 
   private let sender: ServerID
   private let simulation: Simulation
-  private let recorder: SceneRecorder
   private let script: Script
-  private let log = Mutex<[Sending]>([])
+  private let log = Mutex<[Sending<AnyMessage>]>([])
+  private let messages = Atomic(0)
+  private let states = Mutex<[ServerID: Trace.State]>([:])
 
-  init(
-    of sender: ServerID, _ simulation: Simulation, _ recorder: SceneRecorder,
-    _ script: @escaping Script
-  ) {
+  init(of sender: ServerID, _ simulation: Simulation, _ script: @escaping Script) {
     self.sender = sender
     self.simulation = simulation
-    self.recorder = recorder
     self.script = script
   }
 
   /// What the server sent, in order.
-  package var sendings: [Sending] { log.withLock { $0 } }
+  package var sendings: [Sending<AnyMessage>] { log.withLock { $0 } }
 
   package func send<R: Request>(_ request: R, to peer: ServerID) async throws -> R.Reply {
     guard let request = request as? any RaftRequest else { throw Unreachable(peer) }
@@ -94,7 +97,7 @@ package final class ScriptedPeers: Network {
       return $0.count - 1
     }
     simulation.record("\(sender)", "sends \(peer) \(message.told)")
-    let number = recorder.sent(message, by: sender, to: peer)
+    let number = noteSent(message, by: sender, to: peer)
     let answer = await script(message, peer)
     guard let reply = answer.reply(message) else {
       simulation.note(.lost(number, from: sender, to: peer, .cut))
@@ -106,7 +109,7 @@ package final class ScriptedPeers: Network {
       throw Unreachable(peer)
     }
     simulation.note(Trace.Event(.delivered, peer, peer: sender, number: number))
-    let back = recorder.sent(reply, by: peer, to: sender, answering: number)
+    let back = noteSent(reply, by: peer, to: sender, answering: number)
     try await wait(answer.delay, for: place)
     log.withLock {
       $0[place].answered = simulation.now
@@ -137,5 +140,34 @@ package final class ScriptedPeers: Network {
       log.withLock { $0[place].cancelled = simulation.now }
       throw error
     }
+  }
+}
+
+/// Follows a scene for its picture. During a conversation, looking at the server would change when
+/// its tasks take turns. So the picture goes by the messages, and by the reports that are read
+/// whenever a check calls a rule.
+extension ScriptedPeers {
+  /// Adds an event that shows the server as it is now.
+  func note(_ event: Trace.Event, of id: ServerID) {
+    states.withLock { $0[id] = event.after ?? event.before }
+    simulation.note(event)
+  }
+
+  /// - Returns: the message's number.
+  func noteSent(
+    _ message: AnyMessage, by sender: ServerID, to receiver: ServerID, answering: Int? = nil
+  ) -> Int {
+    if let before = states.withLock({ $0[sender] }) {
+      var after = before
+      after.term = max(before.term, message.term)
+      if message.base is RequestVote { after.role = .candidate }
+      if message.base is AppendEntries { after.role = .leader }
+      if after != before {
+        note(Trace.Event(.changed, sender) { ($0.before, $0.after) = (before, after) }, of: sender)
+      }
+    }
+    let number = messages.add(1, ordering: .relaxed).newValue
+    simulation.note(.sent(message, number, from: sender, to: receiver, answering: answering))
+    return number
   }
 }

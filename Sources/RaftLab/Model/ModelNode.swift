@@ -102,6 +102,12 @@ public actor NodeWith<Own: Habit>: ElectionsChapter, ReplicationChapter {
     guard let request = request.base as? InstallSnapshot else { return deliverOfFigure2(request) }
     return AnyMessage(change { $0.receive(request, on: &$1) })
   }
+  public func deliver(_ reply: AnyMessage, from peer: ServerID, to request: AnyMessage) {
+    guard let answer = reply.base as? InstallSnapshot.Reply,
+      let snapshot = request.base as? InstallSnapshot
+    else { return deliverOfFigure2(reply, from: peer, to: request) }
+    change { $1.receive(answer, from: peer, to: snapshot) }
+  }
   public func isUpToDate(_ request: RequestVote) -> Bool { model.isUpToDate(request) }
   public func propose(_ command: Command) -> Proposal { change { $0.propose(command, on: &$1) } }
   public func entries(for peer: ServerID) -> AppendEntries { habit.entries(for: peer, of: model) }

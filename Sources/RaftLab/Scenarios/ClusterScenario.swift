@@ -1,16 +1,14 @@
-internal import Contracts
 package import Lab
-package import Raft
 
 /// What happens to a cluster while it is watched, and what has to come of it, by name.
 ///
 /// The names are those of `simulate N --faults`, so that whatever fails can be shown again.
 package protocol ClusterScenario: RawRepresentable, CaseIterable, Hashable, Sendable
 where RawValue == String {
-  associatedtype Promise: ClusterPromise
-
   /// The chapter whose clusters these are.
   static var chapter: Int { get }
+
+  static var promises: Promises { get }
 
   /// How many servers it takes.
   var sizes: ClosedRange<Int> { get }
@@ -18,8 +16,8 @@ where RawValue == String {
   /// The scenario of that name in which nothing goes wrong.
   static var none: Self { get }
 
-  /// Hosts, network and disks, for `count` servers.
-  func setting(servers count: Int, seed: UInt64) -> ClusterSetting
+  /// Changes hosts, network and disks, where the usual ones will not do.
+  func adjust(_ options: inout ClusterOptions, servers count: Int, seed: UInt64)
 
   /// The faults that chance brings, where it does.
   func plan(servers count: Int, seed: UInt64) -> FaultPlan
@@ -28,71 +26,46 @@ where RawValue == String {
   ///
   /// - Parameter plan: the faults that chance brings, or as many of them as are kept.
   /// - Returns: what the story of the run says last.
-  /// - Throws: a `ClusterProblem` where a promise is broken.
-  func play(in scene: ClusterScene<Promise>, _ plan: FaultPlan) async throws -> [String]
+  /// - Throws: a `Finding` where a rule is broken.
+  func play(in scene: ClusterScene, _ plan: FaultPlan) async throws -> [String]
 }
 
 extension ClusterScenario {
   package var sizes: ClosedRange<Int> { 1...5 }
 
-  package func setting(servers count: Int, seed: UInt64) -> ClusterSetting { ClusterSetting() }
+  package func adjust(_ options: inout ClusterOptions, servers count: Int, seed: UInt64) {}
 
   package func plan(servers count: Int, seed: UInt64) -> FaultPlan { .none }
 }
 
-/// What a scenario begins with.
-package struct ClusterSetting: Sendable {
-  package var options = ClusterOptions()
-  package var disks: [PersistentState] = []
-
-  package init() {}
-}
-
-/// What a cluster has to keep, by name: each promise is a rule with an id.
-///
-/// A chapter need not have a rule of its own for each of those below.
-package protocol ClusterPromise: Hashable, Sendable {
-  var rule: Rule { get }
-
-  /// That a leader takes commands, and every server soon applies them.
-  static var agrees: Self { get }
-  /// That there is a leader before long.
-  static var elects: Self { get }
-  /// That all servers agree again when nothing is wrong any more.
-  static var catchesUp: Self { get }
-  /// That clients get true answers.
-  static var linearizable: Self { get }
-  /// That no invariant is broken.
-  static var safe: Self { get }
-  /// That a server does not misuse its host.
-  static var manners: Self { get }
-
-  /// The promise that a broken invariant breaks.
-  static func broken(by breach: InvariantBroken) -> Self
-}
-
-extension ClusterPromise {
-  package static func broken(by breach: InvariantBroken) -> Self { .safe }
-}
-
-/// What was wrong in a cluster, and which promise that breaks.
-package struct ClusterProblem<Promise: ClusterPromise>: Error {
-  package let promise: Promise
-  package let happened: String
-  package var facts: [Fact] = []
-  /// When it happened, if that was before the run ended.
-  package var time: Duration?
-  /// Whether its picture shows what clients asked, and no messages between servers.
-  package var isAboutClients = false
+/// What every cluster has to keep, and the chapter's rule for each. One rule may stand for several.
+package struct Promises: Sendable {
+  /// There is a leader before long.
+  let elects: Rule
+  /// A leader takes commands, and every server soon applies them.
+  let agrees: Rule
+  /// All servers agree again when nothing is wrong any more.
+  let catchesUp: Rule
+  /// Clients get true answers.
+  let linearizable: Rule
+  /// No invariant is broken.
+  package let safe: Rule
+  /// No server leads without the votes of a majority; nil where that is a part of `safe`.
+  let majority: Rule?
+  /// A server does not misuse its host.
+  let manners: Rule
 
   package init(
-    promise: Promise, happened: String, facts: [Fact] = [], time: Duration? = nil,
-    isAboutClients: Bool = false
+    elects: Rule, agrees: Rule, catchesUp: Rule, linearizable: Rule, safe: Rule,
+    majority: Rule? = nil, manners: Rule
   ) {
-    self.promise = promise
-    self.happened = happened
-    self.facts = facts
-    self.time = time
-    self.isAboutClients = isAboutClients
+    (self.elects, self.agrees, self.catchesUp) = (elects, agrees, catchesUp)
+    (self.linearizable, self.safe, self.manners) = (linearizable, safe, manners)
+    self.majority = majority
+  }
+
+  func rule(for breach: InvariantBroken) -> Rule {
+    // Election Safety names two leaders of a term, or the one that was short of votes.
+    breach.number == 1 && breach.servers.count == 1 ? majority ?? safe : safe
   }
 }

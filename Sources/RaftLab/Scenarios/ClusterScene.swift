@@ -5,17 +5,15 @@ internal import Simulator
 
 /// A cluster that a scenario plays with: what scenarios do, and demand, again and again.
 ///
-/// What is demanded in vain is thrown, as the promise that it breaks. A broken invariant counts for
+/// What is demanded in vain is thrown, as the rule that it breaks. A broken invariant counts for
 /// more, so that nothing here need ask for one.
-package struct ClusterScene<Promise: ClusterPromise>: Sendable {
-  package typealias Problem = ClusterProblem<Promise>
-
+package struct ClusterScene: Sendable {
   package let cluster: Cluster
-  package let seed: UInt64
+  private let promises: Promises
 
-  package init(cluster: Cluster, seed: UInt64) {
+  package init(_ cluster: Cluster, _ promises: Promises) {
     self.cluster = cluster
-    self.seed = seed
+    self.promises = promises
   }
 
   /// A command in a leader's log.
@@ -26,6 +24,7 @@ package struct ClusterScene<Promise: ClusterPromise>: Sendable {
     package let term: Term
   }
 
+  package var seed: UInt64 { cluster.seed }
   package var servers: [ServerID] { cluster.servers }
   package var running: [ServerID] { servers.filter { cluster.situation(of: $0) != nil } }
 
@@ -78,16 +77,15 @@ extension ClusterScene {
   /// Waits for a leader that every server within its reach knows.
   @discardableResult
   package func leader(
-    _ when: String, not old: ServerID? = nil, breaking promise: Promise = .elects
+    _ when: String, not old: ServerID? = nil, breaking rule: Rule? = nil
   ) async throws -> ServerID {
     let isThere = await cluster.wait(atMost: electionBound) {
       $0.liveness.agreement.map { $0.leader != old } ?? false
     }
     if isThere, let agreement = cluster.liveness.agreement { return agreement.leader }
-    throw Problem(
-      promise: promise,
-      happened: "\(Messages.describe(electionBound)) \(when), the servers had not agreed on a "
-        + "leader.", facts: ends)
+    throw (rule ?? promises.elects).broken(
+      "\(Messages.describe(electionBound)) \(when), the servers had not agreed on a "
+        + "leader.", ends)
   }
 
   /// Cuts a leader off from its majority, but not from all of it: there must soon be a leader of a
@@ -109,11 +107,10 @@ extension ClusterScene {
       $0.liveness.agreement.map { $0.term > term } ?? false
     }
     if isThere { return }
-    throw Problem(
-      promise: .elects,
-      happened: "\(old) could reach one server only, "
+    throw promises.elects.broken(
+      "\(old) could reach one server only, "
         + (isStar ? "\(between) could reach all" : "a majority could reach each other")
-        + ", and there was no leader of a later term.", facts: ends)
+        + ", and there was no leader of a later term.", ends)
   }
 }
 
@@ -124,9 +121,9 @@ extension ClusterScene {
   package func accept(_ command: Command, at leader: ServerID) async throws -> Accepted {
     let proposal = await cluster.propose(command, at: leader)
     guard case .accepted(let index, let term)? = proposal else {
-      throw Problem(
-        promise: .agrees, happened: "\(leader) leads, and did not take \(command.quoted).",
-        facts: ends)
+      throw promises.agrees.broken(
+        "\(leader) leads, and did not take \(command.quoted).",
+        ends)
     }
     return Accepted(command: command, leader: leader, index: index, term: term)
   }
@@ -160,11 +157,10 @@ extension ClusterScene {
     for entry in accepted {
       let missing = cluster.lacking(entry.index, of: entry.term, among: servers)
       guard !missing.isEmpty else { continue }
-      throw Problem(
-        promise: .agrees,
-        happened: "\(entry.leader) took \(entry.command.quoted) at index \(entry.index) in term "
+      throw promises.agrees.broken(
+        "\(entry.leader) took \(entry.command.quoted) at index \(entry.index) in term "
           + "\(entry.term), and \(Messages.describe(limit)) later \(missing.listed) had not "
-          + "applied it.", facts: ends)
+          + "applied it.", ends)
     }
   }
 
@@ -182,8 +178,7 @@ extension ClusterScene {
     let put = KeyValue.Operation.put(key: "x", value: value)
     let heard = await cluster.submit(put.command, at: leader, patience: .milliseconds(1_200))
     if heard == .heard(.applied(.done)) { return leader }
-    throw Problem(
-      promise: .agrees, happened: "\(leader) leads, and did not carry out “put x \(value)”.")
+    throw promises.agrees.broken("\(leader) leads, and did not carry out “put x \(value)”.")
   }
 }
 
@@ -212,7 +207,7 @@ extension Command {
 extension ClusterScene {
   /// Has every server run, and the network be whole and calm. Then all must agree.
   package func recover(
-    _ when: String = "after all servers ran again", breaking promise: Promise? = nil
+    _ when: String = "after all servers ran again", breaking rule: Rule? = nil
   ) async throws {
     for id in servers {
       cluster.apply(.restart(id))
@@ -220,19 +215,19 @@ extension ClusterScene {
     }
     cluster.apply(.heal)
     cluster.apply(.conditions(.calm))
-    try await agreeInTheEnd(when, on: servers, breaking: promise)
+    try await agreeInTheEnd(when, on: servers, breaking: rule)
   }
 
   /// After the faults, these servers must apply a command, even if leaders still change.
   package func agreeInTheEnd(
-    _ when: String, on servers: [ServerID], breaking promise: Promise? = nil
+    _ when: String, on servers: [ServerID], breaking rule: Rule? = nil
   ) async throws {
     let limit = electionBound + catchUp(entries: longestLog)
     let end = cluster.now + limit
     var tries = 0
     while cluster.now < end, !cluster.hasFindings {
       tries += 1
-      let leader = try await leader(when, breaking: promise ?? .elects)
+      let leader = try await leader(when, breaking: rule)
       guard
         case .accepted(let index, let term)? = await cluster.propose(
           Command("in the end \(tries)"), at: leader)
@@ -248,11 +243,9 @@ extension ClusterScene {
       }
       if cluster.lacking(index, of: term, among: servers).isEmpty { return }
     }
-    throw Problem(
-      promise: promise ?? .catchesUp,
-      happened:
-        "\(Messages.describe(limit)) \(when), no command had been applied by every server.",
-      facts: ends)
+    throw (rule ?? promises.catchesUp).broken(
+      "\(Messages.describe(limit)) \(when), no command had been applied by every server.",
+      ends)
   }
 
   /// Has clients ask while `body` goes on, and judges the answers that they got. When the clients
@@ -260,7 +253,7 @@ extension ClusterScene {
   ///
   /// - Returns: remarks about the clients.
   package func withClients(
-    _ load: ClientLoad = ClientLoad(), breaking promise: Promise = .linearizable,
+    _ load: ClientLoad = ClientLoad(), breaking rule: Rule? = nil,
     _ body: () async throws -> Void, then rest: () async throws -> Void = {}
   ) async throws -> [String] {
     let start = cluster.now
@@ -273,7 +266,7 @@ extension ClusterScene {
     let counts = clients.history.counts
     // Without any answer, there is nothing that could be wrong.
     guard counts.ok > 0 else {
-      throw Problem(promise: .agrees, happened: "No client ever got an answer.", facts: ends)
+      throw promises.agrees.broken("No client ever got an answer.", ends)
     }
     let pace = (Double(counts.ok) / seconds * 10).rounded() / 10
     let summary =
@@ -285,9 +278,9 @@ extension ClusterScene {
     case .undecided(let key):
       return [summary, "Whether that can be is undecided: \(key) has too many orders to try all."]
     case .violated(let violation):
-      throw Problem(
-        promise: promise, happened: violation.sentence, facts: violation.facts,
-        time: violation.time)
+      throw (rule ?? promises.linearizable).broken(
+        violation.sentence, violation.facts,
+        at: violation.time)
     }
   }
 }

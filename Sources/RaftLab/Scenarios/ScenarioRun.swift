@@ -1,24 +1,34 @@
 internal import Contracts
-package import Lab
+internal import Lab
 internal import Raft
 internal import Simulator
 internal import Synchronization
 
 /// A scenario with its servers and its seed: the same run every time, traced or not.
-package struct ScenarioRun<Scenario: ClusterScenario>: Sendable {
+struct ScenarioRun<Scenario: ClusterScenario>: Sendable {
   struct Result: Sendable {
     let outcome: ClusterOutcome
     /// What the story of the run says last.
     let remarks: [String]
     /// What the scenario has found.
-    let found: ClusterProblem<Scenario.Promise>?
+    let found: Finding?
+
+    /// Whether it is wrong even if messages are lost: lost messages may only excuse a lack of
+    /// progress.
+    var isUnsafe: Bool { !outcome.misuses.isEmpty || !outcome.broken.isEmpty }
+
+    /// What is wrong, if anything: misuse and broken invariants first, since they end a run.
+    var problem: Finding? {
+      outcome.misuses.first.map { Scenario.promises.manners.broken($0.sentence) }
+        ?? outcome.broken.first.map { Scenario.promises.rule(for: $0).broken($0.sentence) } ?? found
+    }
   }
 
   /// How many rows of the diagram a verdict shows: the last ones, which led to the breach.
   private static var rowsShown: Int { 10 }
 
   let scenario: Scenario
-  let members: [ClusterMember]
+  let members: [any RaftServer.Type]
   var seed: UInt64
   /// Which faults happen of those that chance brings; nil for all that it brings with this seed.
   var kept: KeptFaults?
@@ -27,8 +37,9 @@ package struct ScenarioRun<Scenario: ClusterScenario>: Sendable {
   /// The faults that a person adds by hand.
   var byHand: HandMadeFaults?
 
-  package init(
-    _ scenario: Scenario, members: [ClusterMember], seed: UInt64, keeping kept: KeptFaults? = nil,
+  init(
+    _ scenario: Scenario, members: [any RaftServer.Type], seed: UInt64,
+    keeping kept: KeptFaults? = nil,
     losing lost: LostMessages? = nil, byHand: HandMadeFaults? = nil
   ) {
     self.scenario = scenario
@@ -65,20 +76,20 @@ package struct ScenarioRun<Scenario: ClusterScenario>: Sendable {
   }
 
   func play(tracing: Bool) throws -> Result {
-    let setting = scenario.setting(servers: members.count, seed: seed)
-    var options = setting.options
+    var options = ClusterOptions()
+    scenario.adjust(&options, servers: members.count, seed: seed)
     if tracing { options.isTraced = true }
     options.lostMessages = lost.numbers
     let limits = Limits(steps: 5_000_000, trapsWhenEndless: true, watchdog: 1)
     let run = ClusterRun(
       members, seed: seed, plan: byHand?.plan ?? .none, duration: .zero, options: options,
-      limits: limits, disks: setting.disks)
-    let end = Mutex((remarks: [String](), found: ClusterProblem<Scenario.Promise>?.none))
-    let outcome = try run.outcome { [scenario, seed, plan, byHand] cluster in
+      limits: limits)
+    let end = Mutex((remarks: [String](), found: Finding?.none))
+    let outcome = try run.outcome { [scenario, plan, byHand] cluster in
       do {
-        let remarks = try await scenario.play(in: ClusterScene(cluster: cluster, seed: seed), plan)
+        let remarks = try await scenario.play(in: ClusterScene(cluster, Scenario.promises), plan)
         end.withLock { $0.remarks = remarks }
-      } catch let problem as ClusterProblem<Scenario.Promise> {
+      } catch let problem as Finding {
         // With faults made by hand, the run need not keep the promises of its scenario.
         if byHand == nil { end.withLock { $0.found = problem } }
       }
@@ -99,7 +110,7 @@ package struct ScenarioRun<Scenario: ClusterScenario>: Sendable {
     if let leak = result.outcome.leaks.first { throw leak }
     guard let problem = result.problem else { return result.outcome }
     throw ShrinkableFinding(finding: try finding(problem, among: seat)) {
-      var shrinking = Shrinking(of: self, breaking: problem.promise)
+      var shrinking = Shrinking(of: self, breaking: problem.rule)
       let smaller = shrinking.smallest()
       guard let problem = try smaller.play(tracing: false).problem else { return nil }
       return try smaller.finding(problem, among: seat)
@@ -108,10 +119,10 @@ package struct ScenarioRun<Scenario: ClusterScenario>: Sendable {
 
   /// What is wrong in this run, with its story.
   private func finding(
-    _ problem: ClusterProblem<Scenario.Promise>, among seat: ServerID?
+    _ problem: Finding, among seat: ServerID?
   ) throws -> Finding {
-    var finding = Finding(
-      problem.promise.rule, problem.happened, facts: [Fact("cluster", cast)] + problem.facts)
+    var finding = problem
+    finding.facts.insert(Fact("cluster", cast), at: 0)
     // The same run once more, this time with a trace: it is the same to the last event.
     let trace = trace(of: try play(tracing: true), seat: seat)
     finding.diagram = Diagram(problem.isAboutClients ? trace.ofClients : trace)
@@ -126,36 +137,35 @@ package struct ScenarioRun<Scenario: ClusterScenario>: Sendable {
   }
 }
 
-extension ScenarioRun.Result {
-  /// Whether it is wrong even if messages are lost: lost messages may only excuse a lack of
-  /// progress.
-  var isUnsafe: Bool { !outcome.misuses.isEmpty || !outcome.broken.isEmpty }
-
-  /// What is wrong, if anything: misuse and broken invariants first, since they end a run.
-  var problem: ClusterProblem<Scenario.Promise>? {
-    if let misuse = outcome.misuses.first {
-      return ClusterProblem(promise: .manners, happened: misuse.sentence)
-    }
-    if let broken = outcome.broken.first {
-      return ClusterProblem(promise: .broken(by: broken), happened: broken.sentence)
-    }
-    return found
-  }
-}
-
 // MARK: - As a story
 
 extension ScenarioRun {
-  /// Plays the scenario to show it.
-  package func told() throws -> ToldRun {
-    let result = try play(tracing: true)
-    return ToldRun(
-      title: "\(cast), seed \(seed)", trace: trace(of: result), outcome: result.outcome,
-      remarks: result.remarks, problem: result.found?.happened)
+  /// One line per thing worth telling, or a diagram. The last lines say how the run ended.
+  func story(of result: Result, asDiagram: Bool = false, width: Int) -> [String] {
+    let outcome = result.outcome
+    var lines = ["\(cast), seed \(seed)", ""]
+    lines +=
+      asDiagram
+      ? Diagram(trace(of: result)).lines(width: width) + ["", Diagram.legend, ""]
+      : ClusterStory.lines(outcome.events, width: width) + [""]
+    if !outcome.logs.rows.allSatisfy(\.log.isEmpty) {
+      lines += outcome.logs.lines(width: width) + [""]
+    }
+    let end =
+      if result.isUnsafe {
+        "That must not happen, and the run ends here."
+      } else if let found = result.found {
+        found.happened
+      } else if let agreement = outcome.liveness.agreement {
+        "In the end \(agreement.leader) leads term \(agreement.term)."
+      } else {
+        "In the end no server leads."
+      }
+    return lines + result.remarks + [end]
   }
 
   /// A run that was played tracing; what is wrong with it stands at its end.
-  private func trace(of result: Result, seat: ServerID? = nil) -> Trace {
+  func trace(of result: Result, seat: ServerID? = nil) -> Trace {
     var trace = Trace(
       header: Trace.Header(
         chapter: Scenario.chapter, servers: members.count, seed: seed,
@@ -165,7 +175,7 @@ extension ScenarioRun {
       // What came after the mistake does not explain it.
       if let time = problem.time { trace.events.removeAll { $0.time > time.nanoseconds } }
       trace.fail(
-        problem.promise.rule.id, problem.happened, at: problem.time ?? result.outcome.time)
+        problem.rule.id, problem.happened, at: problem.time ?? result.outcome.time)
     }
     return trace
   }

@@ -1,28 +1,22 @@
 internal import Lab
 internal import Raft
 
-/// The search for a smaller run that breaks the same promise, with fewer faults and messages.
+/// The search for a smaller run that breaks the same rule, with fewer faults and messages.
 ///
 /// Checks begin with the fewest servers, so the number of servers is not reduced here. The search
 /// is bounded by work and not by time, so that the same code gets the same verdict.
 struct Shrinking<Scenario: ClusterScenario> {
   typealias Run = ScenarioRun<Scenario>
 
-  /// What a person has to read. A fault takes more thought than a message, and a lost message
-  /// counts as a fault.
-  private struct Size: Comparable {
-    let faults: Int
+  /// A run that breaks the rule, with the faults that happened before it did.
+  private struct Breach {
+    let run: Run
     let messages: Int
 
-    private var toRead: Int { 5 * faults + messages }
-
-    static func < (left: Size, right: Size) -> Bool { left.toRead < right.toRead }
-  }
-
-  /// A run that breaks the promise, with the faults that happened before it did.
-  private struct Breach {
-    var run: Run
-    var size: Size
+    /// A lost message counts as a fault.
+    var faults: Int { (run.kept?.numbers.count ?? 0) + run.lost.numbers.count }
+    /// What a person has to read. A fault takes more thought than a message.
+    var size: Int { 5 * faults + messages }
   }
 
   /// The seeds that are looked at, and those that are tried each time a piece of the plan is left
@@ -34,11 +28,11 @@ struct Shrinking<Scenario: ClusterScenario> {
   /// How many of the simulation's jobs may still be run: a second or two in all.
   private var workLeft = 1_000_000
 
-  private let promise: Scenario.Promise
+  private let rule: Rule
   private let first: Run
 
-  init(of run: Run, breaking promise: Scenario.Promise) {
-    self.promise = promise
+  init(of run: Run, breaking rule: Rule) {
+    self.rule = rule
     first = run
   }
 
@@ -58,10 +52,10 @@ struct Shrinking<Scenario: ClusterScenario> {
     return other.size < one.size ? other : one
   }
 
-  /// Leaves out ever smaller pieces of the plan, as long as the promise still breaks.
+  /// Leaves out ever smaller pieces of the plan, as long as the rule still breaks.
   private mutating func withoutNeedless(_ breach: Breach) -> Breach {
     var best = breach
-    var piece = best.size.faults
+    var piece = best.faults
     while piece > 0 {
       var start = 0
       while let kept = best.run.kept, start < kept.numbers.count {
@@ -79,7 +73,7 @@ struct Shrinking<Scenario: ClusterScenario> {
   }
 
   /// A smaller breach in this run, or in one that differs from it by chance alone.
-  private mutating func shaken(_ run: Run, than size: Size) -> Breach? {
+  private mutating func shaken(_ run: Run, than size: Int) -> Breach? {
     for seed in [run.seed] + Self.shakes {
       var run = run
       run.seed = seed
@@ -117,7 +111,7 @@ struct Shrinking<Scenario: ClusterScenario> {
     return Set(result.outcome.events.filter { $0.kind == .delivered }.compactMap(\.number)).sorted()
   }
 
-  /// The breach in a run, if it breaks the promise, without the faults that come after it.
+  /// The breach in a run, if it breaks the rule, without the faults that come after it.
   private mutating func breach(in run: Run) -> Breach? {
     guard workLeft > 0 else { return nil }
     guard let result = try? run.play(tracing: false) else {
@@ -126,7 +120,7 @@ struct Shrinking<Scenario: ClusterScenario> {
       return nil
     }
     workLeft -= result.outcome.steps
-    guard result.outcome.leaks.isEmpty, result.problem?.promise == promise,
+    guard result.outcome.leaks.isEmpty, result.problem?.rule == rule,
       run.lost.numbers.isEmpty || result.isUnsafe
     else { return nil }
     var run = run
@@ -135,9 +129,6 @@ struct Shrinking<Scenario: ClusterScenario> {
       run.kept = KeptFaults(
         run.kept, of: plan, seed: run.seed, until: result.outcome.time)
     }
-    let size = Size(
-      faults: (run.kept?.numbers.count ?? 0) + run.lost.numbers.count,
-      messages: result.outcome.liveness.messages)
-    return Breach(run: run, size: size)
+    return Breach(run: run, messages: result.outcome.liveness.messages)
   }
 }

@@ -1,10 +1,9 @@
-package import Contracts
+internal import Contracts
 package import Lab
 internal import Simulator
 
 /// A search from one start, to judge or to show.
-struct SearchRun<Promise: ClusterPromise, Server: RaftServer>: Sendable {
-  let chapter: Int
+struct SearchRun<Scenario: ClusterScenario, Server: RaftServer>: Sendable {
   let start: SearchStart
   let rules: SearchRules<Server>
 
@@ -24,11 +23,11 @@ struct SearchRun<Promise: ClusterPromise, Server: RaftServer>: Sendable {
 
   /// The finding for a breach, with the shortest way to it.
   func finding(_ breach: ClusterSearch<Server>.Breach) -> Finding {
-    let promise = Promise.broken(by: breach.broken)
+    let rule = Scenario.promises.rule(for: breach.broken)
     var trace = trace(of: breach)
-    trace.fail(promise.rule.id, breach.broken.sentence, at: breach.broken.time)
+    trace.fail(rule.id, breach.broken.sentence, at: breach.broken.time)
     var finding = Finding(
-      promise.rule, breach.broken.sentence,
+      rule, breach.broken.sentence,
       facts: [Fact("found by", "search, \(start.name): in \(breach.steps) steps, and not in fewer")]
     )
     finding.diagram = Diagram(trace).end(10)
@@ -37,7 +36,7 @@ struct SearchRun<Promise: ClusterPromise, Server: RaftServer>: Sendable {
     return finding
   }
 
-  private var command: String { "swift run workbook search \(chapter)" }
+  private var command: String { "swift run workbook search \(Scenario.chapter)" }
 
   /// Every step of the way, as a diagram.
   func diagram(of breach: ClusterSearch<Server>.Breach, width: Int) -> [String] {
@@ -47,26 +46,22 @@ struct SearchRun<Promise: ClusterPromise, Server: RaftServer>: Sendable {
   private func trace(of breach: ClusterSearch<Server>.Breach) -> Trace {
     Trace(
       header: Trace.Header(
-        chapter: chapter, servers: start.servers, seed: nil, scenario: start.name,
+        chapter: Scenario.chapter, servers: start.servers, seed: nil, scenario: start.name,
         command: command), events: breach.events)
   }
 }
 
-extension Check {
+extension ClusterGrader {
   /// A slice of a search: the same every time, so bounded by situations and not by time.
-  package static func searched<Promise: ClusterPromise, Server: RaftServer>(
-    _: Promise.Type, on _: Server.Type, _ starts: [SearchStart], chapter: Int,
-    rules: SearchRules<Server>, situations: Int
+  package static func searched(
+    _ starts: [SearchStart], rules: SearchRules<Server>, situations: Int
   ) -> Check {
-    let rule = Promise.safe.rule
-    return Check(
-      rule.id, rule.sentence, section: rule.section, calling: "The cluster (searched)"
-    ) { _ in
+    Check(Scenario.promises.safe, calling: "The cluster (searched)") {
       for start in starts {
-        let run = SearchRun<Promise, Server>(chapter: chapter, start: start, rules: rules)
-        let result = try run.result(situations: situations)
-        if let breach = result.breach { throw run.finding(breach) }
+        let run = SearchRun<Scenario, Server>(start: start, rules: rules)
+        if let breach = try run.result(situations: situations).breach { throw run.finding(breach) }
       }
+      return nil
     }
   }
 }

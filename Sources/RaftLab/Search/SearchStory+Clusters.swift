@@ -6,13 +6,11 @@ extension SearchStory {
   private static var mostSituations: Int { 400_000 }
 
   /// Searches clusters of a `State` from all these starts; false where something is wrong.
-  package func search<Promise: ClusterPromise, State: RaftServer>(
-    _: Promise.Type, on _: State.Type, _ starts: [SearchStart], chapter: Int,
+  package func search<Scenario: ClusterScenario, State: RaftServer>(
+    _: Scenario.Type, on _: State.Type, _ starts: [SearchStart],
     rules: SearchRules<State>, tell: (String) -> Void
   ) throws -> Bool {
-    let runs = starts.map {
-      SearchRun<Promise, State>(chapter: chapter, start: $0, rules: rules)
-    }
+    let runs = starts.map { SearchRun<Scenario, State>(start: $0, rules: rules) }
     let begun = clock()
     var total = 0
     for (index, run) in runs.enumerated() {

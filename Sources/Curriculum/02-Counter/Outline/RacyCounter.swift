@@ -47,7 +47,7 @@ public enum RacyCounter {
   private static func search(tasks: Int) throws -> Run {
     var last: Run?
     var tried = 0
-    _ = try Exploration.run(most: 10_000) {
+    _ = try Simulation.explore(most: 10_000) {
       await body($0, tasks)
     } judge: { simulation, result in
       let value = try result.get()

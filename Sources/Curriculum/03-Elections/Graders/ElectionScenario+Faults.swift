@@ -4,17 +4,16 @@ internal import Raft
 internal import RaftLab
 
 extension ElectionScenario: ClusterScenario {
-  typealias Promise = ElectionsPromise
-
   static let chapter = 3
+  static let promises = Promises(
+    elects: .elects, agrees: .elects, catchesUp: .returns, linearizable: .safe, safe: .safe,
+    majority: .waits, manners: .manners)
 
-  func setting(servers count: Int, seed: UInt64) -> ClusterSetting {
-    var setting = ClusterSetting()
+  func adjust(_ options: inout ClusterOptions, servers count: Int, seed: UInt64) {
     if self == .splitVotes {
-      setting.options.electionTimeout = 150...200
-      setting.options.conditions.delay = 10...20
+      options.electionTimeout = 150...200
+      options.conditions.delay = 10...20
     }
-    return setting
   }
 
   func plan(servers count: Int, seed: UInt64) -> FaultPlan {
@@ -23,7 +22,7 @@ extension ElectionScenario: ClusterScenario {
     return FaultPlan.seeded(seed, servers: count, until: .seconds(4), leavingDown: down)
   }
 
-  func play(in scene: ClusterScene<Promise>, _ plan: FaultPlan) async throws -> [String] {
+  func play(in scene: ClusterScene, _ plan: FaultPlan) async throws -> [String] {
     if self == .random {
       try await scene.random(plan)
       return []
@@ -47,7 +46,7 @@ extension ElectionScenario: ClusterScenario {
   }
 }
 
-extension ClusterScene<ElectionsPromise> {
+extension ClusterScene {
   fileprivate func crashMinority() {
     for index in 0..<(servers.count - 1) / 2 {
       cluster.apply(.crash(servers[(Int(seed % 60) + index) % servers.count]))
@@ -103,9 +102,8 @@ extension ClusterScene<ElectionsPromise> {
     await cluster.run(for: .seconds(10))
     let changes = cluster.liveness.termChanges(since: start)
     guard changes > 0 else { return }
-    throw Problem(
-      promise: .stays,
-      happened: "The servers had a leader, nothing stood in its way, and within 10 s \(changes) "
+    throw Rule.stays.broken(
+      "The servers had a leader, nothing stood in its way, and within 10 s \(changes) "
         + "new \(changes == 1 ? "term" : "terms") began.")
   }
 }

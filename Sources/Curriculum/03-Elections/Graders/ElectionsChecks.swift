@@ -6,7 +6,9 @@ internal import RaftLab
 internal import Simulator
 
 /// The checks of chapter 3, on any `State` that keeps its contract.
-enum ElectionsChecks<State: ElectionsChapter> {
+enum ElectionsChecks<State: ElectionsChapter>: ClusterGrader {
+  typealias Server = State
+  typealias Scenario = ElectionScenario
   private typealias Rules = RuleChecks<ElectionRules<State>>
 
   /// The checks of one step, in the order in which they are made.
@@ -21,7 +23,7 @@ enum ElectionsChecks<State: ElectionsChapter> {
     case "3.5": Rules.rules(of: 5, calling: "receive(reply, from: peer, to: request)") + [anySize]
     case "3.6": askingForVotes
     case "3.7": sendingHeartbeats
-    case "3.8": cluster + .runs(runs, of: State.self, [(ElectionScenario.random, servers: 1...5)])
+    case "3.8": cluster + more(runs, of: [(.random, servers: 1...5)])
     default: []
     }
   }

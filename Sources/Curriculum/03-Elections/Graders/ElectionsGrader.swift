@@ -8,21 +8,26 @@ extension ElectionsChapter {
   package static var grader: any ChapterGrader.Type { ElectionsChecks<Self>.self }
 }
 
-extension ElectionsChecks: ChapterGrader {
-  static func simulate(_ options: RunOptions) throws -> ShownRun? {
-    try ElectionScenario.shown(on: State.self, options)
-  }
-
+extension ElectionsChecks {
+  /// Runs so many clusters for so many virtual seconds each, with every invariant checked.
+  ///
+  /// - Throws: where a run finds a mistake, since it ends early then, and did less work.
   static func pace(_ options: RunOptions) throws -> ShownRun? {
-    try ElectionsPace<State>.run(
-      options.number("runs", or: 1), servers: options.number("servers", or: 5),
-      seconds: options.number("seconds", or: 10), tracing: options["trace"] == "all")
+    var hosts = ClusterOptions()
+    hosts.isTraced = options["trace"] == "all"
+    for seed in 1...max(options.number("runs", or: 1 as UInt64), 1) {
+      let run = ClusterRun(
+        Array(repeating: State.self, count: options.number("servers", or: 5)), seed: seed,
+        duration: .seconds(options.number("seconds", or: 10)), options: hosts,
+        limits: Limits(steps: .max))
+      if let broken = try run.outcome().broken.first { throw Rule.safe.broken(broken.sentence) }
+    }
     return .lines([])
   }
 
   static func search(by story: SearchStory, tell: (String) -> Void) throws -> Bool? {
     try story.search(
-      ElectionsPromise.self, on: State.self, SearchStart.elections, chapter: 3, rules: .elections,
+      Scenario.self, on: State.self, SearchStart.elections, rules: .elections,
       tell: tell)
   }
 }

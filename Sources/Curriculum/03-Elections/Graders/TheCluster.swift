@@ -2,7 +2,6 @@ internal import Contracts
 internal import Curriculum
 internal import Lab
 internal import RaftLab
-internal import Simulator
 
 /// 3.8: the rules and the conversations together, in clusters of one to five servers.
 extension ElectionsChecks {
@@ -15,82 +14,32 @@ extension ElectionsChecks {
     check(.elects, [.partlyCut], servers: 4...5, seeds: 4)
     check(.waits, [.noMajority], servers: 2...5, seeds: 3)
     check(.returns, [.followerReturns, .allApart], servers: 3...5, seeds: 3)
-    Check.searched(
-      ElectionsPromise.self, on: State.self, SearchStart.elections, chapter: 3,
-      rules: .elections, situations: 2_000)
+    searched(SearchStart.elections, rules: .elections, situations: 2_000)
     check(.safe, [.random], servers: 2...5, seeds: 25)
-    Check.mixed(
-      State.self, among: ModelNode.self,
-      [(ElectionScenario.leaderLost, servers: 3...5), (.random, servers: 2...5)])
-  }
-
-  private static func check(
-    _ promise: ElectionsPromise, _ scenarios: [ElectionScenario], servers: ClosedRange<Int>,
-    seeds: UInt64
-  ) -> Check {
-    .cluster(of: State.self, promise, scenarios, servers: servers, seeds: seeds)
+    mixed([(.leaderLost, servers: 3...5), (.random, servers: 2...5)])
   }
 }
 
 /// The promises of a cluster.
-enum ElectionsPromise: String, ClusterPromise {
-  case elects, stays, reelects, waits, returns, safe, manners
-
-  /// There are no commands yet.
-  static var agrees: Self { .elects }
-  static var catchesUp: Self { .returns }
-  static var linearizable: Self { .safe }
-
-  /// Election Safety names two leaders of a term, or the one that was short of votes.
-  static func broken(by breach: InvariantBroken) -> ElectionsPromise {
-    breach.number == 1 && breach.servers.count == 1 ? .waits : .safe
-  }
-
-  var rule: Rule { Rule("3.8.\(rawValue)", sentence, section: section) }
-
-  private var sentence: String {
-    switch self {
-    case .elects: "A majority that can reach each other elects a leader before long."
-    case .stays: "A leader that every server hears from stays the leader."
-    case .reelects: "When the leader is gone, the others elect one of a later term."
-    case .waits: "No server is elected without the votes of a majority."
-    case .returns: "When all can reach each other again, they agree on one leader of one term."
-    case .safe:
-      "Whatever is lost, late, repeated or crashes: a term has one leader, and promises are kept."
-    case .manners: "A server sends to its peers alone, and not too much."
-    }
-  }
-
-  private var section: String {
-    switch self {
-    case .safe: "Figure 3, §5.2"
-    case .manners: "chapter 3, The cluster"
-    default: "§5.2"
-    }
-  }
-}
-
-/// Work of a known size for clusters, so that their pace can be measured.
-enum ElectionsPace<State: ElectionsChapter> {
-  /// Runs `runs` clusters of so many servers for `seconds` virtual seconds each, with every
-  /// invariant checked and no story.
-  ///
-  /// - Parameter tracing: keeps every event, so that the cost of that can be measured.
-  /// - Throws: where a run finds a mistake, since it ends early then, and did less work.
-  static func run(
-    _ runs: Int, servers: Int = 5, seconds: Int, tracing: Bool = false
-  ) throws {
-    var options = ClusterOptions()
-    options.isTraced = tracing
-    let members = Array(repeating: ClusterMember.server(State.self), count: servers)
-    for seed in 1...UInt64(max(runs, 1)) {
-      let run = ClusterRun(
-        members, seed: seed, duration: .seconds(seconds), options: options,
-        limits: Limits(steps: .max))
-      let outcome = try run.outcome()
-      if let broken = outcome.broken.first {
-        throw Finding(ElectionsPromise.safe.rule, broken.sentence)
-      }
-    }
-  }
+extension Rule {
+  static let elects = Rule(
+    "3.8.elects", "A majority that can reach each other elects a leader before long.",
+    section: "§5.2")
+  static let stays = Rule(
+    "3.8.stays", "A leader that every server hears from stays the leader.", section: "§5.2")
+  static let reelects = Rule(
+    "3.8.reelects", "When the leader is gone, the others elect one of a later term.",
+    section: "§5.2")
+  static let waits = Rule(
+    "3.8.waits", "No server is elected without the votes of a majority.", section: "§5.2")
+  static let returns = Rule(
+    "3.8.returns", "When all can reach each other again, they agree on one leader of one term.",
+    section: "§5.2")
+  static let safe = Rule(
+    "3.8.safe",
+    "Whatever is lost, late, repeated or crashes: a term has one leader, and promises are kept.",
+    section: "Figure 3, §5.2")
+  static let manners = Rule(
+    "3.8.manners", "A server sends to its peers alone, and not too much.",
+    section: "chapter 3, The cluster")
 }

@@ -113,7 +113,7 @@ extension ReplicationChecks {
             + "for 10 s.",
           [
             Fact("S1 has", log.toldInFull), Fact("S2 has", followers.log(of: 2).toldInFull),
-            Fact("S1 sent last", scene.sent(2).last?.request.toldInFull ?? "nothing"),
+            Fact("S1 sent last", scene.sent(2).last?.message.toldInFull ?? "nothing"),
           ], reference: "what S1 has")
       }
       // Once more entries than go into a message, and then many times a few.

@@ -58,7 +58,7 @@ extension ReplicationChecks {
           let held = scene.acknowledged(by: quick)
           await scene.propose("y")
           await scene.run(until: .milliseconds(130))
-          let sent = scene.sent(quick, since: .milliseconds(20)).map(\.request)
+          let sent = scene.sent(quick, since: .milliseconds(20)).map(\.message)
           if sent.contains(where: { $0.prevLogIndex >= held && !$0.entries.isEmpty }) { return }
           let log = await scene.log
           // The finding names a server that sends its whole log every time as just that.

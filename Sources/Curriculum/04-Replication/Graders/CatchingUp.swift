@@ -67,7 +67,7 @@ extension ReplicationChecks {
             [
               Fact("S1 has", log.toldInFull),
               Fact("S2 has", followers.log(of: 2).toldInFull),
-              Fact("S1 sent", scene.sent(2).shortened { "after \($0.request.prevLogIndex)" }),
+              Fact("S1 sent", scene.sent(2).shortened { "after \($0.message.prevLogIndex)" }),
             ], reference: "after an earlier entry each time, and then the rest")
         }
       }
@@ -170,7 +170,7 @@ extension ReplicationChecks {
             if let command { await scene.propose(command) }
             await scene.run(until: start + .milliseconds(500))
             for peer in peers {
-              let sent = scene.sent(peer, since: start).map(\.request)
+              let sent = scene.sent(peer, since: start).map(\.message)
               // It may be sent again for as long as the acknowledgement is not there.
               let most = command == nil ? 0 : 3 + delay / 20
               try runs.expect(
@@ -195,11 +195,11 @@ extension ReplicationChecks {
   ) async throws {
     let report = await scene.server.report
     let log = scene.whole(report.log)
-    for (peer, sent) in scene.sentEntries
-    where sent.request.term != 1 || !sent.isSlice(of: log) {
+    for sent in scene.sentEntries
+    where sent.message.term != 1 || !sent.isSlice(of: log) {
       throw runs.broken(
         "S1 led in term 1, and sent something else than its log.",
-        [Fact("S1 sent", "\(peer) \(sent.request.toldInFull)")],
+        [Fact("S1 sent", "\(sent.peer) \(sent.message.toldInFull)")],
         reference: "a piece of its log, in term 1")
     }
     if isDeposed {
@@ -214,7 +214,7 @@ extension ReplicationChecks {
     await scene.wait(until: start + .microseconds(500))
     for peer in scene.peers {
       let known = scene.acknowledged(by: peer)
-      let sent = scene.sent(peer, since: start).map(\.request)
+      let sent = scene.sent(peer, since: start).map(\.message)
       if sent.contains(where: {
         $0.prevLogIndex == known && (known == log.lastIndex || !$0.entries.isEmpty)
       }) {
@@ -233,8 +233,8 @@ extension Scene {
   /// and no yes. Until the first answer is there, the same question may be asked again.
   func askedAgain(_ peer: ServerID) -> LogIndex? {
     var refused: [LogIndex: Duration] = [:]
-    for sent in sent(peer).prefix(while: { !$0.isAcknowledged }) {
-      let index = sent.request.prevLogIndex
+    for sent in sent(peer).prefix(while: { $0.acknowledged == nil }) {
+      let index = sent.message.prevLogIndex
       if let answered = refused[index], answered < sent.time { return index }
       guard let answered = sent.answered else { continue }
       refused[index] = min(refused[index] ?? answered, answered)

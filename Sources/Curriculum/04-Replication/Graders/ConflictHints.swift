@@ -111,7 +111,7 @@ extension ReplicationChecks {
       let log = await scene.log
       let held = followers.log(of: 2)
       // A server that sends one entry at a time has more to send, but it has found the place.
-      if let last = scene.sent(2).last?.request,
+      if let last = scene.sent(2).last?.message,
         held.term(at: last.prevLogIndex) == last.prevLogTerm
       {
         return
@@ -120,7 +120,7 @@ extension ReplicationChecks {
         "S2's log parts from S1's. Their terms are \(most - 1), of \(count) entries or more each.",
         [
           Fact("S1 has", log.toldInFull), Fact("S2 has", held.toldInFull),
-          Fact("S1 sent", scene.sent(2).shortened { "after \($0.request.prevLogIndex)" }),
+          Fact("S1 sent", scene.sent(2).shortened { "after \($0.message.prevLogIndex)" }),
         ], reference: "a place where they agree, after \(most + 1) messages")
     }
   }

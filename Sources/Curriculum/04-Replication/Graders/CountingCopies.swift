@@ -122,6 +122,15 @@ extension Scene where State: ReplicationChapter {
       var messages = 0
       while server.report.matchIndex[peer] ?? 0 < index, messages < index.number {
         messages += 1
+        let report = server.report
+        if let snapshot = report.persistent.snapshot,
+          report.nextIndex[peer] ?? 1 <= report.log.baseIndex
+        {
+          let request = InstallSnapshot(term: report.currentTerm, leaderID: id, snapshot: snapshot)
+          let reply = InstallSnapshot.Reply(term: request.term)
+          server.deliver(AnyMessage(reply), from: peer, to: AnyMessage(request))
+          continue
+        }
         let request = server.entries(for: peer)
         let reply = AppendEntries.Reply(term: request.term, success: true)
         server.receive(reply, from: peer, to: request)

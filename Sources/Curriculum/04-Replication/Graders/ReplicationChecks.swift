@@ -1,10 +1,14 @@
 internal import Contracts
+internal import Curriculum
 internal import Lab
 internal import Raft
 internal import RaftLab
 
 /// The checks of chapter 4, on any `State` that keeps its contract.
-enum ReplicationChecks<State: ReplicationChapter> {
+enum ReplicationChecks<State: ReplicationChapter>: ClusterGrader {
+  typealias Server = State
+  typealias Scenario = ReplicationScenario
+
   typealias Rules = RuleChecks<ReplicationRules<State>>
 
   /// The checks of one step, in the order in which they are made.
@@ -30,7 +34,14 @@ enum ReplicationChecks<State: ReplicationChapter> {
     case "4.7": Rules.rules(of: 7, calling: "applyCommitted()") + commitStream
     case "4.8": keyValueStore
     case "4.9": tellingClients
-    case "4.10": cluster + moreRuns(runs)
+    case "4.10":
+      cluster
+        + more(
+          runs,
+          of: [
+            (.random, servers: 1...5), (.unreliable, servers: 3...5),
+            (.figure8Unreliable, servers: 5...5),
+          ])
     case "4.11": fewerRoundTrips
     default: []
     }

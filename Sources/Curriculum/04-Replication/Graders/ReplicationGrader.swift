@@ -9,21 +9,17 @@ extension ReplicationChapter {
   package static var grader: any ChapterGrader.Type { ReplicationChecks<Self>.self }
 }
 
-extension ReplicationChecks: ChapterGrader {
-  static func simulate(_ options: RunOptions) throws -> ShownRun? {
-    try ReplicationScenario.shown(on: State.self, options)
-  }
-
+extension ReplicationChecks {
   /// So many commands, the picture of so many events, or else so many runs with clients and
   /// faults; says how much memory it took, in bytes.
   static func pace(_ options: RunOptions) throws -> ShownRun? {
     let servers = options.number("servers", or: 5)
     if let commands = options["commands"].flatMap(Int.init) {
-      try ReplicationPace<State>.replicate(commands, servers: servers)
+      try replicate(commands, servers: servers)
     } else if let events = options["events"].flatMap(Int.init) {
-      return .trace(try ReplicationPace<State>.trace(events: events))
+      return .trace(try trace(events: events))
     } else {
-      try ReplicationPace<State>.run(
+      try churn(
         options.number("runs", or: 1), servers: servers,
         seconds: options.number("seconds", or: 10))
     }
@@ -32,7 +28,7 @@ extension ReplicationChecks: ChapterGrader {
 
   static func search(by story: SearchStory, tell: (String) -> Void) throws -> Bool? {
     try story.search(
-      ReplicationPromise.self, on: State.self, SearchStart.replication, chapter: 4,
+      Scenario.self, on: State.self, SearchStart.replication,
       rules: .replication, tell: tell)
   }
 }

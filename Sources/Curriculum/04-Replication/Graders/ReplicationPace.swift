@@ -6,10 +6,10 @@ internal import Simulator
 internal import Synchronization
 
 /// Work of a known size for clusters that replicate, so that their pace can be measured.
-enum ReplicationPace<State: ReplicationChapter> {
+extension ReplicationChecks {
   /// Runs `runs` clusters of so many servers for `seconds` virtual seconds each, with clients,
   /// faults and every invariant.
-  static func run(_ runs: Int, servers: Int = 5, seconds: Int) throws {
+  static func churn(_ runs: Int, servers: Int, seconds: Int) throws {
     for seed in 1...UInt64(max(runs, 1)) {
       let end = Duration.seconds(seconds)
       let run = ClusterRun(
@@ -26,7 +26,7 @@ enum ReplicationPace<State: ReplicationChapter> {
 
   /// Hands `commands` commands to the leader of so many servers, fifty a virtual millisecond, and
   /// runs until all of them have been read from every server.
-  static func replicate(_ commands: Int, servers: Int = 5) throws {
+  static func replicate(_ commands: Int, servers: Int) throws {
     let isDone = Mutex(false)
     let run = ClusterRun(
       members(servers), seed: 1, duration: .zero, limits: Limits(steps: .max))
@@ -73,8 +73,8 @@ enum ReplicationPace<State: ReplicationChapter> {
     return trace
   }
 
-  private static func members(_ servers: Int) -> [ClusterMember] {
-    Array(repeating: ClusterMember.server(State.self), count: servers)
+  private static func members(_ servers: Int) -> [any RaftServer.Type] {
+    Array(repeating: State.self, count: servers)
   }
 
   private static func judge(_ outcome: ClusterOutcome) throws {

@@ -1,23 +1,23 @@
 internal import Contracts
 internal import Curriculum
+internal import Lab
 internal import Raft
 internal import RaftLab
 
 extension ReplicationScenario: ClusterScenario {
-  typealias Promise = ReplicationPromise
-
   static let chapter = 4
+  static let promises = Promises(
+    elects: .elects, agrees: .agrees, catchesUp: .catchesUp, linearizable: .linearizable,
+    safe: .safe, manners: .manners)
 
-  func setting(servers count: Int, seed: UInt64) -> ClusterSetting {
-    var setting = ClusterSetting()
+  func adjust(_ options: inout ClusterOptions, servers count: Int, seed: UInt64) {
     switch self {
-    case .rpcBytes: setting.options.isTraced = true
-    case .unreliable, .figure8Unreliable: setting.options.conditions = .rough
-    case .figure7: setting.disks = PaperLogs.figure7(seed: seed)
-    case .figure8: setting.disks = PaperLogs.figure8
+    case .rpcBytes: options.isTraced = true
+    case .unreliable, .figure8Unreliable: options.conditions = .rough
+    case .figure7: options.disks = PaperLogs.figure7(seed: seed)
+    case .figure8: options.disks = PaperLogs.figure8
     default: break
     }
-    return setting
   }
 
   func plan(servers count: Int, seed: UInt64) -> FaultPlan {
@@ -27,7 +27,7 @@ extension ReplicationScenario: ClusterScenario {
       seed, servers: count, until: .seconds(2), kinds: [.all, .consumers], leavingDown: down)
   }
 
-  func play(in scene: ReplicationScene, _ plan: FaultPlan) async throws -> [String] {
+  func play(in scene: ClusterScene, _ plan: FaultPlan) async throws -> [String] {
     switch self {
     case .none: return try await scene.calm()
     case .unreliable: return try await scene.unreliable()

@@ -116,14 +116,14 @@ extension ReplicationChecks {
   ) async throws {
     for peer in scene.peers {
       let sent = scene.sent(peer, since: start)
-      if sent.contains(where: { $0.request.lastIndex >= index }) { continue }
+      if sent.contains(where: { $0.message.lastIndex >= index }) { continue }
       throw runs.broken(
         "A command came when \(when), and \(peer) was not sent it before the next heartbeat.",
         [
           Fact("S1 has", await scene.log.toldInFull),
           Fact(
             "\(peer) was sent",
-            sent.isEmpty ? "nothing" : sent.shortened(as: \.request.toldInFull)),
+            sent.isEmpty ? "nothing" : sent.shortened(as: \.message.toldInFull)),
         ], reference: "the entry at \(index)")
     }
   }

@@ -50,7 +50,7 @@ extension ReplicationChecks {
           for peer in scene.peers {
             let sent = scene.sent(peer, since: start)
             let isBrought = sent.contains {
-              $0.request.prevLogIndex < first && !$0.request.entries.isEmpty
+              $0.message.prevLogIndex < first && !$0.message.entries.isEmpty
             }
             let wrong = sent.first { !$0.isSlice(of: log) }
             try runs.expect(
@@ -59,7 +59,7 @@ extension ReplicationChecks {
               [
                 Fact("S1 had", log.toldInFull),
                 Fact(
-                  "\(peer) was sent", (wrong ?? sent.last)?.request.toldInFull ?? "nothing"),
+                  "\(peer) was sent", (wrong ?? sent.last)?.message.toldInFull ?? "nothing"),
               ], reference: "a piece of the log, from \(first) on or earlier")
           }
         }
@@ -89,7 +89,7 @@ extension ReplicationChecks {
           }
           await scene.run(until: start + .milliseconds(160))
           for (peer, message) in zip(scene.peers, right) {
-            let sent = scene.sent(peer, since: start).map(\.request)
+            let sent = scene.sent(peer, since: start).map(\.message)
             let isBrought = sent.contains {
               $0.prevLogIndex == message.prevLogIndex
                 && $0.entries.isEmpty == message.entries.isEmpty
@@ -123,8 +123,8 @@ extension ReplicationChecks {
           try runs.everySchedule { simulation in
             let (scene, before) = await deposedWhileSending(simulation, servers: servers)
             await scene.wait(until: .milliseconds(10))
-            for (peer, sent) in scene.sentEntries {
-              let request = sent.request
+            for sent in scene.sentEntries {
+              let request = sent.message
               // A leader may begin its term with an entry of its own, in its first heartbeat.
               var log = before.log
               let known = log.lastIndex.number - request.prevLogIndex.number
@@ -139,7 +139,7 @@ extension ReplicationChecks {
               throw runs.broken(
                 "S1 led in term 3. While its messages went out, S3 led in term 5, and committed "
                   + "an entry of its own in the place of S1's x.",
-                [Fact("S1 sent", "\(peer) \(request.toldInFull)")],
+                [Fact("S1 sent", "\(sent.peer) \(request.toldInFull)")],
                 reference: "a message as S1 would have written it while it led, or nothing")
             }
           }
@@ -186,12 +186,12 @@ extension ReplicationChecks {
     let log = await scene.log
     guard
       let wrong = scene.sentEntries.first(where: {
-        $0.sent.time >= start && !$0.sent.isSlice(of: log)
+        $0.time >= start && !$0.isSlice(of: log)
       })
     else { return }
     throw runs.broken(
       "S1 led with a and x. Then S3 led, and its z took their place. Then S1 led again, with y.",
-      [Fact("S1 has", log.toldInFull), Fact("S1 sent", wrong.sent.request.toldInFull)],
+      [Fact("S1 has", log.toldInFull), Fact("S1 sent", wrong.message.toldInFull)],
       reference: "a piece of its log")
   }
 

@@ -8,7 +8,10 @@ extension DisksChapter {
 }
 
 /// The checks of chapter 5, on any `State` that keeps its contract.
-enum DisksChecks<State: DisksChapter>: ChapterGrader {
+enum DisksChecks<State: DisksChapter>: ClusterGrader {
+  typealias Server = State
+  typealias Scenario = DisksScenario
+
   /// - Parameter runs: how many more clusters step 5.10 plays than it always does.
   static func checks(on step: String, runs: Int) -> [Check] {
     switch step {
@@ -21,13 +24,9 @@ enum DisksChecks<State: DisksChapter>: ChapterGrader {
     case "5.7": speaking
     case "5.8": ownDisk
     case "5.9": aNewFile
-    case "5.10": cluster + moreRuns(runs)
+    case "5.10": cluster + more(runs, of: [(.random, servers: 1...5), (.powerCut, servers: 2...5)])
     case "5.11": oneSyncForMany
     default: []
     }
-  }
-
-  static func simulate(_ options: RunOptions) throws -> ShownRun? {
-    try DisksScenario.shown(on: State.self, options)
   }
 }

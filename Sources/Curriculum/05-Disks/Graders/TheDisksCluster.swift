@@ -11,62 +11,40 @@ extension DisksChecks {
     check(.agrees, [.none], servers: 1...5, seeds: 1)
     check(.keeps, [.forgottenWrite], servers: 3...3, seeds: 3)
     // Of what was not synced, nothing is left, all, or some.
-    Check.powerCuts(of: State.self, DisksPromise.keeps, DisksScenario.powerCut, servers: [1, 3])
+    powerCuts(.keeps, .powerCut, servers: [1, 3])
     check(.keeps, [.allLosePower], servers: 1...4, seeds: 8)
     check(.keeps, [.leaderLosesPower], servers: 3...4, seeds: 6)
     check(.keeps, [.diskFails], servers: 3...3, seeds: 6)
     check(.safe, [.random], servers: 1...5, seeds: 8)
   }
-
-  static func moreRuns(_ runs: Int) -> [Check] {
-    .runs(
-      runs, of: State.self,
-      [(DisksScenario.random, servers: 1...5), (.powerCut, servers: 2...5)])
-  }
-
-  private static func check(
-    _ promise: DisksPromise, _ scenarios: [DisksScenario], servers: ClosedRange<Int>, seeds: UInt64
-  ) -> Check {
-    .cluster(of: State.self, promise, scenarios, servers: servers, seeds: seeds)
-  }
 }
 
 /// The promises of a cluster whose servers save by themselves.
-enum DisksPromise: String, ClusterPromise {
-  case agrees, keeps, safe, manners
-
-  static var elects: Self { .agrees }
-  static var catchesUp: Self { .agrees }
-  static var linearizable: Self { .keeps }
-
-  var rule: Rule {
-    let (sentence, section) =
-      switch self {
-      case .agrees:
-        ("A leader takes clients' commands, and every server soon applies them.", "§5.3")
-      case .keeps: ("What a client was told stays true, whenever the power goes.", "§8, Figure 3")
-      case .safe:
-        (
-          "A server keeps every promise that has left it: its vote, its term, and the entries that "
-            + "it said it has.", "Figure 2"
-        )
-      case .manners:
-        ("A server sends to its peers alone, and not too much.", "chapter 5, The cluster")
-      }
-    return Rule("5.10.\(rawValue)", sentence, section: section)
-  }
+extension Rule {
+  static let agrees = Rule(
+    "5.10.agrees", "A leader takes clients' commands, and every server soon applies them.",
+    section: "§5.3")
+  static let keeps = Rule(
+    "5.10.keeps", "What a client was told stays true, whenever the power goes.",
+    section: "§8, Figure 3")
+  static let safe = Rule(
+    "5.10.safe",
+    "A server keeps every promise that has left it: its vote, its term, and the entries that "
+      + "it said it has.", section: "Figure 2")
+  static let manners = Rule(
+    "5.10.manners", "A server sends to its peers alone, and not too much.",
+    section: "chapter 5, The cluster")
 }
 
 extension DisksScenario: ClusterScenario {
-  typealias Promise = DisksPromise
-
   static let chapter = 5
+  static let promises = Promises(
+    elects: .agrees, agrees: .agrees, catchesUp: .agrees, linearizable: .keeps, safe: .safe,
+    manners: .manners)
 
-  func setting(servers count: Int, seed: UInt64) -> ClusterSetting {
-    var setting = ClusterSetting()
-    setting.options.rewritesFiles = seed.isMultiple(of: 2)
-    if self == .random { setting.options.conditions = .rough }
-    return setting
+  func adjust(_ options: inout ClusterOptions, servers count: Int, seed: UInt64) {
+    options.rewritesFiles = seed.isMultiple(of: 2)
+    if self == .random { options.conditions = .rough }
   }
 
   func plan(servers count: Int, seed: UInt64) -> FaultPlan {
@@ -81,7 +59,7 @@ extension DisksScenario: ClusterScenario {
     return plan
   }
 
-  func play(in scene: ClusterScene<Promise>, _ plan: FaultPlan) async throws -> [String] {
+  func play(in scene: ClusterScene, _ plan: FaultPlan) async throws -> [String] {
     if self == .forgottenWrite {
       try await scene.forgetWrite()
       return []
@@ -98,7 +76,7 @@ extension DisksScenario: ClusterScenario {
   }
 }
 
-extension ClusterScene<DisksPromise> {
+extension ClusterScene {
   /// Two of three servers have a write. One of them crashes, and the other one loses its power:
   /// what it has on its disk is all that is left.
   fileprivate func forgetWrite() async throws {
@@ -116,8 +94,7 @@ extension ClusterScene<DisksPromise> {
     let read = await cluster.submit(
       KeyValue.Operation.get(key: "x").command, at: next, patience: .seconds(1))
     if read == .heard(.applied(.value("1"))) { return }
-    throw Problem(
-      promise: .keeps,
-      happened: "A client was told that x is 1. Then \(others[1]) lost its power, and x is gone.")
+    throw Rule.keeps.broken(
+      "A client was told that x is 1. Then \(others[1]) lost its power, and x is gone.")
   }
 }

@@ -8,7 +8,10 @@ extension ClientsChapter {
 }
 
 /// The checks of chapter 7, on any `State` that keeps its contract.
-enum ClientsChecks<State: ClientsChapter>: ChapterGrader {
+enum ClientsChecks<State: ClientsChapter>: ClusterGrader {
+  typealias Server = NodeWith<KeepsSessions<State>>
+  typealias Scenario = ClientsScenario
+
   /// - Parameter runs: how many more clusters the last step plays than it always does.
   static func checks(on step: String, runs: Int) -> [Check] {
     switch step {
@@ -17,17 +20,8 @@ enum ClientsChecks<State: ClientsChapter>: ChapterGrader {
     case "7.3": forgettingClients
     case "7.4": askingAgain
     case "7.5": numbering
-    case "7.6": cluster + moreRuns(runs)
+    case "7.6": cluster + more(runs, of: [(.random, servers: 1...5)])
     default: []
     }
-  }
-
-  static func simulate(_ options: RunOptions) throws -> ShownRun? {
-    try ClientsScenario.shown(on: NodeWith<KeepsSessions<State>>.self, options)
-  }
-
-  /// What happens without numbers.
-  static func explore(_ options: RunOptions) throws -> ShownRun? {
-    .lines(try LostAnswer.story(width: options.width))
   }
 }

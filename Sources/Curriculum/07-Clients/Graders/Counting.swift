@@ -129,10 +129,9 @@ struct Counting: Sendable {
     let counted = counts.reduce(0) { $0 + $1.counted }
     let unknown = counts.reduce(0) { $0 + $1.unknown }
     func problem(
-      _ promise: ClientsPromise, _ happened: String, _ facts: [Fact] = [], at time: Duration? = nil
-    ) -> ClusterProblem<ClientsPromise> {
-      ClusterProblem(
-        promise: promise, happened: happened, facts: facts, time: time, isAboutClients: true)
+      _ rule: Rule, _ happened: String, _ facts: [Fact] = [], at time: Duration? = nil
+    ) -> Finding {
+      rule.broken(happened, facts, at: time, isAboutClients: true)
     }
     let operations = counts.flatMap(\.operations).sorted { $0.called < $1.called }
     if isCalm, let first = operations.first(where: { $0.answer == nil }) {

@@ -1,23 +1,22 @@
 internal import Contracts
+internal import Curriculum
 internal import Lab
 internal import Raft
 internal import RaftLab
 
 /// What the chapter opens with, told of the servers of chapter 4 and of clients without numbers.
-enum LostAnswer {
-  typealias Call = @Sendable (KeyValue.Operation) async -> KeyValue.Answer?
-
-  static func story(width: Int) throws -> [String] {
+extension ClientsChecks {
+  static func explore(_ shown: RunOptions) throws -> ShownRun? {
     var options = ClusterOptions()
     options.isTraced = true
     let run = ClusterRun(
-      Array(repeating: .server(ModelNode.self), count: 3), seed: 1, duration: .zero,
+      Array(repeating: ModelNode.self, count: 3), seed: 1, duration: .zero,
       options: options)
     let outcome = try run.outcome { cluster in
-      let scene = ClusterScene<ClientsPromise>(cluster: cluster, seed: 1)
+      let scene = ClusterScene(cluster, ClientsScenario.promises)
       let leader = try await scene.leader("after the start")
       /// A client that asks until it has an answer.
-      func client(losing answers: Set<Int>) -> Call {
+      func client(losing answers: Set<Int>) -> ClusterScene.Client {
         let door = ClientDoor(to: cluster, losing: answers)
         return { operation in
           for _ in 1...20 {
@@ -29,18 +28,20 @@ enum LostAnswer {
       }
       _ = await scene.loseAnswer(client(losing: [1]), client(losing: []))
     }
-    return ClusterStory.lines(outcome.events, width: width)
-      .filter { $0.contains(" leads ") || $0.contains(" answers ") }
+    let story = ClusterStory.lines(outcome.events, width: shown.width)
+    return .lines(story.filter { $0.contains(" leads ") || $0.contains(" answers ") })
   }
 }
 
-extension ClusterScene<ClientsPromise> {
+extension ClusterScene {
+  typealias Client = @Sendable (KeyValue.Operation) async -> KeyValue.Answer?
+
   /// One client sets x to 1, and does not hear the answer. Before it asks again, another client
   /// sets x to 2. Then x should be 2.
   ///
   /// - Returns: what the second client finds in the end.
   func loseAnswer(
-    _ first: @escaping LostAnswer.Call, _ second: LostAnswer.Call
+    _ first: @escaping Client, _ second: Client
   ) async -> KeyValue.Answer? {
     async let put = first(.put(key: "x", value: "1"))
     await cluster.run(for: .milliseconds(120))

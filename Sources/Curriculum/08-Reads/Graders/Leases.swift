@@ -1,4 +1,5 @@
 internal import Contracts
+internal import Curriculum
 internal import Lab
 internal import Raft
 internal import RaftLab
@@ -9,12 +10,31 @@ extension ReadsChecks {
   private static var lease: Duration { .milliseconds(150) }
 
   @Checks static var leases: [Check] {
+    Checks.all(calling: "isStillLeader()", section: "dissertation, §6.4.1")
+
     // Two that a server passes which always asks: so a wrong lease is not taken for none.
-    noLead
+    // Kills: a lease that outlives the lead.
+    Check("8.9.no-lead", "A server that leads no longer has no lease.") { runs in
+      try runs.once { simulation in
+        let scene = Scene<State>(simulation, servers: 3, lease: lease) { _, _ in
+          .heartbeat(success: true, after: .milliseconds(10))
+        }
+        await scene.lead()
+        await scene.run(until: .milliseconds(90))
+        await scene.hearCandidateOfTermFive()
+        let question = scene.question
+        await scene.run(until: .milliseconds(95))
+        try runs.expect(
+          question.answer == false,
+          "S1 led, and S3 opened a later term.", [Fact("isStillLeader()", question.told)],
+          reference: "false")
+      }
+    }
+
     sinceTheCall("8.9.from-sending", "isStillLeader()", lease: lease) { $0.question }
 
     // A server that always asks has not begun this step.
-    check("8.9.at-once", "While its lease lasts, a leader says yes without asking.") { runs in
+    Check("8.9.at-once", "While its lease lasts, a leader says yes without asking.") { runs in
       try runs.once { simulation in
         let scene = Scene<State>(simulation, servers: 3, lease: lease) { _, _ in
           .heartbeat(success: true, after: .milliseconds(10))
@@ -33,33 +53,6 @@ extension ReadsChecks {
       }
     }
 
-    clusterWithLeases
-  }
-
-  private static func check(
-    _ id: String, _ sentence: String, _ body: @escaping @Sendable (CheckRuns) throws -> Void
-  ) -> Check {
-    Check(
-      id, sentence, section: "dissertation, §6.4.1", calling: "isStillLeader()", body)
-  }
-
-  /// Kills: a lease that outlives the lead.
-  private static var noLead: Check {
-    check("8.9.no-lead", "A server that leads no longer has no lease.") { runs in
-      try runs.once { simulation in
-        let scene = Scene<State>(simulation, servers: 3, lease: lease) { _, _ in
-          .heartbeat(success: true, after: .milliseconds(10))
-        }
-        await scene.lead()
-        await scene.run(until: .milliseconds(90))
-        await scene.hearCandidateOfTermFive()
-        let question = scene.question
-        await scene.run(until: .milliseconds(95))
-        try runs.expect(
-          question.answer == false,
-          "S1 led, and S3 opened a later term.", [Fact("isStillLeader()", question.told)],
-          reference: "false")
-      }
-    }
+    check(.leases, [.leases], servers: 1...5, seeds: 12)
   }
 }

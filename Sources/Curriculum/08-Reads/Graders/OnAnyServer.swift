@@ -7,11 +7,13 @@ internal import Simulator
 /// 8.6: a follower asks the leader how far it must be, and reads from its own store.
 extension ReadsChecks {
   @Checks static var onAnyServer: [Check] {
+    Checks.all(calling: "readAsFollower(key)", section: "dissertation, §6.4")
+
     let call = "receive(ReadIndex(…))"
     // Kills: a follower that gives its own commit index.
-    check(
+    Check(
       "8.6.no-index", "A server that does not lead gives no index.",
-      calling: "receive(ReadIndex(…))"
+      calling: call
     ) { runs in
       try roles(runs) { scene, role in
         let reply = scene.indexIsGiven
@@ -27,9 +29,9 @@ extension ReadsChecks {
     noLonger("8.6.no-longer", "an old index is given") { $0.oldIndexIsGiven }
 
     // Kills: the commit index of a new leader; an index that no entry has; what S3 has.
-    check(
+    Check(
       "8.6.index", "The leader gives the read index that a read of its own would have.",
-      calling: "receive(ReadIndex(…))"
+      calling: call
     ) { runs in
       // S1 has just won, and knows of no commit; or it has led for a while.
       for (refusals, time) in [(5, 10), (0, 150)] {
@@ -55,10 +57,9 @@ extension ReadsChecks {
 
     // Kills: a look into the store without asking, or before the store is there; an index that was
     // given for an earlier read; a follower that always refuses.
-    check(
+    Check(
       "8.6.present",
-      "A read on a follower finds what was committed when it began, once the entries are there.",
-      calling: "readAsFollower(key)"
+      "A read on a follower finds what was committed when it began, once the entries are there."
     ) { runs in
       try runs.seeds(15) { simulation in
         // What S2 has committed when its clients stop. Some questions may leave later than that.
@@ -97,10 +98,9 @@ extension ReadsChecks {
 
     // Kills: a follower that takes the index for its own commit index, or any entry there for the
     // right one.
-    check(
+    Check(
       "8.6.applied",
-      "A follower reads when the leader's entry is applied: its own may be another one.",
-      calling: "readAsFollower(key)"
+      "A follower reads when the leader's entry is applied: its own may be another one."
     ) { runs in
       try runs.play(
         State.self, servers: 3,
@@ -134,9 +134,8 @@ extension ReadsChecks {
     }
 
     // Kills: a follower that asks again and again, until it has all that there is.
-    check(
-      "8.6.busy", "A read on a follower ends, though the leader always has more.",
-      calling: "readAsFollower(key)"
+    Check(
+      "8.6.busy", "A read on a follower ends, though the leader always has more."
     ) { runs in
       try runs.once { simulation in
         let scene = Scene<State>(simulation, servers: 3) { _, _ in
@@ -159,10 +158,9 @@ extension ReadsChecks {
     }
 
     // Kills: a follower that reads from its store where it cannot know; a wait that never ends.
-    check(
+    Check(
       "8.6.ends",
-      "A read on a follower ends, also where no index comes, or no entry with that index.",
-      calling: "readAsFollower(key)"
+      "A read on a follower ends, also where no index comes, or no entry with that index."
     ) { runs in
       for end in [
         "S2 did not answer", "S2 led no longer", "S3 led term 5, with a short log",
@@ -233,13 +231,6 @@ extension ReadsChecks {
 
     sinceTheCall("8.6.old-question", "isStillLeader()") { $0.leadsByOldQuestion }
     duringARead
-  }
-
-  private static func check(
-    _ id: String, _ sentence: String, calling call: String,
-    _ body: @escaping @Sendable (CheckRuns) throws -> Void
-  ) -> Check {
-    Check(id, sentence, section: "dissertation, §6.4", calling: call, body)
   }
 
   /// S2 leads, and commits an entry every 7 ms: each puts a to its own index.

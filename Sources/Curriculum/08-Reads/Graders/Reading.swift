@@ -9,8 +9,10 @@ extension Contracts.Outcome: Describable {}
 /// 8.4: a read that writes nothing, and sees all that was committed when it began.
 extension ReadsChecks {
   @Checks static var reading: [Check] {
+    Checks.all(calling: "read(key)", section: "§8")
+
     // Kills: a follower that answers from its own store; a server that sends clients to itself.
-    check("8.4.refused", "A server that does not lead refuses, and may name the leader.") { runs in
+    Check("8.4.refused", "A server that does not lead refuses, and may name the leader.") { runs in
       try roles(runs) { scene, role in
         let right = Contracts.Outcome.refused(leader: await scene.server.report.leader)
         let read = scene.read()
@@ -22,7 +24,7 @@ extension ReadsChecks {
     }
 
     // Kills: a read through the log; an entry for each read.
-    check("8.4.no-entry", "A read adds nothing to the log.") { runs in
+    Check("8.4.no-entry", "A read adds nothing to the log.") { runs in
       try traffic(runs) { scene, reads in
         let log = await scene.log
         try runs.expect(
@@ -37,7 +39,7 @@ extension ReadsChecks {
     sinceTheCall("8.4.since-the-call", "read(key)") { $0.readIsAnswered }
 
     // Kills: a look before the store is there; a read in a new term that is refused.
-    check("8.4.applied", "A read waits until all that it must see is applied.") { runs in
+    Check("8.4.applied", "A read waits until all that it must see is applied.") { runs in
       // Later, a majority has answered S1, and it still knows of no commit.
       for (servers, start) in (1...5).flatMap({ [($0, 0), ($0, 30)] }) {
         try runs.once { simulation in
@@ -71,7 +73,7 @@ extension ReadsChecks {
     }
 
     // Kills: an index, or a value, that was taken when another read began.
-    check("8.4.present", "A read finds what was there when it began, or what came later.") { runs in
+    Check("8.4.present", "A read finds what was there when it began, or what came later.") { runs in
       try traffic(runs) { _, reads in
         for (least, read) in reads {
           if case .applied(.value(let value)) = read.answer,
@@ -88,7 +90,7 @@ extension ReadsChecks {
     }
 
     // Kills: a read that waits for ever, or that answers with a value all the same.
-    check("8.4.ends", "A read ends when its server leads no longer, and says so.") { runs in
+    Check("8.4.ends", "A read ends when its server leads no longer, and says so.") { runs in
       try runs.seeds(4) { simulation in
         let scene = await beforeCommit(simulation, servers: 3, refusals: .max)
         let read = scene.read()
@@ -104,12 +106,6 @@ extension ReadsChecks {
     }
 
     busy("8.4.busy", "read(key)") { $0.readIsAnswered }
-  }
-
-  private static func check(
-    _ id: String, _ sentence: String, _ body: @escaping @Sendable (CheckRuns) throws -> Void
-  ) -> Check {
-    Check(id, sentence, section: "§8", calling: "read(key)", body)
   }
 
   /// Clients write 1, 2, 3, and others read meanwhile; `least` was done when the read began.

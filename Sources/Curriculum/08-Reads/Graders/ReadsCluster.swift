@@ -22,64 +22,44 @@ extension ReadsChecks {
     check(.clients, [.none], servers: 1...5, seeds: 1)
     check(.clients, [.random], servers: 1...5, seeds: 12)
   }
-
-  static var clusterWithLeases: Check {
-    check(.leases, [.leases], servers: 1...5, seeds: 12)
-  }
-
-  static func moreRuns(_ runs: Int) -> [Check] {
-    .runs(runs, of: State.self, [(ReadsScenario.random, servers: 1...5)])
-  }
-
-  private static func check(
-    _ promise: ReadsPromise, _ scenarios: [ReadsScenario], servers: ClosedRange<Int>, seeds: UInt64
-  ) -> Check {
-    .cluster(of: State.self, promise, scenarios, servers: servers, seeds: seeds)
-  }
 }
 
 /// The promises of a cluster whose reads write nothing.
-enum ReadsPromise: String, ClusterPromise {
-  case oldLeader = "8.4.old-leader"
-  case stepsDown = "8.5.steps-down"
-  case keepsLeading = "8.5.keeps-leading"
-  case waits = "8.5.waits"
-  case clients = "8.7.clients"
-  case safe = "8.7.safe"
-  case manners = "8.7.manners"
-  case leases = "8.9.clients"
+extension Rule {
+  private static let source = "§8; dissertation, §6.2 and §6.4"
 
-  static var agrees: Self { .clients }
-  static var elects: Self { .clients }
-  static var catchesUp: Self { .clients }
-  static var linearizable: Self { .clients }
-
-  var rule: Rule { Rule(rawValue, sentence, section: "§8; dissertation, §6.2 and §6.4") }
-
-  private var sentence: String {
-    switch self {
-    case .oldLeader: "A leader that is cut off does not answer with an old value."
-    case .stepsDown: "A leader that no majority answers steps down, and its clients get an answer."
-    case .keepsLeading: "A leader that a majority answers goes on leading."
-    case .waits: "A leader that has stepped down waits like any follower: it may stand again."
-    case .clients: "Clients are answered before long, and no read finds an old value."
-    case .safe: "What is committed stays, the same everywhere."
-    case .leases: "With leases, too, clients are answered before long, and no read is old."
-    case .manners: "A server sends to its peers alone, and not too much."
-    }
-  }
+  static let oldLeader = Rule(
+    "8.4.old-leader", "A leader that is cut off does not answer with an old value.", section: source
+  )
+  static let stepsDown = Rule(
+    "8.5.steps-down",
+    "A leader that no majority answers steps down, and its clients get an answer.", section: source)
+  static let keepsLeading = Rule(
+    "8.5.keeps-leading", "A leader that a majority answers goes on leading.", section: source)
+  static let waits = Rule(
+    "8.5.waits", "A leader that has stepped down waits like any follower: it may stand again.",
+    section: source)
+  static let clients = Rule(
+    "8.7.clients", "Clients are answered before long, and no read finds an old value.",
+    section: source)
+  static let safe = Rule(
+    "8.7.safe", "What is committed stays, the same everywhere.", section: source)
+  static let manners = Rule(
+    "8.7.manners", "A server sends to its peers alone, and not too much.", section: source)
+  static let leases = Rule(
+    "8.9.clients", "With leases, too, clients are answered before long, and no read is old.",
+    section: source)
 }
 
 extension ReadsScenario: ClusterScenario {
-  typealias Promise = ReadsPromise
-
   static let chapter = 8
+  static let promises = Promises(
+    elects: .clients, agrees: .clients, catchesUp: .clients, linearizable: .clients, safe: .safe,
+    manners: .manners)
 
-  func setting(servers count: Int, seed: UInt64) -> ClusterSetting {
-    var setting = ClusterSetting()
-    if hasChance, !seed.isMultiple(of: 3) { setting.options.conditions = .rough }
-    setting.options.leases = self == .leases
-    return setting
+  func adjust(_ options: inout ClusterOptions, servers count: Int, seed: UInt64) {
+    if hasChance, !seed.isMultiple(of: 3) { options.conditions = .rough }
+    options.leases = self == .leases
   }
 
   func plan(servers count: Int, seed: UInt64) -> FaultPlan {
@@ -89,7 +69,7 @@ extension ReadsScenario: ClusterScenario {
 
   private var hasChance: Bool { self == .random || self == .leases }
 
-  func play(in scene: ClusterScene<Promise>, _ plan: FaultPlan) async throws -> [String] {
+  func play(in scene: ClusterScene, _ plan: FaultPlan) async throws -> [String] {
     switch self {
     case .oldLeader: try await scene.oldLeader()
     case .noMajority: try await scene.noMajority()
@@ -101,7 +81,7 @@ extension ReadsScenario: ClusterScenario {
   }
 }
 
-extension ClusterScene<ReadsPromise> {
+extension ClusterScene {
   private func ask(_ operation: KeyValue.Operation, at id: ServerID) async -> Submission {
     await cluster.submit(operation.command, at: id, patience: .milliseconds(1_200))
   }
@@ -112,10 +92,9 @@ extension ClusterScene<ReadsPromise> {
     cluster.apply(.isolate(old))
     let new = try await write("2", not: old)
     guard case .heard(.applied(let answer)) = await ask(.get(key: "x"), at: old) else { return }
-    throw Problem(
-      promise: .oldLeader,
-      happened: "\(old) was cut off, and \(new) put x to 2. Then a client read x from \(old).",
-      facts: [Fact("it was answered", answer.told)], time: cluster.now)
+    throw Rule.oldLeader.broken(
+      "\(old) was cut off, and \(new) put x to 2. Then a client read x from \(old).",
+      [Fact("it was answered", answer.told)], at: cluster.now)
   }
 
   /// Of an even number, half are left to the leader.
@@ -130,10 +109,9 @@ extension ClusterScene<ReadsPromise> {
     let answer = await heard
     let role = cluster.situation(of: old)?.role
     if role == .leader || answer == .late {
-      throw Problem(
-        promise: .stepsDown,
-        happened: "\(old) reached \(servers.count / 2 - 1) of \(others.count) others for 1.2 s.",
-        facts: [
+      throw Rule.stepsDown.broken(
+        "\(old) reached \(servers.count / 2 - 1) of \(others.count) others for 1.2 s.",
+        [
           Fact("\(old) is", role.told),
           Fact("a client there", answer == .late ? "still waits" : "has ended"),
         ])
@@ -152,23 +130,20 @@ extension ClusterScene<ReadsPromise> {
       await cluster.run(for: .milliseconds(100))
       let report = cluster.situation(of: leader)?.report
       if report?.role == .leader, report?.currentTerm == term { continue }
-      throw Problem(
-        promise: .keepsLeading,
-        happened: "\(leader) led term \(term), and a majority of \(servers.count) was up and "
-          + "answered.", facts: [Fact("\(leader) is", report.told)])
+      throw Rule.keepsLeading.broken(
+        "\(leader) led term \(term), and a majority of \(servers.count) was up and "
+          + "answered.", [Fact("\(leader) is", report.told)])
     }
   }
 
-  fileprivate func churn(
-    _ plan: FaultPlan, or promise: ReadsPromise
-  ) async throws -> [String] {
+  fileprivate func churn(_ plan: FaultPlan, or rule: Rule) async throws -> [String] {
     let load = ClientLoad(
       clients: 4, keys: 2, pause: 5...40, persistence: .seconds(1), readsAnywhere: true)
-    return try await withClients(load, breaking: promise) {
+    return try await withClients(load, breaking: rule) {
       cluster.schedule(plan)
       await cluster.run(for: max(plan.end, .milliseconds(800)))
     } then: {
-      try await recover(breaking: promise)
+      try await recover(breaking: rule)
     }
   }
 }

@@ -10,7 +10,10 @@ extension ReadsChapter {
 }
 
 /// The checks of chapter 8, on any `State` that keeps its contract.
-enum ReadsChecks<State: ReadsChapter>: ChapterGrader {
+enum ReadsChecks<State: ReadsChapter>: ClusterGrader {
+  typealias Server = State
+  typealias Scenario = ReadsScenario
+
   /// - Parameter runs: how many more clusters step 8.7 plays than it always does.
   static func checks(on step: String, runs: Int) -> [Check] {
     switch step {
@@ -20,15 +23,11 @@ enum ReadsChecks<State: ReadsChapter>: ChapterGrader {
     case "8.4": reading
     case "8.5": steppingDown
     case "8.6": onAnyServer
-    case "8.7": cluster + moreRuns(runs)
+    case "8.7": cluster + more(runs, of: [(.random, servers: 1...5)])
     case "8.8": oneRoundForMany
     case "8.9": leases
     default: []
     }
-  }
-
-  static func simulate(_ options: RunOptions) throws -> ShownRun? {
-    try ReadsScenario.shown(on: State.self, options)
   }
 }
 

@@ -16,7 +16,8 @@ extension Scene where State: ReadsChapter {
     Asked(self, "receive(ReadIndex(…))") { server in
       guard let index = await server.indexForS3() else { return false }
       let report = await server.report
-      return report.role != .leader || report.log.term(at: index) != report.currentTerm
+      let term = report.log.term(at: max(index, report.log.baseIndex))
+      return report.role != .leader || term != report.currentTerm
     }
   }
 

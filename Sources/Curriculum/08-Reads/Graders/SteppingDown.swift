@@ -6,16 +6,11 @@ internal import Simulator
 
 /// 8.5: what a leader keeps when it steps down, and when it must not.
 extension ReadsChecks {
-  private static func check(
-    _ id: String, _ sentence: String, _ body: @escaping @Sendable (CheckRuns) throws -> Void
-  ) -> Check {
-    Check(
-      id, sentence, section: "dissertation, §6.2", calling: "leaderTimeoutElapsed()", body)
-  }
-
   @Checks static var whoAnswers: [Check] {
+    Checks.all(calling: "leaderTimeoutElapsed()", section: "dissertation, §6.2")
+
     // Kills: a vote, or entries, that are taken back together with the lead.
-    check(
+    Check(
       "8.5.keeps-all",
       "A leader that steps down follows, keeps its log, and gives no second vote in its term."
     ) { runs in
@@ -28,15 +23,15 @@ extension ReadsChecks {
         for _ in 1...4 {
           scene.electionTimeout()
           await scene.wait(until: simulation.now + .milliseconds(5))
-          let (log, report) = (await scene.log, await scene.server.report)
+          let report = await scene.server.report
           try runs.expect(
             report.currentTerm > 2 || report.role != .candidate,
             "S1 had won term 2, and stepped down.", [Fact("S1 is", report.told)],
             reference: "a follower: a late vote must not elect it again")
           try runs.expect(
-            log.lastIndex >= 4,
+            report.log.lastIndex >= 4,
             "S1 had won term 2 with four entries, and stepped down.",
-            [Fact("its log", log.toldInFull)], reference: "these four, and its own")
+            [Fact("its log", report.log.toldInFull)], reference: "these four, and its own")
           let request = RequestVote(term: 2, candidateID: 3, lastLogIndex: 9, lastLogTerm: 2)
           guard await scene.hear(request)?.voteGranted == true else { continue }
           throw runs.broken(
@@ -49,7 +44,7 @@ extension ReadsChecks {
     keepsTimer("8.5.timer", "isStillLeader()") { _ = $0.question }
 
     // Kills: a leader that wants the answers to its last rounds.
-    check("8.5.slow-peers", "A leader whose peers answer late goes on leading.") { runs in
+    Check("8.5.slow-peers", "A leader whose peers answer late goes on leading.") { runs in
       try runs.play(
         State.self, servers: 3,
         peers: { _, _ in .heartbeat(success: true, after: .milliseconds(170)) }
@@ -69,7 +64,7 @@ extension ReadsChecks {
     }
 
     // Kills: rounds that are counted anew after an election, so that old answers count for them.
-    check("8.5.late-answers", "Answers of before an election count for nothing after it.") { runs in
+    Check("8.5.late-answers", "Answers of before an election count for nothing after it.") { runs in
       try runs.once { simulation in
         let scene = Scene<State>(simulation, servers: 3) { message, _ in
           if simulation.now < .milliseconds(400) { return .heartbeat(success: true) }

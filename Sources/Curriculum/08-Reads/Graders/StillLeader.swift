@@ -10,9 +10,11 @@ extension ReadsChecks {
   typealias Question = @Sendable (Scene<State>) -> Asked<Bool>
 
   @Checks static var stillLeader: [Check] {
+    Checks.all(calling: "isStillLeader()", section: "§8")
+
     let heartbeats = HeartbeatChecks<State>(step: "8.3", reply: .heartbeat(success: true))
     // Kills: a server that never led, and says yes or waits.
-    check("8.3.not-leading", "A server that does not lead says no at once.") { runs in
+    Check("8.3.not-leading", "A server that does not lead says no at once.") { runs in
       try roles(runs) { scene, role in
         let question = scene.question
         await scene.run(until: scene.simulation.now + .milliseconds(5))
@@ -24,7 +26,7 @@ extension ReadsChecks {
 
     // Kills: a server alone that waits for others; a silent minority that is waited for; answers
     // that count only until the next round begins; messages that have to be answered without a gap.
-    check("8.3.yes", "Where a majority answers, the leader soon knows that it still leads.") {
+    Check("8.3.yes", "Where a majority answers, the leader soon knows that it still leads.") {
       runs in
       // How long answers take, until when messages are lost, when S1 is asked, and how soon it must
       // know. The next heartbeat is soon enough, though the reference does not wait for it.
@@ -71,7 +73,7 @@ extension ReadsChecks {
     }
 
     // Kills: an answer that counts only where it is a yes; one that hides a newer one.
-    check(
+    Check(
       "8.3.every-answer",
       "A peer that refuses entries follows all the same, and an older answer does not hide a newer "
         + "one."
@@ -147,12 +149,6 @@ extension ReadsChecks {
     heartbeats.everyReply
     heartbeats.silentPeer
     heartbeats.upToDatePeer
-  }
-
-  private static func check(
-    _ id: String, _ sentence: String, _ body: @escaping @Sendable (CheckRuns) throws -> Void
-  ) -> Check {
-    Check(id, sentence, section: "§8", calling: "isStillLeader()", body)
   }
 
   /// S1 in each role in which it does not lead. Its store has a value of S2's.

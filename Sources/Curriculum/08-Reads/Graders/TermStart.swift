@@ -19,8 +19,10 @@ extension ReadsChecks {
   @Checks static var ownEntry: [Check] {
     check("8.1.own-entry", "A new leader's term begins with an entry of that term.") { moment in
       let (before, report) = (moment.before, moment.report)
-      let isKept = report.log.lastCommonIndex(with: before) == before.lastIndex
-      let isThere = report.log[before.lastIndex.next]?.term == report.currentTerm
+      let isKept = report.log.lastCommonIndex(with: before) >= before.lastIndex
+      // A server alone may have put its entry into a snapshot already.
+      let first = max(before.lastIndex.next, report.log.baseIndex)
+      let isThere = report.log.term(at: first) == report.currentTerm
       return isKept && isThere
         ? nil : "\(before.toldInFull), and then an entry of term \(report.currentTerm)"
     }

@@ -28,7 +28,8 @@ extension SnapshotsChecks {
     Check("9.7.nothing-new", "A peer that lacks nothing gets heartbeats, also from an empty log.") {
       runs in
       try runs.play(State.self, disk: DiskContents()) { _, _ in
-        .heartbeat(success: true)
+        // S2 has all entries. A snapshot, which it does not need, gets no reply.
+        .init(to: AppendEntries.self, after: .zero) { .init(term: $0.term, success: true) }
       } _: { scene in
         await scene.follow(upTo: 20, applying: 20)
         await scene.takeSnapshot()
@@ -53,7 +54,7 @@ extension SnapshotsChecks {
           await scene.lead()
           await scene.refuseEntries()
           await scene.run(until: .milliseconds(500))
-          let count = scene.sent(3).count(where: \.isAcknowledged)
+          let count = scene.sent(3).count { $0.acknowledged != nil }
           try runs.expect(
             count >= 8,
             "S1 led for ten intervals. Each snapshot for S2 failed after \(wait) ms, and S3 "
@@ -140,17 +141,17 @@ extension SnapshotsChecks {
     _ scene: Scene<State>, _ happened: String, _ held: Int, _ base: LogIndex, _ runs: CheckRuns
   ) async throws {
     let log = await scene.log
-    for (peer, sent) in scene.sentEntries where !sent.isSlice(of: log) {
-      let previous = sent.request.prevLogIndex
+    for sent in scene.sentEntries where !sent.isSlice(of: log) {
+      let previous = sent.message.prevLogIndex
       // Before the first entry of all, every log agrees. And S1 may have cut its log since.
-      if previous == 0 && sent.request.entries.isEmpty
+      if previous == 0 && sent.message.entries.isEmpty
         || base..<max(base, log.baseIndex) ~= previous
       {
         continue
       }
       let isGone = previous < base
       throw runs.broken(
-        happened, [Fact("\(peer) was sent", sent.request.toldInFull)],
+        happened, [Fact("\(sent.peer) was sent", sent.message.toldInFull)],
         reference: isGone
           ? "the snapshot: S1 does not know the term of entry \(previous) any more"
           : "a piece of S1's log")

@@ -8,7 +8,10 @@ extension SnapshotsChapter {
 }
 
 /// The checks of chapter 9, on any `State` that keeps its contract.
-enum SnapshotsChecks<State: SnapshotsChapter>: ChapterGrader {
+enum SnapshotsChecks<State: SnapshotsChapter>: ClusterGrader {
+  typealias Server = State
+  typealias Scenario = SnapshotsScenario
+
   /// - Parameter runs: how many more clusters step 9.10 plays than it always does.
   static func checks(on step: String, runs: Int) -> [Check] {
     switch step {
@@ -21,12 +24,8 @@ enum SnapshotsChecks<State: SnapshotsChapter>: ChapterGrader {
     case "9.7": whatAPeerIsMissing
     case "9.8": theLeadersSnapshot
     case "9.9": itsReply
-    case "9.10": cluster + moreRuns(runs)
+    case "9.10": cluster + more(runs, of: [(.random, servers: 1...5)])
     default: []
     }
-  }
-
-  static func simulate(_ options: RunOptions) throws -> ShownRun? {
-    try SnapshotsScenario.shown(on: State.self, options)
   }
 }

@@ -10,61 +10,40 @@ extension SnapshotsChecks {
   @Checks static var cluster: [Check] {
     check(.agrees, [.none], servers: 1...5, seeds: 2)
     check(.catchesUp, [.followerAway], servers: 3...5, seeds: 4)
-    Check.powerCuts(
-      of: State.self, SnapshotsPromise.keeps, SnapshotsScenario.powerCut, servers: [1, 3],
-      most: 40)
+    powerCuts(.keeps, .powerCut, servers: [1, 3], most: 40)
     check(.keeps, [.allLosePower], servers: 1...4, seeds: 6)
     check(.keeps, [.diskFails], servers: 3...3, seeds: 6)
     check(.safe, [.random], servers: 1...5, seeds: 8)
   }
-
-  static func moreRuns(_ runs: Int) -> [Check] {
-    .runs(runs, of: State.self, [(SnapshotsScenario.random, servers: 1...5)])
-  }
-
-  private static func check(
-    _ promise: SnapshotsPromise, _ scenarios: [SnapshotsScenario], servers: ClosedRange<Int>,
-    seeds: UInt64
-  ) -> Check {
-    .cluster(of: State.self, promise, scenarios, servers: servers, seeds: seeds)
-  }
 }
 
 /// The promises of a cluster whose logs do not grow for ever.
-enum SnapshotsPromise: String, ClusterPromise {
-  case agrees, keeps, safe, manners
-  case catchesUp = "catches-up"
-
-  static var elects: Self { .agrees }
-  static var linearizable: Self { .keeps }
-
-  var rule: Rule {
-    let (sentence, section) =
-      switch self {
-      case .agrees:
-        ("A leader takes clients' commands, and every server soon applies them.", "§5.3")
-      case .catchesUp:
-        ("A server that lacks what is in no log any more gets the leader's snapshot.", "§7")
-      case .keeps: ("What a client was told stays true, whenever the power goes.", "§8, §7")
-      case .safe: ("Whatever is cut from a log: what is committed stays.", "Figure 3, §7")
-      case .manners:
-        ("A server sends to its peers alone, and not too much.", "chapter 9, The cluster")
-      }
-    return Rule("9.10.\(rawValue)", sentence, section: section)
-  }
+extension Rule {
+  static let agrees = Rule(
+    "9.10.agrees", "A leader takes clients' commands, and every server soon applies them.",
+    section: "§5.3")
+  static let catchesUp = Rule(
+    "9.10.catches-up", "A server that lacks what is in no log any more gets the leader's snapshot.",
+    section: "§7")
+  static let keeps = Rule(
+    "9.10.keeps", "What a client was told stays true, whenever the power goes.", section: "§8, §7")
+  static let safe = Rule(
+    "9.10.safe", "Whatever is cut from a log: what is committed stays.", section: "Figure 3, §7")
+  static let manners = Rule(
+    "9.10.manners", "A server sends to its peers alone, and not too much.",
+    section: "chapter 9, The cluster")
 }
 
 extension SnapshotsScenario: ClusterScenario {
-  typealias Promise = SnapshotsPromise
-
   static let chapter = 9
+  static let promises = Promises(
+    elects: .agrees, agrees: .agrees, catchesUp: .catchesUp, linearizable: .keeps, safe: .safe,
+    manners: .manners)
 
-  func setting(servers count: Int, seed: UInt64) -> ClusterSetting {
-    var setting = ClusterSetting()
+  func adjust(_ options: inout ClusterOptions, servers count: Int, seed: UInt64) {
     // Hosts ask for far more snapshots than a server would take by itself.
-    setting.options.snapshotEvery = [1, 3, 10][Int(seed % 3)]
-    if self == .random { setting.options.conditions = .rough }
-    return setting
+    options.snapshotEvery = [1, 3, 10][Int(seed % 3)]
+    if self == .random { options.conditions = .rough }
   }
 
   func plan(servers count: Int, seed: UInt64) -> FaultPlan {
@@ -72,7 +51,7 @@ extension SnapshotsScenario: ClusterScenario {
       ? .seeded(seed, servers: count, until: .milliseconds(1_500), kinds: [.crashes, .cuts]) : .none
   }
 
-  func play(in scene: ClusterScene<Promise>, _ plan: FaultPlan) async throws -> [String] {
+  func play(in scene: ClusterScene, _ plan: FaultPlan) async throws -> [String] {
     let load = ClientLoad(clients: 2, keys: 2, pause: 5...30, persistence: .seconds(1))
     return try await scene.withClients(load) {
       scene.cluster.schedule(plan)
@@ -93,7 +72,7 @@ extension SnapshotsScenario: ClusterScenario {
   /// has nothing to do with the cut, so the run ends then.
   ///
   /// Of several servers, the last one was away before, and has a snapshot to install.
-  private func cutPower(_ scene: ClusterScene<Promise>) async throws {
+  private func cutPower(_ scene: ClusterScene) async throws {
     let (operation, offset) = Int(scene.seed).quotientAndRemainder(dividingBy: scene.servers.count)
     let victim = scene.servers[offset]
     if offset > 0, victim == scene.servers.last {
@@ -110,7 +89,7 @@ extension SnapshotsScenario: ClusterScenario {
   }
 
   /// A follower is away while others agree on commands, until these are in snapshots.
-  private func beWithoutFollower(_ scene: ClusterScene<Promise>) async throws {
+  private func beWithoutFollower(_ scene: ClusterScene) async throws {
     let others = scene.others(than: try await scene.leader("after the start"))
     let follower = others[Int(scene.seed) % others.count]
     scene.cluster.apply(scene.seed.isMultiple(of: 2) ? .crash(follower) : .isolate(follower))
@@ -120,12 +99,12 @@ extension SnapshotsScenario: ClusterScenario {
       cluster.servers.contains { cluster.situation(of: $0)?.persistent.snapshot != nil }
     }
     if isTaken { return }
-    throw ClusterProblem<Promise>(
-      promise: .catchesUp, happened: "The hosts asked for snapshots, and no server took one.",
-      facts: scene.ends)
+    throw Rule.catchesUp.broken(
+      "The hosts asked for snapshots, and no server took one.",
+      scene.ends)
   }
 
-  private func goOn(_ scene: ClusterScene<Promise>, without server: ServerID) async throws {
+  private func goOn(_ scene: ClusterScene, without server: ServerID) async throws {
     try await scene.agree(
       (1...12).map { Command("while it was away \($0)") }, on: scene.others(than: server))
   }

@@ -91,7 +91,7 @@ extension MembershipChecks {
     // Kills: elections with both lists, and commits with one.
     committed(
       "10.10.commits", "An entry needs a majority of each list, too.",
-      [[1, 2, 3], [2, 3], [2, 3, 4, 5, 6], [4]], next: [1, 4, 5])
+      [[1, 2, 3], [2, 3], [2, 3, 4, 5, 6], [4]], next: [[1, 4, 5], [4, 5, 6]])
     led(
       "10.10.steps-down", "A leader steps down unless a majority of each list answers it.",
       leads: false, next: [1, 6])
@@ -146,9 +146,7 @@ extension MembershipChecks {
       }
     }
 
-    Check.cluster(
-      of: State.self, MembershipPromise.atOnce, [MembershipScenario.atOnce], servers: 2...6,
-      seeds: 6)
+    check(.atOnce, [.atOnce], servers: 2...6, seeds: 6)
   }
 
   /// S1 to S3 have “servers 1 2 3 then 4 5 6” from S1, or had it from S2 before S1 led.

@@ -53,7 +53,7 @@ extension MembershipChecks {
           let said = await scene.server.wouldWin()
           let voters = past.servers.filter(([1] + willing).contains)
           try runs.expect(
-            said == (2 * voters.count > past.servers.count),
+            said == voters.isMajority(of: [past.servers]),
             "Of the servers in S1's last list, \(voters.told) would vote for S1.",
             past.facts + [Fact("wouldWin()", "\(said)")], reference: "\(!said)")
         }

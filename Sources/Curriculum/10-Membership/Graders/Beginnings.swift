@@ -100,7 +100,7 @@ extension [ServerID] {
 
   /// Whether these are more than half of each list that is not empty.
   func isMajority(of lists: [[ServerID]]) -> Bool {
-    lists.allSatisfy { $0.isEmpty || 2 * $0.count(where: contains) > $0.count }
+    lists.allSatisfy { $0.isEmpty || Quorum(of: $0.count).isReached(by: $0.count(where: contains)) }
   }
 
   /// Every choice among these servers, beginning with none.

@@ -8,7 +8,10 @@ extension MembershipChapter {
 }
 
 /// The checks of chapter 10, on any `State` that keeps its contract.
-enum MembershipChecks<State: MembershipChapter>: ChapterGrader {
+enum MembershipChecks<State: MembershipChapter>: ClusterGrader {
+  typealias Server = State
+  typealias Scenario = MembershipScenario
+
   /// - Parameter runs: how many more clusters step 10.9 plays than it always does.
   static func checks(on step: String, runs: Int) -> [Check] {
     switch step {
@@ -20,13 +23,9 @@ enum MembershipChecks<State: MembershipChapter>: ChapterGrader {
     case "10.6": wouldYouVote
     case "10.7": askingFirst
     case "10.8": whenTheTimerElapses
-    case "10.9": cluster + moreRuns(runs)
+    case "10.9": cluster + more(runs, of: [(.random, servers: 2...6)])
     case "10.10": allAtOnce
     default: []
     }
-  }
-
-  static func simulate(_ options: RunOptions) throws -> ShownRun? {
-    try MembershipScenario.shown(on: State.self, options)
   }
 }

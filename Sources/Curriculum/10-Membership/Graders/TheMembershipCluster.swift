@@ -15,51 +15,36 @@ extension MembershipChecks {
     check(.safe, [.run2015], servers: 5...5, seeds: 4)
     check(.safe, [.random], servers: 2...6, seeds: 8)
   }
-
-  static func moreRuns(_ runs: Int) -> [Check] {
-    .runs(runs, of: State.self, [(MembershipScenario.random, servers: 2...6)])
-  }
-
-  private static func check(
-    _ promise: MembershipPromise, _ scenarios: [MembershipScenario], servers: ClosedRange<Int>,
-    seeds: UInt64
-  ) -> Check {
-    .cluster(of: State.self, promise, scenarios, servers: servers, seeds: seeds)
-  }
 }
 
 /// The promises of a cluster whose servers come and go.
-enum MembershipPromise: String, ClusterPromise {
-  case agrees, changes, atOnce, undisturbed, elects, safe, manners
-
-  static var catchesUp: Self { .agrees }
-  static var linearizable: Self { .safe }
-
-  var rule: Rule {
-    let (sentence, section) =
-      switch self {
-      case .agrees:
-        ("A leader takes clients' commands, and every server soon applies them.", "§5.3")
-      case .changes: ("A change that is asked for again and again is soon made.", "§6")
-      case .atOnce: ("All servers can be replaced in one step, while clients write.", "§6")
-      case .undisturbed:
-        ("A server that was removed does not disturb the others.", "dissertation, §4.2.3")
-      case .elects:
-        ("Where a majority can reach each other, there is soon a leader.", "dissertation, §6.2")
-      case .safe:
-        ("While servers change: one leader a term, and what a client was told stays.", "Figure 3")
-      case .manners:
-        ("A server sends to others alone, and not too much.", "chapter 10, The cluster")
-      }
-    let id = self == .atOnce ? "10.10.cluster" : "10.9.\(rawValue)"
-    return Rule(id, sentence, section: section)
-  }
+extension Rule {
+  static let agrees = Rule(
+    "10.9.agrees", "A leader takes clients' commands, and every server soon applies them.",
+    section: "§5.3")
+  static let changes = Rule(
+    "10.9.changes", "A change that is asked for again and again is soon made.", section: "§6")
+  static let undisturbed = Rule(
+    "10.9.undisturbed", "A server that was removed does not disturb the others.",
+    section: "dissertation, §4.2.3")
+  static let elects = Rule(
+    "10.9.elects", "Where a majority can reach each other, there is soon a leader.",
+    section: "dissertation, §6.2")
+  static let safe = Rule(
+    "10.9.safe", "While servers change: one leader a term, and what a client was told stays.",
+    section: "Figure 3")
+  static let manners = Rule(
+    "10.9.manners", "A server sends to others alone, and not too much.",
+    section: "chapter 10, The cluster")
+  static let atOnce = Rule(
+    "10.10.cluster", "All servers can be replaced in one step, while clients write.", section: "§6")
 }
 
 extension MembershipScenario: ClusterScenario {
-  typealias Promise = MembershipPromise
-
   static let chapter = 10
+  static let promises = Promises(
+    elects: .elects, agrees: .agrees, catchesUp: .agrees, linearizable: .safe, safe: .safe,
+    manners: .manners)
 
   /// How many of the servers begin the cluster. The others are there to join it.
   private func founders(of count: Int) -> Int {
@@ -70,12 +55,10 @@ extension MembershipScenario: ClusterScenario {
     }
   }
 
-  func setting(servers count: Int, seed: UInt64) -> ClusterSetting {
-    var setting = ClusterSetting()
-    setting.options.founders = founders(of: count)
-    setting.options.snapshotEvery = [1, 3, 10, nil][Int(seed % 4)]
-    if self == .random { setting.options.conditions = .rough }
-    return setting
+  func adjust(_ options: inout ClusterOptions, servers count: Int, seed: UInt64) {
+    options.founders = founders(of: count)
+    options.snapshotEvery = [1, 3, 10, nil][Int(seed % 4)]
+    if self == .random { options.conditions = .rough }
   }
 
   func plan(servers count: Int, seed: UInt64) -> FaultPlan {
@@ -83,7 +66,7 @@ extension MembershipScenario: ClusterScenario {
       ? .seeded(seed, servers: count, until: .milliseconds(2_500), kinds: [.crashes, .cuts]) : .none
   }
 
-  func play(in scene: ClusterScene<Promise>, _ plan: FaultPlan) async throws -> [String] {
+  func play(in scene: ClusterScene, _ plan: FaultPlan) async throws -> [String] {
     if self == .run2015 { return try await playRunOf2015(scene) }
     let load = ClientLoad(clients: 2, keys: 2, pause: 5...30, persistence: .seconds(1))
     let founders = Array(scene.servers.prefix(founders(of: scene.servers.count)))
@@ -110,7 +93,7 @@ extension MembershipScenario: ClusterScenario {
   }
 
   /// Heals everything. Then the servers that the cluster has must agree.
-  private func recover(_ scene: ClusterScene<Promise>) async throws {
+  private func recover(_ scene: ClusterScene) async throws {
     scene.cluster.apply(.heal)
     scene.cluster.apply(.conditions(.calm))
     for id in scene.servers { scene.cluster.apply(.restart(id)) }
@@ -120,7 +103,7 @@ extension MembershipScenario: ClusterScenario {
   }
 
   /// All others join, one after another. Then the founders leave, and are switched off.
-  private func replaceAll(_ founders: [ServerID], _ scene: ClusterScene<Promise>) async throws {
+  private func replaceAll(_ founders: [ServerID], _ scene: ClusterScene) async throws {
     var members = founders
     for id in scene.servers where !founders.contains(id) {
       members.append(id)
@@ -134,21 +117,20 @@ extension MembershipScenario: ClusterScenario {
   }
 
   /// A follower is removed. It is not told, and its election timer elapses again and again.
-  private func removeOne(_ scene: ClusterScene<Promise>) async throws {
+  private func removeOne(_ scene: ClusterScene) async throws {
     let leader = try await scene.leader("after the start")
     let gone = scene.others(than: leader)[Int(scene.seed) % (scene.servers.count - 1)]
     try await scene.change(to: scene.others(than: gone))
     let (start, term) = (scene.cluster.now, scene.cluster.liveness.highestTerm)
     await scene.cluster.run(for: .seconds(3))
     guard scene.cluster.liveness.termChanges(since: start) > 0 else { return }
-    throw ClusterProblem<Promise>(
-      promise: .undisturbed,
-      happened: "\(gone) was removed in term \(term), and went on running. Nothing else was done, "
-        + "and a later term began.", facts: scene.ends)
+    throw Rule.undisturbed.broken(
+      "\(gone) was removed in term \(term), and went on running. Nothing else was done, "
+        + "and a later term began.", scene.ends)
   }
 
   /// Servers join and leave as chance wants it, and a change need not succeed.
-  private func changeByChance(_ scene: ClusterScene<Promise>, until end: Duration) async {
+  private func changeByChance(_ scene: ClusterScene, until end: Duration) async {
     var random = SeededGenerator(seed: scene.seed)
     while scene.cluster.now < end, !scene.cluster.hasFindings {
       let id = scene.servers[random.pick(from: scene.servers.count)]
@@ -174,7 +156,7 @@ extension MembershipScenario {
   /// A leader adds S5, and reaches only S5. Another one, elected by the rest, removes the first one
   /// at once, with one server beside it. The first one has its majority, too: itself, S5, and the
   /// server that knows of nothing.
-  private func playRunOf2015(_ scene: ClusterScene<Promise>) async throws -> [String] {
+  private func playRunOf2015(_ scene: ClusterScene) async throws -> [String] {
     let cluster = scene.cluster
     let first = try await scene.leader("after the start")
     let founders = Array(scene.servers.prefix(4))
@@ -193,9 +175,9 @@ extension MembershipScenario {
     guard isElected,
       let second = others.first(where: { cluster.situation(of: $0)?.role == .leader })
     else {
-      throw ClusterProblem<Promise>(
-        promise: .elects, happened: "Three of four servers reach each other, and none leads.",
-        facts: scene.ends)
+      throw Rule.elects.broken(
+        "Three of four servers reach each other, and none leads.",
+        scene.ends)
     }
     let rest = others.filter { $0 != second }
     cluster.apply(.partition([[first, 5], [second, rest[0]], [rest[1]]]))
@@ -233,7 +215,7 @@ extension Cluster {
   }
 }
 
-extension ClusterScene<MembershipPromise> {
+extension ClusterScene {
   /// Asks for a change until it is committed.
   ///
   /// - Parameter other: what to ask for, if it is another command than the list itself.
@@ -251,10 +233,8 @@ extension ClusterScene<MembershipPromise> {
       }
       await cluster.run(for: .milliseconds(20))
     }
-    throw Problem(
-      promise: other == nil ? .changes : .atOnce,
-      happened:
-        "A client asked for “\(command)” for \(Messages.describe(limit)), and "
-        + "the cluster did not change.", facts: ends)
+    throw (other == nil ? Rule.changes : .atOnce).broken(
+      "A client asked for “\(command)” for \(Messages.describe(limit)), and "
+        + "the cluster did not change.", ends)
   }
 }

@@ -129,7 +129,7 @@ extension MembershipChecks {
         let early = await scene.server.report
         await scene.run(until: .milliseconds(900))
         let late = await scene.server.report
-        let told = scene.sentEntries.contains { $0.sent.request.leaderCommit >= index }
+        let told = scene.sentEntries.contains { $0.message.leaderCommit >= index }
         try runs.expect(
           isTaken && early.role == .leader && late.role == .follower && told,
           "S1 led, and was to remove itself: “servers 2 3”. Replies take 70 ms.",

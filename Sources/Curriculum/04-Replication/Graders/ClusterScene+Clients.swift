@@ -3,10 +3,7 @@ internal import Lab
 internal import Raft
 internal import RaftLab
 
-/// A cluster of chapter 4 that a scenario plays with.
-typealias ReplicationScene = ClusterScene<ReplicationPromise>
-
-extension ReplicationScene {
+extension ClusterScene {
   /// The network is rough, and clients go on all the same.
   func unreliable() async throws -> [String] {
     try await withClients {

@@ -4,7 +4,7 @@ internal import RaftLab
 internal import Simulator
 
 // Scenarios in which servers crash, and start again from what their hosts saved.
-extension ReplicationScene {
+extension ClusterScene {
   func followerCrashes() async throws {
     let leader = try await leader("after the start")
     try await agree(commands(3, "all"))

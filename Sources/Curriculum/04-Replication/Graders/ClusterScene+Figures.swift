@@ -34,14 +34,13 @@ enum PaperLogs {
   ]
 }
 
-extension ReplicationScene {
+extension ClusterScene {
   func figure7() async throws {
     // Of S1, S4 and S5 only S1 can be elected: its log is ahead of theirs.
     for id in [ServerID(2), 3] { cluster.apply(.crash(id)) }
     let leader = try await leader("with S2 and S3 down")
     guard leader == 1 else {
-      throw Problem(
-        promise: .elects, happened: "\(leader) was elected, and its log was behind that of S1.")
+      throw Rule.elects.broken("\(leader) was elected, and its log was behind that of S1.")
     }
     try await recover("after S2 and S3 started again")
     let log = cluster.situation(of: 1)?.log
@@ -52,8 +51,7 @@ extension ReplicationScene {
       }
     }
     guard isSame else {
-      throw Problem(
-        promise: .catchesUp, happened: "The servers agreed on a command, and their logs differed.")
+      throw Rule.catchesUp.broken("The servers agreed on a command, and their logs differed.")
     }
   }
 
@@ -71,8 +69,7 @@ extension ReplicationScene {
         || [ServerID(2), 3].allSatisfy { cluster.situation(of: $0)?.log.term(at: 2) == 2 }
     }
     guard holds else {
-      throw Problem(
-        promise: .catchesUp, happened: "\(first) led, and S3 never got its entry of term 2.")
+      throw Rule.catchesUp.broken("\(first) led, and S3 never got its entry of term 2.")
     }
     await cluster.run(for: bound())
     // (d): S1 crashes. Where its term has left no entry, S5 can be elected, and puts its own there.

@@ -4,7 +4,7 @@ internal import Raft
 internal import RaftLab
 
 // Scenarios in which servers can't reach each other for a while.
-extension ReplicationScene {
+extension ClusterScene {
   func followerFailure() async throws {
     let leader = try await leader("after the start")
     try await agree("all")
@@ -94,9 +94,8 @@ extension ReplicationScene {
       }
     }
     guard isGone else {
-      throw Problem(
-        promise: .catchesUp,
-        happened: "\(lost[0].leader) took commands that reached no peer, others were committed in "
+      throw Rule.catchesUp.broken(
+        "\(lost[0].leader) took commands that reached no peer, others were committed in "
           + "their place, and they were still in a log.")
     }
   }
@@ -121,9 +120,8 @@ extension ReplicationScene {
   /// What a client must be answered about a command that its leader lost with the leadership.
   private func mustNotKnow(_ heard: Submission, _ leader: ServerID) async throws {
     guard heard != .heard(.unknown) else { return }
-    throw Problem(
-      promise: .linearizable,
-      happened: "\(leader) took a client's command, lost its leadership, and the client heard "
+    throw Rule.linearizable.broken(
+      "\(leader) took a client's command, lost its leadership, and the client heard "
         + "\(heard.told). The right answer is \"unknown\".")
   }
 
@@ -146,9 +144,8 @@ extension ReplicationScene {
     let heard = await cluster.submit(put, at: leader, patience: catchUp(entries: 1))
     let hasChanged = cluster.liveness.agreement?.leader != leader
     guard heard == .heard(.applied(.done)) || hasChanged else {
-      throw Problem(
-        promise: .linearizable,
-        happened: "\(leader)'s messages were lost for 30 ms while a client waited, and the client "
+      throw Rule.linearizable.broken(
+        "\(leader)'s messages were lost for 30 ms while a client waited, and the client "
           + "heard nothing of its command for \(Messages.describe(catchUp(entries: 1))) after.")
     }
   }

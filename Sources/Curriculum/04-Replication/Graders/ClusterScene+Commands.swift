@@ -4,7 +4,7 @@ internal import Raft
 internal import RaftLab
 
 // Scenarios without faults: it matters which commands are handed over, and when.
-extension ReplicationScene {
+extension ClusterScene {
   func calm() async throws -> [String] {
     let leader = try await leader("after the start")
     try await refuse(than: leader)
@@ -17,22 +17,14 @@ extension ReplicationScene {
   private func refuse(than leader: ServerID) async throws {
     for other in others(than: leader) {
       let command = Command("for \(other)")
-      let proposal = await cluster.propose(command, at: other)
-      if case .accepted? = proposal { throw taken(command, by: other, leader) }
+      let taken = Rule.linearizable.broken(
+        "\(leader) leads, and \(other) did not refuse \(command.quoted).")
+      if case .accepted? = await cluster.propose(command, at: other) { throw taken }
       let heard = await cluster.submit(command, at: other, patience: .milliseconds(500))
-      guard case .heard(.refused) = heard else { throw taken(command, by: other, leader) }
-      if cluster.situation(of: other)?.log.entries.contains(where: { $0.command == command })
-        == true
-      {
-        throw taken(command, by: other, leader)
-      }
+      let entries = cluster.situation(of: other)?.log.entries ?? []
+      guard case .heard(.refused) = heard, !entries.contains(where: { $0.command == command })
+      else { throw taken }
     }
-  }
-
-  private func taken(_ command: Command, by other: ServerID, _ leader: ServerID) -> Problem {
-    Problem(
-      promise: .linearizable,
-      happened: "\(leader) leads, and \(other) did not refuse \(command.quoted).")
   }
 
   func minorityDown() async throws {
@@ -51,8 +43,7 @@ extension ReplicationScene {
       return try await group.reduce(into: []) { $0.append($1) }
     }
     guard Set(accepted.map(\.index)).count == accepted.count else {
-      throw Problem(
-        promise: .agrees, happened: "\(leader) gave one index to several of 12 commands.")
+      throw Rule.agrees.broken("\(leader) gave one index to several of 12 commands.")
     }
     try await see(accepted, on: running)
     let puts = (1...6).map { KeyValue.Operation.put(key: "x", value: "\($0)").command }
@@ -63,9 +54,8 @@ extension ReplicationScene {
       return await group.reduce(into: []) { $0.append($1) }
     }
     guard heard.allSatisfy({ $0 == .heard(.applied(.done)) }) else {
-      throw Problem(
-        promise: .linearizable,
-        happened: "\(leader) led all the time, and of 6 clients at once "
+      throw Rule.linearizable.broken(
+        "\(leader) led all the time, and of 6 clients at once "
           + "\(heard.count { $0 == .heard(.applied(.done)) }) heard that their put was done.")
     }
   }
@@ -84,9 +74,8 @@ extension ReplicationScene {
       // None is left where a snapshot has taken its place.
       let count = entries.count { $0.command == entry.command }
       guard count > 1 else { continue }
-      throw Problem(
-        promise: .agrees,
-        happened: "\(entry.command.quoted) was handed over once, and stands in the log \(count) "
+      throw Rule.agrees.broken(
+        "\(entry.command.quoted) was handed over once, and stands in the log \(count) "
           + "times.")
     }
   }
@@ -126,10 +115,8 @@ extension ReplicationScene {
     guard case .heard(.applied(.value(let found))) = heard,
       found.map({ Array($0.utf8) }) == Array(value.utf8)
     else {
-      throw Problem(
-        promise: .agrees,
-        happened:
-          "\(String(reflecting: value)) was put at \(String(reflecting: key)), and who "
+      throw Rule.agrees.broken(
+        "\(String(reflecting: value)) was put at \(String(reflecting: key)), and who "
           + "asked for it heard \(heard.told).")
     }
   }
@@ -144,9 +131,8 @@ extension ReplicationScene {
     let put = KeyValue.Operation.put(key: "x", value: "1").command
     let heard = await cluster.submit(put, at: leader, patience: .seconds(1))
     guard heard == .heard(.applied(.done)), cluster.liveness.termChanges(since: start) == 0 else {
-      throw Problem(
-        promise: .agrees,
-        happened: "The commits of \(blocked.listed) were not read for a while, and that held "
+      throw Rule.agrees.broken(
+        "The commits of \(blocked.listed) were not read for a while, and that held "
           + "the cluster up.")
     }
     for id in blocked { cluster.apply(.unblockConsumer(id)) }
@@ -156,7 +142,7 @@ extension ReplicationScene {
 
 // MARK: - Messages counted
 
-extension ReplicationScene {
+extension ClusterScene {
   func rpcBytes() async throws {
     let leader = try await leader("after the start")
     try await agree("first")
@@ -166,9 +152,8 @@ extension ReplicationScene {
     let copies = cluster.events[before...].compactMap(\.message?.count).reduce(0, +)
     let needed = commands.count * (servers.count - 1)
     guard copies <= needed * 2 else {
-      throw Problem(
-        promise: .frugal,
-        happened: "\(leader) took 10 commands, one after the other, and entries were sent "
+      throw Rule.frugal.broken(
+        "\(leader) took 10 commands, one after the other, and entries were sent "
           + "\(copies) times: \(needed) would do.")
     }
   }
@@ -189,9 +174,8 @@ extension ReplicationScene {
     let idle = cluster.liveness.messages - idleBefore
     let mostIdle = 25 * peers * 2
     guard busy <= mostBusy, idle <= mostIdle else {
-      throw Problem(
-        promise: .frugal,
-        happened: busy > mostBusy
+      throw Rule.frugal.broken(
+        busy > mostBusy
           ? "\(busy) messages were sent for 10 commands: \(mostBusy) are plenty."
           : "\(idle) messages were sent in a second without commands: \(mostIdle) are plenty.")
     }
