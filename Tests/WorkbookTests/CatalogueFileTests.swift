@@ -27,8 +27,8 @@ import Testing
     let catalogue = "Tests/Mutants/04-Replication.md"
     try folder.write("## Mutants\n" + entry("once"), to: catalogue)
     let chapter = Curriculum.chapters[3]
-    let jobs = try CertifyPlan(chapters: [chapter], only: nil).jobs(in: folder.surroundings)
-    let files = jobs[0].job.entry.files
+    let entries = try Catalogue.entries(of: [chapter], in: folder.surroundings)
+    let files = entries[0].entry.files
     #expect(files[chapter.statePath]?.contains("= []\n  var hasLed = false\n") == true)
     #expect(
       files["Chapters/04-Replication/Elections.swift"]?
@@ -56,20 +56,20 @@ import Testing
     try folder.write("actor State {}", to: "Tests/Mutants/Different/04-Other/State.swift")
     let chapter = Curriculum.chapters[3]
     let error = #expect(throws: Trouble.self) {
-      try CertifyPlan(chapters: [chapter], only: nil).jobs(in: folder.surroundings)
+      try Catalogue.entries(of: [chapter], in: folder.surroundings)
     }
     #expect(
       error?.description
         == "Tests/Mutants/04-Replication.md:8: nowhere: no learner's file of chapter 4 is in "
         + "Tests/Mutants/Different/Nowhere")
     try folder.write("// no elections", to: "Tests/Mutants/Different/Nowhere/Elections.swift")
-    let jobs = try CertifyPlan(chapters: [chapter], only: nil).jobs(in: folder.surroundings)
-    #expect(jobs.map(\.job.runs) == [1_000, 0])
-    let (other, nowhere) = (jobs[0].job.entry.files, jobs[1].job.entry.files)
+    let entries = try Catalogue.entries(of: [chapter], in: folder.surroundings)
+    #expect(entries.map(\.entry.runs) == [1_000, 0])
+    let (other, nowhere) = (entries[0].entry.files, entries[1].entry.files)
     #expect(other[chapter.statePath] == "actor State {}")
     #expect(other["Chapters/04-Replication/Elections.swift"]?.contains("observe") == true)
     #expect(nowhere["Chapters/04-Replication/Elections.swift"] == "// no elections")
-    #expect(jobs[0].job.steps == chapter.steps)
+    #expect(entries[0].entry.steps == chapter.steps)
   }
 
   @Test(arguments: [

@@ -228,17 +228,18 @@ import Testing
       breaks: breaks)
   }
 
-  private func verdicts(_ rules: [String?]) -> [Verdict] {
-    zip(tasks.steps, rules).map { step, rule in
+  private func verdicts(_ rules: [String?]) -> Certifier.Grade {
+    let verdicts = zip(tasks.steps, rules).map { step, rule in
       Verdict(
         step: step, status: rule == nil ? .passed : .failed,
         finding: rule.map { Finding(Rule($0, "The rule.", section: "§1"), "It happened.") })
     }
+    return .verdicts(verdicts)
   }
 
   @Test func `a mutant is killed at its step by its rule and in no other way`() {
     func status(_ breaks: String?, _ rules: [String?]) -> Certificate.Status {
-      Certificate(of: mutant("m", breaks: breaks), verdicts: verdicts(rules)).status
+      Certificate(of: mutant("m", breaks: breaks), graded: verdicts(rules)).status
     }
     #expect(status("1.2.a", [nil, "1.2.a"]) == .killed)
     #expect(status("1.2.a", [nil, nil]) == .survived)
@@ -250,20 +251,21 @@ import Testing
         == .refused(step: "1.3", rule: "1.3.a", message: "It happened."))
     let extra = Curriculum.chapters[3].steps[10]
     let open = Verdict(step: extra, status: .todo, unwritten: extra.heading)
-    #expect(Certificate(of: mutant("m", breaks: nil), verdicts: [open]).status == .accepted)
+    #expect(
+      Certificate(of: mutant("m", breaks: nil), graded: .verdicts([open])).status == .accepted)
   }
 
   @Test func `the matrix shows each step of each mutant and what went wrong`() {
     let certificates = [
-      Certificate(of: mutant("killed", breaks: "1.2.a"), verdicts: verdicts([nil, "1.2.a"])),
-      Certificate(of: mutant("survivor", breaks: "1.2.a"), verdicts: verdicts([nil, nil])),
-      Certificate(of: mutant("typo", breaks: "1.2.a"), doesNotCompile: "cannot find 'x' in scope"),
+      Certificate(of: mutant("killed", breaks: "1.2.a"), graded: verdicts([nil, "1.2.a"])),
+      Certificate(of: mutant("survivor", breaks: "1.2.a"), graded: verdicts([nil, nil])),
       Certificate(
-        of: mutant("right", breaks: nil), verdicts: verdicts(Array(repeating: nil, count: 10))),
+        of: mutant("typo", breaks: "1.2.a"), graded: .doesNotCompile("cannot find 'x' in scope")),
+      Certificate(
+        of: mutant("right", breaks: nil), graded: verdicts(Array(repeating: nil, count: 10))),
     ]
-    let matrix = KillMatrix(chapter: tasks, certificates: certificates, style: .plain)
     #expect(
-      matrix.lines == [
+      certificates.matrix(of: tasks, style: .plain) == [
         "01 Tasks",
         "  mutants   1.1  1.2  1.3  1.4  1.5  1.6  1.7  1.8  1.9  1.10",
         "  killed      ✓    ✗    ·    ·    ·    ·    ·    ·    ·     ·",
@@ -277,12 +279,11 @@ import Testing
         "  M.md:7: typo does not compile: cannot find 'x' in scope",
       ])
     #expect(
-      KillMatrix.summary(certificates)
+      certificates.summary
         == "1 of 3 mutants killed at their step by their rule, 1 of 1 variants accepted; 1 survived; "
         + "1 do not compile.")
-    let narrow = KillMatrix(
-      chapter: tasks, certificates: certificates, style: Style(width: 60, isColoured: false))
+    let narrow = certificates.matrix(of: tasks, style: Style(width: 60, isColoured: false))
     #expect(
-      narrow.lines[3...4] == ["  killed", "    ✓    ✗    ·    ·    ·    ·    ·    ·    ·     ·"])
+      narrow[3...4] == ["  killed", "    ✓    ✗    ·    ·    ·    ·    ·    ·    ·     ·"])
   }
 }

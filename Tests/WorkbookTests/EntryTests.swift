@@ -21,7 +21,7 @@ import Testing
         @frozen public struct Store<Value> {}
         """,
         "a/Other.swift": "extension State {\n  func store() -> [Store<Int>] { [] }\n}",
-      ])
+      ], chapter: Curriculum.chapters[0], steps: [])
     #expect(entry.holderName == "Entry_votes_2_0")
     #expect(
       entry.text == """

@@ -31,11 +31,11 @@ import Testing
     let outcomes: [GeneratedOutcome] = [
       .killed(tasks.steps[4]), .killed(tasks.steps[3]), .stillborn, .equivalent("why"), .survived,
     ]
-    let table = GeneratedTable(
-      chapters: [tasks], results: Array(zip(own, outcomes).map { (mutant: $0, outcome: $1) }),
+    let table = GeneratedOutcome.table(
+      of: Array(zip(own, outcomes).map { (mutant: $0, outcome: $1) }), in: [tasks],
       style: .plain)
     #expect(
-      table.lines == [
+      table == [
         "  step    made  killed  by another step  stillborn  equivalent  unexplained",
         "  1.5        5       2                1          1           1            1",
         "  all        5       2                1          1           1            1",
@@ -45,19 +45,19 @@ import Testing
   @Test func `a survivor is shown with its change and what to do about it`() throws {
     let mutants = try GeneratedMutant.all(of: tasks, solution: Folder.solution(of: tasks))
     let mutant = try #require(mutants.first { $0.id == "1.6-boolean-f832" })
-    let complaint = try #require(GeneratedPlan.complaint(.survived))
+    let complaint = try #require(GeneratedOutcome.survived.complaint)
     #expect(
-      GeneratedPlan.lines(mutant, complaint, style: .plain) == [
+      mutant.lines(complaint, style: .plain) == [
         "Solutions/01-Tasks/State.swift:97: 1.6-boolean-f832 survived: no check refuses it. Add one, or say",
         "  in Tests/Mutants/equivalent.md why it is right.",
         "    - guard fulfilled == nil else { return false }",
         "    + guard fulfilled == nil else { return true }",
       ])
     #expect(
-      GeneratedPlan.complaint(.belied(tasks.steps[2]))
+      GeneratedOutcome.belied(tasks.steps[2]).complaint
         == "is listed as right, and step 1.3 refused it: take it out of "
         + "Tests/Mutants/equivalent.md.")
-    #expect(GeneratedPlan.complaint(.killed(tasks.steps[2])) == nil)
+    #expect(GeneratedOutcome.killed(tasks.steps[2]).complaint == nil)
   }
 
   @Test func `the list shows every mutant and grades none`() async throws {

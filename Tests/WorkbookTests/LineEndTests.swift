@@ -69,8 +69,8 @@ import Testing
     let (here, there) = try both()
     defer { here.remove() }
     defer { there.remove() }
-    let plan = CertifyPlan(chapters: [Curriculum.chapters[1]], only: nil)
-    #expect(try plan.jobs(in: there.surroundings).count > 100)
+    let chapters = [Curriculum.chapters[1]]
+    #expect(try Catalogue.entries(of: chapters, in: there.surroundings).count > 100)
     let equivalents = Equivalents(try there.surroundings.read(Equivalents.path))
     #expect(equivalents.errors.isEmpty)
     #expect(equivalents.reasons == Equivalents(try here.read(Equivalents.path)).reasons)

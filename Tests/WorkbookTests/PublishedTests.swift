@@ -79,7 +79,7 @@ import Testing
     let mutant = Mutant(
       name: "m", place: Place(file: "M.md", line: 1), step: counter.steps[0], breaks: "2.1.a")
     published.record(
-      [Certificate(of: mutant, verdicts: [])],
+      [Certificate(of: mutant, graded: .verdicts([]))],
       of: [counter: "00c0ffee", Curriculum.chapters[0]: "0badcafe"])
     #expect(published.fingerprints == [1: "0badcafe"])
   }

@@ -8,8 +8,6 @@ internal import Platform
 struct Bench {
   let surroundings: Surroundings
 
-  init(_ surroundings: Surroundings) { self.surroundings = surroundings }
-
   /// The program that does the chapter's work which is measured, built beforehand.
   func runner(of chapter: Chapter) async throws -> URL {
     try await Grader(surroundings).runner(for: chapter).get()
@@ -73,11 +71,58 @@ struct Bench {
     return errors.isEmpty ? lines.suffix(20) : Array(errors.prefix(20))
   }
 
-  /// Hands `body` a folder that is gone afterwards.
+  /// Hands `body` an empty folder that is gone afterwards.
   func withFolder<Result>(_ body: (URL) async throws -> Result) async throws -> Result {
     let folder = FileManager.default.temporaryDirectory
       .appendingPathComponent("workbook-bench-\(UUID().uuidString)")
+    try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
     defer { try? FileManager.default.removeItem(at: folder) }
     return try await body(folder)
+  }
+}
+
+extension Tools {
+  static func bench(
+    _ arguments: Arguments, _ surroundings: Surroundings
+  ) async throws -> Int32 {
+    let isAll = arguments.has("--all")
+    let isCluster = arguments.has("--cluster")
+    guard !isAll || !isCluster else {
+      throw UsageError("--all measures what --cluster does as well.", command: "bench")
+    }
+    let bench = Bench(surroundings: surroundings)
+    var parts: [BenchReport.Part] = []
+    if !isCluster { parts += try await bench.ownParts() }
+    if isCluster || isAll {
+      parts.append(.init(title: "servers as processes", figures: try await bench.nodes()))
+      if bench.canWrite {
+        parts.append(
+          .init(
+            title: "`redis-benchmark -c 1000 -d 3`",
+            figures: try await bench.besideRedis() + bench.reads()))
+        // A million writes take minutes.
+        if isAll {
+          parts.append(.init(title: "snapshots", figures: try await bench.snapshots()))
+        }
+      } else {
+        surroundings.screen.complain(
+          "There is no redis-benchmark here: how many writes a second servers take is left out.")
+      }
+    }
+    if isAll { parts.append(.init(title: "builds", figures: try await bench.builds())) }
+    let report = BenchReport(
+      machine: .current, toolchain: try await bench.toolchain(), build: BenchReport.ownBuild,
+      parts: parts)
+    let screen = surroundings.screen
+    if arguments.has("--json") {
+      screen.say(try report.json)
+    } else {
+      screen.say(report.lines(style: screen.style))
+    }
+    if arguments.has("--record") {
+      let old = try Recorded.figures.lines(in: surroundings)
+      try Recorded.figures.put(report.markdown(keeping: old), in: surroundings)
+    }
+    return 0
   }
 }

@@ -1,4 +1,3 @@
-internal import Commands
 internal import Lab
 internal import Platform
 
@@ -37,7 +36,7 @@ struct BenchReport: Encodable {
       let mark = figure.isMet.map { $0 ? style.good("✓") : style.bad("✗") } ?? "·"
       return "  \(mark) \(figure.name.padded(to: name))   "
         + figure.measured.rightAligned(to: measured)
-        + (figure.wish.map { "   wanted: \($0)" } ?? "")
+        + (figure.wanted.map { "   wanted: \($0)" } ?? "")
     }
     return style.wrapped(head, indent: 0)
       + parts.flatMap { part in ["", style.strong(part.title)] + part.figures.map(line) }
@@ -48,20 +47,21 @@ struct BenchReport: Encodable {
   /// - Parameter old: the table that stands there: what was not measured now stays, unless it is of
   ///   another machine or build, which would then stand under the name of this one.
   func markdown(keeping old: [String] = []) -> [String] {
-    func row(_ cells: [String]) -> String { "| \(cells.joined(separator: " | ")) |" }
     let head = Style(width: 100, isColoured: false).wrapped(head, indent: 0)
     var blocks = old.starts(with: head) ? Self.blocks(of: old) : []
     for part in parts {
       let rows =
-        [row(["**\(part.title)**", "", ""])]
-        + part.figures.map { row([$0.name, $0.measured, Self.judged($0)]) }
+        [Recorded.row(["**\(part.title)**", "", ""])]
+        + part.figures.map { Recorded.row([$0.name, $0.measured, Self.judged($0)]) }
       if let index = blocks.firstIndex(where: { $0[0] == rows[0] }) {
         blocks[index] = rows
       } else {
         blocks.append(rows)
       }
     }
-    return head + ["", row(["figure", "measured", "wanted"]), row(["---", "---:", "---"])]
+    return head + [
+      "", Recorded.row(["figure", "measured", "wanted"]), Recorded.row(["---", "---:", "---"]),
+    ]
       + blocks.joined()
   }
 
@@ -77,7 +77,7 @@ struct BenchReport: Encodable {
   }
 
   private static func judged(_ figure: Figure) -> String {
-    guard let wish = figure.wish, let isMet = figure.isMet else { return "" }
-    return "\(isMet ? "✓" : "✗") \(wish)"
+    guard let wanted = figure.wanted, let isMet = figure.isMet else { return "" }
+    return "\(isMet ? "✓" : "✗") \(wanted)"
   }
 }

@@ -1,18 +1,19 @@
-internal import Lab
-
 /// What the references' clusters cost in the simulator.
 extension Bench {
   func clusters() async throws -> [Figure] {
-    [
-      try await clusterPace(), try await clientPace(), try await thousandRuns(),
+    // Five servers of the reference with 50 ms heartbeats and every invariant checked.
+    let calm = try await virtualSeconds(of: 5)
+    let (busy, _) = try await pace(chapter: 4, ["--runs", "20", "--seconds", "20"])
+    return [
+      Figure("five servers, invariants on", calm, wanted: .atLeast(200)),
+      Figure(
+        "five servers, clients, faults and invariants",
+        .init(number: 400 / busy.inSeconds, unit: "virtual s/s"), wanted: .atLeast(60)),
+      Figure(
+        "1,000 seeded clusters of 10 virtual s", .seconds(try await runs(1_000)),
+        wanted: .under(60)),
       try await tracing(),
     ]
-  }
-
-  /// Five servers of the reference with 50 ms heartbeats and every invariant checked.
-  private func clusterPace() async throws -> Figure {
-    Figure(
-      "five servers, invariants on", try await virtualSeconds(of: 5), wanted: .atLeast(200))
   }
 
   /// How many virtual seconds of so many servers' elections pass in one.
@@ -20,20 +21,6 @@ extension Bench {
     let (time, _) = try await pace(
       chapter: 3, ["--runs", "1", "--seconds", "400", "--servers", "\(servers)"])
     return .init(number: 400 / time.inSeconds, unit: "virtual s/s")
-  }
-
-  /// Five servers of the reference with clients, faults and every invariant checked.
-  private func clientPace() async throws -> Figure {
-    let (time, _) = try await pace(chapter: 4, ["--runs", "20", "--seconds", "20"])
-    return Figure(
-      "five servers, clients, faults and invariants",
-      .init(number: 400 / time.inSeconds, unit: "virtual s/s"), wanted: .atLeast(60))
-  }
-
-  private func thousandRuns() async throws -> Figure {
-    Figure(
-      "1,000 seeded clusters of 10 virtual s", .seconds(try await runs(1_000)),
-      wanted: .under(60))
   }
 
   /// What so many seeds of five servers take, 10 virtual seconds each.

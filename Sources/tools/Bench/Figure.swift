@@ -1,9 +1,9 @@
 internal import Foundation
 
 /// What was measured, how it came out, and what is wanted.
-struct Figure: Hashable {
+struct Figure: Encodable {
   /// A number, with its unit.
-  struct Value: Hashable, Encodable {
+  struct Value: Encodable {
     let number: Double
     let unit: String
     /// Which one it is, where a figure has several.
@@ -27,43 +27,25 @@ struct Figure: Hashable {
 
   let name: String
   let values: [Value]
-  /// Nil where a figure is shown and not judged.
-  let wanted: Limit?
+  /// What is wanted, in words, and whether it is so; nil where a figure is shown and not judged.
+  private(set) var wanted: String?
+  private(set) var isMet: Bool?
 
-  init(_ name: String, _ values: Value..., wanted: Limit? = nil) {
-    self.init(name, values, wanted: wanted)
-  }
-
-  init(_ name: String, _ values: [Value], wanted: Limit? = nil) {
+  init(_ name: String, _ values: Value..., wanted limit: Limit? = nil) {
     self.name = name
     self.values = values
-    self.wanted = wanted
-  }
-
-  /// Nil where nothing is wanted.
-  var isMet: Bool? {
-    guard let wanted, let number = values.first?.number else { return nil }
-    return switch wanted {
-    case .under(let most): number < most
-    case .atMost(let most): number <= most
-    case .atLeast(let least): number >= least
-    }
+    guard let limit, let first = values.first else { return }
+    let (words, number, isMet) =
+      switch limit {
+      case .under(let most): ("under", most, first.number < most)
+      case .atMost(let most): ("at most", most, first.number <= most)
+      case .atLeast(let least): ("at least", least, first.number >= least)
+      }
+    wanted = "\(words) \(Value(number: number, unit: first.unit, digits: first.digits))"
+    self.isMet = isMet
   }
 
   var measured: String { values.map(\.description).joined(separator: ", ") }
-
-  /// What is wanted, in words.
-  var wish: String? {
-    guard let wanted, var value = values.first else { return nil }
-    let (words, number) =
-      switch wanted {
-      case .under(let most): ("under", most)
-      case .atMost(let most): ("at most", most)
-      case .atLeast(let least): ("at least", least)
-      }
-    value = Value(number: number, unit: value.unit, digits: value.digits)
-    return "\(words) \(value)"
-  }
 }
 
 extension Figure.Value: CustomStringConvertible {
@@ -88,16 +70,4 @@ extension Figure.Value: CustomStringConvertible {
 
 extension Duration {
   var inSeconds: Double { self / .seconds(1) }
-}
-
-extension Figure: Encodable {
-  private enum Key: String, CodingKey { case name, values, wanted, isMet }
-
-  func encode(to encoder: any Encoder) throws {
-    var container = encoder.container(keyedBy: Key.self)
-    try container.encode(name, forKey: .name)
-    try container.encode(values, forKey: .values)
-    try container.encodeIfPresent(wish, forKey: .wanted)
-    try container.encodeIfPresent(isMet, forKey: .isMet)
-  }
 }

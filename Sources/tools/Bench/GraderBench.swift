@@ -2,7 +2,6 @@ internal import Commands
 internal import Curriculum
 internal import Foundation
 internal import Lab
-internal import Platform
 internal import Simulator
 
 /// What checks are made of: the explorer, and the children that grade.

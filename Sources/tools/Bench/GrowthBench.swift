@@ -1,39 +1,21 @@
-internal import Commands
 internal import Lab
-internal import Simulator
 
 /// How the work grows: with servers, commands, seeds, and tasks that race.
 extension Bench {
   func growth() async throws -> [Figure] {
-    try schedules() + (try await servers()) + (try await seeds()) + (try await commands())
-  }
-
-  private func schedules() throws -> [Figure] {
-    try [2, 3, 4].map { tasks in
+    var figures = try [2, 3, 4].map { tasks in
       let (coverage, time) = try schedules(of: tasks)
       return Figure("explorer, \(tasks) increments, \(coverage)", .milliseconds(time))
     }
-  }
-
-  private func servers() async throws -> [Figure] {
-    var figures: [Figure] = []
     for servers in [3, 5, 7] {
-      figures.append(
-        Figure("simulator, \(servers) servers", try await virtualSeconds(of: servers)))
+      figures.append(Figure("simulator, \(servers) servers", try await virtualSeconds(of: servers)))
     }
-    return figures
-  }
-
-  /// What a seed takes, when there are few and when there are many; the start of a child is part
-  /// of it.
-  private func seeds() async throws -> [Figure] {
-    var figures: [Figure] = []
+    // The start of a child is part of what a seed takes.
     for seeds in [100, 1_000] {
-      let time = try await runs(seeds) / seeds
-      figures.append(
-        Figure("simulator, one of \(seeds) seeds of 10 virtual s", .milliseconds(time)))
+      let time = Figure.Value.milliseconds(try await runs(seeds) / seeds)
+      figures.append(Figure("simulator, one of \(seeds) seeds of 10 virtual s", time))
     }
-    return figures
+    return figures + (try await commands())
   }
 
   /// What a command takes on 3, 5 and 7 servers, and of 1,000, 10,000 and 50,000 on five: the
@@ -47,10 +29,9 @@ extension Bench {
     var costs: [(each: Figure.Value, memory: Int)] = []
     let counts = [1_000, 10_000, 50_000]
     for count in counts {
-      costs.append(try await replication(of: count, on: 5))
-      figures.append(
-        Figure(
-          "replication, 5 servers, one of \(count) commands", costs[costs.count - 1].each))
+      let cost = try await replication(of: count, on: 5)
+      costs.append(cost)
+      figures.append(Figure("replication, 5 servers, one of \(count) commands", cost.each))
     }
     func growth(to index: Int) -> Figure {
       Figure(

@@ -1,14 +1,12 @@
 internal import Commands
 internal import Foundation
 internal import Lab
-internal import Platform
 
 /// What the page of a long run costs.
 extension Bench {
   /// The page of 50,000 events: how big it is, and how soon a browser shows it, where there is one.
   func pictures() async throws -> [Figure] {
     try await withFolder { folder in
-      try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
       let page = folder.appendingPathComponent("run.html")
       _ = try await pace(chapter: 4, ["--events", "50000", "--html", page.path])
       let html = try String(contentsOf: page, encoding: .utf8)

@@ -1,4 +1,3 @@
-internal import Commands
 internal import Lab
 
 /// What came of grading one mutant.
@@ -22,16 +21,16 @@ struct Certificate: Sendable {
 
   var isGood: Bool { status == .killed || status == .accepted }
 
-  init(of mutant: Mutant, graded grade: Certifier.Grade) {
-    switch grade {
-    case .verdicts(let verdicts): self.init(of: mutant, verdicts: verdicts)
-    case .doesNotCompile(let error): self.init(of: mutant, doesNotCompile: error)
-    }
-  }
-
   /// Judges the verdicts on the steps up to the mutant's own, or on all of them for a variant.
-  init(of mutant: Mutant, verdicts: [Verdict]) {
+  init(of mutant: Mutant, graded grade: Certifier.Grade) {
     self.mutant = mutant
+    let verdicts: [Verdict]
+    switch grade {
+    case .verdicts(let all): verdicts = all
+    case .doesNotCompile(let error):
+      (status, marks) = (.doesNotCompile(error), [:])
+      return
+    }
     // An extra step that is left out is not judged.
     marks = Dictionary(
       uniqueKeysWithValues: verdicts.filter { $0.status == .passed || !$0.isSettled }
@@ -51,12 +50,6 @@ struct Certificate: Sendable {
     }
   }
 
-  init(of mutant: Mutant, doesNotCompile error: String) {
-    self.mutant = mutant
-    status = .doesNotCompile(error)
-    marks = [:]
-  }
-
   /// What went wrong, in a sentence; nil if nothing did.
   var complaint: String? {
     let own = "\(mutant.step.number), \(mutant.breaks ?? "")"
@@ -71,30 +64,24 @@ struct Certificate: Sendable {
   }
 }
 
-/// The kill matrix of a chapter, and what it comes to.
-struct KillMatrix {
-  let chapter: Chapter
-  let certificates: [Certificate]
-  let style: Style
-
-  var lines: [String] {
+extension [Certificate] {
+  /// The kill matrix of a chapter's certificates, and what went wrong.
+  func matrix(of chapter: Chapter, style: Style) -> [String] {
     var lines = [style.strong("\(chapter.folder.prefix(2)) \(chapter.title)")]
     for (title, isVariant) in [("mutants", false), ("variants", true)] {
-      let rows = certificates.filter { $0.mutant.isVariant == isVariant }
-      guard !rows.isEmpty else { continue }
-      lines += table(title, rows)
+      let rows = filter { $0.mutant.isVariant == isVariant }
+      if !rows.isEmpty { lines += rows.table(title, of: chapter, style: style) }
     }
-    for certificate in certificates {
+    for certificate in self {
       guard let complaint = certificate.complaint else { continue }
-      lines += style.wrapped(
-        "\(certificate.mutant.place): \(certificate.mutant.name) \(complaint)", indent: 2,
-        hanging: 4)
+      let mutant = certificate.mutant
+      lines += style.wrapped("\(mutant.place): \(mutant.name) \(complaint)", indent: 2, hanging: 4)
     }
     return lines
   }
 
-  private func table(_ title: String, _ rows: [Certificate]) -> [String] {
-    let width = max(title.count, rows.map(\.mutant.name.count).max() ?? 0)
+  private func table(_ title: String, of chapter: Chapter, style: Style) -> [String] {
+    let width = Swift.max(title.count, map(\.mutant.name.count).max() ?? 0)
     let cells = chapter.steps.map { $0.number.count }
     let fits = 2 + width + cells.reduce(0) { $0 + $1 + 2 } <= style.width
     func row(_ name: String, _ marks: [String]) -> [String] {
@@ -102,7 +89,7 @@ struct KillMatrix {
       return fits ? ["  " + name.padded(to: width) + columns] : ["  " + name, columns]
     }
     return row(title, chapter.steps.map(\.number)).map(style.quiet)
-      + rows.flatMap { certificate in
+      + flatMap { certificate in
         row(
           certificate.mutant.name,
           chapter.steps.map { step in
@@ -112,19 +99,20 @@ struct KillMatrix {
   }
 
   /// How many there are of each status.
-  static func summary(_ certificates: [Certificate]) -> String {
-    func count(_ isCounted: (Certificate.Status) -> Bool) -> Int {
-      certificates.count { isCounted($0.status) }
-    }
-    let mutants = certificates.count { !$0.mutant.isVariant }
+  var summary: String {
+    let (statuses, mutants) = (map(\.status), count { !$0.mutant.isVariant })
+    let (killed, accepted) = (statuses.count { $0 == .killed }, statuses.count { $0 == .accepted })
     let parts: [(Int, String)] = [
-      (count { $0 == .survived }, "survived"),
-      (count { if case .blamed = $0 { true } else { false } }, "blamed on another step or rule"),
-      (count { if case .doesNotCompile = $0 { true } else { false } }, "do not compile"),
-      (count { if case .refused = $0 { true } else { false } }, "refused although right"),
+      (statuses.count { $0 == .survived }, "survived"),
+      (
+        statuses.count { if case .blamed = $0 { true } else { false } },
+        "blamed on another step or rule"
+      ),
+      (statuses.count { if case .doesNotCompile = $0 { true } else { false } }, "do not compile"),
+      (statuses.count { if case .refused = $0 { true } else { false } }, "refused although right"),
     ]
-    return "\(count { $0 == .killed }) of \(mutants) mutants killed at their step by their rule, "
-      + "\(count { $0 == .accepted }) of \(certificates.count - mutants) variants accepted"
+    return "\(killed) of \(mutants) mutants killed at their step by their rule, "
+      + "\(accepted) of \(statuses.count - mutants) variants accepted"
       + parts.filter { $0.0 > 0 }.map { "; \($0.0) \($0.1)" }.joined() + "."
   }
 }

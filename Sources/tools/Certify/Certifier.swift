@@ -5,15 +5,6 @@ internal import Platform
 
 /// Grades mistakes and variants as if each were a learner's file.
 struct Certifier: Sendable {
-  /// One entry, and how far it is graded: up to the first step that refuses it.
-  struct Job: Sendable {
-    let chapter: Chapter
-    let entry: Entry
-    let steps: [Step]
-    /// How many more clusters the last step plays than it always does.
-    var runs = 0
-  }
-
   enum Grade: Sendable {
     case verdicts([Verdict])
     case doesNotCompile(String)
@@ -21,14 +12,14 @@ struct Certifier: Sendable {
 
   let surroundings: Surroundings
 
-  /// Grades all `jobs`; the grades stand in the same order.
+  /// Grades all `entries`; the grades stand in the same order.
   ///
   /// - Parameters:
   ///   - name: of the module that they are compiled to, one for each chapter. Other entries take
   ///     another, so that only what has changed is compiled again.
-  ///   - found: called with each grade as it comes, and the job's place in the list.
+  ///   - found: called with each grade as it comes, and the entry's place in the list.
   func grade(
-    _ jobs: [Job], as name: String, found: (Int, Grade) -> Void = { _, _ in }
+    _ entries: [Entry], as name: String, found: (Int, Grade) -> Void = { _, _ in }
   ) async throws -> [Grade] {
     try EntryModule.reserveAll(in: surroundings)
     var grades: [Int: Grade] = [:]
@@ -37,22 +28,22 @@ struct Certifier: Sendable {
       grades[index] = grade
       found(index, grade)
       let seconds = surroundings.clock.now.timeIntervalSince(start)
-      let left = seconds / Double(grades.count) * Double(jobs.count - grades.count)
+      let left = seconds / Double(grades.count) * Double(entries.count - grades.count)
       surroundings.screen.progress(
-        "certifying … \(grades.count) of \(jobs.count), about \(Int(left.rounded(.up))) s left",
+        "certifying … \(grades.count) of \(entries.count), about \(Int(left.rounded(.up))) s left",
         isNews: grades.count % 10 == 0)
     }
     defer { surroundings.screen.endProgress() }
-    for (chapter, own) in Dictionary(grouping: jobs.indices, by: { jobs[$0].chapter })
+    for (chapter, own) in Dictionary(grouping: entries.indices, by: { entries[$0].chapter })
       .sorted(by: { $0.key.number < $1.key.number })
     {
-      let module = EntryModule("\(name)\(chapter.number)", in: surroundings)
+      let module = EntryModule(name: "\(name)\(chapter.number)", surroundings: surroundings)
       // Rules of Raft are judged in thousands of situations. With so many servers, that takes
       // longer than an optimized build.
       let built = try await module.build(
-        own.map { jobs[$0].entry }, isOptimized: own.count > 60 && !chapter.faults.isEmpty)
+        own.map { entries[$0] }, isOptimized: own.count > 60 && !chapter.faults.isEmpty)
       for index in own {
-        guard let error = built.errors[jobs[index].entry.name] else { continue }
+        guard let error = built.errors[entries[index].name] else { continue }
         note(index, .doesNotCompile(error))
       }
       try await withThrowingTaskGroup(of: (Int, [Verdict]).self) { group in
@@ -63,25 +54,24 @@ struct Certifier: Sendable {
             note(index, .verdicts(verdicts))
           }
           group.addTask {
-            (index, try await verdicts(on: jobs[index], in: module, by: built.runner))
+            (index, try await verdicts(on: entries[index], in: module, by: built.runner))
           }
         }
         for try await (index, verdicts) in group { note(index, .verdicts(verdicts)) }
       }
     }
-    return jobs.indices.compactMap { grades[$0] }
+    return entries.indices.compactMap { grades[$0] }
   }
 
   private func verdicts(
-    on job: Job, in module: EntryModule, by runner: URL
+    on entry: Entry, in module: EntryModule, by runner: URL
   ) async throws -> [Verdict] {
     let examiner = Examiner(
-      runner: runner, root: surroundings.root, draws: false, runs: job.runs,
-      files: job.entry.files)
-    let subject = Subject(rawValue: "\(module.name).\(job.entry.holderName)")
+      runner: runner, root: surroundings.root, draws: false, runs: entry.runs, files: entry.files)
+    let subject = Subject(rawValue: "\(module.name).\(entry.holderName)")
     var verdicts: [Verdict] = []
-    for step in job.steps {
-      verdicts.append(try await examiner.verdict(on: step, of: job.chapter, subject: subject))
+    for step in entry.steps {
+      verdicts.append(try await examiner.verdict(on: step, of: entry.chapter, subject: subject))
       if verdicts.last?.isSettled == false { break }
     }
     return verdicts

@@ -9,15 +9,10 @@ internal import Platform
 /// written again, so it is not built again.
 struct EntryModule: Sendable {
   let name: String
-  private let surroundings: Surroundings
+  let surroundings: Surroundings
 
   private static let place = ".build/entries"
   private var folder: URL { surroundings.url("\(Self.place)/\(name)") }
-
-  init(_ name: String, in surroundings: Surroundings) {
-    self.name = name
-    self.surroundings = surroundings
-  }
 
   /// Keeps other processes from these builds for as long as this one lives.
   ///
@@ -83,11 +78,16 @@ struct EntryModule: Sendable {
   }
 }
 
-/// A learner's files under names of their own.
+/// A learner's files under names of their own, and how far they are graded.
 struct Entry: Sendable {
   let name: String
   /// By path, as they would stand in the learner's place.
   let files: [String: String]
+  let chapter: Chapter
+  /// They judge in this order, up to the first one that refuses it.
+  let steps: [Step]
+  /// How many more clusters the last step plays than it always does.
+  var runs = 0
 
   /// The class by whose name the runner finds the entry's `State`.
   var holderName: String { "Entry" + suffix }

@@ -1,4 +1,3 @@
-internal import Foundation
 internal import Lab
 
 /// A wrong implementation that must be refused, or a right one that must be accepted.
@@ -23,25 +22,6 @@ struct Mutant: Hashable, Sendable {
     var source = solution
     for edit in edits { try edit.apply(to: &source) }
     return source.text
-  }
-}
-
-/// The solved files of a chapter, by path, read as one text: a diff finds its function in any of
-/// them.
-struct SolvedFiles {
-  private static let seam = "\n// The next file\n"
-  private let paths: [String]
-  private let source: EditableSource
-
-  init(_ files: [String: String]) {
-    paths = files.keys.sorted()
-    source = EditableSource(paths.compactMap { files[$0] }.joined(separator: Self.seam))
-  }
-
-  /// The files with the changes of `mutant`.
-  func changed(by mutant: Mutant) throws -> [String: String] {
-    let texts = try mutant.applied(to: source).components(separatedBy: Self.seam)
-    return Dictionary(uniqueKeysWithValues: zip(paths, texts))
   }
 }
 

@@ -11,10 +11,18 @@ struct Published: Hashable {
   /// The mutants and variants of the catalogue.
   struct Known: Hashable {
     var killed, mutants, accepted, variants: Int
+
+    fileprivate var words: String {
+      "\(killed) of \(mutants) mutants killed, \(accepted) of \(variants) variants accepted"
+    }
   }
 
   struct Generated: Hashable {
     var made, killed, stillborn, equivalent: Int
+
+    fileprivate var words: String {
+      "\(made) generated, \(killed) killed, \(stillborn) stillborn, \(equivalent) equivalent"
+    }
   }
 
   /// How many mistakes of each step its checks do not find yet, by number: those that
@@ -61,7 +69,6 @@ struct Published: Hashable {
 
   /// A table in Markdown: a row for each chapter, and one for each of its steps.
   var lines: [String] {
-    func row(_ cells: [String]) -> String { "| \(cells.joined(separator: " | ")) |" }
     func cells(_ known: Known?, _ notFound: Int?, _ generated: Generated?) -> [String] {
       let first = [
         known.map { "\($0.killed) of \($0.mutants)" } ?? "not run", "\(notFound ?? 0)",
@@ -76,10 +83,13 @@ struct Published: Hashable {
         sum(numbers.map { known[$0] }, of: [\.killed, \.mutants, \.accepted, \.variants]),
         numbers.reduce(0) { $0 + (notFound[$1] ?? 0) },
         sum(numbers.map { generated[$0] }, of: [\.made, \.killed, \.stillborn, \.equivalent]))
-      return [row((["\(chapter.number) \(chapter.title)"] + sums).map { "**\($0)**" })]
-        + numbers.map { row([$0] + cells(known[$0], notFound[$0], generated[$0])) }
+      return [Recorded.row((["\(chapter.number) \(chapter.title)"] + sums).map { "**\($0)**" })]
+        + numbers.map { Recorded.row([$0] + cells(known[$0], notFound[$0], generated[$0])) }
     }
-    return [row(Self.head), row(["---"] + Array(repeating: "---:", count: Self.head.count - 1))]
+    return [
+      Recorded.row(Self.head),
+      Recorded.row(["---"] + Array(repeating: "---:", count: Self.head.count - 1)),
+    ]
       + rows
       + fingerprints.sorted { $0.key < $1.key }.map { "<!-- chapter \($0.key): \($0.value) -->" }
   }
@@ -119,10 +129,9 @@ extension Published {
     for step in chapters.flatMap(\.steps) {
       let outcomes = results.filter { $0.mutant.step == step }.map(\.outcome)
       generated[step.number] = Generated(
-        made: outcomes.count,
-        killed: outcomes.count { if case .killed = $0 { true } else { false } },
+        made: outcomes.count, killed: outcomes.count(where: \.isKilled),
         stillborn: outcomes.count { $0 == .stillborn },
-        equivalent: outcomes.count { if case .equivalent = $0 { true } else { false } })
+        equivalent: outcomes.count(where: \.isEquivalent))
     }
   }
 
@@ -153,24 +162,27 @@ extension Published {
   func complaints(in surroundings: Surroundings) throws -> [String] {
     let notFound = Self.notFound(in: surroundings)
     let equivalents = Equivalents(try surroundings.read(Equivalents.path)).reasons.keys
-    return try Curriculum.chapters.flatMap { chapter -> [String] in
+    var complaints: [String] = []
+    for chapter in Curriculum.chapters {
       let mutants = try Catalogue(of: chapter, in: surroundings).mutants
       let made = try GeneratedMutant.all(
         of: chapter, solution: surroundings.read(chapter.solutionPath))
-      return chapter.steps.flatMap { step -> [String] in
-        let own = mutants.filter { $0.step == step }
-        let wrong = own.count { !$0.isVariant }
-        let all = Known(
-          killed: wrong, mutants: wrong, accepted: own.count - wrong, variants: own.count - wrong)
-        var complaints: [String] = []
-        let count = notFound[step.number] ?? 0
-        if !known.isEmpty, self.notFound[step.number] ?? 0 != count {
-          let old = self.notFound[step.number] ?? 0
+      for step in chapter.steps {
+        func compare(_ said: String, with now: String, option: String = "") {
+          guard said != now else { return }
           complaints.append(
-            Self.complaint(step, "\(old) not found yet", "\(count) not found yet", "", chapter))
+            "\(Recorded.path) says of \(step.number): \(said). It should be: \(now). Type: "
+              + Subcommand.line("certify \(chapter.number)\(option) --record"))
         }
-        if let known = known[step.number], known != all {
-          complaints.append(Self.complaint(step, known.words, all.words, "", chapter))
+        if !known.isEmpty {
+          let (old, new) = (self.notFound[step.number] ?? 0, notFound[step.number] ?? 0)
+          compare("\(old) not found yet", with: "\(new) not found yet")
+        }
+        if let known = known[step.number] {
+          let wrong = mutants.count { $0.step == step && !$0.isVariant }
+          let right = mutants.count { $0.step == step && $0.isVariant }
+          let now = Known(killed: wrong, mutants: wrong, accepted: right, variants: right)
+          compare(known.words, with: now.words)
         }
         if let generated = generated[step.number] {
           let now = Generated(
@@ -178,32 +190,10 @@ extension Published {
             killed: generated.made - generated.stillborn - generated.equivalent,
             stillborn: generated.stillborn,
             equivalent: equivalents.count { $0.hasPrefix("\(step.number)-") })
-          if generated != now {
-            complaints.append(
-              Self.complaint(step, generated.words, now.words, " --generate", chapter))
-          }
+          compare(generated.words, with: now.words, option: " --generate")
         }
-        return complaints
       }
     }
-  }
-
-  private static func complaint(
-    _ step: Step, _ said: String, _ now: String, _ option: String, _ chapter: Chapter
-  ) -> String {
-    "\(Recorded.path) says of \(step.number): \(said). It should be: \(now). Type: "
-      + Subcommand.line("certify \(chapter.number)\(option) --record")
-  }
-}
-
-extension Published.Known {
-  fileprivate var words: String {
-    "\(killed) of \(mutants) mutants killed, \(accepted) of \(variants) variants accepted"
-  }
-}
-
-extension Published.Generated {
-  fileprivate var words: String {
-    "\(made) generated, \(killed) killed, \(stillborn) stillborn, \(equivalent) equivalent"
+    return complaints
   }
 }

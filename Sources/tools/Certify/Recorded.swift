@@ -1,7 +1,6 @@
 internal import Commands
 internal import Foundation
 internal import Lab
-internal import Platform
 
 /// A table in Solutions/FIGURES.md that a command writes, between two markers.
 struct Recorded {
@@ -15,6 +14,9 @@ struct Recorded {
 
   private var first: String { "<!-- \(name) --record -->" }
   private var last: String { "<!-- end of \(name) --record -->" }
+
+  /// A row of a table in Markdown.
+  static func row(_ cells: [String]) -> String { "| \(cells.joined(separator: " | ")) |" }
 
   /// The lines that stand there now.
   ///

@@ -14,9 +14,25 @@ struct GeneratedMutant: Sendable {
   let change: LineDiff
   /// The chapter's whole file.
   let text: String
-}
 
-extension GeneratedMutant {
+  /// - Parameter solved: the chapter's files, by path.
+  func entry(among solved: [String: String]) -> Entry {
+    var files = solved
+    files[chapter.statePath] = text
+    // Its own step judges first: most mutants are killed there, and the table shows what it misses.
+    let steps = [step] + chapter.steps.filter { $0 != step }
+    return Entry(name: id, files: files, chapter: chapter, steps: steps)
+  }
+
+  /// Its place, its id, a sentence about it, and its change.
+  func lines(_ sentence: String, style: Style) -> [String] {
+    style.wrapped("\(place): \(id) \(sentence)".trimmed, indent: 0, hanging: 2)
+      + change.text(context: 0).map { sign, text in
+        let line = "    \(sign) \(text.trimmed)"
+        return sign == "+" ? style.good(line) : sign == "-" ? style.bad(line) : line
+      }
+  }
+
   /// Every mutant of a chapter's marked bodies, in the order of the file.
   ///
   /// What two operators make alike is made once.
@@ -39,9 +55,8 @@ extension GeneratedMutant {
         }
         guard texts.insert(text).inserted else { continue }
         let code = ([region.function ?? ""] + old + ["→"] + new).map(\.trimmed)
-        var fingerprint = Fingerprint()
-        fingerprint.add(code.joined(separator: "\n").utf8)
-        let id = "\(step.number)-\(change.kind ?? name)-\(fingerprint.digits(4))"
+        let digits = [code.joined(separator: "\n")].fingerprint(digits: 4)
+        let id = "\(step.number)-\(change.kind ?? name)-\(digits)"
         ids[id, default: 0] += 1
         let count = ids[id] ?? 1
         mutants.append(

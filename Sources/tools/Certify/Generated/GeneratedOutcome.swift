@@ -1,4 +1,3 @@
-internal import Commands
 internal import Lab
 
 /// What came of grading a generated mutant.
@@ -26,46 +25,42 @@ enum GeneratedOutcome: Hashable, Sendable {
     }
   }
 
-  var isGood: Bool {
+  var isGood: Bool { complaint == nil }
+  var isKilled: Bool { if case .killed = self { true } else { false } }
+  var isEquivalent: Bool { if case .equivalent = self { true } else { false } }
+
+  /// What is wrong, in words that follow the mutant's id.
+  var complaint: String? {
     switch self {
-    case .killed, .stillborn, .equivalent: true
-    case .survived, .belied: false
+    case .killed, .stillborn, .equivalent: nil
+    case .survived:
+      "survived: no check refuses it. Add one, or say in \(Equivalents.path) why it is right."
+    case .belied(let step):
+      "is listed as right, and step \(step.number) refused it: take it out of \(Equivalents.path)."
     }
   }
-}
 
-/// What the generated mutants come to, step by step.
-struct GeneratedTable {
-  let chapters: [Chapter]
-  let results: [(mutant: GeneratedMutant, outcome: GeneratedOutcome)]
-  let style: Style
-
-  var lines: [String] {
-    let columns: [(title: String, isCounted: (Step, GeneratedOutcome) -> Bool)] = [
-      ("made", { _, _ in true }),
-      ("killed", { if case .killed = $1 { true } else { false } }),
-      ("by another step", { if case .killed(let step) = $1 { step != $0 } else { false } }),
-      ("stillborn", { $1 == .stillborn }),
-      ("equivalent", { if case .equivalent = $1 { true } else { false } }),
+  /// What the generated mutants come to, step by step.
+  static func table(
+    of results: [(mutant: GeneratedMutant, outcome: Self)], in chapters: [Chapter], style: Style
+  ) -> [String] {
+    let columns: [(title: String, isCounted: (Step, Self) -> Bool)] = [
+      ("made", { _, _ in true }), ("killed", { $1.isKilled }),
+      ("by another step", { $1.isKilled && $1 != .killed($0) }),
+      ("stillborn", { $1 == .stillborn }), ("equivalent", { $1.isEquivalent }),
       ("unexplained", { !$1.isGood }),
     ]
     func row(_ name: String, _ cells: [String]) -> String {
       let padded = zip(cells, columns).map { "  " + $0.rightAligned(to: $1.title.count) }
       return "  " + name.padded(to: 6) + padded.joined()
     }
-    func row(_ name: String, _ results: [(mutant: GeneratedMutant, outcome: GeneratedOutcome)])
-      -> String
-    {
-      row(
-        name,
-        columns.map { column in
-          "\(results.count { column.isCounted($0.mutant.step, $0.outcome) })"
-        })
+    func counts(_ results: [(mutant: GeneratedMutant, outcome: Self)]) -> [String] {
+      columns.map { column in "\(results.count { column.isCounted($0.mutant.step, $0.outcome) })" }
     }
-    let steps = chapters.flatMap(\.steps).map { step in
-      (step, results.filter { $0.mutant.step == step })
+    let rows = chapters.flatMap(\.steps).compactMap { step in
+      let own = results.filter { $0.mutant.step == step }
+      return own.isEmpty ? nil : row(step.number, counts(own))
     }
-    return [style.quiet(row("step", columns.map(\.title)))]
-      + steps.filter { !$0.1.isEmpty }.map { row($0.0.number, $0.1) } + [row("all", results)]
+    return [style.quiet(row("step", columns.map(\.title)))] + rows + [row("all", counts(results))]
   }
 }

@@ -1,5 +1,3 @@
-internal import Lab
-
 /// What is left out, or asked too early.
 extension MutationOperator {
   /// Whether the code waits before this place: a condition that held before may hold no longer.

@@ -1,5 +1,3 @@
-internal import Lab
-
 /// A kind of mistake that people make anywhere, and all places of a body where it can be made.
 struct MutationOperator: Sendable {
   let name: String

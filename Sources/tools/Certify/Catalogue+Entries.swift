@@ -2,61 +2,57 @@ internal import Commands
 internal import Foundation
 internal import Lab
 
-/// What is to be certified, read and checked before anything is built.
-struct CertifyPlan {
-  let chapters: [Chapter]
-  /// The name of one entry; nil for all.
-  let only: String?
+extension Catalogue {
+  /// Stands between a chapter's files, which are changed as one text: a diff finds its function in
+  /// any of them.
+  private static let seam = "\n// The next file\n"
 
+  /// What is to be certified, read and checked before anything is built.
+  ///
+  /// - Parameter only: the name of one entry; nil for all.
   /// - Throws: `Trouble`, with every mistake in the catalogues, each with its file and line.
-  func jobs(
-    in surroundings: Surroundings
-  ) throws -> [(mutant: Mutant, job: Certifier.Job)] {
-    var jobs: [(mutant: Mutant, job: Certifier.Job)] = []
-    var problems: [String] = []
-    var names: [String] = []
+  static func entries(
+    of chapters: [Chapter], only: String? = nil, in surroundings: Surroundings
+  ) throws -> [(mutant: Mutant, entry: Entry)] {
+    var entries: [(mutant: Mutant, entry: Entry)] = []
+    var errors: [CatalogueError] = []
     for chapter in chapters {
       let catalogue = try Catalogue(of: chapter, in: surroundings)
-      problems += catalogue.errors.map(\.description)
+      errors += catalogue.errors
       let solved = try chapter.solved(in: surroundings)
-      let solution = SolvedFiles(solved)
-      var texts: [String: Mutant?] = [Self.key(solved): nil]
+      let paths = solved.keys.sorted()
+      let solution = EditableSource(paths.compactMap { solved[$0] }.joined(separator: seam))
+      var names = [key(solved): "the solution"]
       for mutant in catalogue.mutants {
-        names.append(mutant.name)
         do {
-          guard chapter.steps.contains(mutant.step) else {
+          guard let index = chapter.steps.firstIndex(of: mutant.step) else {
             throw CatalogueError(
               place: mutant.place, problem: "step \(mutant.step.number) is of another chapter")
           }
           let files =
-            try mutant.whole.map {
-              try Self.whole($0, of: chapter, mutant, solved, in: surroundings)
-            } ?? solution.changed(by: mutant)
-          if let twin = texts.updateValue(mutant, forKey: Self.key(files)) {
+            try mutant.whole.map { try whole($0, of: chapter, mutant, solved, in: surroundings) }
+            ?? Dictionary(
+              uniqueKeysWithValues: zip(
+                paths, mutant.applied(to: solution).components(separatedBy: seam)))
+          if let twin = names.updateValue(mutant.name, forKey: key(files)) {
             throw CatalogueError(
-              place: mutant.place,
-              problem: "\(mutant.name) is the same code as \(twin?.name ?? "the solution")")
+              place: mutant.place, problem: "\(mutant.name) is the same code as \(twin)")
           }
-          let steps = chapter.steps.prefix { mutant.isVariant || $0 != mutant.step }
-          let own = mutant.isVariant ? [] : [mutant.step]
-          jobs.append(
-            (
-              mutant,
-              .init(
-                chapter: chapter, entry: Entry(name: mutant.name, files: files),
-                steps: steps + own, runs: mutant.runs)
-            ))
+          let steps = mutant.isVariant ? chapter.steps : Array(chapter.steps[...index])
+          let entry = Entry(
+            name: mutant.name, files: files, chapter: chapter, steps: steps, runs: mutant.runs)
+          entries.append((mutant, entry))
         } catch let error as CatalogueError {
-          problems.append(error.description)
+          errors.append(error)
         }
       }
     }
-    guard problems.isEmpty else { throw Trouble(problems.joined(separator: "\n")) }
-    guard let only else { return jobs }
-    let chosen = jobs.filter { $0.mutant.name == only }
+    guard errors.isEmpty else { throw Trouble(errors.map(\.description).joined(separator: "\n")) }
+    guard let only else { return entries }
+    let chosen = entries.filter { $0.mutant.name == only }
     guard chosen.isEmpty else { return chosen }
-    throw UsageError(
-      "There is no mutant or variant '\(only)'.\(only.hint(among: names))", command: "certify")
+    let hint = only.hint(among: entries.map(\.mutant.name))
+    throw UsageError("There is no mutant or variant '\(only)'.\(hint)", command: "certify")
   }
 
   /// The chapter's files as they are in a folder; those that are not there are solved.
