@@ -79,23 +79,18 @@ struct LiveBrowserTests {
     defer { try? FileManager.default.removeItem(at: folder) }
     try await crowdHasGone()
     let plan = Fleet.Plan(
-      runner: Anchor.runner, chapter: try #require(Curriculum.chapter(4)), subject: .solution,
+      chapter: try #require(Curriculum.chapter(4)), subject: .solution,
       servers: 5, folder: folder, root: Examiner.root(), startLimit: .seconds(600))
-    let fleet = try Fleet(plan)
+    let fleet = try Fleet(plan, runner: Anchor.runner)
     let session = ClusterSession(fleet: fleet, style: .plain)
-    let visit = try LiveVisit(.cluster, Self.script) { await ClusterPage.run($0, session) }
-    let page = ClusterPage(visit.page)
-    let watch = FleetWatch(fleet) {
-      page.pause
-    } tell: {
-      page.show($0)
-    }
+    let visit = try LiveVisit(.cluster, Self.script) { await session.answer($0) }
+    let watch = FleetWatch(fleet, page: visit.page)
     let seen = try await fleet.run {
       watch.start()
       return try await visit.lines()
     }
     watch.end()
-    page.close()
+    visit.page.stop()
     #expect(
       seen == [
         "saw a leader", "saw the leader down", "saw a new leader", "saw advice", "saw the write",

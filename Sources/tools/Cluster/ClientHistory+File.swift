@@ -1,9 +1,5 @@
-internal import Commands
 internal import Contracts
-internal import Foundation
-internal import Lab
 internal import Live
-internal import Simulator
 
 extension ClientHistory {
   /// The history as a file that any checker can read: an operation on each line, in JSON, in order
@@ -11,15 +7,6 @@ extension ClientHistory {
   var file: String {
     operations.sorted { ($0.called, $0.client) < ($1.called, $1.client) }
       .map { "\($0.line)\n" }.joined()
-  }
-
-  /// - Throws: `Trouble`, where it cannot be written.
-  func write(to path: String) throws {
-    do {
-      try Data(file.utf8).write(to: URL(fileURLWithPath: path), options: .atomic)
-    } catch {
-      throw Trouble("\(path) cannot be written: the folder may be missing, or the disk full.")
-    }
   }
 }
 

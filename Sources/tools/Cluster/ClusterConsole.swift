@@ -1,6 +1,8 @@
 internal import Commands
+internal import Curriculum
 internal import Foundation
 internal import Lab
+internal import Live
 
 /// Commands in a file.
 struct ClusterScript {
@@ -56,23 +58,15 @@ struct ClusterConsole: Sendable {
   func showing(
     _ port: Int?, inPanel wantsPanel: Bool, while body: () async throws -> Int32
   ) async throws -> Int32 {
-    let page = try port.map { try ClusterPage(of: session, port: $0) }
+    let page = try port.map(session.page)
     let hasPanel = wantsPanel && screen.isInteractive && !isJSON
-    let showPanel = { @Sendable [screen] (looks: [ServerLook]) in
-      guard hasPanel else { return }
-      screen.showPanel(looks.map(\.view).table(style: screen.style) + [""])
+    let watch = FleetWatch(fleet, page: page) { [screen] servers in
+      if hasPanel { screen.showPanel(servers.table(style: screen.style) + [""]) }
     }
-    let watch = FleetWatch(fleet) {
-      page?.pause ?? 0.15
-    } tell: { look in
-      page?.show(look)
-      showPanel(look.servers)
-    }
-    showPanel(watch.looks)
     if hasPanel || page != nil { watch.start() }
     defer {
       watch.end()
-      page?.close()
+      page?.stop()
       screen.endPanel()
     }
     if let page, !isJSON { screen.say("Watch and break them in a browser: \(page.address)") }
@@ -84,12 +78,8 @@ struct ClusterConsole: Sendable {
     for (index, line) in script.lines.enumerated() {
       try Task.checkCancellation()
       do {
-        guard let command = try ClusterCommand(line, servers: fleet.servers) else { continue }
-        if command == .quit { return 0 }
-        if !isJSON { screen.say("> " + line.trimmed) }
-        try show(line, try await session.run(command))
+        guard try await carryOut(line, echoes: true) else { return 0 }
       } catch let trouble as Trouble {
-        if isJSON { try show(line, [trouble.description], isOK: false) }
         throw script.failure(trouble, at: index)
       }
     }
@@ -105,21 +95,28 @@ struct ClusterConsole: Sendable {
     screen.prompt()
     for await line in Self.typedLines() {
       do {
-        if let command = try ClusterCommand(line, servers: fleet.servers) {
-          if command == .quit { return code }
-          try show(line, try await session.run(command))
-        }
+        guard try await carryOut(line, echoes: false) else { return code }
       } catch let trouble as Trouble {
         if !screen.isInteractive { code = 1 }
-        if isJSON {
-          try show(line, [trouble.description], isOK: false)
-        } else {
-          screen.complain(trouble.description)
-        }
+        if !isJSON { screen.complain(trouble.description) }
       }
       screen.prompt()
     }
     return code
+  }
+
+  /// Carries out a line, and shows what came of it. Returns false for `quit`.
+  private func carryOut(_ line: String, echoes: Bool) async throws -> Bool {
+    do {
+      guard let command = try ClusterCommand(line, servers: fleet.servers) else { return true }
+      if command == .quit { return false }
+      if echoes, !isJSON { screen.say("> " + line.trimmed) }
+      show(line, try await session.run(command))
+      return true
+    } catch let trouble as Trouble {
+      if isJSON { show(line, [trouble.description], isOK: false) }
+      throw trouble
+    }
   }
 
   private var welcome: String {
@@ -130,19 +127,13 @@ struct ClusterConsole: Sendable {
       + "machine (`\(example)`). `help` lists what you can type; `quit` ends it all."
   }
 
-  private struct Result: Encodable {
-    let command: String
-    let ok: Bool
-    let said: [String]
-    let servers: [ServerView]
-  }
-
-  private func show(_ line: String, _ lines: [String], isOK: Bool = true) throws {
+  private func show(_ line: String, _ lines: [String], isOK: Bool = true) {
     guard isJSON else { return screen.say(lines.map { $0.hasPrefix("  ") ? $0 : "  " + $0 }) }
-    let result = Result(
-      command: line.trimmed, ok: isOK, said: lines,
-      servers: fleet.servers.map(fleet.view(of:)))
-    screen.say(try result.json)
+    let result = JSON.object([
+      ("command", .text(line.trimmed)), ("ok", .bool(isOK)), ("said", .list(lines.map(JSON.text))),
+      ("servers", .list(fleet.views.map(\.json))),
+    ])
+    screen.say(result.description)
   }
 
   /// Lines of standard input, read on a thread of their own: reading blocks.
@@ -152,6 +143,32 @@ struct ClusterConsole: Sendable {
         while let line = readLine() { continuation.yield(line) }
         continuation.finish()
       }.start()
+    }
+  }
+}
+
+extension Tools {
+  static func cluster(
+    _ arguments: Arguments, _ surroundings: Surroundings
+  ) async throws -> Int32 {
+    let plan = try Fleet.Plan(
+      for: "cluster", arguments, chapters: Curriculum.withClusters, in: surroundings)
+    let screen = surroundings.screen
+    let script = try arguments.values["--script"].map { try ClusterScript(file: $0) }
+    try script?.check(servers: 1...plan.servers + plan.spares)
+    let isJSON = arguments.has("--json")
+    let record = try FleetRecord(arguments, in: surroundings)
+    let wantsPage = script == nil && !isJSON && !arguments.has("--no-page")
+    let port = try arguments.number("--page", in: 0...65_535) ?? (wantsPage ? 0 : nil)
+    let fleet = try await Fleet(plan, in: surroundings, keeps: arguments.has("--keep")) { ended in
+      if !isJSON { screen.complain(ended.sentence) }
+    }
+    let console = ClusterConsole(fleet: fleet, screen: screen, isJSON: isJSON)
+    return try await record.run(fleet, isQuiet: isJSON) {
+      try await console.showing(port, inPanel: script == nil) {
+        if let script { return try await console.run(script) }
+        return try await console.converse()
+      }
     }
   }
 }

@@ -1,67 +1,85 @@
-internal import Commands
-internal import Foundation
-internal import Lab
+internal import Contracts
 internal import Live
+internal import Platform
+internal import Raft
 
-/// The page of a running cluster in a browser: what it shows, and the commands that it may send.
-struct ClusterPage: Sendable {
-  private let page: LivePage
+/// What the page of a running cluster shows.
+extension LivePage {
+  /// How many entries of a log are asked for, to know what was written lately.
+  static let mostOfEntries = 64
+  /// How many of them have room on the page, and how many keys.
+  private static let mostOfLog = 10
+  private static let mostOfStore = 8
 
-  var address: String { page.address }
-
-  /// How long to wait between two looks at a server, in seconds: less while a browser shows the
-  /// page.
-  var pause: TimeInterval { page.isWatched ? 0.03 : 0.15 }
-
-  init(_ page: LivePage) { self.page = page }
-
-  /// - Parameter port: 0 is one that is free.
-  /// - Throws: `Trouble`, where the port cannot be had.
-  init(of session: ClusterSession, port: Int) throws {
-    page = try LivePage.serving(.cluster, port: port) { line in await Self.run(line, session) }
+  /// Shows the servers, and the messages that they have sent since the last time.
+  func show(_ servers: [ServerView], _ messages: [NodeStatus.Message]) {
+    let furthest = servers.max { $0.status?.commitIndex ?? 0 < $1.status?.commitIndex ?? 0 }
+    let state = JSON.object([
+      ("messages", .list(messages.map(Self.json))), ("servers", .list(servers.map(Self.json))),
+      ("store", .list(furthest?.status.map(Self.store) ?? [])),
+    ])
+    show(state.description)
   }
 
-  static func run(_ line: String, _ session: ClusterSession) async -> LivePage.Answer {
-    do {
-      switch try ClusterCommand(line, servers: session.fleet.servers) {
-      case nil: throw Trouble("There is no command on the line.")
-      case .quit: throw Trouble("`quit` is typed where the cluster was started.")
-      case .some(let command):
-        return LivePage.Answer(isDone: true, try await session.run(command))
-      }
-    } catch {
-      return LivePage.Answer(isDone: false, ["\(error)"])
+  private static func json(of view: ServerView) -> JSON {
+    let status = view.status
+    let log = (status?.log ?? []).suffix(mostOfLog).map {
+      object([
+        ("command", short($0.command)), ("index", .number($0.index)), ("term", .number($0.term)),
+      ])
     }
+    // In milliseconds, with what is left when the page gets it.
+    let timer = status?.timer.map {
+      let left = max(0, $0.due - MonotonicClock.nanoseconds)
+      return object([
+        ("full", .number(Int($0.period / 1_000_000))), ("left", .number(Int(left / 1_000_000))),
+      ])
+    }
+    return object([
+      ("cut", .list(view.cut.sorted().map(JSON.number))),
+      ("leader", status?.leader.map(JSON.number)), ("log", .list(log)),
+      ("slow", .number(view.slow)),
+      ("snapshot", status?.snapshot.map { .number($0.lastIncludedIndex) }), ("timer", timer),
+      ("view", view.json), ("votedFor", status?.votedFor.map(JSON.number)),
+    ])
   }
 
-  private struct State: Encodable {
-    let servers: [ServerLook]
-    let store: [ServerLook.Item]
-    let messages: [SentMessage]
-  }
-
-  /// A message that was sent since the last state.
-  private struct SentMessage: Encodable {
-    let sent: NodeStatus.Message
-
-    private enum Key: String, CodingKey { case progress }
-
-    func encode(to encoder: any Encoder) throws {
-      try sent.encode(to: encoder)
+  private static func json(of message: NodeStatus.Message) -> JSON {
+    object([
+      ("from", .number(message.from)), ("id", .number(message.id)), ("kind", .text(message.kind)),
       // On a real network it is unknown how far a message is on its way.
-      var container = encoder.container(keyedBy: Key.self)
-      try container.encodeNil(forKey: .progress)
+      ("lost", .bool(message.lost)), ("progress", .null), ("reply", .bool(message.reply)),
+      ("snapshotIndex", message.snapshotIndex.map(JSON.number)),
+      ("term", .number(message.term)), ("to", .number(message.to)),
+    ])
+  }
+
+  /// What the last entries wrote that a server knows to be committed, the latest first.
+  ///
+  /// A key that was swapped since is left out: what became of it depends on entries before these.
+  private static func store(of status: NodeStatus) -> [JSON] {
+    var items: [JSON] = []
+    var settled: Set<String> = []
+    for entry in (status.log ?? []).reversed() where entry.index <= status.commitIndex ?? 0 {
+      switch KeyValue.Operation(Raft.Command(entry.command)) {
+      case .put(let key, let value):
+        guard settled.insert(key).inserted, items.count < mostOfStore else { continue }
+        items.append(
+          object([("index", .number(entry.index)), ("key", short(key)), ("value", short(value))]))
+      case .delete(let key), .compareAndSet(let key, _, _): settled.insert(key)
+      case .get, nil: break
+      }
     }
+    return items
   }
 
-  /// Shows the servers as they were seen last.
-  func show(_ look: FleetLook) {
-    let furthest = look.servers.max { $0.view.commit ?? 0 < $1.view.commit ?? 0 }
-    let state = State(
-      servers: look.servers, store: furthest?.store ?? [],
-      messages: look.messages.map(SentMessage.init))
-    if let text = try? state.json { page.show(text) }
+  /// Clients may put long texts into the store: they are cut here.
+  private static func short(_ text: String) -> JSON {
+    .text(text.count > 60 ? text.prefix(60) + "…" : text)
   }
 
-  func close() { page.stop() }
+  /// An object without the members that are nil.
+  private static func object(_ members: [(String, JSON?)]) -> JSON {
+    .object(members.compactMap { name, value in value.map { (name, $0) } })
+  }
 }

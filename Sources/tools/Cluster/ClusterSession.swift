@@ -2,6 +2,7 @@ internal import Commands
 internal import Contracts
 internal import Foundation
 internal import Lab
+internal import Live
 internal import RaftLab
 internal import Synchronization
 
@@ -10,11 +11,6 @@ struct ClusterSession: Sendable {
   let fleet: Fleet
   let style: Style
   private let turns = Turns()
-
-  init(fleet: Fleet, style: Style) {
-    self.fleet = fleet
-    self.style = style
-  }
 
   /// How long a write or a read may look for a server that takes it.
   private static let storeLimit = Duration.seconds(6)
@@ -27,6 +23,27 @@ struct ClusterSession: Sendable {
     guard command.changesServers else { return try await carryOut(command) }
     // One command at a time, from the terminal and from the page: so a server is not started twice.
     return try await turns.take { try await carryOut(command) }
+  }
+
+  /// The page of the cluster in a browser, which sends its commands here.
+  ///
+  /// - Parameter port: 0 is one that is free.
+  /// - Throws: `Trouble`, where the port cannot be had.
+  func page(port: Int) throws -> LivePage {
+    try LivePage.serving(.cluster, port: port) { await answer($0) }
+  }
+
+  /// Carries out a line that the page has sent.
+  func answer(_ line: String) async -> LivePage.Answer {
+    do {
+      switch try ClusterCommand(line, servers: fleet.servers) {
+      case nil: throw Trouble("There is no command on the line.")
+      case .quit: throw Trouble("`quit` is typed where the cluster was started.")
+      case let command?: return LivePage.Answer(isDone: true, try await run(command))
+      }
+    } catch {
+      return LivePage.Answer(isDone: false, ["\(error)"])
+    }
   }
 
   private func carryOut(_ command: ClusterCommand) async throws -> [String] {
@@ -56,7 +73,7 @@ struct ClusterSession: Sendable {
     case .store(let operation): return [try await run(operation)]
     case .log(let whom):
       return try await numbers(of: whom).flatMap { try log(of: $0) }
-    case .status: return fleet.servers.map(fleet.view(of:)).table(style: style) + list
+    case .status: return fleet.views.table(style: style) + list
     case .waitForLeader:
       let leader = try await leader()
       return ["S\(leader.server) leads term \(leader.term)."]
@@ -77,7 +94,7 @@ struct ClusterSession: Sendable {
   /// Which servers the cluster has, where these come and go.
   private var list: [String] {
     guard let servers = fleet.leader?.servers else { return [] }
-    return ["  The cluster has \(servers.map { "S\($0)" }.joined(separator: ", "))."]
+    return ["  The cluster has \(names(servers))."]
   }
 
   private var help: [String] {

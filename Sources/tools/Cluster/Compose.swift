@@ -2,22 +2,33 @@ internal import Commands
 internal import Curriculum
 internal import Foundation
 internal import Lab
+internal import Platform
 internal import RaftLab
 
 /// A Dockerfile and a compose file for a cluster in containers, as text.
-struct Compose: Hashable {
+struct Compose {
   let servers: Int
-  let chapter: Int
+  let chapter: Chapter
   let subject: Subject
-  /// From the folder that the files go to, the workbook's.
-  let context: String
-  /// From the workbook's folder, the Dockerfile.
-  let dockerfile: String
+  /// The folder that the files go to, and the workbook's.
+  let folder, root: URL
 
   /// The port of the first server's clients on this machine; the others follow.
   static let firstClientPort = 8101
   private static let peerPort = 7100
   private static let clientPort = 8100
+
+  private var isInside: Bool { folder.path.hasPrefix(root.path + "/") }
+
+  /// From the workbook's folder, the one that the files go to.
+  private var path: String {
+    isInside ? String(folder.path.dropFirst(root.path.count + 1)) : folder.path
+  }
+
+  /// The way back.
+  private var context: String {
+    isInside ? path.split(separator: "/").map { _ in ".." }.joined(separator: "/") : root.path
+  }
 
   private var peers: String {
     (1...servers).map {
@@ -28,7 +39,7 @@ struct Compose: Hashable {
 
   /// What builds one image for all servers.
   var image: String {
-    let runner = Curriculum.chapter(chapter)?.runner ?? ""
+    let runner = chapter.runner
     return """
       # Written by `swift run workbook compose`.
       FROM swift:6.3 AS build
@@ -60,7 +71,8 @@ struct Compose: Hashable {
   /// The servers, their ports and their network.
   var file: String {
     var lines = [
-      "# Written by `swift run workbook compose`: \(servers) servers of chapter \(chapter).",
+      "# Written by `swift run workbook compose`: \(servers) servers of chapter "
+        + "\(chapter.number).",
       "name: raft",
       "",
       "services:",
@@ -73,7 +85,8 @@ struct Compose: Hashable {
 
   private func service(_ server: Int) -> [String] {
     let command = [
-      "node", "\(chapter)", "--subject", subject.rawValue, "--id", "\(server)", "--data", "/data",
+      "node", "\(chapter.number)", "--subject", subject.rawValue, "--id", "\(server)", "--data",
+      "/data",
       "--peers", peers, "--client", "0.0.0.0:\(Self.clientPort)",
       // In its container a server has to listen to the network; the ports below are published on
       // this machine alone.
@@ -85,7 +98,7 @@ struct Compose: Hashable {
       server == 1
       ? [
         "    build:", "      context: \(Self.quoted(context))",
-        "      dockerfile: \(Self.quoted(dockerfile))",
+        "      dockerfile: \(Self.quoted(path + "/Dockerfile"))",
       ] : []
     return [
       "  node\(server):",
@@ -106,32 +119,19 @@ struct Compose: Hashable {
   /// Where a server's data is kept. Some chapters refuse that of others, so each has its own. The
   /// first one with a store has the plain names, under which rooms have stored theirs.
   private func volume(of server: Int) -> String {
-    chapter == 4 ? "data\(server)" : "chapter\(chapter)-data\(server)"
+    chapter.number == 4 ? "data\(server)" : "chapter\(chapter.number)-data\(server)"
   }
 
   private static func quoted(_ text: String) -> String {
     "\"" + text.replacing("\\", with: "\\\\").replacing("\"", with: "\\\"") + "\""
   }
-}
 
-extension Compose {
   /// Writes the files to `folder`, and says which.
   ///
   /// - Throws: `Trouble`, where they cannot be written.
-  static func write(
-    servers: Int, chapter: Int, subject: Subject, to folder: URL, root: URL
-  ) throws -> [String] {
-    let inside = folder.path.hasPrefix(root.path + "/")
-    let path = inside ? String(folder.path.dropFirst(root.path.count + 1)) : folder.path
-    let context =
-      inside
-      ? path.split(separator: "/").map { _ in ".." }.joined(separator: "/") : root.path
-    let compose = Compose(
-      servers: servers, chapter: chapter, subject: subject, context: context,
-      dockerfile: path + "/Dockerfile")
+  func write() throws -> [String] {
     let files = [
-      ("Dockerfile", compose.image), ("Dockerfile.dockerignore", ignored),
-      ("compose.yaml", compose.file),
+      ("Dockerfile", image), ("Dockerfile.dockerignore", Self.ignored), ("compose.yaml", file),
     ]
     do {
       try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
@@ -142,5 +142,54 @@ extension Compose {
       throw Trouble("\(path) cannot be written: the folder may be read-only, or the disk full.")
     }
     return files.map { "\(path)/\($0.0)" }
+  }
+}
+
+extension Tools {
+  static func compose(
+    _ arguments: Arguments, _ surroundings: Surroundings
+  ) async throws -> Int32 {
+    guard let word = arguments.words.first else {
+      throw UsageError("'compose' needs the number of servers, such as 5.", command: "compose")
+    }
+    guard let servers = Int(word), (1...9).contains(servers) else {
+      throw UsageError("'\(word)' is no number of servers from 1 to 9.", command: "compose")
+    }
+    let chapter = try arguments.chapter(among: Curriculum.withClusters, for: "compose")
+    let folder = try composeFolder(arguments.values["--output"], root: surroundings.root)
+    let paths = try Compose(
+      servers: servers, chapter: chapter, subject: arguments.subject, folder: folder,
+      root: surroundings.root
+    ).write()
+    let screen = surroundings.screen
+    screen.say(paths.map { "wrote \($0)" })
+    let file = paths.last ?? ""
+    let last = Compose.firstClientPort + servers - 1
+    screen.say(
+      [
+        "", "Nothing was built or run. With Docker, in the workbook's folder:",
+        "  docker compose -f \(file) up -d --build", "  docker logs node1 -f",
+        "  redis-cli -c -p \(Compose.firstClientPort) set colour blue",
+        "  docker compose -f \(file) down",
+      ])
+    screen.tell(
+      "Clients reach node1 to node\(servers) at the ports \(Compose.firstClientPort) to \(last).",
+      indent: 0)
+    return 0
+  }
+
+  /// The workbook's top level is as it is, so that nothing of this goes into it, nor among the
+  /// sources.
+  private static func composeFolder(_ path: String?, root: URL) throws -> URL {
+    guard let path else { return root.appendingPathComponent(".workbook/compose") }
+    let folder = URL(fileURLWithPath: path).standardizedFileURL.withoutLinks
+    let isInside = folder.path == root.path || folder.path.hasPrefix(root.path + "/")
+    let first = folder.path.dropFirst(root.path.count + 1).prefix { $0 != "/" }
+    guard !isInside || first.hasPrefix(".") else {
+      throw Trouble(
+        "\(path) is among the workbook's own files. Take a folder elsewhere, or one below "
+          + ".workbook.")
+    }
+    return folder
   }
 }

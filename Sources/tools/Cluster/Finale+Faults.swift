@@ -12,7 +12,7 @@ extension Finale {
   /// Cuts the leader off, writes to it, and kills it before the cut is healed. So no other
   /// server can ever have that write.
   ///
-  /// - Throws: `BrokenPromise`, where the leader says that the write is done.
+  /// - Throws: `Finding`, where the leader says that the write is done.
   mutating func killBehindCut() async throws {
     try await restartAll()
     passed("All \(fleet.plan.servers) run again.")

@@ -5,10 +5,6 @@ internal import RaftLab
 
 /// Clients count, and one server after another is replaced.
 extension Finale {
-  /// How many keys are written to before that, so that every log is cut.
-  private static let keys = 8
-  private static let mostWrites = 5_000
-
   mutating func replaceAll() async throws {
     let founders = Array(fleet.servers)
     begin("All \(founders.count) agree, and cut their logs")
@@ -30,7 +26,7 @@ extension Finale {
     }
 
     begin("None of the first \(founders.count) is left")
-    passed(try fleet.judge(try await counter.finish()))
+    passed(try await counter.judge(fleet))
     client = StoreClient(ports: fleet.clientPorts)
     try read()
     let last = try await leader()
@@ -48,15 +44,15 @@ extension Finale {
   private mutating func cutLogs() throws {
     let writing = Progress("writing …", on: screen)
     defer { writing.end() }
-    var count = 0
+    let first = attempts
+    var count: Int { attempts - first }
     while fleet.statuses.contains(where: { $0.snapshot == nil }) {
       guard count < Self.mostWrites else {
         throw fleet.breach(
           "\(count) writes to \(Self.keys) keys, and not every server has taken a snapshot.",
           "A log does not grow for ever.", "§7")
       }
-      for _ in 1...50 { try writeOnce(to: Self.keys) }
-      count += 50
+      try writeSome()
     }
     passed("\(count) writes, each acknowledged, and every log has been cut.")
   }

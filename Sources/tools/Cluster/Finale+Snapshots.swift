@@ -3,12 +3,9 @@ internal import Lab
 
 /// Servers whose logs are cut, and one that starts when its entries are in no log any more.
 extension Finale {
-  /// How many keys are written to meanwhile: few, so that a snapshot is short.
-  private static let keys = 8
   /// How often every log is to be cut. A server may find that a snapshot is rarely worth the work:
-  /// after so many writes, once is enough.
+  /// after `mostWrites`, once is enough.
   private static let cuts = 10
-  private static let mostWrites = 5_000
 
   /// Starts the last server when all others have cut their logs.
   mutating func startLast() async throws {
@@ -65,7 +62,7 @@ extension Finale {
         + "server was killed. Every log has been cut \(least) times or more.")
   }
 
-  private mutating func writeSome() throws {
+  mutating func writeSome() throws {
     for _ in 1...50 { try writeOnce(to: Self.keys) }
   }
 

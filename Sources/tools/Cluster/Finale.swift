@@ -1,19 +1,7 @@
 internal import Commands
-internal import Contracts
 internal import Foundation
 internal import Lab
-internal import Platform
 internal import RaftLab
-internal import Simulator
-
-/// What was promised and did not hold, and the rule behind the promise.
-struct BrokenPromise: Error, Hashable {
-  let happened: String
-  let rule: String
-  /// Where the paper has the rule.
-  let section: String
-  let facts: [Fact]
-}
 
 /// The weekend's last exercise: servers as processes, killed and restarted, and every promise
 /// checked from outside.
@@ -32,6 +20,10 @@ struct Finale {
   static let patience = Duration.seconds(15)
   /// Ten times the longest election timeout.
   static var watch: Duration { Fleet.electionTimeout.upperBound * 10 }
+  /// How many keys are written to until logs are cut: few, so that a snapshot is short.
+  static let keys = 8
+  /// After so many writes, every log must have been cut.
+  static let mostWrites = 5_000
 
   init(_ fleet: Fleet, on screen: Screen) {
     self.fleet = fleet
@@ -44,7 +36,7 @@ struct Finale {
 
   /// Plays all parts.
   ///
-  /// - Throws: `BrokenPromise` at the first promise that does not hold.
+  /// - Throws: `Finding` at the first promise that does not hold.
   mutating func play() async throws {
     if fleet.plan.isLastAbsent { try await startLast() }
     begin("All \(servers) agree")
@@ -180,20 +172,20 @@ extension Fleet {
   /// - Parameter facts: what there is to say besides how the servers stand.
   func breach(
     _ happened: String, _ rule: String, _ section: String, _ facts: [Fact] = []
-  ) -> BrokenPromise {
-    BrokenPromise(
-      happened: happened, rule: rule, section: section, facts: facts + standing)
+  ) -> Finding {
+    Finding(Rule("promise", rule, section: section), happened, facts: facts + standing)
   }
 
   /// How the servers stand, one line each.
   private var standing: [Fact] {
-    servers.map { server in
-      let view = view(of: server)
-      let numbers = [("term", view.term), ("commitIndex", view.commit), ("lastIndex", view.last)]
-        .compactMap { name, number in number.map { "\(name) \($0)" } }
-      let list = plan.spares > 0 && running.contains(server) ? status(of: server)?.servers : nil
-      let listed = list.map { ["servers" + $0.map { " \($0)" }.joined()] } ?? []
-      return Fact("S\(server)", ([view.state] + numbers + listed).joined(separator: ", "))
+    views.map { view in
+      let status = view.status
+      let numbers = [
+        ("term", status?.term), ("commitIndex", status?.commitIndex),
+        ("lastIndex", status?.lastIndex),
+      ].compactMap { name, number in number.map { "\(name) \($0)" } }
+      let listed = status?.servers.map { ["servers" + $0.map { " \($0)" }.joined()] } ?? []
+      return Fact("S\(view.server)", ([view.state] + numbers + listed).joined(separator: ", "))
     }
   }
 }

@@ -7,13 +7,13 @@ extension Tools {
   static func finale(
     _ arguments: Arguments, _ surroundings: Surroundings
   ) async throws -> Int32 {
-    let start = try FleetStart(
-      arguments, chapters: Curriculum.withStores, leastServers: 3, for: "finale")
+    var plan = try Fleet.Plan(
+      for: "finale", arguments, chapters: Curriculum.withStores, leastServers: 3, in: surroundings)
+    plan.losesPower = Curriculum.withDisks.contains(plan.chapter)
+    plan.isLastAbsent = Curriculum.withSnapshots.contains(plan.chapter) && plan.spares == 0
     let screen = surroundings.screen
     let record = try FleetRecord(arguments, in: surroundings)
-    let fleet = try await start.fleet(
-      "finale", in: surroundings, isTraced: record.isWanted, losesPower: true,
-      isLastAbsent: true)
+    let fleet = try await Fleet(plan, in: surroundings)
     do {
       try await record.run(fleet) {
         var finale = Finale(fleet, on: screen)
@@ -23,12 +23,12 @@ extension Tools {
       screen.say(fleet.ending(error, style: screen.style))
       return 1
     }
-    let done = fleet.plan.spares > 0 ? "all replaced" : "killed and back"
+    let done = plan.spares > 0 ? "all replaced" : "killed and back"
     screen.say(
       [""]
         + screen.style.advice(
-          "Done: \(start.servers) servers, \(done), and nothing lost.",
-          then: [(fleet.plan.playing, "the same servers, and you decide what happens")]))
+          "Done: \(plan.servers) servers, \(done), and nothing lost.",
+          then: [(plan.playing, "the same servers, and you decide what happens")]))
     return 0
   }
 }
@@ -50,12 +50,12 @@ extension Fleet {
     if let ended {
       return ["", "    \(style.bad("✗")) " + ended.sentence] + style.advice("", then: [judge])
     }
-    guard let failure = error as? BrokenPromise else {
+    guard let failure = error as? Finding else {
       return [""] + style.advice("\(error)", then: [judge, look])
     }
     let width = failure.facts.map(\.label.count).max() ?? 0
     return style.wrapped(failure.happened, behind: "    \(style.bad("✗"))", column: 6)
-      + style.wrapped("\(failure.rule.dropLast()) (\(failure.section)).", indent: 6)
+      + style.wrapped("\(failure.rule.sentence.dropLast()) (\(failure.rule.section)).", indent: 6)
       + failure.facts.map { "        \($0.label.padded(to: width))   \($0.text)" }
       + [""] + style.advice("Next:", then: [judge, look])
   }

@@ -1,4 +1,3 @@
-internal import Commands
 internal import Foundation
 internal import Lab
 internal import Platform
@@ -156,13 +155,13 @@ extension Fleet {
 
   private func fault(
     _ name: String, _ body: String, at server: Int, limit: Duration = .seconds(5)
-  ) -> NodeClient.Reply? {
-    try? NodeClient().ask(
+  ) -> NodeReply? {
+    OpenConnections().request(
       "POST", "/faults/\(name)", body: body, headers: ["X-Workbook: cut"],
       port: clientPorts[server - 1], limit: limit)
   }
 
-  private func check(_ reply: NodeClient.Reply?, _ complaint: String) throws {
+  private func check(_ reply: NodeReply?, _ complaint: String) throws {
     guard reply?.status != 200 else { return }
     throw Trouble(
       complaint + (reply.map { ": status \($0.status)." } ?? ": it does not answer."))

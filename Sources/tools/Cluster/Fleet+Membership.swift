@@ -1,4 +1,3 @@
-internal import Commands
 internal import Contracts
 internal import Foundation
 internal import Lab
@@ -101,11 +100,7 @@ extension Fleet.Plan {
       FileManager.default.fileExists(atPath: folder.appendingPathComponent(name).path)
     }
     let count = (servers...servers + spares).last { has("S\($0)") } ?? servers
-    return (1...count).map { server in
-      var process = Fleet.ServerProcess()
-      if has("removed-\(server)") { (process.isRemoved, process.condition) = (true, .killed) }
-      return process
-    }
+    return (1...count).map { Fleet.ServerProcess(isRemoved: has("removed-\($0)")) }
   }
 }
 

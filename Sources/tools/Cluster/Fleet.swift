@@ -1,4 +1,4 @@
-internal import Commands
+internal import Curriculum
 internal import Foundation
 internal import Lab
 internal import Platform
@@ -12,12 +12,9 @@ internal import Synchronization
 final class Fleet: Sendable {
   /// What is to be started.
   struct Plan: Sendable {
-    let runner: URL
     let chapter: Chapter
     let subject: Subject
     let servers: Int
-    /// How many more may join later, in a chapter whose servers come and go.
-    var spares = 0
     /// The folder that holds each server's own folder, with what it saves.
     let folder: URL
     let root: URL
@@ -29,6 +26,9 @@ final class Fleet: Sendable {
     var isLastAbsent = false
     /// How long a server may take to start; it reads its whole log first.
     var startLimit = Duration.seconds(30)
+
+    /// How many more may join later, in a chapter whose servers come and go.
+    var spares: Int { Curriculum.withMembership.contains(chapter) ? 20 - servers : 0 }
   }
 
   enum Condition: Hashable, Sendable {
@@ -55,6 +55,7 @@ final class Fleet: Sendable {
   }
 
   let plan: Plan
+  private let runner: URL
   let processes: Mutex<[ServerProcess]>
   /// What is wrong with the network.
   struct Ways {
@@ -88,9 +89,11 @@ final class Fleet: Sendable {
   ///   - tell: called with a server that ends by itself.
   /// - Throws: `Trouble`, where another fleet uses the folder, or there are no free ports.
   init(
-    _ plan: Plan, keeps: Bool = false, tell: @escaping @Sendable (EndedServer) -> Void = { _ in }
+    _ plan: Plan, runner: URL, keeps: Bool = false,
+    tell: @escaping @Sendable (EndedServer) -> Void = { _ in }
   ) throws {
     self.plan = plan
+    self.runner = runner
     self.tell = tell
     lock = Mutex(try Self.prepare(plan, keeps: keeps))
     trace =
@@ -156,7 +159,7 @@ final class Fleet: Sendable {
 
   func launch(_ server: Int) {
     let child = ChildProcess(
-      executable: plan.runner, arguments: arguments(for: server),
+      executable: runner, arguments: arguments(for: server),
       environment: Self.environment)
     processes.withLock { processes in
       processes[server - 1].condition = .starting

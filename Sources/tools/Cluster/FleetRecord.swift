@@ -12,8 +12,6 @@ struct FleetRecord {
   /// How many events a picture has at most: the last ones.
   private static let mostDrawn = 50_000
 
-  var isWanted: Bool { trace != nil || page != nil }
-
   /// - Throws: `Trouble`, where a file cannot be written: it is better to know before the run.
   init(_ arguments: Arguments, in surroundings: Surroundings) throws {
     func file(_ option: String) throws -> URL? {
@@ -38,7 +36,7 @@ struct FleetRecord {
     _ body: @escaping @Sendable () async throws -> Result
   ) async throws -> Result {
     let work = Task { try await fleet.run(body) }
-    if isWanted { Interrupts.first { work.cancel() } }
+    if fleet.plan.isTraced { Interrupts.first { work.cancel() } }
     let result = await work.result
     Interrupts.first(nil)
     do {
@@ -53,31 +51,28 @@ struct FleetRecord {
   }
 
   private func write(_ fleet: Fleet, _ seed: UInt64?, _ isQuiet: Bool) async throws {
-    guard isWanted, let written = fleet.trace else { return }
+    guard let written = fleet.trace else { return }
     let writing = Progress("writing what happened …", on: surroundings.screen)
     defer { writing.end() }
-    let whole = try written.merged(fleet.header(seed: seed))
-    try write(whole.lines, to: trace)
-    try write(page == nil ? Data() : Picture(of: whole.end(Self.mostDrawn)).html, to: page)
+    let header = Trace.Header(
+      chapter: fleet.plan.chapter.number, servers: fleet.servers.count, seed: seed,
+      scenario: "\(fleet.servers.count) servers as processes")
+    let whole = try written.merged(header)
+    if let trace { try whole.lines.write(toPath: trace.path) }
+    if let page { try Picture(of: whole.end(Self.mostDrawn)).html.write(toPath: page.path) }
     guard !isQuiet else { return }
     if let trace {
       surroundings.screen.tell("\(whole.events.count) events are in \(trace.lastPathComponent).")
     }
     if let page { await surroundings.show(page, opening: false) }
   }
-
-  private func write(_ data: Data, to file: URL?) throws {
-    guard let file else { return }
-    do { try data.write(to: file, options: .atomic) } catch {
-      throw Trouble("\(file.path) cannot be written: the folder may be missing, or the disk full.")
-    }
-  }
 }
 
-extension Fleet {
-  fileprivate func header(seed: UInt64?) -> Trace.Header {
-    Trace.Header(
-      chapter: plan.chapter.number, servers: servers.count, seed: seed,
-      scenario: "\(servers.count) servers as processes")
+extension Data {
+  /// - Throws: `Trouble`, where the file cannot be written.
+  func write(toPath path: String) throws {
+    do { try write(to: URL(fileURLWithPath: path), options: .atomic) } catch {
+      throw Trouble("\(path) cannot be written: the folder may be missing, or the disk full.")
+    }
   }
 }

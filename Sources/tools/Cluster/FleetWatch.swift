@@ -1,132 +1,117 @@
-internal import Commands
 internal import Foundation
 internal import Lab
+internal import Live
 internal import Platform
 internal import Synchronization
 
-/// What is to be seen of all servers, and what they have sent since the last time.
-struct FleetLook: Sendable {
-  var servers: [ServerLook]
-  /// The last ones, where there were many.
-  var messages: [NodeStatus.Message] = []
-
-  static let mostOfMessages = 64
-}
-
-/// Looks at every server again and again, and calls `tell` when there is something new to see.
+/// Looks at every server again and again, and shows what is new.
 final class FleetWatch: Sendable {
   private struct Seen {
-    var look: FleetLook
+    var servers: [ServerView] = []
+    /// What they have sent since they were shown last; the last ones, where there were many.
+    var messages: [NodeStatus.Message] = []
     var hasNews = false
-    /// When `tell` was called last, in nanoseconds.
-    var toldAt = Int64.min
+    /// When they were shown last, in nanoseconds.
+    var shownAt = Int64.min
   }
+
+  private static let mostOfMessages = 64
 
   private let fleet: Fleet
-  private let seen: Mutex<Seen>
+  private let page: LivePage?
+  private let show: @Sendable ([ServerView]) -> Void
+  private let seen = Mutex(Seen())
   private let isOver = Atomic(false)
-  private let pause: @Sendable () -> TimeInterval
-  private let tell: @Sendable (FleetLook) -> Void
 
-  /// - Parameters:
-  ///   - pause: how long to wait between two looks at a server, and between two calls of `tell`, in
-  ///     seconds.
-  ///   - tell: called with changes, one after another.
-  init(
-    _ fleet: Fleet, pause: @escaping @Sendable () -> TimeInterval,
-    tell: @escaping @Sendable (FleetLook) -> Void
-  ) {
+  /// - Parameter show: shows the servers elsewhere than on the page; one call after another.
+  init(_ fleet: Fleet, page: LivePage?, show: @escaping @Sendable ([ServerView]) -> Void = { _ in })
+  {
     self.fleet = fleet
-    self.pause = pause
-    self.tell = tell
-    let looks = fleet.servers.map { ServerLook(ServerView(server: $0, state: "starting")) }
-    seen = Mutex(Seen(look: FleetLook(servers: looks)))
+    self.page = page
+    self.show = show
   }
 
-  /// What was seen last.
-  var looks: [ServerLook] { seen.withLock { $0.look.servers } }
+  /// How long to wait between two looks at a server, and between two times that they are shown, in
+  /// seconds: less while a browser shows the page.
+  private var pause: TimeInterval { page?.isWatched == true ? 0.03 : 0.15 }
 
-  /// Begins to look. Each server has a thread of its own: one that is slow to answer does not keep
-  /// the others waiting.
-  func start() { look(at: fleet.servers) }
-
-  private func look(at servers: some Sequence<Int>) {
-    for server in servers {
-      Thread {
-        let client = NodeClient()
-        var place: Int?
-        while !self.isOver.load(ordering: .relaxed) {
-          // The first one's thread looks whether others have come.
-          if server == 1 { self.look(at: self.newcomers()) }
-          let (look, status) = self.fleet.look(at: server, by: client, since: place)
-          place = status?.sent ?? place
-          self.note(look, status?.messages ?? [])
-          Thread.sleep(forTimeInterval: self.pause())
-        }
-      }.start()
+  /// Begins to look at the servers that are not looked at yet. Each has a thread of its own: one
+  /// that is slow to answer does not keep the others waiting.
+  func start() {
+    let all = fleet.servers
+    let new = seen.withLock { seen in
+      let new = all.dropFirst(seen.servers.count)
+      seen.servers += new.map { ServerView(server: $0, state: "starting") }
+      // At the very start there is something to see before any server has answered.
+      if new.first == 1 { show(seen.servers) }
+      return new
     }
-  }
-
-  /// The servers that have come since the last time.
-  private func newcomers() -> [Int] {
-    let present = fleet.servers
-    return seen.withLock { seen in
-      let new = present.dropFirst(seen.look.servers.count)
-      seen.look.servers += new.map { ServerLook(ServerView(server: $0, state: "starting")) }
-      return Array(new)
-    }
+    for server in new { Thread { self.watch(server) }.start() }
   }
 
   func end() { isOver.store(true, ordering: .relaxed) }
 
-  /// Notes what was seen of a server. If that comes too soon after the last call of `tell`, the
-  /// next look at any server reports it.
-  private func note(_ look: ServerLook, _ messages: [NodeStatus.Message]) {
+  private func watch(_ server: Int) {
+    let connections = OpenConnections()
+    var place: Int?
+    while !isOver.load(ordering: .relaxed) {
+      // The first one's thread looks whether others have come.
+      if server == 1 { start() }
+      var view = fleet.view(of: server, by: connections, since: place)
+      place = view.status?.sent ?? place
+      let messages = view.status?.messages.take() ?? []
+      note(view, messages)
+      Thread.sleep(forTimeInterval: pause)
+    }
+  }
+
+  /// Notes what was seen of a server. If that comes too soon after they were shown last, the next
+  /// look at any server shows it.
+  private func note(_ view: ServerView, _ messages: [NodeStatus.Message]) {
     let now = MonotonicClock.nanoseconds
-    let pause = Int64(pause() * 1e9)
+    let pause = Int64(pause * 1e9)
     seen.withLock { seen in
-      if seen.look.servers[look.view.server - 1] != look || !messages.isEmpty {
-        seen.look.servers[look.view.server - 1] = look
-        seen.look.messages = (seen.look.messages + messages).suffix(FleetLook.mostOfMessages)
+      if seen.servers[view.server - 1] != view || !messages.isEmpty {
+        seen.servers[view.server - 1] = view
+        seen.messages = (seen.messages + messages).suffix(Self.mostOfMessages)
         seen.hasNews = true
       }
-      guard seen.hasNews, now >= seen.toldAt &+ pause, !isOver.load(ordering: .relaxed) else {
+      guard seen.hasNews, now >= seen.shownAt &+ pause, !isOver.load(ordering: .relaxed) else {
         return
       }
-      tell(seen.look)
-      (seen.hasNews, seen.toldAt, seen.look.messages) = (false, now, [])
+      page?.show(seen.servers, seen.messages)
+      show(seen.servers)
+      (seen.hasNews, seen.shownAt, seen.messages) = (false, now, [])
     }
   }
 }
 
 extension Fleet {
-  /// What is to be seen of a server at a glance.
-  func view(of server: Int) -> ServerView { look(at: server, by: NodeClient()).0.view }
+  var views: [ServerView] { servers.map { view(of: $0) } }
 
-  /// One look at a server, and what it reported.
+  /// One look at a server.
   ///
   /// - Parameter since: the place of the last of its messages that is known already.
-  func look(
-    at server: Int, by client: NodeClient, since place: Int? = nil
-  ) -> (ServerLook, NodeStatus?) {
-    let ways = ways.withLock { $0 }
-    let (cut, slow) = (ways.cuts[server] ?? [], ways.delays[server] ?? 0)
-    func without(_ state: String) -> (ServerLook, NodeStatus?) {
-      (ServerLook(ServerView(server: server, state: state), cut: cut, slow: slow), nil)
+  func view(
+    of server: Int, by connections: OpenConnections = OpenConnections(), since place: Int? = nil
+  ) -> ServerView {
+    let (cut, slow) = ways.withLock { ($0.cuts[server] ?? [], $0.delays[server] ?? 0) }
+    func seen(_ state: String, _ status: NodeStatus? = nil) -> ServerView {
+      ServerView(server: server, state: state, status: status, cut: cut, slow: slow)
     }
     switch condition(of: server) {
-    case .killed: return without(isRemoved(server) ? "removed" : "killed")
-    case .paused: return without("paused")
-    case .ended: return without("ended")
-    case .starting: return without("starting")
+    case .killed: return seen(isRemoved(server) ? "removed" : "killed")
+    case .paused: return seen("paused")
+    case .ended: return seen("ended")
+    case .starting: return seen("starting")
     case .running:
-      let query = "?entries=\(ServerLook.mostOfEntries)" + (place.map { "&since=\($0)" } ?? "")
-      if let status = NodeStatus.ask(port: clientPorts[server - 1], by: client, query: query) {
-        return (ServerLook(ServerView(status), status, cut: cut, slow: slow), status)
+      let query = "?entries=\(LivePage.mostOfEntries)" + (place.map { "&since=\($0)" } ?? "")
+      if let status = NodeStatus.ask(port: clientPorts[server - 1], by: connections, query: query) {
+        return seen(status.role, status)
       }
       // It may have been killed between the two looks.
       return condition(of: server) == .running
-        ? without("silent") : look(at: server, by: client, since: place)
+        ? seen("silent") : view(of: server, by: connections, since: place)
     }
   }
 

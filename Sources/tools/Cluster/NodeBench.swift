@@ -1,9 +1,7 @@
 internal import Commands
 internal import Contracts
-internal import Curriculum
 internal import Foundation
 internal import Lab
-internal import Platform
 
 /// What servers as processes of their own do in a second, and how soon they are back.
 extension Bench {
@@ -11,8 +9,7 @@ extension Bench {
   func nodes() async throws -> [Figure] {
     var figures: [Figure] = []
     for servers in [3, 5] {
-      let fleet = try await fleet(of: servers, Self.replication)
-      figures += try await fleet.run {
+      figures += try await withFleet(of: servers, Self.replication) { fleet in
         var figures: [Figure] = []
         for clients in [1, 10, 100, 1_000] where canWrite {
           figures += try await writes(to: fleet, by: clients)
@@ -26,15 +23,17 @@ extension Bench {
     return figures
   }
 
-  func fleet(
-    of servers: Int, _ chapter: Chapter, isLastAbsent: Bool = false
-  ) async throws -> Fleet {
-    try Fleet(
-      Fleet.Plan(
-        runner: try await runner(of: chapter), chapter: chapter, subject: .solution,
-        servers: servers,
-        folder: surroundings.url(".workbook/bench"), root: surroundings.root,
-        isLastAbsent: isLastAbsent))
+  /// Runs servers of a chapter's reference while `body` runs.
+  func withFleet<Result: Sendable>(
+    of servers: Int, _ chapter: Chapter, isLastAbsent: Bool = false,
+    _ body: (Fleet) async throws -> Result
+  ) async throws -> Result {
+    let plan = Fleet.Plan(
+      chapter: chapter, subject: .solution, servers: servers,
+      folder: surroundings.url(".workbook/bench"), root: surroundings.root,
+      isLastAbsent: isLastAbsent)
+    let fleet = try await Fleet(plan, in: surroundings)
+    return try await fleet.run { try await body(fleet) }
   }
 
   /// Values of 256 bytes, each confirmed by a majority of disks before the client goes on.

@@ -1,36 +1,35 @@
 internal import Foundation
-internal import Platform
 
 /// What a server reports of itself.
-struct NodeStatus: Hashable, Codable, Sendable {
-  struct Entry: Hashable, Codable, Sendable {
+struct NodeStatus: Hashable, Decodable {
+  struct Entry: Hashable, Decodable {
     let index: Int
     let term: Int
     let command: String
   }
 
   /// What its disk has been asked to do, and how long that took.
-  struct Storage: Hashable, Codable, Sendable {
+  struct Storage: Hashable, Decodable {
     let fsyncs: Int
     /// "mean" and "longest".
     let fsyncMilliseconds: [String: Double]
   }
 
   /// What stands in for the beginning of its log.
-  struct Snapshot: Hashable, Codable, Sendable {
+  struct Snapshot: Hashable, Decodable {
     let lastIncludedIndex: Int
     let bytes: Int
   }
 
   /// A timer that runs: when it elapses, on the clock of this machine, and after how long a run;
   /// in nanoseconds.
-  struct Timer: Hashable, Codable, Sendable {
+  struct Timer: Hashable, Decodable {
     let due: Int64
     let period: Int64
   }
 
   /// A message that the server has sent.
-  struct Message: Hashable, Codable, Sendable {
+  struct Message: Hashable, Decodable {
     let id: Int
     let from: Int
     let to: Int
@@ -70,21 +69,21 @@ struct NodeStatus: Hashable, Codable, Sendable {
 
   /// Asks the server at `port`; nil where it does not answer in time.
   static func ask(
-    port: Int, by client: NodeClient = NodeClient(), query: String = "",
+    port: Int, by connections: OpenConnections = OpenConnections(), query: String = "",
     limit: Duration = .seconds(1)
   ) -> NodeStatus? {
-    let reply = try? client.ask("GET", "/status" + query, port: port, limit: limit)
+    let reply = connections.request("GET", "/status" + query, port: port, limit: limit)
     guard let reply, reply.status == 200 else { return nil }
     return try? JSONDecoder().decode(NodeStatus.self, from: reply.body)
   }
 
   /// Every entry of the server's log, page by page; nil where it does not answer.
   static func wholeLog(port: Int) -> [Entry]? {
-    let client = NodeClient()
+    let connections = OpenConnections()
     var entries: [Entry] = []
     while true {
       let query = "?from=\(entries.count + 1)&entries=1000"
-      guard let status = ask(port: port, by: client, query: query, limit: .seconds(10)) else {
+      guard let status = ask(port: port, by: connections, query: query, limit: .seconds(10)) else {
         return nil
       }
       let page = (status.log ?? []).filter { $0.index == entries.count + 1 || !entries.isEmpty }

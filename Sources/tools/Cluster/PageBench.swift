@@ -1,4 +1,3 @@
-internal import Commands
 internal import Foundation
 internal import Lab
 internal import Live
@@ -9,18 +8,18 @@ extension Bench {
   /// The time from the acknowledgement of a write to the moment when a listening page gets a state
   /// that has it.
   func eventToPage(in fleet: Fleet) async throws -> Figure {
-    let page = try ClusterPage(of: ClusterSession(fleet: fleet, style: .plain), port: 0)
-    defer { page.close() }
-    let watch = FleetWatch(fleet, pause: { page.pause }, tell: { page.show($0) })
+    let page = try ClusterSession(fleet: fleet, style: .plain).page(port: 0)
+    defer { page.stop() }
+    let watch = FleetWatch(fleet, page: page)
     watch.start()
     defer { watch.end() }
-    let listener = try PageListener(page.address)
+    let states = try listen(to: page.address)
     var times: [Double] = []
     for number in 1...20 {
       try await write("page \(number)", to: fleet)
       let start = MonotonicClock.nanoseconds
       // It stands among what is committed.
-      try listener.wait(for: "\"value\":\"page \(number)\"")
+      try read(states, until: "\"value\":\"page \(number)\"")
       times.append(Double(MonotonicClock.nanoseconds - start) / 1e6)
       // Servers are looked at in a fixed rhythm. This pause moves the writes to other moments of
       // it.
@@ -31,25 +30,22 @@ extension Bench {
       "event to page, 90 % of 20", .milliseconds(times[17]),
       .milliseconds(times[10], label: "half"), wanted: .under(100))
   }
-}
 
-/// Reads the states of a page. For one thread at a time.
-private final class PageListener {
-  private let connection: LoopbackConnection
-  private var text = ""
-
-  init(_ address: String) throws {
+  /// A connection on which the states of a page arrive.
+  private func listen(to address: String) throws -> LoopbackConnection {
     guard let port = URL(string: address)?.port else {
       throw Trouble("\(address) is no address of a page.")
     }
     let deadline = MonotonicClock.nanoseconds + 5_000_000_000
-    connection = try LoopbackConnection(port: port, until: deadline)
+    let connection = try LoopbackConnection(port: port, until: deadline)
     let head = "GET /events HTTP/1.1\r\nHost: 127.0.0.1:\(port)\r\n\r\n"
     try connection.send(Array(head.utf8), until: deadline)
+    return connection
   }
 
   /// Reads until a state says so.
-  func wait(for part: String) throws {
+  private func read(_ connection: LoopbackConnection, until part: String) throws {
+    var text = ""
     let deadline = MonotonicClock.nanoseconds + 10_000_000_000
     while !text.contains(part) {
       // The part that is looked for may lie across two pieces, and never across two states.

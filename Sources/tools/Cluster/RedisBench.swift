@@ -90,8 +90,7 @@ extension Bench {
       (Curriculum.withDisks[0], "3 servers with files of their own"),
       (Curriculum.withSnapshots[0], "3 servers with snapshots"),
     ] {
-      let fleet = try await fleet(of: 3, chapter)
-      figures += try await fleet.run {
+      figures += try await withFleet(of: 3, chapter) { fleet in
         var figures: [Figure] = []
         for (index, line) in lines.enumerated() {
           let speed = try await speed(line, of: fleet).perSecond
@@ -108,8 +107,7 @@ extension Bench {
     let line = Line(test: "get", clients: 1_000, count: 100_000)
     var speeds: [Double] = []
     for chapter in [Self.replication, Curriculum.withReads[0]] {
-      let fleet = try await fleet(of: 3, chapter)
-      speeds += try await fleet.run { [try await speed(line, of: fleet).perSecond] }
+      speeds.append(try await withFleet(of: 3, chapter) { try await speed(line, of: $0).perSecond })
     }
     return [
       figure("3 servers, each read an entry in the log", line, speeds[0]),
@@ -136,7 +134,6 @@ extension Bench {
       throw Trouble("This machine has no free port.")
     }
     return try await withFolder { folder in
-      try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
       // It ends with this process, however that ends: then `cat` has nothing more to wait for.
       let child = ChildProcess(
         executable: URL(fileURLWithPath: "/bin/sh"),

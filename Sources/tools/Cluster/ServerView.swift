@@ -1,42 +1,28 @@
-internal import Commands
 internal import Lab
+internal import Live
 
 /// What is to be seen of a server from outside.
-struct ServerView: Hashable, Sendable, Encodable {
+struct ServerView: Hashable {
   let server: Int
   /// "leader", "follower", "candidate"; or "killed", "paused", "ended", "silent".
   let state: String
-  var term: Int?
-  var commit: Int?
-  var applied: Int?
-  var last: Int?
+  /// What it reports, where it answers.
+  var status: NodeStatus?
+  /// The servers that it is cut off from.
+  var cut: Set<Int> = []
+  /// By how many milliseconds what it sends is delayed.
+  var slow = 0
+
   /// Whether it is in its own list of the cluster's servers; nil where these do not change.
-  var isMember: Bool?
+  private var isMember: Bool? { status?.servers?.contains(server) }
 
-  private enum Key: String, CodingKey {
-    case server, state, term, commit, applied, last
-    case isMember = "member"
-  }
-
-  /// Every key is there in every entry.
-  func encode(to encoder: any Encoder) throws {
-    var container = encoder.container(keyedBy: Key.self)
-    try container.encode(server, forKey: .server)
-    try container.encode(state, forKey: .state)
-    try container.encode(term, forKey: .term)
-    try container.encode(commit, forKey: .commit)
-    try container.encode(applied, forKey: .applied)
-    try container.encode(last, forKey: .last)
-    try container.encode(isMember, forKey: .isMember)
-  }
-}
-
-extension ServerView {
-  init(_ status: NodeStatus) {
-    self.init(
-      server: status.server, state: status.role, term: status.term, commit: status.commitIndex,
-      applied: status.lastApplied, last: status.lastIndex,
-      isMember: status.servers?.contains(status.server))
+  /// Its row for a program. Every key is there in every row.
+  var json: JSON {
+    .object([
+      ("applied", JSON(status?.lastApplied)), ("commit", JSON(status?.commitIndex)),
+      ("last", JSON(status?.lastIndex)), ("member", isMember.map(JSON.bool) ?? .null),
+      ("server", .number(server)), ("state", .text(state)), ("term", JSON(status?.term)),
+    ])
   }
 
   fileprivate func row(style: Style) -> String {
@@ -47,7 +33,7 @@ extension ServerView {
       case "follower", "candidate": state
       default: style.bad(state)
       }
-    let numbers = [term, commit, applied, last]
+    let numbers = [status?.term, status?.commitIndex, status?.lastApplied, status?.lastIndex]
       .map { ($0.map(String.init) ?? "–").rightAligned(to: 9) }.joined()
     let note = isMember == false ? "   gets the log, and has no vote" : ""
     return "  " + "S\(server)".padded(to: 8) + painted + numbers + note

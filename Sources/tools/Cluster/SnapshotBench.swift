@@ -1,4 +1,3 @@
-internal import Commands
 internal import Contracts
 internal import Curriculum
 internal import Foundation
@@ -12,8 +11,7 @@ extension Bench {
   /// A million commands on a thousand keys: how much of that the disk has, and how soon a server is
   /// back.
   private func longLife() async throws -> [Figure] {
-    let fleet = try await fleet(of: 3, Curriculum.withSnapshots[0])
-    return try await fleet.run {
+    try await withFleet(of: 3, Curriculum.withSnapshots[0]) { fleet in
       let line = Line(clients: 100, depth: 16, count: 1_000_000, keys: 1_000)
       let writes = try await speed(line, of: fleet).perSecond
       guard let server = fleet.statuses.first(where: { !$0.isLeader }), let store = server.snapshot
@@ -48,8 +46,7 @@ extension Bench {
   /// Two of three servers take snapshots of 10 MB, and send one to the third, which starts late:
   /// the longest that a client waits meanwhile.
   private func pause() async throws -> Figure {
-    let fleet = try await fleet(of: 3, Curriculum.withSnapshots[0], isLastAbsent: true)
-    return try await fleet.run {
+    try await withFleet(of: 3, Curriculum.withSnapshots[0], isLastAbsent: true) { fleet in
       let fill = Line(clients: 10, depth: 16, size: 1_000, count: 60_000, keys: 10_000)
       _ = try await speed(fill, of: fleet)
       let threads = SoakThreads()

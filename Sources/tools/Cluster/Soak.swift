@@ -1,5 +1,6 @@
 internal import Commands
 internal import Contracts
+internal import Curriculum
 internal import Foundation
 internal import Lab
 internal import Platform
@@ -10,25 +11,26 @@ internal import RaftLab
 /// answers that the clients got can be true.
 struct Soak: Sendable {
   let fleet: Fleet
-  let plan: SoakPlan
+  let rounds: [SoakRound]
   let clients: SoakClients
-  /// Nil where the servers do not know their clients.
-  let counter: SoakCounter?
   let screen: Screen
   let story = SoakStory()
 
   private static let patience = Duration.seconds(30)
 
-  /// Runs to the end of the plan, and reads everything once more.
+  /// Plays all rounds, and reads everything once more.
   ///
-  /// - Throws: `BrokenPromise` where the servers do not come back, or do not agree.
+  /// - Throws: `Finding` where the servers do not come back, or do not agree.
   func run() async throws {
     try await expectLeader()
+    // Counting needs servers that know their clients.
+    let hasSessions = Curriculum.withSessions.contains(fleet.plan.chapter)
+    let counter = hasSessions ? SoakCounter(ports: fleet.clientPorts) : nil
     clients.start()
     counter?.start()
     let progress = Progress("running …", on: screen)
     do {
-      for number in plan.rounds.indices {
+      for number in rounds.indices {
         try await play(number)
         try fleet.checkThatAllRun()
       }
@@ -40,7 +42,7 @@ struct Soak: Sendable {
     progress.end()
     try await clients.finish()
     try await expectLeader()
-    if let counter { screen.tell(try fleet.judge(try await counter.finish()), indent: 0) }
+    if let counter { screen.tell(try await counter.judge(fleet), indent: 0) }
     let reading = Progress("reading every key once more …", on: screen)
     defer { reading.end() }
     if let (key, reason) = clients.readAll() {
@@ -52,14 +54,14 @@ struct Soak: Sendable {
   }
 
   private func play(_ number: Int) async throws {
-    let round = plan.rounds[number]
+    let round = rounds[number]
     try await Task.sleep(for: round.calm)
     let time = MonotonicClock.nanoseconds
     let what = try await harm(round.faults)
     story.note(what, at: time)
     // Without a terminal there is no line that changes: every tenth round is worth a line.
     screen.progress(
-      "\(story.seconds) s, round \(number + 1) of \(plan.rounds.count), \(clients.count) "
+      "\(story.seconds) s, round \(number + 1) of \(rounds.count), \(clients.count) "
         + "operations: \(what)", isNews: number % 10 == 9)
     try await Task.sleep(for: round.length)
     try fleet.heal()
@@ -74,7 +76,7 @@ struct Soak: Sendable {
   }
 
   /// Does the faults to the servers, and says what was done.
-  private func harm(_ faults: [SoakPlan.Fault]) async throws -> String {
+  private func harm(_ faults: [SoakRound.Fault]) async throws -> String {
     var healthy = fleet.running
     let leader = fleet.leader?.server
     var cut: [Int] = []
@@ -82,14 +84,12 @@ struct Soak: Sendable {
     func note(_ server: Int, _ what: String) {
       done.append("S\(server)\(server == leader ? ", the leader," : "") \(what)")
     }
-    func take(_ target: SoakPlan.Target) -> Int? {
+    func take(_ target: SoakRound.Target) -> Int? {
       guard !healthy.isEmpty else { return nil }
-      var index: Int?
-      switch target {
-      case .leader: index = leader.flatMap { healthy.firstIndex(of: $0) }
-      case .other(let number): index = number % healthy.count
+      return switch target {
+      case .leader: healthy.remove(at: healthy.firstIndex { $0 == leader } ?? 0)
+      case .other(let number): healthy.remove(at: number % healthy.count)
       }
-      return healthy.remove(at: index ?? 0)
     }
     for fault in faults {
       switch fault {
@@ -167,5 +167,46 @@ struct Soak: Sendable {
       "A client was told that \"\(lost.operation.command.text)\" is done, and the leader's log "
         + "does not have it.",
       "What was committed is in the log of every later leader.", "§5.4")
+  }
+}
+
+extension Tools {
+  static func soak(
+    _ arguments: Arguments, _ surroundings: Surroundings
+  ) async throws -> Int32 {
+    var plan = try Fleet.Plan(
+      for: "soak", arguments, chapters: Curriculum.withStores, leastServers: 3, in: surroundings)
+    plan.losesPower = Curriculum.withDisks.contains(plan.chapter)
+    let seconds = try arguments.number("--seconds", in: 1...3600) ?? 30
+    let seed = try arguments.seed() ?? UInt64.random(in: 1...9_999)
+    let screen = surroundings.screen
+    let record = try FleetRecord(arguments, in: surroundings)
+    let fleet = try await Fleet(plan, in: surroundings)
+    let rounds = SoakRound.drawn(seed: seed, servers: plan.servers, time: .seconds(seconds))
+    let clients = SoakClients(ports: fleet.clientPorts, seed: seed)
+    let soak = Soak(fleet: fleet, rounds: rounds, clients: clients, screen: screen)
+    screen.tell(
+      "Seed \(seed): \(SoakClients.count) clients, \(plan.servers) servers, "
+        + "\(rounds.count) rounds of trouble.", indent: 0)
+    do {
+      try await record.run(fleet, seed: seed) {
+        let run = await Result(catching: soak.run)
+        if let file = arguments.values["--history"] {
+          try Data(clients.history.file.utf8).write(toPath: file)
+        }
+        try run.get()
+        try soak.judge()
+      }
+      let (ok, failed, unknown) = clients.history.counts
+      screen.tell(
+        "\(ok) operations were answered, \(failed) refused, and \(unknown) have an unknown "
+          + "outcome.", indent: 0)
+      screen.say("The answers are linearizable, and no acknowledged write is lost.")
+      return 0
+    } catch  where !(error is CancellationError) {
+      if !soak.story.lines.isEmpty { screen.say(["What happened:"] + soak.story.lines) }
+      screen.say(fleet.ending(error, style: screen.style))
+      return 1
+    }
   }
 }

@@ -2,9 +2,7 @@ internal import Contracts
 internal import Foundation
 internal import Lab
 internal import Platform
-internal import Raft
 internal import RaftLab
-internal import Simulator
 internal import Synchronization
 
 /// What was done to the servers, and when: it is shown where a check of the answers fails.
@@ -32,8 +30,7 @@ final class SoakStory: Sendable {
 
   /// Notes what was done.
   func note(_ text: String, at time: Int64) {
-    let event = Event(time: time, text: text)
-    events.withLock { $0.append(event) }
+    events.withLock { $0.append(Event(time: time, text: text)) }
   }
 
   /// Adds the operations that a failed check is about.

@@ -34,7 +34,7 @@ final class StoreClient {
 
   /// The client ports of the servers, the first one's first.
   private let ports: [Int]
-  private var connections = OpenConnections()
+  private let connections = OpenConnections()
   /// The server to ask first: the one that answered last.
   private var index: Int
 
@@ -46,7 +46,7 @@ final class StoreClient {
   /// Asks until a server takes the operation, in turn; after `limit` it gives up.
   func run(_ operation: KeyValue.Operation, limit: Duration) -> Reply {
     let deadline = ContinuousClock.now + limit
-    var reply = Reply.refused("There is no server to ask.")
+    var reply: Reply
     repeat {
       reply = attempt(operation, limit: max(deadline - .now, .milliseconds(100)))
       guard case .refused = reply else { return reply }

@@ -8,14 +8,6 @@ internal import RaftLab
 /// A run of a simulated cluster on a page: played again whenever its file is saved, or a person
 /// asks for another.
 actor LiveSimulation {
-  private struct State: Encodable {
-    let run: Int
-    let isTrouble: Bool
-    let said: String
-    /// What was done by hand, in the words of `HandMadeFaults`.
-    let byHand: String
-  }
-
   private let surroundings: Surroundings
   private let turns = Turns()
   private var cast: Cast
@@ -35,7 +27,9 @@ actor LiveSimulation {
     self.page = page
     let files = cast.chapter.paths
     let changes = FileWatcher(files.map(surroundings.url)).changes
-    await playFirst()
+    await play(
+      cast.subject == .learner
+        ? "Your own code. Save your file, and it runs again." : "The reference's code.")
     surroundings.screen.say("Watch it in a browser: \(page.address)")
     if opening, let address = URL(string: page.address) { _ = await surroundings.open(address) }
     if cast.subject == .learner {
@@ -45,12 +39,6 @@ actor LiveSimulation {
     for await _ in changes where cast.subject == .learner {
       await play("Your code has changed, and ran again.")
     }
-  }
-
-  private func playFirst() async {
-    await play(
-      cast.subject == .learner
-        ? "Your own code. Save your file, and it runs again." : "The reference's code.")
   }
 
   /// Plays the run, and shows it from now on; or else says why it cannot be played.
@@ -73,9 +61,11 @@ actor LiveSimulation {
   }
 
   private func show(_ said: String, isTrouble: Bool) -> LivePage.Answer {
-    let state = State(
-      run: runs, isTrouble: isTrouble, said: said, byHand: cast.byHand?.description ?? "")
-    if let text = try? state.json { page?.show(text) }
+    let state = JSON.object([
+      ("byHand", .text(cast.byHand?.description ?? "")), ("isTrouble", .bool(isTrouble)),
+      ("run", .number(runs)), ("said", .text(said)),
+    ])
+    page?.show(state.description)
     return LivePage.Answer(isDone: !isTrouble, [said])
   }
 

@@ -60,13 +60,14 @@ import Testing
     #expect(StoreClient.leader(in: .text("MOVED 9502 127.0.0.1:8102")) == nil)
   }
 
-  @Test func `the head of a reply is read once it is whole`() throws {
+  @Test func `a reply is read once it is whole`() throws {
     let text =
       "HTTP/1.1 404 Not Found\r\ncontent-length: 2\r\nConnection: close\r\n\r\n"
-    #expect(ReplyHead.read(Array(text.utf8.dropLast())) == nil)
-    let (head, size) = try #require(ReplyHead.read(Array((text + "{}").utf8)))
-    #expect(head == ReplyHead(status: 404, length: 2, keepsAlive: false))
-    #expect(size == text.utf8.count)
+    #expect(NodeReply(Array(text.utf8.dropLast())) == nil)
+    #expect(NodeReply(Array((text + "{").utf8)) == nil)
+    let reply = try #require(NodeReply(Array((text + "{}").utf8)))
+    #expect(reply.status == 404 && !reply.keepsAlive)
+    #expect(reply.body == Data("{}".utf8))
   }
 
   @Test func `a port is given once, also where no program has opened it yet`() throws {

@@ -120,8 +120,10 @@ import Testing
   }
 
   @Test func `the table shows what is known`() {
+    let status = NodeStatus(
+      server: 1, role: "leader", term: 12, commitIndex: 7, lastApplied: 7, lastIndex: 9)
     let views = [
-      ServerView(server: 1, state: "leader", term: 12, commit: 7, applied: 7, last: 9),
+      ServerView(server: 1, state: "leader", status: status),
       ServerView(server: 2, state: "killed"),
     ]
     #expect(

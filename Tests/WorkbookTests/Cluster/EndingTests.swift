@@ -39,16 +39,16 @@ import Testing
   private func fleet(_ subject: Subject, in folder: Folder) throws -> Fleet {
     try Fleet(
       Fleet.Plan(
-        runner: root, chapter: try #require(Curriculum.chapter(4)), subject: subject, servers: 3,
-        folder: folder.url.appendingPathComponent(".workbook/finale"), root: root))
+        chapter: try #require(Curriculum.chapter(4)), subject: subject, servers: 3,
+        folder: folder.url.appendingPathComponent(".workbook/finale"), root: root), runner: root)
   }
 
   @Test func `a promise that does not hold is reported with its rule and what to type`() throws {
     let folder = try Folder()
     defer { folder.remove() }
-    let failure = BrokenPromise(
-      happened: "S2 leads term 7, and 2 of 5 servers run.",
-      rule: "A candidate leads once a majority voted.", section: "§5.2",
+    let failure = Finding(
+      Rule("promise", "A candidate leads once a majority voted.", section: "§5.2"),
+      "S2 leads term 7, and 2 of 5 servers run.",
       facts: [Fact("S2", "leader, term 7")])
     #expect(
       try fleet(.learner, in: folder).ending(failure, style: .plain) == [

@@ -22,10 +22,8 @@ struct FleetTests {
 
   func plan(_ servers: Int, chapter: Int = 4) throws -> Fleet.Plan {
     let chapter = try #require(Curriculum.chapter(chapter))
-    let programs = Anchor.runner.deletingLastPathComponent()
     return Fleet.Plan(
-      runner: programs.appendingPathComponent(chapter.runner), chapter: chapter,
-      subject: .solution, servers: servers, folder: folder, root: Folder.real,
+      chapter: chapter, subject: .solution, servers: servers, folder: folder, root: Folder.real,
       startLimit: Self.patience)
   }
 
@@ -156,11 +154,11 @@ struct FleetTests {
       let first = try await leader(of: fleet)
       // Longer than any election timeout; it comes to all of them at once.
       try fleet.slow(first.server, by: 5_000)
-      #expect(fleet.look(at: first.server, by: NodeClient()).0.slow == 5_000)
+      #expect(fleet.view(of: first.server).slow == 5_000)
       let second = try await fleet.leader(after: first)
       #expect(second.server != first.server)
       try fleet.heal()
-      #expect(fleet.look(at: first.server, by: NodeClient()).0.slow == 0)
+      #expect(fleet.view(of: first.server).slow == 0)
       try await fleet.expect(first.server, toFollow: second.term)
       // The leader has no election timer that runs, so a follower is chosen.
       let third = try await leader(of: fleet)
@@ -226,6 +224,12 @@ private final class Anchor {
 }
 
 extension Fleet {
+  /// With the runner that was built beside these tests.
+  convenience init(_ plan: Plan, keeps: Bool = false) throws {
+    let programs = Anchor.runner.deletingLastPathComponent()
+    try self.init(plan, runner: programs.appendingPathComponent(plan.chapter.runner), keeps: keeps)
+  }
+
   /// Waits for the leader of a later term.
   fileprivate func leader(after old: NodeStatus) async throws -> NodeStatus {
     let deadline = ContinuousClock.now + FleetTests.patience

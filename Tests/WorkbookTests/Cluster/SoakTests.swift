@@ -59,9 +59,9 @@ import Testing
   }
 
   @Test func `a seed does the same every time, and another one something else`() {
-    let plan = SoakPlan(seed: 7, servers: 5, time: .seconds(60))
-    #expect(plan == SoakPlan(seed: 7, servers: 5, time: .seconds(60)))
-    #expect(plan != SoakPlan(seed: 8, servers: 5, time: .seconds(60)))
+    let plan = SoakRound.drawn(seed: 7, servers: 5, time: .seconds(60))
+    #expect(plan == SoakRound.drawn(seed: 7, servers: 5, time: .seconds(60)))
+    #expect(plan != SoakRound.drawn(seed: 8, servers: 5, time: .seconds(60)))
   }
 
   @Test func `the story of a failure is told around the operations that it is about`() {
@@ -84,14 +84,14 @@ import Testing
   @Test func `trouble never lasts, and everything there is happens`() {
     var seen: Set<String> = []
     for seed in 1...20 {
-      let plan = SoakPlan(seed: UInt64(seed), servers: 5, time: .seconds(60))
-      for round in plan.rounds {
+      let plan = SoakRound.drawn(seed: UInt64(seed), servers: 5, time: .seconds(60))
+      for round in plan {
         #expect(round.length <= .seconds(1.5))
         #expect(round.calm >= .milliseconds(300))
         #expect((1...2).contains(round.faults.count))
         for fault in round.faults { seen.insert("\(fault)".prefix { $0 != "(" }.description) }
       }
-      let time = plan.rounds.reduce(Duration.zero) { $0 + $1.calm + $1.length }
+      let time = plan.reduce(Duration.zero) { $0 + $1.calm + $1.length }
       #expect((Duration.seconds(60)..<Duration.seconds(63)).contains(time))
     }
     #expect(seen == ["kill", "killAll", "pause", "cut", "slow"])

@@ -1,11 +1,8 @@
-internal import Commands
 internal import Simulator
 
-/// What is done to the servers while clients are at work: drawn from a seed, the same every time.
-///
-/// Only what is done is drawn. Processes and networks go their own ways, so that two runs of one
-/// seed are alike and not equal.
-struct SoakPlan: Hashable, Sendable {
+/// What is done to the servers while clients are at work: a while in peace, faults for a while, and
+/// then all is made good again. So there is progress between two rounds, whatever they did.
+struct SoakRound: Hashable, Sendable {
   enum Target: Hashable, Sendable {
     case leader
     /// The so-many-th of the servers that nothing has been done to in this round.
@@ -25,23 +22,20 @@ struct SoakPlan: Hashable, Sendable {
     case killAll
   }
 
-  /// A while in peace, faults for a while, and then all is made good again. So there is progress
-  /// between two rounds, whatever they did.
-  struct Round: Hashable, Sendable {
-    let calm: Duration
-    let faults: [Fault]
-    let length: Duration
-  }
+  let calm: Duration
+  let faults: [Fault]
+  let length: Duration
 
-  let rounds: [Round]
-
-  /// Rounds until `time` is over.
-  init(seed: UInt64, servers: Int, time: Duration) {
+  /// Rounds until `time` is over: drawn from a seed, the same every time.
+  ///
+  /// Only what is done is drawn. Processes and networks go their own ways, so that two runs of one
+  /// seed are alike and not equal.
+  static func drawn(seed: UInt64, servers: Int, time: Duration) -> [SoakRound] {
     var chance = SeededGenerator(seed: seed)
     func milliseconds(_ range: ClosedRange<Int>) -> Duration {
       .milliseconds(Int.random(in: range, using: &chance))
     }
-    var rounds: [Round] = []
+    var rounds: [SoakRound] = []
     var end = Duration.zero
     while end < time {
       let calm = milliseconds(300...1_000)
@@ -51,10 +45,10 @@ struct SoakPlan: Hashable, Sendable {
         isPowerCut
         ? [.killAll] : (0..<count).map { _ in Self.fault(servers: servers, using: &chance) }
       let length = milliseconds(300...1_500)
-      rounds.append(Round(calm: calm, faults: faults, length: length))
+      rounds.append(SoakRound(calm: calm, faults: faults, length: length))
       end += calm + length
     }
-    self.rounds = rounds
+    return rounds
   }
 
   private static func fault(servers: Int, using chance: inout SeededGenerator) -> Fault {
