@@ -32,15 +32,21 @@ extension ChapterRunner {
     host(words)
     ProcessGuard.endWithParent()
     ProcessGuard.limit(memory: 2 << 30, fileSize: Examiner.outputLimit)
-    guard let request = RunnerRequest(words) else {
-      fail(RunnerRequest.usage, code: 64)
-    }
-    switch request.verb {
-    case .check: check(request)
-    case .explore, .simulate, .pace: tell(request)
-    case .search: search(request)
-    case .judge: judge(request)
-    case .rules: rules(request)
+    guard let request = RunnerRequest(words) else { fail(RunnerRequest.usage, code: 64) }
+    let options = request.options
+    do {
+      switch request.verb {
+      case .check: check(request)
+      case .explore: try show(grader(for: request).explore(options), for: request)
+      case .simulate: try show(grader(for: request).simulate(options), for: request)
+      case .pace: try show(grader(for: request).pace(options), for: request)
+      case .search: try search(request)
+      case .judge: try judge(request)
+      case .rules: rules(request)
+      }
+      exit(0)
+    } catch {
+      fail("\(error)", code: 70)
     }
   }
 
@@ -56,70 +62,54 @@ extension ChapterRunner {
       try? FileManager.default.createDirectory(
         at: file.deletingLastPathComponent(), withIntermediateDirectories: true)
       // The verdict is complete without its picture.
-      guard (try? page(of: trace)?.write(to: file, options: .atomic)) != nil else {
-        return nil
-      }
+      guard (try? page(of: trace)?.write(to: file, options: .atomic)) != nil else { return nil }
       return "\(Examiner.pictures)/\(name)"
     }
   }
 
   /// Writes the lines of a run that is shown and not judged.
-  private static func tell(_ request: RunnerRequest) -> Never {
-    do {
-      guard let run = try run(request) else {
-        fail("there is nothing to show of chapter \(request.chapter) in this build", code: 69)
-      }
-      for line in try run.shown(request.options, by: Self.self) { print(line) }
-      exit(0)
-    } catch let error as Unwritten {
-      fail("\(error)", code: 74)
-    } catch {
-      fail("\(error)", code: 70)
+  private static func show(_ run: ShownRun?, for request: RunnerRequest) throws {
+    guard let run else {
+      fail("there is nothing to show of chapter \(request.chapter) in this build", code: 69)
     }
+    for line in try run.shown(request.options, by: Self.self) { print(line) }
   }
 
   /// Writes what the chapter's judge says of the clients of a run, whose history is in a file.
-  private static func judge(_ request: RunnerRequest) -> Never {
-    do {
-      let file = URL(fileURLWithPath: request.options["history"] ?? "")
-      let clients = try JSONDecoder().decode(ClientHistory.self, from: Data(contentsOf: file))
-      guard let lines = try grader(for: request).judge(clients, width: request.options.width)
-      else {
-        fail("there is no judge in chapter \(request.chapter) of this build", code: 69)
-      }
-      for line in lines { print(line) }
-      exit(0)
-    } catch {
-      fail("\(error)", code: 70)
+  private static func judge(_ request: RunnerRequest) throws {
+    let file = URL(fileURLWithPath: request.options["history"] ?? "")
+    let clients = try JSONDecoder().decode(ClientHistory.self, from: Data(contentsOf: file))
+    guard let lines = try grader(for: request).judge(clients, width: request.options.width) else {
+      fail("there is no judge in chapter \(request.chapter) of this build", code: 69)
     }
+    for line in lines { print(line) }
   }
 
   /// Writes each line as soon as it is known, since a search takes long; exits with 1 if it finds a
   /// breach.
-  private static func search(_ request: RunnerRequest) -> Never {
+  private static func search(_ request: RunnerRequest) throws {
     let story = SearchStory(
       depth: request.options["depth"].flatMap(Int.init),
       seconds: request.options.number("seconds", or: 20), width: request.options.width
     ) { Double(MonotonicClock.nanoseconds) / 1e9 }
-    do {
-      guard let isRight = try grader(for: request).search(by: story, tell: { print($0) }) else {
-        fail("there is nothing to search in chapter \(request.chapter) of this build", code: 69)
-      }
-      exit(isRight ? 0 : 1)
-    } catch {
-      fail("\(error)", code: 70)
+    guard let isRight = try grader(for: request).search(by: story, tell: { print($0) }) else {
+      fail("there is nothing to search in chapter \(request.chapter) of this build", code: 69)
     }
+    if !isRight { exit(1) }
   }
 
-  /// Writes what a step is judged by, or each step of the chapter.
-  private static func rules(_ request: RunnerRequest) -> Never {
+  /// Writes the heading of a step, or of each step of the chapter, and below it each rule once.
+  private static func rules(_ request: RunnerRequest) {
     let grader = grader(for: request)
+    let style = Style(width: request.options.width, isColoured: false)
     let steps = Curriculum.chapter(request.chapter)?.steps ?? []
     for step in steps where (request.step ?? step.number) == step.number {
-      let checks = grader.checks(on: step.number, runs: 0)
-      for line in checks.rules(of: step, width: request.options.width) { print(line) }
+      var seen: Set<String> = []
+      let lines = grader.checks(on: step.number, runs: 0).map(\.rule)
+        .filter { seen.insert($0.id).inserted }
+        .flatMap { style.wrapped("- \($0.sentence) (\($0.section))", indent: 2, hanging: 4) }
+      for line in [step.heading] + lines + [""] { print(line) }
     }
-    exit(0)
   }
 
   /// What judges and shows the code in question.
@@ -130,15 +120,28 @@ extension ChapterRunner {
     return grader
   }
 
-  /// The run that is wanted, or nil where there is none like that.
-  private static func run(_ request: RunnerRequest) throws -> ShownRun? {
-    let grader = grader(for: request)
-    return switch request.verb {
-    case .explore: try grader.explore(request.options)
-    case .simulate: try grader.simulate(request.options)
-    case .pace: try grader.pace(request.options)
-    case .check, .search, .judge, .rules: nil
+}
+
+/// A chapter's code, and what judges it.
+package struct LinkedChapter: Sendable {
+  /// The type that holds the code: the learner's, the reference, or another that is linked.
+  package let state: @Sendable (Subject) -> Any?
+  /// What judges that code and shows it.
+  let grader: @Sendable (Subject) -> (any ChapterGrader.Type)?
+
+  package init<State: Sendable>(
+    _ learner: State, _ solution: State,
+    judgedBy grader: @escaping @Sendable (State) -> any ChapterGrader.Type
+  ) {
+    @Sendable func state(of subject: Subject) -> State? {
+      switch subject {
+      case .learner: learner
+      case .solution: solution
+      default: (NSClassFromString(subject.rawValue) as? any StateHolder.Type)?.state as? State
+      }
     }
+    self.state = state
+    self.grader = { state(of: $0).map(grader) }
   }
 }
 
@@ -146,18 +149,6 @@ extension ChapterRunner {
 package func fail(_ message: String, code: Int32) -> Never {
   Terminal.errors.write(message + "\n")
   exit(code)
-}
-
-extension [Check] {
-  /// The step's heading, and below it each rule once, with where it comes from.
-  fileprivate func rules(of step: Step, width: Int) -> [String] {
-    let style = Style(width: width, isColoured: false)
-    var seen: Set<String> = []
-    return [step.heading]
-      + map(\.rule).filter { seen.insert($0.id).inserted }.flatMap { rule in
-        style.wrapped("- \(rule.sentence) (\(rule.section))", indent: 2, hanging: 4)
-      } + [""]
-  }
 }
 
 /// What another program asks this one to do.

@@ -10,10 +10,10 @@ extension ShownRun {
       if let path = options["html"] { try runner.page(of: history)?.write(toPath: path) }
       return lines
     case .trace(let trace):
-      try trace.write(options, page: runner.page(of:))
+      trace.write(options, page: runner.page(of:))
       return []
     case .cluster(let lines, let trace, let clients):
-      try trace.write(options, page: runner.page(of:))
+      trace.write(options, page: runner.page(of:))
       if let path = options["history"] { try JSONEncoder().encode(clients).write(toPath: path) }
       return lines
     }
@@ -22,22 +22,22 @@ extension ShownRun {
 
 extension Trace {
   /// Writes the trace itself, its page and its picture, as far as the options name files for them.
-  fileprivate func write(_ options: RunOptions, page: (Trace) -> Data?) throws {
-    if let path = options["trace"] { try lines.write(toPath: path) }
-    if let path = options["html"] { try page(self)?.write(toPath: path) }
+  fileprivate func write(_ options: RunOptions, page: (Trace) -> Data?) {
+    if let path = options["trace"] { lines.write(toPath: path) }
+    if let path = options["html"] { page(self)?.write(toPath: path) }
     if let path = options["svg"] {
       let millisecond: Int64 = 1_000_000
       let start = options.number("from", or: Int64(0)) * millisecond
       let end = options.number("to", or: Int64(3_600_000)) * millisecond
       let still = Still(of: self, between: start...max(start, end))
-      try Data(still.svg.utf8).write(toPath: path)
+      Data(still.svg.utf8).write(toPath: path)
     }
   }
 }
 
 extension Data {
-  /// - Throws: `Unwritten`, with a sentence.
-  fileprivate func write(toPath path: String) throws {
+  /// Ends the process with a sentence, where the file cannot be written.
+  fileprivate func write(toPath path: String) {
     do {
       let file = URL(fileURLWithPath: path)
       if path.contains("/\(Examiner.pictures)/") {
@@ -47,16 +47,9 @@ extension Data {
       }
       try write(to: file, options: .atomic)
     } catch {
-      throw Unwritten(path: path)
+      fail(
+        "\(path) cannot be written: is there such a folder, may you write in it, is the disk "
+          + "full?", code: 74)
     }
-  }
-}
-
-/// A file could not be written.
-struct Unwritten: Error, CustomStringConvertible {
-  let path: String
-
-  var description: String {
-    "\(path) cannot be written: is there such a folder, may you write in it, is the disk full?"
   }
 }

@@ -1,75 +1,64 @@
 internal import Raft
 
-/// The words of a diagram: short ones, since there is little room.
-enum Deed {
+// The words of a diagram: short ones, since there is little room.
+
+extension Trace.Event {
   /// What a server did, after its name; nil for what a diagram leaves out.
-  static func words(for event: Trace.Event) -> String? {
-    switch event.kind {
-    case .started: started(event)
+  var deed: String? {
+    switch kind {
+    case .started where time > 0: after.map { "starts again, term \($0.term)" }
     case .crashed: "crashes"
     case .paused: "stands still"
     case .resumed: "goes on"
-    case .called where (event.message?.base as? RequestVote.Reply)?.voteGranted == true:
-      "votes for \(event.peer?.description ?? "?")"
-    case .called where event.word == "propose": taken(event)
-    case .called, .changed: moved(event)
-    case .role: role(event)
+    case .called where (message?.base as? RequestVote.Reply)?.voteGranted == true:
+      "votes for \(peer?.description ?? "?")"
+    case .called where word == "propose": taken
+    case .called, .changed: moved
+    case .role:
+      switch word.flatMap(Role.init) {
+      case .candidate: "stands"
+      case .leader: "leads"
+      case .follower: "follows"
+      case nil: nil
+      }
     default: nil
     }
   }
 
-  private static func started(_ event: Trace.Event) -> String? {
-    guard let after = event.after, event.time > 0 else { return nil }
-    return "starts again, term \(after.term)"
-  }
-
-  private static func taken(_ event: Trace.Event) -> String? {
-    let command = event.command.map { " “\($0)”" } ?? ""
-    guard event.log?.appended.isEmpty == false else { return "refuses\(command)" }
-    return "takes\(command) as index \(event.after?.lastIndex.description ?? "?")"
-  }
-
-  private static func role(_ event: Trace.Event) -> String? {
-    switch event.word.flatMap(Role.init) {
-    case .candidate: "stands"
-    case .leader: "leads"
-    case .follower: "follows"
-    case nil: nil
-    }
+  private var taken: String {
+    let command = command.map { " “\($0)”" } ?? ""
+    guard log?.appended.isEmpty == false else { return "refuses\(command)" }
+    return "takes\(command) as index \(after?.lastIndex.description ?? "?")"
   }
 
   /// What happened to a log and its commitIndex.
-  private static func moved(_ event: Trace.Event) -> String? {
-    guard let before = event.before else { return nil }
-    let after = event.after ?? before
+  private var moved: String? {
+    guard let before else { return nil }
+    let after = after ?? before
     var deeds: [String] = []
-    if let log = event.log {
-      if log.kept < before.lastIndex { deeds.append("drops \(range(log.kept, before.lastIndex))") }
+    if let log, log.kept < before.lastIndex {
+      deeds.append("drops \(range(log.kept, before.lastIndex))")
     }
-    if let last = event.installed { deeds.append("installs a snapshot up to \(last)") }
-    if let log = event.log {
-      if !log.appended.isEmpty { deeds.append("appends \(range(log.kept, after.lastIndex))") }
+    if let last = installed { deeds.append("installs a snapshot up to \(last)") }
+    if let log, !log.appended.isEmpty {
+      deeds.append("appends \(range(log.kept, after.lastIndex))")
     }
     // What is in the leader's snapshot was committed before.
-    let known = max(before.commitIndex ?? 0, event.installed ?? 0)
+    let known = max(before.commitIndex ?? 0, installed ?? 0)
     if let commit = after.commitIndex, commit > known {
       deeds.append("commits \(range(known, commit))")
     }
-    if let base = after.baseIndex, base > max(before.baseIndex ?? 0, event.installed ?? 0) {
+    if let base = after.baseIndex, base > max(before.baseIndex ?? 0, installed ?? 0) {
       deeds.append("makes a snapshot up to \(base)")
     }
     return deeds.isEmpty ? nil : deeds.joined(separator: ", ")
   }
+}
 
-  /// The indices after `first`, up to `last`.
-  private static func range(_ first: LogIndex, _ last: LogIndex) -> String {
-    first.next >= last ? "\(last)" : "\(first.next)–\(last)"
-  }
-
+extension Trace.Message {
   /// A message in words, from many to few.
-  static func labels(_ message: Trace.Message) -> [String] {
-    let term = message.term
-    switch message.base {
+  var labels: [String] {
+    switch base {
     case is RequestVote:
       return ["RequestVote, term \(term)", "RequestVote \(term)", "vote? \(term)"]
     case let reply as RequestVote.Reply:
@@ -80,11 +69,11 @@ enum Deed {
       return reply.voteGranted
         ? ["would vote, term \(term)", "would vote", "yes \(term)"]
         : ["would not vote, term \(term)", "would not", "no \(term)"]
-    case is AppendEntries where message.isHeartbeat:
+    case is AppendEntries where isHeartbeat:
       return ["heartbeat, term \(term)", "heartbeat \(term)", "beat \(term)"]
     case let request as AppendEntries:
       let first = request.prevLogIndex
-      let entries = range(first, LogIndex(first.number + (message.count ?? 0)))
+      let entries = range(first, LogIndex(first.number + (count ?? 0)))
       return [
         "AppendEntries \(entries), term \(term)", "Append \(entries), term \(term)",
         "entries \(entries)", "\(entries)",
@@ -98,7 +87,12 @@ enum Deed {
       return ["snapshot up to \(last), term \(term)", "snapshot to \(last)", "to \(last)"]
     case is InstallSnapshot.Reply:
       return ["answer to snapshot, term \(term)", "answer \(term)", "\(term)"]
-    default: return ["\(message.kind), term \(term)", "\(message.kind) \(term)", "\(term)"]
+    default: return ["\(kind), term \(term)", "\(kind) \(term)", "\(term)"]
     }
   }
+}
+
+/// The indices after `first`, up to `last`.
+private func range(_ first: LogIndex, _ last: LogIndex) -> String {
+  first.next >= last ? "\(last)" : "\(first.next)–\(last)"
 }

@@ -33,21 +33,21 @@ private struct Page {
   }
 
   var names: String {
-    var line = Line(width: width)
+    var line = [Character](repeating: " ", count: width)
     line.put("time", at: 4)
     for (place, lane) in lanes.enumerated() { line.put("S\(place + 1)", at: lane) }
     return line.text
   }
 
   func line(_ row: Diagram.Row) -> String {
-    var line = Line(width: width)
+    var line = [Character](repeating: " ", count: width)
     for (lane, place) in zip(row.lanes, lanes) { line.put(Self.sign(of: lane), at: place) }
     if case .leftOut(let count) = row.content {
       line.put("⋮", at: 6)
       line.put(" \(count) heartbeats and replies ", at: lanes[0] + 2)
       return line.text
     }
-    let moment = Self.moment(row.time)
+    let moment = Trace.moment(row.time)
     line.put(moment, at: 9 - moment.count)
     switch row.content {
     case .message(let from, let to, let labels, let isLost):
@@ -72,7 +72,7 @@ private struct Page {
 
   /// An arrow from lane to lane, with as much of the message on it as there is room for.
   private func draw(
-    _ line: inout Line, _ from: Int, _ to: Int, _ labels: [String], _ isLost: Bool
+    _ line: inout [Character], _ from: Int, _ to: Int, _ labels: [String], _ isLost: Bool
   ) {
     let (left, right) = (min(from, to), max(from, to))
     guard left < right else { return line.put("↺", at: from) }
@@ -89,7 +89,7 @@ private struct Page {
   }
 
   /// A deed beside its lane: to the right, or to the left where it does not fit.
-  private func write(_ line: inout Line, _ sign: String, _ text: String, at lane: Int) {
+  private func write(_ line: inout [Character], _ sign: String, _ text: String, at lane: Int) {
     line.put(sign, at: lane)
     let room = width - lane - 2
     if text.count <= room || lane - Page.margin < text.count + 2 {
@@ -99,8 +99,11 @@ private struct Page {
     }
   }
 
+}
+
+extension Trace {
   /// A time to the millisecond: "1.204 s".
-  private static func moment(_ time: Int64) -> String {
+  static func moment(_ time: Int64) -> String {
     let milliseconds = time / 1_000_000
     let rest = String(milliseconds % 1_000)
     return "\(milliseconds / 1_000)." + String(repeating: "0", count: 3 - rest.count) + rest + " s"
@@ -108,16 +111,12 @@ private struct Page {
 }
 
 /// A line that is written on at places.
-private struct Line {
-  private var characters: [Character]
-
-  init(width: Int) { characters = Array(repeating: " ", count: width) }
-
-  mutating func put(_ text: String, at place: Int) {
-    for (column, character) in zip(place..., text) where characters.indices.contains(column) {
-      characters[column] = character
+extension [Character] {
+  fileprivate mutating func put(_ text: String, at place: Int) {
+    for (column, character) in zip(place..., text) where indices.contains(column) {
+      self[column] = character
     }
   }
 
-  var text: String { String(String(characters).reversed().drop { $0 == " " }.reversed()) }
+  fileprivate var text: String { String(String(self).reversed().drop { $0 == " " }.reversed()) }
 }

@@ -92,7 +92,7 @@ private struct Drawing {
     default:
       guard let id = event.server, (1...lanes.count).contains(id.number) else { return }
       if let lane = event.lane { lanes[id.number - 1] = lane }
-      if let deed = Deed.words(for: event) { note(event.time, .deed(id, deed)) }
+      if let deed = event.deed { note(event.time, .deed(id, deed)) }
     }
   }
 
@@ -125,7 +125,7 @@ private struct Drawing {
     note(
       event.time,
       .message(
-        from: from, to: to, labels: message.map(Deed.labels) ?? ["a message", "?"], isLost: isLost))
+        from: from, to: to, labels: message?.labels ?? ["a message", "?"], isLost: isLost))
   }
 
   /// Whether a message is a heartbeat, or the reply to one, that says nothing new.

@@ -1,4 +1,4 @@
-extension StillDrawing {
+extension Still {
   /// Readable in light and in dark, and told apart without colour.
   static let style = """
 

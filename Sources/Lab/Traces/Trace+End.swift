@@ -27,8 +27,7 @@ extension Trace {
     mutating func follow(_ event: Event) {
       switch event.kind {
       case .saved: return
-      case .crashed: self = Look()
-      case .started: self = Look()
+      case .crashed, .started: self = Look()
       case .paused: isPaused = true
       case .resumed: isPaused = false
       default: break
