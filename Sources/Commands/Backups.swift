@@ -17,19 +17,18 @@ extension Surroundings {
   }
 
   private func keep(_ file: String, of chapter: Chapter) throws -> String? {
-    let there = url(file)
-    guard FileManager.default.fileExists(atPath: there.path) else { return nil }
+    guard has(file) else { return nil }
     let folder = ".workbook/backups/\(chapter.folder)"
     let name = URL(fileURLWithPath: file).deletingPathExtension().lastPathComponent
     let stamp = clock.stamp()
     var path = "\(folder)/\(name).\(stamp).swift"
     var number = 2
-    while FileManager.default.fileExists(atPath: url(path).path) {
+    while has(path) {
       path = "\(folder)/\(name).\(stamp)-\(number).swift"
       number += 1
     }
     do {
-      let old = try Data(contentsOf: there)
+      let old = try Data(contentsOf: url(file))
       guard !old.isEmpty else { return nil }
       try FileManager.default.createDirectory(at: url(folder), withIntermediateDirectories: true)
       try old.write(to: url(path), options: .atomic)

@@ -1,5 +1,4 @@
 internal import Curriculum
-internal import Foundation
 internal import Lab
 
 extension Subcommand {
@@ -10,8 +9,7 @@ extension Subcommand {
     examples: [.init("carry 4", "so that what runs at the end is your own code")],
     exits: [
       .init("0", "done; what had to stay behind is named"),
-      .init("1", "nothing could be carried, or something stood in the way"),
-      .init("2", "the command line could not be understood"),
+      .init("1", "nothing could be carried, or something stood in the way"), .notUnderstood,
     ],
     notes: [
       "It copies and does not grade: carry what `check 3` is content with. Functions of your own "
@@ -25,7 +23,7 @@ extension Subcommand {
       let others = Curriculum.chapters.filter { $0.continued != nil }.map { "\($0.number)" }
       throw UsageError(
         "Chapter \(chapter.number) takes nothing over from an earlier one. 'carry' is for "
-          + "chapters \(others.enumerated(by: "and")).", command: "carry")
+          + "chapters \(others.listed).")
     }
     var troubles: [Trouble] = []
     let carried = chapter.inherited.filter { $0.chapter != nil }
@@ -66,7 +64,7 @@ struct Carry {
     let isThere = old.map { !$0.allSatisfy(\.isWhitespace) } ?? false
     let carrying = Carrying(
       from: learner, of: earlier,
-      skeleton: try Reset.marked(earlier, in: surroundings).replacing { [$0.todo] },
+      skeleton: try surroundings.solution(of: earlier).skeleton,
       into: solved, state: state, reference: try surroundings.read(chapter.solutionPath))
     guard !carrying.carried.isEmpty || !isThere else { throw Trouble(nothing(carrying)) }
     guard carrying.text != old else {
@@ -80,7 +78,7 @@ struct Carry {
   private func readable(_ chapter: Chapter) throws -> String {
     let path = chapter.statePath
     let command = Subcommand.line("check \(chapter.number)")
-    guard FileManager.default.fileExists(atPath: surroundings.url(path).path) else {
+    guard surroundings.has(path) else {
       throw Trouble(ChapterProblem.missing(path).sentence(for: chapter) + " Nothing was changed.")
     }
     let text = try surroundings.read(path)
@@ -95,22 +93,14 @@ struct Carry {
   // MARK: - What to tell
 
   private func told(_ carrying: Carrying) -> [String] {
-    var lines: [String] = []
-    let steps = carrying.carried.map(\.step).unique
-    if steps.isEmpty {
-      lines += style.wrapped("\(path) is the solved one again.", indent: 0)
-    } else {
-      lines += style.wrapped(
-        "\(path) holds your own \(steps.enumerated(by: "and")) now.", indent: 0)
-    }
+    let steps = carrying.carried.unique.listed
+    let state = steps.isEmpty ? "is the solved one again" : "holds your own \(steps) now"
+    var lines = style.wrapped("\(path) \(state).", indent: 0)
     if !carrying.helpers.isEmpty {
       lines += style.wrapped(
-        "With them came \(carrying.helpers.enumerated(by: "and")), which they use.", indent: 0)
+        "With them came \(carrying.helpers.listed), which they use.", indent: 0)
     }
-    if !carrying.left.isEmpty {
-      lines += ["Solved there, and not yours:"]
-      lines += reasons(carrying)
-    }
+    if !carrying.left.isEmpty { lines += ["Solved there, and not yours:"] + reasons(carrying) }
     return lines
   }
 
@@ -120,9 +110,8 @@ struct Carry {
   }
 
   private func reasons(_ carrying: Carrying) -> [String] {
-    carrying.left.flatMap { place, reason in
-      style.wrapped(
-        "\(place.step) \(place.name): \(sentence(reason))", indent: 2, hanging: 4)
+    carrying.left.flatMap { function, reason in
+      style.wrapped("\(function): \(sentence(reason))", indent: 2, hanging: 4)
     }
   }
 
@@ -153,15 +142,9 @@ struct Carry {
 }
 
 extension [String] {
-  /// Each once, in order.
-  fileprivate var unique: [String] {
-    var seen: Set<String> = []
-    return filter { seen.insert($0).inserted }
-  }
-
   /// "3.1, 3.2 and 3.3".
-  fileprivate func enumerated(by word: String) -> String {
+  fileprivate var listed: String {
     guard let last, count > 1 else { return first ?? "" }
-    return dropLast().joined(separator: ", ") + " \(word) \(last)"
+    return dropLast().joined(separator: ", ") + " and \(last)"
   }
 }

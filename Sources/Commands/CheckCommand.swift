@@ -1,5 +1,5 @@
 internal import Foundation
-internal import Lab
+public import Lab
 
 extension Subcommand {
   static let check = Subcommand(
@@ -7,15 +7,18 @@ extension Subcommand {
     usage: ["N", "N.k"].map { "\($0) [--runs R] [--json] [--solution] [--of DIR]" },
     arguments: [.init("N", "a chapter, such as 1"), .init("N.k", "a step, such as 1.3")],
     options: [
-      .init("--runs", "R", "play so many clusters more: for the steps called “The cluster”"),
+      .init("--runs R", "play so many clusters more: for the steps called “The cluster”"),
       .json,
-      .init("--solution", nil, "grade the reference instead of your file"), .learner,
+      .init("--solution", "grade the reference instead of your file"), .learner,
     ],
     examples: [
       .init("check 1", "all of chapter 1"), .init("check 1.3", "one step of it"),
       .init("check 3.8 --runs 1000", "a thousand more clusters, each with its own bad luck"),
     ],
-    exits: .graded,
+    exits: [
+      .init("0", "every step passed"), .init("1", "not yet, or something stood in the way"),
+      .notUnderstood, .stopped,
+    ],
     notes: [
       "The first mistake is shown in full, and each of the others in one line. `check N.k` shows "
         + "that step in full.",
@@ -42,8 +45,7 @@ extension Subcommand {
     let steps = target.step.map { [$0] } ?? target.chapter.steps
     // Such a step is made of the earlier ones: it has nothing to write.
     guard steps.contains(where: \.functions.isEmpty) else {
-      throw UsageError(
-        "--runs is for the steps called “The cluster”, such as 3.8.", command: "check")
+      throw UsageError("--runs is for the steps called “The cluster”, such as 3.8.")
     }
     return runs
   }
@@ -51,50 +53,42 @@ extension Subcommand {
 
 /// What `check --json` writes.
 struct GradeReport: Encodable {
-  struct Entry: Encodable {
-    let verdict: Verdict
-
-    private enum Key: String, CodingKey {
-      case step, title, extra, status, rule, section, message, file, line, picture
-    }
-
-    /// Every key is there in every entry, so that a program that reads it need not test for keys.
-    func encode(to encoder: any Encoder) throws {
-      var container = encoder.container(keyedBy: Key.self)
-      try container.encode(verdict.step.number, forKey: .step)
-      try container.encode(verdict.step.title, forKey: .title)
-      try container.encode(verdict.step.isExtra, forKey: .extra)
-      try container.encode(verdict.status, forKey: .status)
-      try container.encode(verdict.finding?.rule.id, forKey: .rule)
-      try container.encode(verdict.finding?.rule.section, forKey: .section)
-      try container.encode(message, forKey: .message)
-      try container.encode(verdict.place?.file, forKey: .file)
-      try container.encode(verdict.place?.line, forKey: .line)
-      try container.encode(verdict.finding?.picture, forKey: .picture)
-    }
-
-    private var message: String? {
-      if let finding = verdict.finding { return finding.happened }
-      guard verdict.status == .todo else { return nil }
-      return verdict.waitsForAnother
-        ? "waits: \(verdict.unwritten ?? "") is not written yet" : "not written yet"
-    }
-  }
-
   private let chapter: Int
-  private let steps: [Entry]
+  private let steps: [Verdict]
   private let problem: String?
 
   init(chapter: Chapter, result: ChapterResult) {
     self.chapter = chapter.number
-    switch result {
-    case .graded(let verdicts):
-      steps = verdicts.map(Entry.init)
-      problem = nil
-    case .problem(let problem):
-      steps = []
-      self.problem = problem.sentence(for: chapter)
-    }
+    steps = result.verdicts
+    problem = if case .problem(let problem) = result { problem.sentence(for: chapter) } else { nil }
+  }
+}
+
+extension Verdict: Encodable {
+  private enum Key: CodingKey {
+    case step, title, extra, status, rule, section, message, file, line, picture
+  }
+
+  /// Every key is there in every entry, so that a program that reads it need not test for keys.
+  public func encode(to encoder: any Encoder) throws {
+    var container = encoder.container(keyedBy: Key.self)
+    try container.encode(step.number, forKey: .step)
+    try container.encode(step.title, forKey: .title)
+    try container.encode(step.isExtra, forKey: .extra)
+    try container.encode(status, forKey: .status)
+    try container.encode(finding?.rule.id, forKey: .rule)
+    try container.encode(finding?.rule.section, forKey: .section)
+    try container.encode(message, forKey: .message)
+    try container.encode(place?.file, forKey: .file)
+    try container.encode(place?.line, forKey: .line)
+    try container.encode(finding?.picture, forKey: .picture)
+  }
+
+  private var message: String? {
+    if let finding { return finding.happened }
+    guard status == .todo else { return nil }
+    return waitsForAnother
+      ? "waits: \(unwritten ?? "") is not written yet" : "not written yet"
   }
 }
 

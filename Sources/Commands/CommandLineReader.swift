@@ -36,14 +36,17 @@ package struct CommandLineReader {
   func run(
     _ words: [String], in surroundings: @Sendable () throws -> Surroundings
   ) async -> Int32 {
+    // The command whose help says more, once it is known.
+    var topic = ""
     do {
       if try showHelp(for: words) { return 0 }
       let command = try command(named: words.first.map { $0.hasPrefix("-") ? "" : $0 } ?? "")
+      topic = command.name
       let arguments = try Arguments(
         Array(words.dropFirst(command.name.isEmpty ? 0 : 1)), for: command)
       let surroundings = try surroundings()
       do {
-        guard let learner = arguments.values[Subcommand.Option.learner.name] else {
+        guard let learner = arguments.values[Subcommand.Line.learner.name] else {
           return try await command.run(arguments, surroundings)
         }
         return try await surroundings.visiting(learner) { try await command.run(arguments, $0) }
@@ -51,7 +54,8 @@ package struct CommandLineReader {
         try ThisProcess.become(try await Grader(surroundings).tools(), words)
       }
     } catch let error as UsageError {
-      screen.complain(error.text)
+      let help = Subcommand.line("help \(error.command ?? topic)").trimmed
+      screen.complain("\(error.message)\n  \(help)")
       return 2
     } catch is CancellationError {
       // Ctrl-C was pressed, and what had to be finished first is finished.
@@ -64,12 +68,11 @@ package struct CommandLineReader {
 
   /// Shows a help text if one is asked for, in any of the ways in which people ask.
   private func showHelp(for words: [String]) throws -> Bool {
-    let help = Help(commands: commands, style: screen.style)
     let asks = words.contains("--help") || words.contains("-h")
     guard asks || words.first == "help" else { return false }
     let topic = words.drop { $0 == "help" }.first { !$0.hasPrefix("-") }
-    let isBoard = topic == nil
-    screen.say(isBoard ? help.overview : help.text(of: try command(named: topic ?? "")))
+    let command = try topic.map(command(named:))
+    screen.say(command?.help(style: screen.style) ?? Subcommand.overview(style: screen.style))
     return true
   }
 

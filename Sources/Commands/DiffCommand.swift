@@ -5,10 +5,7 @@ extension Subcommand {
     name: "diff", summary: "Compares your file with the reference, step by step.",
     usage: ["N [--of DIR] [--json]", "N.k [--of DIR] [--json]"],
     arguments: [.init("N", "a chapter, such as 1"), .init("N.k", "a step, such as 1.3")],
-    options: [
-      .learner,
-      .json,
-    ],
+    options: [.learner, .json],
     examples: [
       .init("diff 1", "where your chapter 1 differs"), .init("diff 1.3", "one step of it"),
       .init("diff 1.3 --of ../ada", "the same, in another's copy"),
@@ -27,10 +24,10 @@ extension Subcommand {
     }
     let diff = ChapterDiff(
       chapter: chapter, learner: try surroundings.read(chapter.statePath),
-      solution: try Reset.marked(chapter, in: surroundings),
+      solution: try surroundings.solution(of: chapter),
       inherited: try chapter.inherited.map { inheritance in
-        InheritedDiff(
-          inheritance, learner: try surroundings.read(chapter.path(of: inheritance)),
+        ChapterDiff.line(
+          about: inheritance, learner: try surroundings.read(chapter.path(of: inheritance)),
           solved: try surroundings.read(chapter.solutionPath(of: inheritance)))
       })
     guard !arguments.has("--json") else {
@@ -38,22 +35,13 @@ extension Subcommand {
       return 0
     }
     screen.say(diff.lines(of: target.step, style: screen.style) + [""])
-    screen.say(diff.advice(for: target, style: screen.style))
-    return 0
-  }
-}
-
-extension ChapterDiff {
-  fileprivate func advice(for target: Target, style: Style) -> [String] {
-    let unwritten = steps.first { $0.state == .unwritten }?.step.number
-    if target.step == nil, let unwritten {
-      return style.advice(
-        "To see the reference for a step that is not written yet, name the step.",
-        then: [("diff \(unwritten)", "one step")])
+    if target.step == nil, let unwritten = diff.steps.first(where: { $0.state == .unwritten }) {
+      let text = "To see the reference for a step that is not written yet, name the step."
+      screen.say(screen.style.advice(text, then: [("diff \(unwritten.step.number)", "one step")]))
+    } else {
+      let text = "To differ is no mistake. Whether it is right, the grader says:"
+      screen.say(screen.style.advice(text, then: [("check \(target.number)", "grade it")]))
     }
-    let check = "check \(target.step?.number ?? "\(target.chapter.number)")"
-    return style.advice(
-      "To differ is no mistake. Whether it is right, the grader says:",
-      then: [(check, "grade it")])
+    return 0
   }
 }

@@ -6,7 +6,7 @@ extension Subcommand {
     name: "doctor", summary: "Says whether this machine is ready for the workbook.",
     usage: ["[--all]"],
     options: [
-      .init("--all", nil, "try every chapter's reference, the tests and the finale as well")
+      .init("--all", "try every chapter's reference, the tests and the finale as well")
     ],
     examples: [
       .init("doctor", "the machine, and chapter 1"),
@@ -14,8 +14,7 @@ extension Subcommand {
     ],
     exits: [
       .init("0", "ready, maybe with something to know, which is marked with !"),
-      .init("1", "not ready: what is marked with ✗ says what to do"),
-      .init("2", "the command line could not be understood"), .init("130", "stopped with Ctrl-C"),
+      .init("1", "not ready: what is marked with ✗ says what to do"), .notUnderstood, .stopped,
     ],
     notes: [
       "It builds and grades in a copy of the workbook, and never touches your files: the "

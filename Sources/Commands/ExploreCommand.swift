@@ -17,11 +17,11 @@ extension Subcommand {
       .init("7", "a command that is carried out twice, since its client asked again"),
     ],
     options: [
-      .init("--seed", "S", "the run of this seed, the same every time"),
-      .init("--tasks", "T", "how many tasks count at once: 1 to 12, and 2 if you do not say"),
-      .init("--threads", nil, "real threads instead: such a run cannot be repeated"),
-      .init("--model", "NAME", "for 6: " + models.joined(separator: ", ")),
-      .init("--solution", nil, "for 2.2: the reference instead of your file"),
+      .init("--seed S", "the run of this seed, the same every time"),
+      .init("--tasks T", "how many tasks count at once: 1 to 12, and 2 if you do not say"),
+      .init("--threads", "real threads instead: such a run cannot be repeated"),
+      .init("--model NAME", "for 6: " + models.joined(separator: ", ")),
+      .init("--solution", "for 2.2: the reference instead of your file"),
     ],
     examples: [
       .init("explore 2", "one lost count, event by event"),
@@ -49,8 +49,7 @@ extension Subcommand {
       let model = arguments.values["--model"] ?? "sequential"
       guard models.contains(model) else {
         throw UsageError(
-          "There is no model called '\(model)'. There are: \(models.joined(separator: ", ")).",
-          command: "explore")
+          "There is no model called '\(model)'. There are: \(models.joined(separator: ", ")).")
       }
       return try await Storyteller(surroundings).tell(
         ["explore", "6", "--model", model, "--seed", "\(seed ?? 1)"], of: target.chapter,
@@ -61,7 +60,7 @@ extension Subcommand {
     default:
       throw UsageError(
         "There is nothing to explore in \(arguments.words[0]): it is 2, or 2.2 for your own "
-          + "counter, or 6 or 7.", command: "explore")
+          + "counter, or 6 or 7.")
     }
   }
 

@@ -9,7 +9,7 @@ extension Subcommand {
       .init("N.k", "a step, such as 1.3"),
       .init("N", "a chapter: the first step of it that is not written yet"),
     ],
-    options: [.init("--level", "L", "this one of the three: 1, 2 or 3")],
+    options: [.init("--level L", "this one of the three: 1, 2 or 3")],
     examples: [
       .init("hint 1.3", "the next hint for step 1.3"), .init("hint 1.3 --level 1", "the first"),
     ],
@@ -27,34 +27,10 @@ extension Subcommand {
   }
 }
 
-/// The hints of a chapter, as they stand in its Hints.md.
-struct HintBook: Hashable {
-  static let titles = ["Where to look", "The idea", "Nearly the code"]
-
-  /// For each step's number, the texts below the three headings.
-  let hints: [String: [[String]]]
-
-  init(_ text: String) {
-    var hints: [String: [[String]]] = [:]
-    var step: String?
-    var isInFence = false
-    for line in text.split(separator: "\n", omittingEmptySubsequences: false).map(String.init) {
-      if line.hasPrefix("```") { isInFence.toggle() }
-      if !isInFence, line.hasPrefix("### ") {
-        if let step { hints[step, default: []].append([]) }
-      } else if !isInFence, line.hasPrefix("## ") {
-        step = String(line.dropFirst(3).prefix { $0 != " " })
-      } else if let step, let last = hints[step]?.indices.last {
-        hints[step]?[last].append(line)
-      }
-    }
-    self.hints = hints
-  }
-}
-
 /// Shows hints one at a time, and remembers how many were shown.
 struct Hinting {
   static let memory = ".workbook/hints.json"
+  private static let titles = ["where to look", "the idea", "nearly the code"]
 
   let chapter: Chapter
   let surroundings: Surroundings
@@ -69,30 +45,42 @@ struct Hinting {
           + "hint?",
         then: [("check \(chapter.number)", "shows it, and names the hint to ask for")])
     }
-    let book = HintBook(try surroundings.read(chapter.hintsPath))
-    guard let hints = book.hints[step.number], hints.count == HintBook.titles.count else {
+    let hints = try hints(for: step)
+    guard hints.count == Self.titles.count else {
       throw Trouble("\(chapter.hintsPath) has no three hints for \(step.heading).")
     }
     var shown = remembered
     let before = shown[step.number, default: 0]
     let levels = level.map { [$0] } ?? (before >= 3 ? [1, 2, 3] : [before + 1])
     var lines = levels.flatMap { level in
-      [
-        style.strong(
-          "\(step.heading): hint \(level) of 3, \(HintBook.titles[level - 1].lowercased())")
-      ]
-        + Markdown(hints[level - 1]).lines(indent: 2, style: style) + [""]
+      [style.strong("\(step.heading): hint \(level) of 3, \(Self.titles[level - 1])")]
+        + style.markdown(hints[level - 1], indent: 2) + [""]
     }
     shown[step.number] = max(before, levels.last ?? 0)
     let isRemembered = shown == remembered || remember(shown)
-    lines += after(
-      levels.last ?? 3, of: step, isRemembered: isRemembered, wasNamed: level != nil)
+    lines += after(levels.last ?? 3, of: step, isRemembered: isRemembered, wasNamed: level != nil)
     return lines
   }
 
-  private func after(
-    _ level: Int, of step: Step, isRemembered: Bool, wasNamed: Bool
-  ) -> [String] {
+  /// The texts below the headings that a step has in the chapter's Hints.md.
+  private func hints(for step: Step) throws -> [[String]] {
+    var hints: [[String]] = []
+    var isInStep = false
+    var isInFence = false
+    for line in try surroundings.read(chapter.hintsPath).components(separatedBy: "\n") {
+      if line.hasPrefix("```") { isInFence.toggle() }
+      if !isInFence, line.hasPrefix("### ") {
+        if isInStep { hints.append([]) }
+      } else if !isInFence, line.hasPrefix("## ") {
+        isInStep = line.dropFirst(3).prefix { $0 != " " } == step.number
+      } else if isInStep, !hints.isEmpty {
+        hints[hints.count - 1].append(line)
+      }
+    }
+    return hints
+  }
+
+  private func after(_ level: Int, of step: Step, isRemembered: Bool, wasNamed: Bool) -> [String] {
     let next = "hint \(step.number)" + (wasNamed || !isRemembered ? " --level \(level + 1)" : "")
     guard isRemembered else {
       let text =

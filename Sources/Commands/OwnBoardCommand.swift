@@ -6,15 +6,15 @@ extension Subcommand {
   static let ownBoard = Subcommand(
     name: "", summary: "Shows where you are, and what is next.", usage: [""],
     options: [
-      .init("--short", nil, "the short way to Raft, for those who know async: from now on"),
-      .init("--whole", nil, "every step again"),
+      .init("--short", "the short way to Raft, for those who know async: from now on"),
+      .init("--whole", "every step again"),
     ],
     examples: [.init("", "where you are, and what is next")],
     exits: [.init("0", "always, for it is information; 1 if the workbook itself is broken")],
     most: 0
   ) { arguments, surroundings in
     guard !arguments.has("--short") || !arguments.has("--whole") else {
-      throw UsageError("The way is either --short or --whole.", command: "")
+      throw UsageError("The way is either --short or --whole.")
     }
     if arguments.has("--short") { try surroundings.choose(.short) }
     if arguments.has("--whole") { try surroundings.choose(.whole) }
@@ -23,7 +23,7 @@ extension Subcommand {
     try await Grader(surroundings).gradeAll(surroundings.chapters) { chapter, result in
       chapters.append(ChapterBoard(chapter: chapter, result: result, style: screen.style))
     }
-    screen.say(OwnBoard(chapters: chapters, style: screen.style).lines)
+    screen.say(chapters.lines(style: screen.style))
     if surroundings.way == .short {
       screen.say(
         [""]
@@ -35,28 +35,19 @@ extension Subcommand {
   }
 }
 
-/// The chapter that the learner is in, as `check` shows it, and the others in a line each.
-struct OwnBoard {
-  let chapters: [ChapterBoard]
-  let style: Style
-
-  var lines: [String] {
-    let current = current
-    return chapters.indices.flatMap { $0 == current ? chapters[$0].lines : [chapters[$0].summary] }
-      + [""] + (current.map { chapters[$0].next } ?? everythingDone)
-  }
-
-  /// A learner who has begun with a later chapter is in that one.
-  private var current: Int? {
-    chapters.firstIndex { $0.isBegun && !$0.isDone } ?? chapters.firstIndex { !$0.isDone }
-  }
-
-  private var everythingDone: [String] {
-    let openExtras = chapters.flatMap(\.openExtras)
-    return style.advice(
-      openExtras.isEmpty ? "Every step of every chapter passes." : "Every chapter is done.",
-      then: chapters.flatMap(\.chapter.play).map { ($0.command, $0.purpose) }
-        + openExtras.map { ("hint \($0.number)", "extra: \($0.title)") })
+extension [ChapterBoard] {
+  /// The chapter that the learner is in, as `check` shows it, and the others in a line each.
+  func lines(style: Style) -> [String] {
+    // A learner who has begun with a later chapter is in that one.
+    let current = firstIndex { $0.isBegun && !$0.isDone } ?? firstIndex { !$0.isDone }
+    let lines = indices.flatMap { $0 == current ? self[$0].lines : [self[$0].summary] } + [""]
+    if let current { return lines + self[current].next }
+    let openExtras = flatMap(\.openExtras)
+    return lines
+      + style.advice(
+        openExtras.isEmpty ? "Every step of every chapter passes." : "Every chapter is done.",
+        then: flatMap(\.chapter.play).map { ($0.command, $0.purpose) }
+          + openExtras.map { ("hint \($0.number)", "extra: \($0.title)") })
   }
 }
 
@@ -84,8 +75,7 @@ struct ChapterBoard {
   /// The extra steps that the learner has not written yet, without those that are extra on the
   /// short way alone.
   var openExtras: [Step] {
-    guard case .graded(let verdicts) = result else { return [] }
-    return verdicts.filter { $0.isSettled && $0.status != .passed }.map(\.step)
+    result.verdicts.filter { $0.isSettled && $0.status != .passed }.map(\.step)
       .filter { Curriculum.step($0.number)?.step.isExtra == true }
   }
 
@@ -228,17 +218,11 @@ struct ChapterBoard {
         "Next: write \(heading)\(place). Chapters/\(home.folder)/README.md explains it.",
         then: [(check, "when it is written"), hint])
     }
+    let next = result.verdicts.first { $0.isMistake && $0.step != step }
     return style.advice(
       "Next: \(step.heading).",
-      then: [(check, "when it is changed"), hint] + nextMistake(after: step))
-  }
-
-  /// The command that tells the mistake in full that comes after the first.
-  private func nextMistake(after step: Step) -> [(String, String)] {
-    guard case .graded(let verdicts) = result,
-      let next = verdicts.first(where: { $0.isMistake && $0.step != step })
-    else { return [] }
-    return [("check \(next.step.number)", "the next mistake in full")]
+      then: [(check, "when it is changed"), hint]
+        + (next.map { [("check \($0.step.number)", "the next mistake in full")] } ?? []))
   }
 
   /// What comes after a chapter that is done.
@@ -260,23 +244,12 @@ struct ChapterBoard {
   /// What comes after a step that passes when it is graded alone.
   private var stepDone: [String] {
     let whole = ("check \(chapter.number)", "the whole chapter")
-    guard case .graded(let verdicts) = result, let step = verdicts.last?.step,
-      let next = chapter.steps.drop(while: { $0 != step }).dropFirst().first(where: {
-        !$0.isExtra
-      })
-    else { return style.advice("Passed.", then: [whole]) }
+    let later = chapter.steps.drop { $0 != result.verdicts.last?.step }.dropFirst()
+    guard let next = later.first(where: { !$0.isExtra }) else {
+      return style.advice("Passed.", then: [whole])
+    }
+    let purpose = next.functions.isEmpty ? "there is nothing to write" : "when it is written"
     return style.advice(
-      "Passed. The next step is \(next.heading).",
-      then: [
-        (
-          "check \(next.number)",
-          next.functions.isEmpty ? "there is nothing to write" : "when it is written"
-        ), whole,
-      ])
+      "Passed. The next step is \(next.heading).", then: [("check \(next.number)", purpose), whole])
   }
-}
-
-extension Verdict {
-  /// Whether something is written, and wrong.
-  fileprivate var isMistake: Bool { status != .passed && status != .todo }
 }

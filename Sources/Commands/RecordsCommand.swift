@@ -7,14 +7,13 @@ extension Subcommand {
     name: "records", summary: "Shows what a server of yours has saved, read by your own code.",
     usage: ["FOLDER [--solution]"],
     arguments: [.init("FOLDER", "a server's folder, such as .workbook/cluster/S1")],
-    options: [.init("--solution", nil, "read by the reference instead")],
+    options: [.init("--solution", "read by the reference instead")],
     examples: [
       .init("records .workbook/finale/S1", "what S1 had saved when `finale --chapter 5` ended")
     ],
     exits: [
       .init("0", "the files can be read to their end"),
-      .init("1", "one is damaged, or something stood in the way"),
-      .init("2", "the command line could not be understood"),
+      .init("1", "one is damaged, or something stood in the way"), .notUnderstood,
     ],
     notes: [
       "Each record stands behind its place in the file. The end may be torn, by a power cut or by "
@@ -24,8 +23,7 @@ extension Subcommand {
     ]
   ) { arguments, surroundings in
     guard let path = arguments.words.first else {
-      throw UsageError(
-        "'records' needs a server's folder, such as .workbook/cluster/S1.", command: "records")
+      throw UsageError("'records' needs a server's folder, such as .workbook/cluster/S1.")
     }
     let folder = URL(fileURLWithPath: path)
     guard let chapter = chapter(ofServerIn: folder) else {

@@ -11,8 +11,8 @@ extension Subcommand {
       .init("N.k", "a step: only its bodies become todo again"),
     ],
     options: [
-      .init("--empty", nil, "only what others call: the variables are yours to design"),
-      .init("--yes", nil, "accepted for scripts; nothing is ever asked"),
+      .init("--empty", "only what others call: the variables are yours to design"),
+      .init("--yes", "accepted for scripts; nothing is ever asked"),
     ],
     examples: [
       .init("reset 1", "chapter 1 from the start"), .init("reset 1.3", "step 1.3 again"),
@@ -32,9 +32,7 @@ extension Subcommand {
       let reason =
         chapter.continued == nil
         ? "has steps that share no state" : "goes on with the state of chapter 4"
-      throw UsageError(
-        "--empty is for chapters 3, 4 and 7. Chapter \(chapter.number) \(reason).",
-        command: "reset")
+      throw UsageError("--empty is for chapters 3, 4 and 7. Chapter \(chapter.number) \(reason).")
     }
     surroundings.screen.say(try reset.empty())
     return 0
@@ -52,11 +50,8 @@ struct Reset {
   ///
   /// - Returns: what to tell.
   func start() throws -> [String] {
-    let skeleton = try Self.marked(chapter, in: surroundings).replacing { [$0.todo] }
-    var files = [(path: chapter.statePath, text: skeleton, what: "the skeleton")]
-    for inheritance in chapter.inherited {
-      let solved = try surroundings.read(chapter.solutionPath(of: inheritance))
-      files.append((chapter.path(of: inheritance), solved, "the solved one"))
+    let files = try surroundings.firstFiles(of: chapter).map { path, text in
+      (path, text, path == chapter.statePath ? "the skeleton" : "the solved one")
     }
     return try put(files, then: "again")
   }
@@ -66,8 +61,7 @@ struct Reset {
   /// - Returns: what to tell.
   func empty() throws -> [String] {
     let continued = chapter.inherited.compactMap { $0.chapter.flatMap(Curriculum.chapter) }
-    let design = OwnDesign(
-      of: chapter, try ([chapter] + continued).map { try Self.marked($0, in: surroundings) })
+    let design = OwnDesign(of: chapter, try ([chapter] + continued).map(surroundings.solution))
     return try put(
       zip(chapter.paths, chapter.solutionPaths).map { path, solution in
         let reference = try surroundings.read(solution).components(separatedBy: "\n")
@@ -99,9 +93,9 @@ struct Reset {
 
   /// Puts `todo` back in the bodies of one step.
   func cutBack(_ step: Step) throws -> [String] {
-    let solution = try Self.marked(chapter, in: surroundings)
+    let solution = try surroundings.solution(of: chapter)
     let text = try surroundings.read(chapter.statePath)
-    var source = EditableSource(text)
+    var source = SourceFile(text)
     let names = solution.regions.filter { $0.step == step.number }.compactMap(\.function)
     for name in names where source.body(of: name) == nil {
       throw Trouble(
@@ -111,7 +105,7 @@ struct Reset {
     }
     for region in solution.regions where region.step == step.number {
       guard let name = region.function else { continue }
-      _ = source.replaceBody(of: name, with: [region.todo])
+      source.replaceBody(of: name, with: [region.todo])
     }
     guard source.text != text else {
       return told("\(step.heading) is not written yet. Nothing was changed.")
@@ -128,14 +122,5 @@ struct Reset {
     style.advice(
       isKept ? "Otherwise, go on:" : "Next:",
       then: [("check \(chapter.number)", "when something is written")])
-  }
-
-  /// The solution, with its markers found.
-  static func marked(_ chapter: Chapter, in surroundings: Surroundings) throws -> MarkedSource {
-    do {
-      return try MarkedSource(try surroundings.read(chapter.solutionPath))
-    } catch let error as MarkerError {
-      throw Trouble("\(chapter.solutionPath), \(error)")
-    }
   }
 }

@@ -97,8 +97,7 @@ final class Room: Sendable {
   /// Puts a verdict in the place of the last one on the same step: the chapter is not done yet.
   private func note(_ verdict: Verdict, on chapter: Chapter, of folder: String) {
     looks.withLock { looks in
-      var verdicts: [Verdict] = []
-      if case .graded(let last) = looks[folder]?[chapter.number]?.result { verdicts = last }
+      var verdicts = looks[folder]?[chapter.number]?.result.verdicts ?? []
       verdicts.removeAll { $0.step == verdict.step }
       looks[folder, default: [:]][chapter.number] = Look(result: .graded(verdicts + [verdict]))
     }
@@ -121,8 +120,7 @@ extension Room {
     let shown = Mutex<[String]>([])
     let show: @Sendable () -> Void = {
       shown.withLock { shown in
-        let lines = WallBoard(learners: self.learners, chapters: self.chapters, style: screen.style)
-          .lines
+        let lines = RoomBoard(learners: self.learners, style: screen.style).wall(of: self.chapters)
         guard lines != shown else { return }
         shown = lines
         screen.replace(with: lines)

@@ -11,8 +11,8 @@ extension Subcommand {
     exits: .plain
   ) { arguments, surroundings in
     let target = try arguments.target()
-    let words = target.step?.number ?? "\(target.chapter.number)"
     return try await Storyteller(surroundings).tell(
-      ["rules", words], of: target.chapter, subject: .solution, again: "check \(words)")
+      ["rules", target.number], of: target.chapter, subject: .solution,
+      again: "check \(target.number)")
   }
 }

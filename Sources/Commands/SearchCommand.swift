@@ -7,9 +7,9 @@ extension Subcommand {
     usage: ["N [--seconds S] [--depth D] [--solution]"],
     arguments: [.init("N", "3, your elections, or 4, your replication")],
     options: [
-      .init("--seconds", "S", "how long to search: 1 to 50, and 20 if you do not say"),
-      .init("--depth", "D", "how many steps at most: 1 to 50, and as many as there is time for"),
-      .init("--solution", nil, "the reference instead of your files"),
+      .init("--seconds S", "how long to search: 1 to 50, and 20 if you do not say"),
+      .init("--depth D", "how many steps at most: 1 to 50, and as many as there is time for"),
+      .init("--solution", "the reference instead of your files"),
     ],
     examples: [
       .init("search 3", "elections of two, three and four servers"),
@@ -17,8 +17,7 @@ extension Subcommand {
     ],
     exits: [
       .init("0", "nothing that was tried is wrong"),
-      .init("1", "something is, and it is shown; or something stood in the way"),
-      .init("2", "the command line could not be understood"),
+      .init("1", "something is, and it is shown; or something stood in the way"), .notUnderstood,
     ],
     notes: [
       "A step is a message that arrives, a timeout, a command or a crash. Messages may come in any "
@@ -27,8 +26,7 @@ extension Subcommand {
   ) { arguments, surroundings in
     let chapter = try arguments.chapter()
     guard Curriculum.withServers.contains(chapter) else {
-      throw UsageError(
-        "Only \(Curriculum.withServers.names) have clusters to search.", command: "search")
+      throw UsageError("Only \(Curriculum.withServers.names) have clusters to search.")
     }
     let seconds = try arguments.number("--seconds", in: 1...50) ?? 20
     let depth = try arguments.number("--depth", in: 1...50)

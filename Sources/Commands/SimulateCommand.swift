@@ -24,30 +24,30 @@ extension Subcommand {
       chapter.simulation.map { .init("\(chapter.number)", $0.summary) }
     },
     options: [
-      .init("--seed", "S", "the run of this seed, the same every time"),
-      .init("--servers", "N", "how many servers there are: 1 to 5, and 3 if you do not say"),
+      .init("--seed S", "the run of this seed, the same every time"),
+      .init("--servers N", "how many servers there are: 1 to 5, and 3 if you do not say"),
       .init(
-        "--faults", "NAME",
+        "--faults NAME",
         "what goes wrong: "
           + Curriculum.withFaults
           .map { "for \($0.number), " + $0.faults.map(\.name).joined(separator: ", ") }
           .joined(separator: "; ")),
-      .init("--keep", "FAULTS", "of the random faults of a seed these alone: 7:2,5 or 7:none"),
-      .init("--lose", "MESSAGES", "these do not arrive, by their numbers in the picture: 9,12-14"),
+      .init("--keep FAULTS", "of the random faults of a seed these alone: 7:2,5 or 7:none"),
+      .init("--lose MESSAGES", "these do not arrive, by their numbers in the picture: 9,12-14"),
       .init(
-        "--by-hand", "FAULTS", "what you do besides: \"179.5 kill 3; 400 slow 2 90; 500 elect 1\""),
+        "--by-hand FAULTS", "what you do besides: \"179.5 kill 3; 400 slow 2 90; 500 elect 1\""),
       .init(
-        "--diagram", nil, "time down, a lane for each server, messages across; for \(clusters)"),
+        "--diagram", "time down, a lane for each server, messages across; for \(clusters)"),
       .init(
-        "--html", "FILE", "a page for a browser, to walk through the run; for \(clusters), and 6"),
-      .init("--open", nil, "the same, and opens it"),
-      .init("--live", nil, "a page to watch it run: pause, step, go back; for \(clusters)"),
-      .init("--page", "PORT", "serve the live page there; else at any port that is free"),
-      .init("--svg", "FILE", "a still picture of the run, for a text; for \(clusters)"),
-      .init("--from", "MS", "the picture begins here, in virtual milliseconds"),
-      .init("--to", "MS", "and ends here"),
-      .init("--judge", "mine", "your judge of chapter 6 judges the answers, too; for 4"),
-      .init("--trace", "FILE", "every event as a line of JSON, for a program; for \(clusters)"),
+        "--html FILE", "a page for a browser, to walk through the run; for \(clusters), and 6"),
+      .init("--open", "the same, and opens it"),
+      .init("--live", "a page to watch it run: pause, step, go back; for \(clusters)"),
+      .init("--page PORT", "serve the live page there; else at any port that is free"),
+      .init("--svg FILE", "a still picture of the run, for a text; for \(clusters)"),
+      .init("--from MS", "the picture begins here, in virtual milliseconds"),
+      .init("--to MS", "and ends here"),
+      .init("--judge mine", "your judge of chapter 6 judges the answers, too; for 4"),
+      .init("--trace FILE", "every event as a line of JSON, for a program; for \(clusters)"),
       .solution, .learner,
     ],
     examples: [
@@ -75,7 +75,7 @@ extension Subcommand {
   ) async throws -> Int32 {
     let chapter = try arguments.chapter()
     guard chapter.simulation != nil else {
-      throw UsageError("Chapter \(chapter.number) has nothing to simulate.", command: "simulate")
+      throw UsageError("Chapter \(chapter.number) has nothing to simulate.")
     }
     try checkClusterOptions(arguments, chapter)
     let subject = arguments.subject
@@ -87,49 +87,47 @@ extension Subcommand {
     let drawing = try drawing(in: arguments, of: chapter, page)
     let storyteller = Storyteller(surroundings)
     if chapter.simulation?.kind == .clients, servers != nil {
-      throw UsageError("Chapter \(chapter.number) has no servers.", command: "simulate")
+      throw UsageError("Chapter \(chapter.number) has no servers.")
     }
-    guard chapter.simulation?.kind == .parts else {
-      let count = try count(servers, for: faults, of: chapter)
-      let cast = Cast(
-        chapter: chapter, subject: subject, seed: seed ?? 1, servers: count, faults: faults,
-        kept: try kept(in: arguments, faults), lost: try lost(in: arguments),
-        byHand: try byHand(in: arguments, servers: count))
-      if let port = try port(in: arguments) {
-        try await live(cast, port, arguments.has("--open"))
-        return 1
+    if chapter.simulation?.kind == .parts {
+      guard seed == nil, servers == nil else {
+        throw UsageError("Chapter \(chapter.number) has neither seeds nor servers.")
       }
-      let judge = try judge(in: arguments, of: chapter)
-      let history = FileManager.default.temporaryDirectory
-        .appendingPathComponent("workbook-\(UUID().uuidString).json")
-      defer { try? FileManager.default.removeItem(at: history) }
-      let code = try await storyteller.tell(
-        cast.words + drawing + (judge == nil ? [] : ["--history", history.path]), of: chapter,
-        subject: subject)
-      if let judge, code == 0 {
-        surroundings.screen.say("")
-        return try await storyteller.tell(
-          ["judge", "\(judge.chapter.number)", "--history", history.path], of: judge.chapter,
-          subject: judge.subject)
-      }
-      if let page, code == 0 {
-        await surroundings.show(page, opening: arguments.has("--open"))
-      }
-      return code
+      return try await storyteller.tellParts(of: chapter, subject: subject)
     }
-    guard seed == nil, servers == nil else {
-      throw UsageError(
-        "Chapter \(chapter.number) has neither seeds nor servers.", command: "simulate")
+    let count = try count(servers, for: faults, of: chapter)
+    let cast = Cast(
+      chapter: chapter, subject: subject, seed: seed ?? 1, servers: count, faults: faults,
+      kept: try kept(in: arguments, faults), lost: try lost(in: arguments),
+      byHand: try byHand(in: arguments, servers: count))
+    if let port = try port(in: arguments) {
+      try await live(cast, port, arguments.has("--open"))
+      return 1
     }
-    return try await storyteller.tellParts(of: chapter, subject: subject)
+    let judge = try judge(in: arguments, of: chapter)
+    let history = FileManager.default.temporaryDirectory
+      .appendingPathComponent("workbook-\(UUID().uuidString).json")
+    defer { try? FileManager.default.removeItem(at: history) }
+    let code = try await storyteller.tell(
+      cast.words + drawing + (judge == nil ? [] : ["--history", history.path]), of: chapter,
+      subject: subject)
+    guard code == 0 else { return code }
+    if let judge {
+      surroundings.screen.say("")
+      return try await storyteller.tell(
+        ["judge", "\(judge.chapter.number)", "--history", history.path], of: judge.chapter,
+        subject: judge.subject)
+    }
+    if let page { await surroundings.show(page, opening: arguments.has("--open")) }
+    return 0
   }
 
   /// Refuses options that are for clusters alone, where the chapter has none.
   private static func checkClusterOptions(_ arguments: Arguments, _ chapter: Chapter) throws {
     guard chapter.faults.isEmpty else { return }
     let options = ["--live", "--page", "--by-hand", "--lose"]
-    if let option = options.first(where: { arguments.has($0) || arguments.values[$0] != nil }) {
-      throw UsageError("\(option) is for \(Curriculum.withFaults.names).", command: "simulate")
+    if let option = options.first(where: arguments.has) {
+      throw UsageError("\(option) is for \(Curriculum.withFaults.names).")
     }
   }
 
@@ -137,12 +135,12 @@ extension Subcommand {
     guard let name = arguments.values["--faults"] else { return "none" }
     let names = chapter.faults.map(\.name)
     guard !names.isEmpty else {
-      throw UsageError("Faults are for \(Curriculum.withFaults.names).", command: "simulate")
+      throw UsageError("Faults are for \(Curriculum.withFaults.names).")
     }
     if names.contains(name) { return name }
     throw UsageError(
       "There are no faults called '\(name)'.\(name.hint(among: names)) There are: "
-        + names.joined(separator: ", ") + ".", command: "simulate")
+        + names.joined(separator: ", ") + ".")
   }
 
   /// Who judges the clients' answers besides.
@@ -154,9 +152,7 @@ extension Subcommand {
     guard let judge = judges[name], chapter.number == 4,
       let home = Curriculum.chapters.first(where: { $0.simulation?.kind == .clients })
     else {
-      throw UsageError(
-        "--judge is for chapter 4, whose clusters have clients: mine or solution.",
-        command: "simulate")
+      throw UsageError("--judge is for chapter 4, whose clusters have clients: mine or solution.")
     }
     return (home, judge)
   }
@@ -165,12 +161,11 @@ extension Subcommand {
   private static func kept(in arguments: Arguments, _ faults: String) throws -> [String] {
     guard let text = arguments.values["--keep"] else { return [] }
     guard faults == "random" else {
-      throw UsageError("--keep is for --faults random.", command: "simulate")
+      throw UsageError("--keep is for --faults random.")
     }
     guard let kept = KeptFaults(text) else {
       throw UsageError(
-        "--keep takes a seed and numbers of faults, as 7:2,5 or 7:none, and not '\(text)'.",
-        command: "simulate")
+        "--keep takes a seed and numbers of faults, as 7:2,5 or 7:none, and not '\(text)'.")
     }
     return ["--keep", kept.description]
   }
@@ -179,19 +174,15 @@ extension Subcommand {
   private static func lost(in arguments: Arguments) throws -> [String] {
     guard let text = arguments.values["--lose"] else { return [] }
     guard let lost = LostMessages(text) else {
-      throw UsageError(
-        "--lose takes numbers of messages, as 9,12-14, and not '\(text)'.", command: "simulate")
+      throw UsageError("--lose takes numbers of messages, as 9,12-14, and not '\(text)'.")
     }
     return ["--lose", lost.description]
   }
 
-  private static func byHand(
-    in arguments: Arguments, servers: Int
-  ) throws -> HandMadeFaults? {
+  private static func byHand(in arguments: Arguments, servers: Int) throws -> HandMadeFaults? {
     guard let text = arguments.values["--by-hand"] else { return nil }
     guard let faults = HandMadeFaults(text, servers: servers) else {
-      throw UsageError(
-        "\(HandMadeFaults.usage) '\(text)' is something else.", command: "simulate")
+      throw UsageError("\(HandMadeFaults.usage) '\(text)' is something else.")
     }
     return faults
   }
@@ -211,13 +202,12 @@ extension Subcommand {
     let port = try arguments.number("--page", in: 0...65_535)
     guard arguments.has("--live") else {
       guard port == nil else {
-        throw UsageError("--page is for --live.", command: "simulate")
+        throw UsageError("--page is for --live.")
       }
       return nil
     }
-    let others = ["--html", "--svg", "--trace"].filter { arguments.values[$0] != nil }
-    if let other = others.first ?? (arguments.has("--diagram") ? "--diagram" : nil) {
-      throw UsageError("--live is a page of its own: leave out \(other).", command: "simulate")
+    if let other = ["--html", "--svg", "--trace", "--diagram"].first(where: arguments.has) {
+      throw UsageError("--live is a page of its own: leave out \(other).")
     }
     return port ?? 0
   }
@@ -236,8 +226,7 @@ extension Subcommand {
     let hasPage = chapter.simulation?.kind == .clients && page != nil && words.count == 2
     guard words.isEmpty || !chapter.faults.isEmpty || hasPage else {
       throw UsageError(
-        "Diagrams, pictures, pages and traces are for \(Curriculum.withFaults.names).",
-        command: "simulate")
+        "Diagrams, pictures, pages and traces are for \(Curriculum.withFaults.names).")
     }
     return words
   }
@@ -248,7 +237,7 @@ extension Subcommand {
     let end = try arguments.number("--to", in: (start ?? 0)...3_600_000)
     guard let file = arguments.values["--svg"] else {
       guard start == nil, end == nil else {
-        throw UsageError("--from and --to are for --svg.", command: "simulate")
+        throw UsageError("--from and --to are for --svg.")
       }
       return []
     }
@@ -260,9 +249,8 @@ extension Subcommand {
 
   /// How many servers there are: the number that is given, or else 3, or as many as the faults
   /// need.
-  private static func count(
-    _ servers: Int?, for faults: String, of chapter: Chapter
-  ) throws -> Int {
+  private static func count(_ servers: Int?, for faults: String, of chapter: Chapter) throws -> Int
+  {
     guard let sizes = chapter.faults.first(where: { $0.name == faults })?.servers else {
       return servers ?? 3
     }
@@ -271,6 +259,6 @@ extension Subcommand {
     let wanted =
       sizes.count == 1
       ? "exactly \(sizes.lowerBound)" : "\(sizes.lowerBound) to \(sizes.upperBound)"
-    throw UsageError("'\(faults)' takes \(wanted) servers.", command: "simulate")
+    throw UsageError("'\(faults)' takes \(wanted) servers.")
   }
 }

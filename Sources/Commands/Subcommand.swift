@@ -1,22 +1,7 @@
 /// A word of the command line: what it does, how it is written, and how its help reads.
 package struct Subcommand: Sendable {
-  /// Something that begins with two dashes.
-  struct Option: Sendable {
-    let name: String
-    /// What stands for the value in a help text; nil for a flag.
-    let placeholder: String?
-    let text: String
-
-    init(_ name: String, _ placeholder: String? = nil, _ text: String) {
-      self.name = name
-      self.placeholder = placeholder
-      self.text = text
-    }
-
-    var head: String { name + (placeholder.map { " \($0)" } ?? "") }
-  }
-
-  /// A line of help: a word and what it means.
+  /// A line of help: a word and what it means. The head of an option is its name, and behind it
+  /// what stands for its value, if it takes one: "--seed S".
   package struct Line: Sendable {
     package let head: String
     package let text: String
@@ -25,6 +10,9 @@ package struct Subcommand: Sendable {
       self.head = head
       self.text = text
     }
+
+    /// Of an option: "--seed".
+    var name: String { String(head.prefix { $0 != " " }) }
   }
 
   package let name: String
@@ -33,7 +21,7 @@ package struct Subcommand: Sendable {
   /// What follows the name, one entry for each way to write it.
   let usage: [String]
   var arguments: [Line] = []
-  var options: [Option] = []
+  var options: [Line] = []
   /// A command line without `swift run workbook`, and what it does.
   let examples: [Line]
   let exits: [Line]
@@ -71,17 +59,6 @@ extension Subcommand {
   ]
 
   package static let all = groups.flatMap(\.commands)
-}
-
-extension [Subcommand.Line] {
-  static let graded: [Subcommand.Line] = [
-    .init("0", "every step passed"), .init("1", "not yet, or something stood in the way"),
-    .init("2", "the command line could not be understood"), .init("130", "stopped with Ctrl-C"),
-  ]
-  static let plain: [Subcommand.Line] = [
-    .init("0", "done"), .init("1", "something stood in the way"),
-    .init("2", "the command line could not be understood"),
-  ]
 }
 
 /// The command, or what its options ask for, is a part of the program `tools`. That one is built

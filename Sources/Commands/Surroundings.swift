@@ -31,6 +31,14 @@ package struct Surroundings: Sendable {
 
   package func url(_ path: String) -> URL { root.appendingPathComponent(path) }
 
+  func has(_ path: String) -> Bool { FileManager.default.fileExists(atPath: url(path).path) }
+
+  /// The Swift files of a folder of the workbook, by their paths, in order.
+  func files(in folder: String) -> [String] {
+    let names = (try? FileManager.default.contentsOfDirectory(atPath: url(folder).path)) ?? []
+    return names.filter { $0.hasSuffix(".swift") }.sorted().map { "\(folder)/\($0)" }
+  }
+
   /// A text file of the workbook.
   ///
   /// - Throws: `Trouble`, with a sentence, where it cannot be read.
@@ -42,16 +50,13 @@ package struct Surroundings: Sendable {
       return text
     } catch {
       if let data = try? Data(contentsOf: url(path)) {
-        let index = String(decoding: data, as: UTF8.self).split(
-          omittingEmptySubsequences: false, whereSeparator: \.isNewline
-        ).firstIndex { $0.contains("\u{FFFD}") || $0.contains("\0") }
+        let index = SourceFile(String(decoding: data, as: UTF8.self)).lines
+          .firstIndex { $0.contains("\u{FFFD}") || $0.contains("\0") }
         throw Trouble(
           "\(path) is not saved as UTF-8, which shows in line \((index ?? 0) + 1). Choose UTF-8 in "
             + "your editor, and save the file again.")
       }
-      guard FileManager.default.fileExists(atPath: url(path).path) else {
-        throw Trouble("\(path) is missing.")
-      }
+      guard has(path) else { throw Trouble("\(path) is missing.") }
       throw Trouble("\(path) cannot be read: it may be no text, or not yours to read.")
     }
   }
@@ -71,6 +76,22 @@ package struct Surroundings: Sendable {
 }
 
 extension Surroundings {
+  /// A chapter's reference, with its markers found.
+  func solution(of chapter: Chapter) throws -> MarkedSource {
+    let text = try read(chapter.solutionPath)
+    do { return try MarkedSource(text) } catch {
+      throw Trouble("\(chapter.solutionPath), \(error)")
+    }
+  }
+
+  /// What a learner begins a chapter with: the skeleton, and the solved files that it takes over.
+  func firstFiles(of chapter: Chapter) throws -> [(path: String, text: String)] {
+    [(chapter.statePath, try solution(of: chapter).skeleton)]
+      + (try chapter.inherited.map {
+        (chapter.path(of: $0), try read(chapter.solutionPath(of: $0)))
+      })
+  }
+
   /// Walks up from the current folder, then from the program, to a folder that is a workbook.
   static func root(from current: URL, executable: URL?) throws -> URL {
     let starts = [current, executable?.deletingLastPathComponent()].compactMap { $0 }

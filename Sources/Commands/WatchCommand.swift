@@ -9,70 +9,54 @@ extension Subcommand {
     arguments: [.init("N", "a chapter, such as 1"), .init("N.k", "a step: only that one")],
     examples: [.init("watch 1", "chapter 1, until Ctrl-C")],
     exits: [
-      .init("1", "something stood in the way"),
-      .init("2", "the command line could not be understood"), .init("130", "ended with Ctrl-C"),
+      .init("1", "something stood in the way"), .notUnderstood, .init("130", "ended with Ctrl-C"),
     ],
     notes: ["It goes on when every step passes, and when the file does not compile for a while."]
   ) { arguments, surroundings in
     let target = try arguments.target(among: surroundings.chapters)
-    let watch = Watch(target: target, surroundings: surroundings)
+    let screen = surroundings.screen
+    func grade() async {
+      do {
+        let result = try await Grader(surroundings).grade(target.chapter, step: target.step)
+        screen.clear()
+        screen.say(screen.lines(watching: target, result))
+      } catch {
+        screen.clear()
+        screen.complain("\(error)")
+        screen.say(screen.footer(watching: target))
+      }
+    }
     // The files are watched before the first grading begins, so that a change meanwhile is not
     // missed.
     let changes = FileWatcher(target.chapter.paths.map(surroundings.url)).changes
-    await watch.gradeOnce()
-    for await _ in changes { await watch.gradeOnce() }
+    await grade()
+    for await _ in changes { await grade() }
     return 1
   }
 }
 
-/// One chapter on the screen, over and over.
-struct Watch {
-  let target: Target
-  let surroundings: Surroundings
+extension Screen {
+  /// Rows below which a screen is too small to be worth a shorter board.
+  private static let leastRowsOfBoard = 4
 
-  /// Grades, and shows the first thing to do.
-  func gradeOnce() async {
-    let screen = surroundings.screen
-    do {
-      let result = try await Grader(surroundings).grade(target.chapter, step: target.step)
-      screen.clear()
-      screen.say(lines(for: result))
-    } catch {
-      screen.clear()
-      screen.complain("\(error)")
-      screen.say(footer)
-    }
-  }
-
-  func lines(for result: ChapterResult) -> [String] {
+  /// The board, as far as the screen has room for it: what stands first says what is wrong, and
+  /// must not scroll away.
+  func lines(watching target: Target, _ result: ChapterResult) -> [String] {
     let board = ChapterBoard(
-      chapter: target.chapter, result: result, style: surroundings.screen.style,
-      isPart: target.step != nil, isShort: true)
-    let end = [""] + board.next + footer
-    return fitted(board.lines, above: end.count) + end
-  }
-
-  /// The lines that the screen has room for: what stands first says what is wrong, and must not
-  /// scroll away.
-  private func fitted(_ lines: [String], above end: Int) -> [String] {
+      chapter: target.chapter, result: result, style: style, isPart: target.step != nil,
+      isShort: true)
+    let (lines, end) = (board.lines, [""] + board.next + footer(watching: target))
     // The cursor stands in the row below the last line.
-    guard let height = surroundings.screen.height(), lines.count + end + 1 > height,
-      height - end - 2 >= Self.leastRows
-    else { return lines }
-    let check = Subcommand.line("check \(target.step?.number ?? "\(target.chapter.number)")")
-    return lines.prefix(height - end - 2) + ["  … `\(check)` shows the rest."]
+    guard let height = height(), lines.count + end.count + 1 > height,
+      height - end.count - 2 >= Self.leastRowsOfBoard
+    else { return lines + end }
+    let rest = "  … `\(Subcommand.line("check \(target.number)"))` shows the rest."
+    return Array(lines.prefix(height - end.count - 2)) + [rest] + end
   }
 
-  /// Rows below which a screen is too small to be worth a shorter text.
-  private static let leastRows = 4
-
-  private var footer: [String] {
-    let style = surroundings.screen.style
+  fileprivate func footer(watching target: Target) -> [String] {
     let files = target.chapter.paths.joined(separator: " and ")
-    return [""]
-      + style.wrapped(
-        "Watching \(files). Save to grade again; Ctrl-C ends this.",
-        indent: 0
-      ).map(style.quiet)
+    let text = "Watching \(files). Save to grade again; Ctrl-C ends this."
+    return [""] + style.wrapped(text, indent: 0).map(style.quiet)
   }
 }

@@ -42,9 +42,9 @@ import Testing
   }
 
   @Test func `each learner has a line of counts and the first thing to look at`() {
-    let board = LearnersBoard(learners: learners, style: .plain)
+    let board = RoomBoard(learners: learners, style: .plain)
     #expect(
-      board.lines == [
+      board.table == [
         "             Tasks        Counter      Elections    Replication",
         "ada          –            –            –            –",
         "  next: 1.1 In turn",
@@ -62,9 +62,9 @@ import Testing
 
   @Test func `a long path shows its end`() {
     let name = String(repeating: "x", count: 80) + "/ada"
-    let board = LearnersBoard(learners: [Learner(name: name, results: [])], style: .plain)
-    #expect(board.lines[1].hasPrefix("…xxx"))
-    #expect(board.lines[1].hasSuffix("xx/ada  "))
+    let board = RoomBoard(learners: [Learner(name: name, results: [])], style: .plain)
+    #expect(board.table[1].hasPrefix("…xxx"))
+    #expect(board.table[1].hasSuffix("xx/ada  "))
   }
 
   @Test func `the JSON has what check says of each chapter`() throws {
@@ -127,9 +127,9 @@ import Testing
         ]),
       Learner(name: "../room/ben/raft-workbook", results: []),
     ]
-    let board = WallBoard(learners: learners, chapters: chapters, style: .plain)
+    let board = RoomBoard(learners: learners, style: .plain)
     #expect(
-      board.lines == [
+      board.wall(of: chapters) == [
         "     Tasks      Counter  Elections",
         "ada  ✓✓✓✓✓✓✓✗✗○ ???????? ········ ",
         "ben  ·········· ········ ········ ",
@@ -145,18 +145,18 @@ import Testing
           name: name,
           results: chapters.map { ($0, verdicts($0, String(repeating: "✓", count: 20))) })
       }
-      let board = WallBoard(
-        learners: learners, chapters: Array(chapters), style: Style(width: 53, isColoured: false))
-      #expect(board.lines.count == 14)
-      #expect(board.lines.allSatisfy { $0.count <= 53 })
+      let lines = RoomBoard(learners: learners, style: Style(width: 53, isColoured: false))
+        .wall(of: Array(chapters))
+      #expect(lines.count == 14)
+      #expect(lines.allSatisfy { $0.count <= 53 })
     }
   }
 
   @Test func `a name is what tells the folders apart`() {
-    #expect(WallBoard.short(["/a/ada/wb", "/a/ben/wb"]) == ["ada", "ben"])
-    #expect(WallBoard.short(["/a/ada", "/b/ada"]) == ["a", "b"])
-    #expect(WallBoard.short(["/a/ada/one", "/a/ben"]) == ["ada/one", "ben"])
-    #expect(WallBoard.short(["/a/ada"]) == ["ada"])
+    #expect(RoomBoard.short(["/a/ada/wb", "/a/ben/wb"]) == ["ada", "ben"])
+    #expect(RoomBoard.short(["/a/ada", "/b/ada"]) == ["a", "b"])
+    #expect(RoomBoard.short(["/a/ada/one", "/a/ben"]) == ["ada/one", "ben"])
+    #expect(RoomBoard.short(["/a/ada"]) == ["ada"])
   }
 }
 

@@ -7,8 +7,10 @@ import Testing
 @Suite struct BuildFolderTests {
   private let root = URL(fileURLWithPath: "/home/me/workbook")
 
-  private func folder(of program: String?) -> BuildFolder {
-    BuildFolder(of: program.map(URL.init(fileURLWithPath:)), root: root, place: ".build")
+  private func folder(of program: String?) -> Builder {
+    Builder(
+      root: root, screen: .silent, environment: [:],
+      executable: program.map(URL.init(fileURLWithPath:)))
   }
 
   @Test(arguments: [

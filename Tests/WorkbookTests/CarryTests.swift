@@ -12,7 +12,7 @@ import Testing
   private let backup = Carried.backup
 
   private func body(_ name: String, in text: String) throws -> [String] {
-    try #require(EditableSource(text).body(of: name))
+    try #require(SourceFile(text).body(of: name))
   }
 
   private let vote = "receive(_: RequestVote)"

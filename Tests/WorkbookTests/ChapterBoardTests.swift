@@ -75,7 +75,7 @@ import Testing
         }
         return ChapterBoard(chapter: chapter, result: .graded(verdicts), style: .plain)
       }
-      return OwnBoard(chapters: boards, style: .plain).lines
+      return boards.lines(style: .plain)
     }
     func steps(_ lines: [String]) -> [Substring] {
       lines.filter { $0.hasPrefix("  ○") || $0.hasPrefix("  ✗") }.map { $0.dropFirst(4).prefix(2) }
@@ -99,7 +99,7 @@ import Testing
         chapter: Curriculum.chapters[1],
         result: .problem(.missing(Curriculum.chapters[1].statePath)), style: .plain),
     ]
-    let lines = OwnBoard(chapters: boards, style: .plain).lines
+    let lines = boards.lines(style: .plain)
     #expect(
       lines.contains { $0.hasPrefix("02 Counter  ") && $0.hasSuffix("  State.swift is missing") })
   }

@@ -138,9 +138,9 @@ import Testing
   }
 
   @Test func `a help text fits a narrow screen`() throws {
-    let help = Help(commands: Subcommand.all, style: Style(width: 40, isColoured: false))
+    let style = Style(width: 40, isColoured: false)
     for command in Subcommand.all {
-      for line in help.text(of: command) + help.overview {
+      for line in command.help(style: style) + Subcommand.overview(style: style) {
         #expect(line.count <= 40, "\(line)")
       }
     }

@@ -18,7 +18,7 @@ import Testing
     for path in chapter.solutionPaths {
       let text = try solution(path)
       #expect(Braces(in: text, like: text) == nil)
-      let source = EditableSource(text)
+      let source = SourceFile(text)
       for (index, line) in source.lines.enumerated()
       where line.trimmingCharacters(in: .whitespaces) == "}" {
         guard let function = source.function(around: index) else { continue }
@@ -50,8 +50,9 @@ import Testing
       lines: try await Compiler().complaints(
         about: [folder.url.appendingPathComponent(chapter.statePath)], module: "Chapter"),
       root: folder.url)
-    let problem = try #require(
-      ChapterProblem.find(in: log, for: chapter, of: folder.surroundings))
+    let errors = CompileErrors(log: log, chapter: chapter, surroundings: folder.surroundings).all
+    try #require(!errors.isEmpty)
+    let problem = ChapterProblem.doesNotCompile(errors)
     return problem.lines(for: chapter, style: Style(width: 200, isColoured: false))
       .dropFirst().map { $0.trimmingCharacters(in: .whitespaces) }
   }

@@ -31,8 +31,9 @@ import Testing
       about: files.map { folder.url.appendingPathComponent($0) }, module: "Chapter", style: style)
     // A build reports most things twice.
     let log = BuildLog(lines: lines + lines, root: folder.url)
-    let problem = try #require(
-      ChapterProblem.find(in: log, for: chapter, of: folder.surroundings))
+    let errors = CompileErrors(log: log, chapter: chapter, surroundings: folder.surroundings).all
+    try #require(!errors.isEmpty)
+    let problem = ChapterProblem.doesNotCompile(errors)
     return problem.lines(for: chapter, style: Style(width: 300, isColoured: false)).dropFirst()
       .map { $0.trimmingCharacters(in: .whitespaces) }
   }

@@ -93,6 +93,11 @@ struct Folder {
   }
 }
 
+extension Screen {
+  /// A screen that shows nothing.
+  static let silent = Screen(style: .plain, output: { _ in }, errors: { _ in })
+}
+
 /// What was written.
 final class Recorder: Sendable {
   private let written = Mutex("")

@@ -175,7 +175,7 @@ import Testing
     ("// BEGIN 1.1 A\n// BEGIN 1.2 B\n", "line 2: BEGIN 1.2 B stands inside 1.1 A, of line 1"),
   ])
   func `markers that do not match are named with their line`(_ text: String, _ problem: String) {
-    let error = #expect(throws: MarkerError.self) { try Skeleton.cut(text) }
+    let error = #expect(throws: Trouble.self) { try Skeleton.cut(text) }
     #expect(error?.description == problem)
   }
 

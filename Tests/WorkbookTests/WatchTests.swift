@@ -10,9 +10,7 @@ import Testing
 
   private func lines(_ verdicts: [Verdict], rows: Int) throws -> [String] {
     let screen = Screen(style: .plain, height: { rows }, output: { _ in }, errors: { _ in })
-    let surroundings = Surroundings(root: URL(fileURLWithPath: "/"), screen: screen)
-    return try Watch(target: Target("1", command: "watch"), surroundings: surroundings)
-      .lines(for: .graded(verdicts))
+    return try screen.lines(watching: Target("1"), .graded(verdicts))
   }
 
   /// A mistake in 1.1 with so many facts, and nothing else is written yet.

@@ -36,7 +36,7 @@ import Testing
     let counter = board(ways[1], passing: ["2.2", "2.3", "2.7"])
     let boards = [tasks, counter, board(ways[2], passing: [])]
     #expect(
-      OwnBoard(chapters: boards, style: .plain).lines.contains {
+      boards.lines(style: .plain).contains {
         $0.hasPrefix("Next: write 3.1 A later term.")
       })
     let passed = ChapterBoard(

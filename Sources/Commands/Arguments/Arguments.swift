@@ -20,35 +20,26 @@ package struct Arguments: Hashable {
       }
       let parts = word.split(separator: "=", maxSplits: 1).map(String.init)
       guard let option = command.options.first(where: { $0.name == parts[0] }) else {
-        throw Self.unknown(parts[0], in: command)
+        let name = command.name.isEmpty ? "The board" : "'\(command.name)'"
+        let hint = parts[0].hint(among: command.options.map(\.name) + ["--help"])
+        throw UsageError("\(name) has no option '\(parts[0])'.\(hint)")
       }
-      guard let placeholder = option.placeholder else {
-        guard parts.count == 1 else {
-          throw UsageError("\(option.name) takes no value.", command: command.name)
-        }
+      guard option.head != option.name else {
+        guard parts.count == 1 else { throw UsageError("\(option.name) takes no value.") }
         flags.insert(option.name)
         continue
       }
       guard let value = parts.count == 2 ? parts[1] : rest.popFirst() else {
-        throw UsageError(
-          "\(option.name) needs a value: \(option.name) \(placeholder).", command: command.name)
+        throw UsageError("\(option.name) needs a value: \(option.head).")
       }
       values[option.name] = value
     }
     if self.words.count > command.most {
-      let surplus = self.words[command.most]
-      throw UsageError("'\(surplus)' is one word too many.", command: command.name)
+      throw UsageError("'\(self.words[command.most])' is one word too many.")
     }
   }
 
-  private static func unknown(_ option: String, in command: Subcommand) -> UsageError {
-    let known = command.options.map(\.name) + ["--help"]
-    let name = command.name.isEmpty ? "The board" : "'\(command.name)'"
-    return UsageError(
-      "\(name) has no option '\(option)'.\(option.hint(among: known))", command: command.name)
-  }
-
-  package func has(_ flag: String) -> Bool { flags.contains(flag) }
+  package func has(_ option: String) -> Bool { flags.contains(option) || values[option] != nil }
 
   /// Whose code is meant.
   package var subject: Subject { has("--solution") ? .solution : .learner }
@@ -59,8 +50,7 @@ package struct Arguments: Hashable {
     guard let number = Int(text), range.contains(number) else {
       let most = range.upperBound == .max ? "" : " to \(range.upperBound)"
       throw UsageError(
-        "\(option) takes a whole number from \(range.lowerBound)\(most), and '\(text)' is none.",
-        command: command)
+        "\(option) takes a whole number from \(range.lowerBound)\(most), and '\(text)' is none.")
     }
     return number
   }
@@ -69,8 +59,7 @@ package struct Arguments: Hashable {
   package func seed() throws -> UInt64? {
     guard let text = values["--seed"] else { return nil }
     guard let seed = UInt64(text) else {
-      throw UsageError(
-        "--seed takes a whole number from 0, and '\(text)' is none.", command: command)
+      throw UsageError("--seed takes a whole number from 0, and '\(text)' is none.")
     }
     return seed
   }
@@ -78,24 +67,28 @@ package struct Arguments: Hashable {
   /// The chapter or step that the first word names.
   func target(among chapters: [Chapter] = Curriculum.chapters) throws -> Target {
     guard let word = words.first else {
-      throw UsageError(
-        "'\(command)' needs a chapter, such as 1, or a step, such as 1.3.", command: command)
+      throw UsageError("'\(command)' needs a chapter, such as 1, or a step, such as 1.3.")
     }
-    return try Target(word, among: chapters, command: command)
+    return try Target(word, among: chapters)
   }
 
   /// The chapter that the first word names; a step is not enough.
   package func chapter() throws -> Chapter {
     guard let word = words.first else {
-      throw UsageError("'\(command)' needs a chapter, such as 1.", command: command)
+      throw UsageError("'\(command)' needs a chapter, such as 1.")
     }
-    let target = try Target(word, command: command)
+    let target = try Target(word)
     guard target.step == nil else {
-      throw UsageError(
-        "'\(command)' takes a whole chapter: \(target.chapter.number), not \(word).",
-        command: command)
+      throw UsageError("'\(command)' takes a whole chapter: \(target.chapter.number), not \(word).")
     }
     return target.chapter
+  }
+
+  /// The chapter whose servers are meant, one of these.
+  package func chapter(among chapters: [Chapter], for command: String) throws -> Chapter {
+    let word = values["--chapter"] ?? "\(Chapter.usual)"
+    if let chapter = chapters.first(where: { "\($0.number)" == word }) { return chapter }
+    throw UsageError("--chapter takes \(chapters.numbers), and not '\(word)'.", command: command)
   }
 }
 
@@ -104,20 +97,21 @@ struct Target: Hashable {
   let chapter: Chapter
   let step: Step?
 
+  /// As it is typed: "1" or "1.3".
+  var number: String { step?.number ?? "\(chapter.number)" }
+
   /// Reads "1" and "1.3".
   ///
   /// - Throws: `UsageError` where there is no such chapter or step.
-  init(_ word: String, among chapters: [Chapter] = Curriculum.chapters, command: String) throws {
+  init(_ word: String, among chapters: [Chapter] = Curriculum.chapters) throws {
     let parts = word.split(separator: ".", omittingEmptySubsequences: false)
     let numbers = parts.compactMap { Int($0) }
     guard numbers.count == parts.count, (1...2).contains(parts.count) else {
-      throw UsageError(
-        "'\(word)' is neither a chapter, such as 1, nor a step, such as 1.3.", command: command)
+      throw UsageError("'\(word)' is neither a chapter, such as 1, nor a step, such as 1.3.")
     }
     guard let chapter = chapters.first(where: { $0.number == numbers[0] }) else {
       let known = chapters.map { "\($0.number) \($0.title)" }.joined(separator: ", ")
-      throw UsageError(
-        "There is no chapter \(numbers[0]). Chapters: \(known).", command: command)
+      throw UsageError("There is no chapter \(numbers[0]). Chapters: \(known).")
     }
     self.chapter = chapter
     guard numbers.count == 2 else {
@@ -129,7 +123,19 @@ struct Target: Hashable {
     if step == nil, let first = chapter.steps.first, let last = chapter.steps.last {
       throw UsageError(
         "There is no step \(number). Chapter \(chapter.number) has the steps \(first.number) to "
-          + "\(last.number).", command: command)
+          + "\(last.number).")
     }
+  }
+}
+
+/// A command line that cannot be understood. Exit code 2.
+package struct UsageError: Error, Hashable {
+  let message: String
+  /// The command whose help says more, if that is not the one that was typed.
+  let command: String?
+
+  package init(_ message: String, command: String? = nil) {
+    self.message = message
+    self.command = command
   }
 }

@@ -18,9 +18,9 @@ struct Braces {
   /// - Parameter reference: the solved file, which has the same functions.
   init?(in text: String, like reference: String) {
     let tokens = SourceFile(text).tokens
-    let declared = Declaration.all(in: tokens)
+    let declared = Head.all(in: tokens)
     let known = Dictionary(
-      Declaration.all(in: SourceFile(reference).tokens).map { ($0.words, $0.depth) },
+      Head.all(in: SourceFile(reference).tokens).map { ($0.words, $0.depth) },
       uniquingKeysWith: { first, _ in first })
     // A name may be used again deeper inside, so one that stands in its place is no sign.
     let placed = Set(declared.filter { known[$0.words] == $0.depth }.map(\.words))
@@ -48,7 +48,7 @@ struct Braces {
   }
 
   private static func missing(
-    _ count: Int, in function: Declaration?, of type: Declaration?, tokens: [Token], end: Int
+    _ count: Int, in function: Head?, of type: Head?, tokens: [Token], end: Int
   ) -> String {
     guard let function, let type,
       let outer = tokens[type.start...].first(where: { $0.text == "{" })
@@ -104,7 +104,7 @@ struct Braces {
   }
 
   private static func extra(
-    _ count: Int, in function: Declaration?, of type: String, tokens: [Token], end: Int
+    _ count: Int, in function: Head?, of type: String, tokens: [Token], end: Int
   ) -> (line: Int, sentence: String) {
     let times = count == 1 ? "one `}`" : "\(count) `}`"
     // Where the function ends, and then what it stands in.
@@ -138,7 +138,7 @@ struct Braces {
 }
 
 /// The head of a function or a type, from its first word to the `{`.
-private struct Declaration {
+private struct Head {
   let words: [String]
   let line: Int
   /// The place of its first word among the file's tokens.
@@ -150,9 +150,9 @@ private struct Declaration {
   var name: String { words[0] == "init" ? "init" : words[1] }
 
   private static let keywords: Set = ["func", "init", "actor", "struct", "extension"]
-  static func all(in tokens: [Token]) -> [Declaration] {
+  static func all(in tokens: [Token]) -> [Head] {
     var depth = 0
-    var found: [Declaration] = []
+    var found: [Head] = []
     for (index, token) in tokens.enumerated() {
       if token.text == "{" { depth += 1 }
       if token.text == "}" { depth -= 1 }
@@ -161,7 +161,7 @@ private struct Declaration {
       }
       let words = tokens[index...].prefix { $0.text != "{" && $0.text != "}" }.map(\.text)
       guard words.count > 1 else { continue }
-      found.append(Declaration(words: words, line: token.line, start: index, depth: depth))
+      found.append(Head(words: words, line: token.line, start: index, depth: depth))
     }
     return found
   }

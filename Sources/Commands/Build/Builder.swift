@@ -4,15 +4,23 @@ internal import Platform
 internal import Synchronization
 
 /// Runs `swift build` for the programs that this one needs.
+///
+/// Swift has two build systems, and each has a layout of its own:
+///
+///     .build/x86_64-unknown-linux-gnu/debug/    native, the default up to Swift 6.3
+///     .build/out/Products/Debug-linux/          swiftbuild, the default from Swift 6.4 on
 package struct Builder: Sendable {
   let root: URL
   let screen: Screen
   let environment: [String: String]
-  private let folder: BuildFolder
+  /// The folder with the programs; nil where only `swift build` itself can tell.
+  let products: URL?
+  /// The options with which `swift build` puts them there.
+  let options: [String]
 
   /// - Parameters:
-  ///   - executable: this program. The others are built where this one was, so that one build
-  ///     folder serves all.
+  ///   - executable: this program. The others are built in the same way and, if it stands below
+  ///     `root`, in the same folder, so that one build folder serves all.
   ///   - place: where they are built otherwise, from the workbook's folder on.
   package init(
     root: URL, screen: Screen, environment: [String: String], executable: URL?,
@@ -21,13 +29,25 @@ package struct Builder: Sendable {
     self.root = root
     self.screen = screen
     self.environment = environment
-    folder = BuildFolder(of: executable, root: root, place: place)
-  }
-
-  init(_ surroundings: Surroundings) {
-    self.init(
-      root: surroundings.root, screen: surroundings.screen,
-      environment: surroundings.environment, executable: surroundings.executable)
+    let folder = executable?.deletingLastPathComponent()
+    let above = folder?.deletingLastPathComponent()
+    // "debug", or "Debug-linux".
+    let configuration = folder?.lastPathComponent.lowercased().prefix { $0 != "-" } ?? ""
+    guard let folder, let above, ["debug", "release"].contains(configuration) else {
+      products = nil
+      options = ["--scratch-path", root.appendingPathComponent(place).path]
+      return
+    }
+    let isSwiftBuild = above.lastPathComponent == "Products"
+    let scratch = (isSwiftBuild ? above.deletingLastPathComponent() : above)
+      .deletingLastPathComponent()
+    let isBelowRoot = scratch.path.hasPrefix(root.path + "/")
+    products = isBelowRoot ? folder : nil
+    options = [
+      "--build-system", isSwiftBuild ? "swiftbuild" : "native",
+      "--scratch-path", isBelowRoot ? scratch.path : root.appendingPathComponent(place).path,
+      "--configuration", String(configuration),
+    ]
   }
 
   /// Builds the program called `product`, and what it needs.
@@ -39,18 +59,10 @@ package struct Builder: Sendable {
     -> Result<URL, BuildLog>
   {
     try checkThatFolderIsWritable()
-    var environment = environment
-    // It would leave out what may be needed here.
-    environment["CHAPTER"] = nil
-    environment["NO_COLOR"] = "1"
     let progress = Progress("\(what) …", on: screen)
     defer { progress.end() }
     let lines = Mutex<[String]>([])
-    let child = ChildProcess(
-      executable: try Self.swift(in: environment),
-      arguments: ["build", "--product", product] + folder.options, environment: environment,
-      directory: root)
-    let end = try await child.run { _ in
+    let end = try await swiftBuild(["--product", product]).run { _ in
     } onPart: { [screen] part in
       // SwiftPM writes this line at once, and ends it only when the other build is over.
       if part.hasPrefix("Another instance of SwiftPM"), part.hasSuffix("...") {
@@ -58,24 +70,18 @@ package struct Builder: Sendable {
       }
     } onLine: { line in
       lines.withLock { $0.append(line) }
-      if line.hasPrefix("[") {
-        progress.update("\(what) … \(line)")
-      }
+      if line.hasPrefix("[") { progress.update("\(what) … \(line)") }
     }
     if end == .exited(0) {
-      return .success(try await products(in: environment).appendingPathComponent(product))
+      return .success(try await findProducts().appendingPathComponent(product))
     }
     return .failure(BuildLog(lines: lines.withLock { $0 }, root: root))
   }
 
   /// The folder in which the programs are that were built.
-  private func products(in environment: [String: String]) async throws -> URL {
-    if let products = folder.products { return products }
-    let child = ChildProcess(
-      executable: try Self.swift(in: environment),
-      arguments: ["build", "--show-bin-path"] + folder.options, environment: environment,
-      directory: root)
-    let (lines, end) = try await child.output()
+  private func findProducts() async throws -> URL {
+    if let products { return products }
+    let (lines, end) = try await swiftBuild(["--show-bin-path"]).output()
     guard end == .exited(0), let path = lines.last(where: { $0.hasPrefix("/") }) else {
       throw Trouble("`swift build --show-bin-path` does not say where the programs are.")
     }
@@ -92,11 +98,18 @@ package struct Builder: Sendable {
         + "Copy the workbook to a folder of your own, and type the command in the copy.")
   }
 
-  /// The `swift` that a shell would find.
-  private static func swift(in environment: [String: String]) throws -> URL {
+  /// `swift build`, by the `swift` that a shell would find.
+  private func swiftBuild(_ arguments: [String]) throws -> ChildProcess {
+    var environment = environment
+    // It would leave out what may be needed here.
+    environment["CHAPTER"] = nil
+    environment["NO_COLOR"] = "1"
     for folder in environment["PATH", default: ""].split(separator: ":") {
       let file = URL(fileURLWithPath: String(folder)).appendingPathComponent("swift")
-      if FileManager.default.isExecutableFile(atPath: file.path) { return file }
+      guard FileManager.default.isExecutableFile(atPath: file.path) else { continue }
+      return ChildProcess(
+        executable: file, arguments: ["build"] + arguments + options, environment: environment,
+        directory: root)
     }
     throw Trouble("There is no swift on your PATH. swift.org/install shows how to get it.")
   }

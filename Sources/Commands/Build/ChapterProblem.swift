@@ -1,4 +1,3 @@
-internal import Foundation
 internal import Lab
 
 /// Why a chapter cannot be graded.
@@ -14,30 +13,18 @@ enum ChapterProblem: Error, Hashable, Sendable {
   static func find(in chapter: Chapter, of surroundings: Surroundings) throws -> ChapterProblem? {
     let others = surroundings.files(in: "Chapters/\(chapter.folder)")
       .filter { !chapter.paths.contains($0) }
-    if !FileManager.default.fileExists(atPath: surroundings.url(chapter.statePath).path),
-      let file = try others.first(where: {
-        try surroundings.read($0).line(declaring: "State") != nil
-      })
-    {
-      return .renamed(file)
+    if !surroundings.has(chapter.statePath) {
+      for path in others where try surroundings.read(path).line(declaring: "State") != nil {
+        return .renamed(path)
+      }
     }
     // The compiler reads them as well, and says little of a file that is no text.
     for path in others { _ = try surroundings.read(path) }
     for path in chapter.paths {
-      guard FileManager.default.fileExists(atPath: surroundings.url(path).path) else {
-        return .missing(path)
-      }
+      guard surroundings.has(path) else { return .missing(path) }
       if try surroundings.read(path).allSatisfy(\.isWhitespace) { return .empty(path) }
     }
     return nil
-  }
-
-  /// Reads a failed build for what is wrong with this chapter, or nil if nothing is.
-  static func find(
-    in log: BuildLog, for chapter: Chapter, of surroundings: Surroundings
-  ) -> ChapterProblem? {
-    let errors = CompileErrors(log: log, chapter: chapter, surroundings: surroundings).all
-    return errors.isEmpty ? nil : .doesNotCompile(errors)
   }
 
   /// One sentence.

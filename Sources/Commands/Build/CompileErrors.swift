@@ -23,9 +23,8 @@ struct CompileErrors {
   /// than the chapter asks for, then the others in the order of the lines. What the chapter asks
   /// for and the compiler does not find comes last: it may stand there, and not be understood.
   var all: [CompileError] {
-    let contract = BrokenContract(log: log, chapter: chapter, surroundings: surroundings)
     let own = log.errors
-      .filter { $0.file.hasPrefix("Chapters/\(chapter.folder)/") && !contract.covers($0) }
+      .filter { $0.file.hasPrefix("Chapters/\(chapter.folder)/") && !breaksContract($0) }
       .sorted { ($0.file, $0.line) < ($1.file, $1.line) }
     let twice = own.compactMap(declaredTwice)
     let (syntax, others) = (own.filter(isSyntax), own.filter { !isSyntax($0) })
@@ -38,8 +37,7 @@ struct CompileErrors {
     }
     var seen: Set<Place> = []
     let found =
-      twice + unreadable(own) + explained(syntax) + contract.misdeclared + explained(others)
-      + contract.missing
+      twice + unreadable(own) + explained(syntax) + misdeclared + explained(others) + missing
     // Of the compiler's own errors, one for each line: a call without `try await` gives two.
     return found.filter { error in
       error.source == nil && error.meaning == nil || seen.insert(error.place).inserted
@@ -49,26 +47,19 @@ struct CompileErrors {
   // MARK: - In the compiler's words
 
   private func explained(_ error: Diagnostic, among all: [Diagnostic]) -> CompileError {
-    let place = Place(file: error.file, line: error.line)
-    var shown = CompileError(place: place, sentence: "error: \(error.message)")
-    guard let point = point(of: error) else { return shown }
-    shown.source = point.pointed
-    shown.meaning =
-      Complaint(
-        message: error.message, notes: error.notes,
-        others: all.filter { $0 != error && $0.file == error.file && $0.line == error.line }
-          .map(\.message),
-        point: point, chapter: chapter.number, declaration: surroundings.declaration
-      ).explanation
-    return shown
+    let complaint = Complaint(error, among: all, chapter: chapter.number, surroundings)
+    return CompileError(
+      place: error.place, sentence: "error: \(error.message)",
+      source: complaint.map { PointedLine($0.line, column: error.column) },
+      meaning: complaint?.explanation)
   }
 
-  private func point(of error: Diagnostic) -> SourcePoint? {
-    guard let text = try? surroundings.read(error.file) else { return nil }
-    return SourcePoint(
-      lines: text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
-        .map(String.init),
-      tokens: SourceFile(text).tokens, line: error.line, column: error.column)
+  /// The text at a place; nothing where it cannot be read.
+  func line(at place: Place) -> String {
+    let lines = (try? surroundings.read(place.file))?
+      .split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
+    guard let lines, lines.indices.contains(place.line - 1) else { return "" }
+    return String(lines[place.line - 1])
   }
 
   // MARK: - Files that cannot be understood
@@ -97,14 +88,12 @@ struct CompileErrors {
           || isSyntax(error) && (braces.start..<braces.line).contains(error.line)
       }
       if let reason { return [explained(reason, among: errors)] }
-      let line =
-        text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
-        .dropFirst(braces.line - 1).first.map(String.init) ?? ""
+      let place = Place(file: path, line: braces.line)
+      let line = line(at: place)
       let indent = line.prefix(while: \.isWhitespace).utf8.count
       return [
         CompileError(
-          place: Place(file: path, line: braces.line), sentence: braces.sentence,
-          source: PointedLine(line, column: indent + 1))
+          place: place, sentence: braces.sentence, source: PointedLine(line, column: indent + 1))
       ]
     }
     return []
@@ -130,5 +119,16 @@ struct CompileErrors {
       place: copy,
       sentence: "`\(name)` is declared here, and in \(files[1]) as well. Swift takes every .swift "
         + "file of this folder. If \(files[0]) is a copy, move it to another folder.")
+  }
+}
+
+extension String {
+  /// The line (from 1) on which something of this name is declared.
+  func line(declaring name: String) -> Int? {
+    let tokens = SourceFile(self).tokens
+    return zip(tokens, tokens.dropFirst()).first {
+      ["struct", "actor", "class", "enum", "func", "var", "let"].contains($0.text)
+        && $1.text == name
+    }?.1.line
   }
 }

@@ -6,32 +6,38 @@ extension Complaint {
     "allSatisfy", "min", "max",
   ]
 
-  /// Whether an error may leave the closure around the place; nil where that is not known.
-  private enum Leaving { case allowed, forbidden, fromList, unknown }
-
-  private var leaving: Leaving {
-    guard let closure = point.closures.first else { return .forbidden }
+  /// What to write before a call that may fail. It depends on whether an error may leave the
+  /// closure around the place.
+  private var howToTry: String {
+    let (word, caught) = isAsync ? ("try await", "try? await") : ("try", "try?")
+    let allowed = "This may fail. Write `\(word)` before it."
+    let forbidden =
+      "This may fail, and here no error may get out. `\(caught) …` gives nil where it fails."
+    let unknown =
+      "\(allowed) Where no error may leave the closure, `\(caught) …` gives nil instead."
+    guard let closure = closures.first else { return forbidden }
     let words = Set(closure)
     if words.contains("addTask") {
-      let groups = Set(point.closures.dropFirst().joined())
+      let groups = Set(closures.dropFirst().joined())
       if !groups.isDisjoint(with: ["withThrowingTaskGroup", "withThrowingDiscardingTaskGroup"]) {
-        return .allowed
+        return allowed
       }
       return groups.isDisjoint(with: ["withTaskGroup", "withDiscardingTaskGroup"])
-        ? .unknown : .forbidden
+        ? unknown : forbidden
     }
     if !words.isDisjoint(with: ["timer", "AsyncStream", "onTermination", "onCancel"]) {
-      return .forbidden
+      return forbidden
     }
     if !words.isDisjoint(with: ["withThrowingTaskGroup", "run", "measure", "Task"]) {
-      return .allowed
+      return allowed
     }
-    return words.isDisjoint(with: Self.listFunctions) ? .unknown : .fromList
+    if words.isDisjoint(with: Self.listFunctions) { return unknown }
+    return "This may fail. Write `\(word)` here, and once more before the call with the closure."
   }
 
   /// Whether the call suspends, too.
   private var isAsync: Bool {
-    let ahead = point.before.reversed().prefix { $0 != "{" && $0 != ";" }
+    let ahead = wordsBefore.reversed().prefix { $0 != "{" && $0 != ";" }
     return ahead.contains("await")
       || others.contains { $0.contains("is 'async'") || $0.contains("'async' call") }
   }
@@ -43,18 +49,7 @@ extension Complaint {
         : "This may fail. Write `try` before it."
     }
     if says("can throw, but it is not marked with 'try' and the error is not handled") {
-      let word = isAsync ? "try await" : "try"
-      let caught = isAsync ? "try? await" : "try?"
-      return switch leaving {
-      case .allowed: "This may fail. Write `\(word)` before it."
-      case .forbidden:
-        "This may fail, and here no error may get out. `\(caught) …` gives nil where it fails."
-      case .fromList:
-        "This may fail. Write `\(word)` here, and once more before the call with the closure."
-      case .unknown:
-        "This may fail. Write `\(word)` before it. Where no error may leave the closure, "
-          + "`\(caught) …` gives nil instead."
-      }
+      return howToTry
     }
     if says("call can throw, but the error is not handled"), lineHas("for") {
       return "The next result may be an error. Write `for try await`."
@@ -87,7 +82,7 @@ extension Complaint {
   var aboutWaiting: String? {
     let isInList =
       !wordsOfLine.isDisjoint(with: Self.listFunctions)
-      && (point.closures.first.map { !Set($0).isDisjoint(with: Self.listFunctions) } ?? true)
+      && (closures.first.map { !Set($0).isDisjoint(with: Self.listFunctions) } ?? true)
     let loop = "A list cannot wait for such a closure. Write a loop: `for … in … { … }`."
     if says("is 'async' but is not marked with 'await'") {
       return "This may suspend. Write `await` before it."
@@ -103,7 +98,7 @@ extension Complaint {
     if says("in an autoclosure that does not support concurrency")
       || says("cannot appear to the right of a non-assignment operator")
     {
-      let isLazy = ["&&", "||", "??"].contains { point.line.contains($0) }
+      let isLazy = ["&&", "||", "??"].contains { line.contains($0) }
       return isLazy
         ? "What may suspend cannot stand to the right of `&&`, `||` or `??`. Ask before, in a line "
           + "of its own: `let answer = await …`."
@@ -150,7 +145,7 @@ extension Complaint {
       return "This closure runs outside the actor. Write `await` before the call."
     }
     if says("from a nonisolated context") {
-      return point.closures.isEmpty
+      return closures.isEmpty
         ? "This function is `nonisolated`: several threads may be in it at once. So it cannot use "
           + "the variables of the actor."
         : "This closure runs outside the actor. Let a function of the actor do this, and call it: "

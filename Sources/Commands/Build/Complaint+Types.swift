@@ -8,12 +8,12 @@ extension Complaint {
       return "There may be no value (nil). `?.` goes on only where there is one. `if let` or "
         + "`guard let` takes it out."
     }
-    if says("not unwrapped"), point.closures.first?.contains("addTask") == true {
+    if says("not unwrapped"), closures.first?.contains("addTask") == true {
       return "This child may have no value to return (nil). Say so to the group, with a `?` behind "
         + "the type: `of: …?.self`."
     }
     // A count of something that a dictionary does not know is 0.
-    let isCount = quoted.last == "Int" && point.next == "["
+    let isCount = quoted.last == "Int" && nextWord == "["
     return "There may be no value (nil). Take it out with `if let` or `guard let`"
       + (isCount ? ", or write what counts in its place: `… ?? 0`." : ".")
   }
@@ -76,7 +76,7 @@ extension Complaint {
       let word = from.hasSuffix("Never>") ? "await" : "try await"
       return "This is the task, and not yet its result. `\(word) task.value` waits for that."
     }
-    if says("closure result type"), point.closures.first?.contains("addTask") == true {
+    if says("closure result type"), closures.first?.contains("addTask") == true {
       return "The children of this group return something else than the type after `of:` says."
     }
     return aboutLists(from, to) ?? aboutValues(from, to)
@@ -174,21 +174,21 @@ extension Complaint {
     guard says("is a 'let' constant") || says("is immutable"), quoted.count > 0 else { return nil }
     let name = quoted.first { !["let", "self"].contains($0) } ?? ""
     if notes.contains(where: { $0.message.contains("explicit 'self.'") })
-      || point.line.trimmed.hasPrefix("\(name) = \(name)")
+      || line.trimmed.hasPrefix("\(name) = \(name)")
     {
       return "`\(name)` is what was handed in. Write `self.\(name)` for the property."
     }
     if says("is immutable") {
-      return point.isDeclared(name, with: "var") && point.line.contains("\(name)[")
+      return isDeclared(name, with: "var") && line.contains("\(name)[")
         ? "A dictionary may have nothing there. Say what it begins with: `\(name)[…, default: []]`."
         : nil
     }
     if lineHas("sort") { return "`sorted` gives a sorted copy." }
-    if chapter == 7, point.isDeclared(name, with: "let"), !says("mutating member") {
+    if chapter == 7, isDeclared(name, with: "let"), !says("mutating member") {
       return "What is taken out of a dictionary is a copy. Change it in its place: "
         + "`sessions[client]?.answers[number] = …`."
     }
-    if point.isDeclared(name, with: "let") {
+    if isDeclared(name, with: "let") {
       return "What `let` holds never changes. Write `var \(name)` where it begins."
     }
     return says("cannot assign to property")

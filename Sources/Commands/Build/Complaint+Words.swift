@@ -46,17 +46,17 @@ extension Complaint {
       || message.hasPrefix("found an unexpected second identifier")
     guard isInScope || isSyntax else { return nil }
     // Where the compiler does not understand a line, a name in it need not be the reason.
-    let named = isInScope ? quoted.prefix(1) : point.neighbours.filter { $0 != "this" }[...]
-    let isLoop = isSyntax && point.line.trimmed.hasPrefix("for")
+    let named = isInScope ? quoted.prefix(1) : neighbours.filter { $0 != "this" }[...]
+    let isLoop = isSyntax && line.trimmed.hasPrefix("for")
     if !isLoop, let words = named.lazy.compactMap({ Self.words[$0] }).first { return words }
     guard isInScope, let name = named.first else { return nil }
     if name == "=>" { return "A closure is written `{ x in … }`." }
-    if let place = point.before.lastIndex(of: "case"),
-      point.before[place...].allSatisfy({ $0 != ":" && $0 != "=" })
+    if let place = wordsBefore.lastIndex(of: "case"),
+      wordsBefore[place...].allSatisfy({ $0 != ":" && $0 != "=" })
     {
       return "Write `let` before the names that this `case` is to fill: `let \(name)`."
     }
-    if point.isDeclared(name, with: "let") || point.isDeclared(name, with: "var") {
+    if isDeclared(name, with: "let") || isDeclared(name, with: "var") {
       return "`\(name)` is declared inside of a `{ … }`, and gone after it. Declare it before."
     }
     if Self.cases.contains(name.lowercased()), chapter > 1 {
@@ -81,7 +81,7 @@ extension Complaint {
   /// Loops, conditions and lists as other languages write them.
   var aboutSyntax: String? {
     if let open = notes.first(where: { $0.message.contains("to match this opening") }),
-      open.line < point.lineNumber
+      open.line < lineNumber
     {
       let sign = open.message.contains("'('") ? "(" : open.message.contains("'['") ? "[" : "{"
       return "The `\(sign)` in line \(open.line) is not closed."
@@ -89,8 +89,8 @@ extension Complaint {
     if says("found 'async' in expression") {
       return "To begin something and go on, write `async let one = …`."
     }
-    if message.hasPrefix("expected "), point.next == "let" { return Self.look }
-    if message.hasPrefix("expected "), point.next == "else" {
+    if message.hasPrefix("expected "), nextWord == "let" { return Self.look }
+    if message.hasPrefix("expected "), nextWord == "else" {
       return "A `}` is missing before `else`."
     }
     if says("unterminated '/*' comment"),
@@ -98,20 +98,20 @@ extension Complaint {
     {
       return "It begins in line \(start.line). Write `*/` where it ends."
     }
-    if message.hasPrefix("consecutive statements"), point.next == ",", lineHas("return") {
+    if message.hasPrefix("consecutive statements"), nextWord == ",", lineHas("return") {
       return
         "Here a function returns no error beside its value. What `try` stands before throws it on."
     }
-    if message.hasPrefix("consecutive statements"), point.line.trimmed.hasPrefix("#") {
+    if message.hasPrefix("consecutive statements"), line.trimmed.hasPrefix("#") {
       return "A comment begins with `//`."
     }
-    if message.hasPrefix("consecutive statements"), [")", "]"].contains(point.next) {
-      return "There is one `\(point.next)` too many."
+    if message.hasPrefix("consecutive statements"), [")", "]"].contains(nextWord) {
+      return "There is one `\(nextWord)` too many."
     }
     if says("can only be used in a non-local scope") {
       return "This stands inside of another function. Move it out, or write only what is in it."
     }
-    if message.hasPrefix("expected "), point.next == "in" {
+    if message.hasPrefix("expected "), nextWord == "in" {
       return "Write `names.contains(name)`. For a key of a dictionary: `values[key] != nil`."
     }
     if says("C-style for statement") || says("expected 'in' after for-each pattern")
@@ -121,7 +121,7 @@ extension Complaint {
         + "`for (place, name) in names.enumerated() { … }`."
     }
     // Not the loop's own line, but a loop inside of brackets.
-    let isInside = point.line.firstMatch(of: /[^\s{};]\s+for \w+ in\b/) != nil
+    let isInside = line.firstMatch(of: /[^\s{};]\s+for \w+ in\b/) != nil
     if isInside, message.hasPrefix("expected ") || message.hasPrefix("consecutive statements") {
       return "A list cannot be made like this. Begin with an empty one, and append in a loop."
     }
@@ -131,7 +131,7 @@ extension Complaint {
     if says("the 'do' keyword is used to specify a 'catch' region") {
       return "Write `do { … } catch { … }`, with `try` before each call that may fail."
     }
-    let ahead = point.tokens[point.index...].prefix(2).map(\.text)
+    let ahead = tokens[index...].prefix(2).map(\.text)
     if message.hasPrefix("consecutive statements"), ahead == [":", "="] {
       return "Write `let` or `var` before the name, and `=` behind it."
     }
@@ -186,7 +186,7 @@ extension Complaint {
     if let match = message.firstMatch(of: /member '(\w+)\((\w+:)/) {
       return "Write `.\(match.1)(\(match.2) …)`."
     }
-    if says("member '", "expects argument of type"), point.line.contains("=") { return Self.look }
+    if says("member '", "expects argument of type"), line.contains("=") { return Self.look }
     if says("'continue' is only allowed") || says("'break' is only allowed") {
       return "A closure is no part of the loop around it. `return` ends it."
     }
@@ -215,7 +215,7 @@ extension Complaint {
   /// something that it does not have.
   var aboutTypes: String? {
     let type = says("has no member") ? quoted.first : says("cannot convert") ? quoted.last : nil
-    guard let type, !["T", "T?"].contains(quoted.first), let place = declaration(type) else {
+    guard let type, !["T", "T?"].contains(quoted.first), let place = declaration(of: type) else {
       return nil
     }
     let name = type.split { !$0.isLetter && $0 != "." }.last ?? ""
@@ -230,14 +230,14 @@ extension Complaint {
     if says("used before being initialized") {
       return "It has no value yet. Give it one where it is declared, such as `= []` or `= 0`."
     }
-    if says("cannot convert", "closure result type"), point.line.contains("sum(") {
+    if says("cannot convert", "closure result type"), line.contains("sum(") {
       return Self.words["sum"]
     }
     if says("generic parameter", "could not be inferred"), lineHas("continuation") {
       return
         "The mistake is inside of this closure: something there is of another type than wanted."
     }
-    if says("type annotation missing in pattern"), point.line.contains(",") {
+    if says("type annotation missing in pattern"), line.contains(",") {
       return "Here a call does not return an error beside its value, but throws it: "
         + "`let text = try await …`."
     }

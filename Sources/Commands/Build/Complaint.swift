@@ -10,11 +10,32 @@ struct Complaint {
   let notes: [Diagnostic]
   /// What else the compiler says of the same line.
   let others: [String]
-  let point: SourcePoint
+  /// The line that it is about, and its number, counted from 1.
+  let line: String
+  let lineNumber: Int
+  /// The tokens of the file, and the first of them that does not begin before the place.
+  let tokens: [Token]
+  let index: Int
   /// The chapter's number.
   let chapter: Int
-  /// Where the workbook declares a type; nil where it does not.
-  let declaration: (String) -> Place?
+  private let surroundings: Surroundings
+
+  /// Nil where the line that it is about cannot be read.
+  init?(_ error: Diagnostic, among all: [Diagnostic], chapter: Int, _ surroundings: Surroundings) {
+    guard let file = try? SourceFile(surroundings.read(error.file)),
+      file.lines.indices.contains(error.line - 1)
+    else { return nil }
+    message = error.message
+    notes = error.notes
+    others = all.filter { $0 != error && $0.place == error.place }.map(\.message)
+    line = file.lines[error.line - 1]
+    lineNumber = error.line
+    tokens = file.tokens
+    let column = PointedLine.characters(before: error.column, in: line)
+    index = tokens.firstIndex { ($0.line, $0.column) >= (error.line, column) } ?? tokens.endIndex
+    self.chapter = chapter
+    self.surroundings = surroundings
+  }
 
   var explanation: String? {
     let all: [String?] = [
@@ -36,6 +57,73 @@ struct Complaint {
   func lineHas(_ words: String...) -> Bool { !wordsOfLine.isDisjoint(with: words) }
 
   var wordsOfLine: Set<String> {
-    Set(point.line.split { !$0.isLetter && !$0.isNumber && $0 != "_" }.map(String.init))
+    Set(line.split { !$0.isLetter && !$0.isNumber && $0 != "_" }.map(String.init))
   }
+
+  /// The words beside the place: the one before it, and the one at it or after it.
+  var neighbours: [String] {
+    [index - 1, index].filter(tokens.indices.contains).map { tokens[$0].text }
+  }
+
+  /// The word at the place or after it.
+  var nextWord: String { tokens.indices.contains(index) ? tokens[index].text : "" }
+
+  /// Whether the function around the place declares a name above it, with this word before it.
+  func isDeclared(_ name: String, with word: String) -> Bool {
+    let start = tokens[..<index].lastIndex { ["func", "init"].contains($0.text) } ?? 0
+    return zip(tokens[start..<index], tokens[start..<index].dropFirst())
+      .contains { $0.text == word && $1.text == name }
+  }
+
+  /// The words of the line before the place.
+  var wordsBefore: [String] {
+    tokens[..<index].reversed().prefix { $0.line == lineNumber }.map(\.text).reversed()
+  }
+
+  /// What stands before the `{` of each closure around the place, the innermost first: the words of
+  /// that line.
+  var closures: [[String]] {
+    var open: [Int] = []
+    for token in tokens.indices.prefix(index) {
+      if tokens[token].text == "{" { open.append(token) }
+      if tokens[token].text == "}" { _ = open.popLast() }
+    }
+    return open.reversed()
+      .map { brace in
+        tokens[..<brace].reversed().prefix { $0.line == tokens[brace].line }.map(\.text).reversed()
+      }
+      .filter { words in
+        // A closure follows a call or a sign. All else begins with a word of the language, or is
+        // the end of a function's head.
+        !words.contains { Self.blocks.contains($0) } && words.first != ")" && !words.isEmpty
+      }
+  }
+
+  private static let blocks: Set = [
+    "if", "else", "for", "while", "guard", "switch", "do", "catch", "defer", "repeat", "func",
+    "init", "actor", "struct", "extension", "class", "enum", "didSet", "willSet", "get", "set",
+  ]
+
+  /// Where a type is declared that the workbook gives to learners, as the compiler names it:
+  /// `any Account`, `KeyValue.Answer?`.
+  func declaration(of type: String) -> Place? {
+    let name = type.replacing("any ", with: "").prefix { $0.isLetter || $0 == "." }
+    guard name.first?.isUppercase == true else { return nil }
+    for path in ["Sources/Contracts", "Sources/Raft"].flatMap(surroundings.files) {
+      guard let text = try? surroundings.read(path) else { continue }
+      let tokens = SourceFile(text).tokens
+      var last = -1
+      let isThere = name.split(separator: ".").allSatisfy { part in
+        let next = tokens.indices.dropFirst(last + 1).dropFirst().first {
+          tokens[$0].text == part && Self.kinds.contains(tokens[$0 - 1].text)
+        }
+        last = next ?? last
+        return next != nil
+      }
+      if isThere { return Place(file: path, line: tokens[last].line) }
+    }
+    return nil
+  }
+
+  private static let kinds: Set = ["struct", "enum", "protocol", "actor", "class"]
 }

@@ -1,4 +1,5 @@
 internal import Foundation
+internal import Lab
 
 /// What a compiler says about one place.
 package struct Diagnostic: Hashable, Sendable {
@@ -14,6 +15,7 @@ package struct Diagnostic: Hashable, Sendable {
   /// What the compiler adds to it, also about other places.
   var notes: [Diagnostic] = []
 
+  var place: Place { Place(file: file, line: line) }
   package var head: String { "\(file):\(line):\(column): \(kind.rawValue): \(message)" }
 }
 

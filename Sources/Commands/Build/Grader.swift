@@ -7,6 +7,14 @@ internal import Synchronization
 enum ChapterResult: Sendable {
   case graded([Verdict])
   case problem(ChapterProblem)
+
+  /// None where the chapter could not be graded.
+  var verdicts: [Verdict] { if case .graded(let verdicts) = self { verdicts } else { [] } }
+}
+
+extension Verdict {
+  /// Whether something is written, and wrong.
+  var isMistake: Bool { status != .passed && status != .todo }
 }
 
 /// Builds and grades chapters, so that a mistake in one never hides another.
@@ -26,7 +34,9 @@ package struct Grader: Sendable {
     self.surroundings = surroundings
     self.draws = draws
     self.hear = hear
-    builder = Builder(surroundings)
+    builder = Builder(
+      root: surroundings.root, screen: surroundings.screen, environment: surroundings.environment,
+      executable: surroundings.executable)
   }
 
   /// Grades the chapter, or one step of it.
@@ -89,10 +99,9 @@ package struct Grader: Sendable {
     switch try await builder.build(chapter.runner, saying: "building chapter \(chapter.number)") {
     case .success(let runner): return .success(runner)
     case .failure(let log):
-      guard
-        let problem = ChapterProblem.find(in: log, for: chapter, of: surroundings)
-      else { throw Self.broken(log) }
-      return .failure(problem)
+      let errors = CompileErrors(log: log, chapter: chapter, surroundings: surroundings).all
+      guard !errors.isEmpty else { throw Self.broken(log) }
+      return .failure(.doesNotCompile(errors))
     }
   }
 
@@ -128,10 +137,8 @@ package struct Grader: Sendable {
 extension Surroundings {
   /// The verdicts on a chapter in which nothing is written yet; nil where something is.
   fileprivate func unwritten(_ chapter: Chapter) throws -> [Verdict]? {
-    for (path, solution) in zip(chapter.paths, chapter.solutionPaths) {
-      let reference = try read(solution)
-      let first = path == chapter.statePath ? try Skeleton.cut(reference) : reference
-      guard (try? read(path)) == first else { return nil }
+    guard try firstFiles(of: chapter).allSatisfy({ (try? read($0.path)) == $0.text }) else {
+      return nil
     }
     return chapter.steps.map { Verdict(step: $0, status: .todo, unwritten: $0.heading) }
   }

@@ -1,3 +1,4 @@
+internal import Curriculum
 internal import Lab
 
 /// A learner's file beside the solution, step by step.
@@ -16,15 +17,13 @@ struct ChapterDiff {
   let steps: [StepDiff]
   /// Everything outside of the steps' bodies.
   let elsewhere: LineDiff
-  /// The files that the chapter takes over.
-  let inherited: [InheritedDiff]
+  /// A line about each file that the chapter takes over.
+  let inherited: [String]
 
-  init(
-    chapter: Chapter, learner: String, solution: MarkedSource, inherited: [InheritedDiff] = []
-  ) {
+  init(chapter: Chapter, learner: String, solution: MarkedSource, inherited: [String] = []) {
     self.chapter = chapter
     self.inherited = inherited
-    var learnerRest = EditableSource(learner)
+    var learnerRest = SourceFile(learner)
     let learnerSource = learnerRest
     steps = chapter.steps.map { step in
       let regions = solution.regions.filter { $0.step == step.number }
@@ -44,7 +43,7 @@ struct ChapterDiff {
     }
     for region in solution.regions {
       guard let name = region.function else { continue }
-      _ = learnerRest.replaceBody(of: name, with: [Self.placeholder(region)])
+      learnerRest.replaceBody(of: name, with: [Self.placeholder(region)])
     }
     let rest = solution.replacing { [Self.placeholder($0)] }
     elsewhere = LineDiff(
@@ -61,6 +60,26 @@ struct ChapterDiff {
     "\(region.indent)// \(region.heading)"
   }
 
+  /// Says of a file with an earlier chapter's functions which of them are not the solved ones.
+  static func line(about inheritance: Inheritance, learner: String, solved: String) -> String {
+    let (theirs, reference) = (SourceFile(learner), SourceFile(solved))
+    let steps = inheritance.chapter.flatMap(Curriculum.chapter)?.steps ?? []
+    let own = steps.filter { step in
+      step.functions.contains { name in
+        guard let body = reference.body(of: name) else { return false }
+        return !LineDiff(from: theirs.body(of: name) ?? [], to: body).isEmpty
+      }
+    }.map(\.number)
+    let state =
+      switch inheritance.chapter {
+      case _ where LineDiff(from: theirs.lines, to: reference.lines).isEmpty: "same"
+      case nil: "differs"
+      case let chapter? where own.isEmpty: "differs, but in no step of chapter \(chapter)"
+      case let chapter?: "your own \(own.joined(separator: ", ")), which diff \(chapter) compares"
+      }
+    return "\(inheritance.file): \(state)"
+  }
+
   // MARK: - On a screen
 
   func lines(of only: Step?, style: Style) -> [String] {
@@ -74,7 +93,7 @@ struct ChapterDiff {
     }
     for step in shown { lines += self.lines(of: step, isAlone: only != nil, style: style) }
     guard only == nil else { return lines }
-    lines += inherited.map(\.line)
+    lines += inherited
     if elsewhere.isEmpty { return lines + ["Elsewhere: same"] }
     return lines + [style.strong("Elsewhere: differs")]
       + Self.set(elsewhere.text(context: 2), style: style)

@@ -17,14 +17,8 @@ struct Rehearsal {
     copy = try ScratchCopy(of: surroundings.root)
     self.surroundings = surroundings.at(copy.folder)
     grader = Grader(self.surroundings, draws: false)
-    var skeletons: [String: String] = [:]
-    for chapter in Curriculum.chapters {
-      for (path, solution) in zip(chapter.paths, chapter.solutionPaths) {
-        let text = try surroundings.read(solution)
-        skeletons[path] = path == chapter.statePath ? try Skeleton.cut(text) : text
-      }
-    }
-    self.skeletons = skeletons
+    skeletons = Dictionary(
+      uniqueKeysWithValues: try Curriculum.chapters.flatMap(surroundings.firstFiles))
   }
 
   func play(everything: Bool, tell: (Diagnosis) -> Void) async throws {

@@ -1,18 +1,15 @@
 internal import Lab
 
 /// The help texts: of the whole, and of each command.
-struct Help {
-  let commands: [Subcommand]
-  let style: Style
-
+extension Subcommand {
   /// What there is.
-  var overview: [String] {
+  static func overview(style: Style) -> [String] {
     var lines = style.wrapped(
       "The workbook: write Swift concurrency and Raft, step by step.", indent: 0)
     lines += ["", "Usage: \(Subcommand.line("[command]"))"]
     // The same columns in every group.
-    let width = commands.map(\.name.count).max() ?? 0
-    for group in Subcommand.groups {
+    let width = all.map(\.name.count).max() ?? 0
+    for group in groups {
       lines += ["", style.strong(group.title)]
       lines += style.table(
         group.commands.map { .init($0.name.isEmpty ? "(none)" : $0.name, $0.summary) },
@@ -29,25 +26,23 @@ struct Help {
   }
 
   /// All about one command.
-  func text(of command: Subcommand) -> [String] {
-    var lines = style.wrapped(command.summary, indent: 0)
+  func help(style: Style) -> [String] {
+    var lines = style.wrapped(summary, indent: 0)
     lines.append("")
-    for (index, usage) in command.usage.enumerated() {
-      let words = [command.name, usage].filter { !$0.isEmpty }.joined(separator: " ")
+    for (index, usage) in usage.enumerated() {
+      let words = [name, usage].filter { !$0.isEmpty }.joined(separator: " ")
       let line = style.wrapped(Subcommand.line(words), indent: 7, hanging: 9)
       lines += index == 0 ? ["Usage: " + line[0].dropFirst(7)] + line.dropFirst() : line
     }
-    func section(_ title: String, _ entries: [Subcommand.Line]) {
+    func section(_ title: String, _ entries: [Line]) {
       guard !entries.isEmpty else { return }
       lines += ["", style.strong(title)] + style.table(entries)
     }
-    section("Arguments", command.arguments)
-    section(
-      "Options",
-      command.options.map { .init($0.head, $0.text) } + [.init("--help", "this text")])
-    section("Examples", command.examples.map { .init(Subcommand.line($0.head), $0.text) })
-    section("Exit codes", command.exits)
-    for note in command.notes { lines += [""] + style.wrapped(note, indent: 0) }
+    section("Arguments", arguments)
+    section("Options", options + [.init("--help", "this text")])
+    section("Examples", examples.map { .init(Subcommand.line($0.head), $0.text) })
+    section("Exit codes", exits)
+    for note in notes { lines += [""] + style.wrapped(note, indent: 0) }
     return lines
   }
 }

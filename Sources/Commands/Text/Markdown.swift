@@ -1,65 +1,37 @@
 internal import Lab
 
-/// A few paragraphs of Markdown, set for a screen: prose is wrapped, code stays as it is.
-struct Markdown {
-  private enum Block {
-    case prose(String)
-    case item(String)
-    case code([String])
-  }
-
-  private let blocks: [Block]
-
-  init(_ lines: [String]) {
-    var blocks: [Block] = []
+extension Style {
+  /// A few paragraphs of Markdown, set for a screen: prose is wrapped, code stays as it is.
+  func markdown(_ source: [String], indent: Int) -> [String] {
+    func isItem(_ line: String) -> Bool { line.firstMatch(of: #/^\s*([-*]|\d+\.)\s/#) != nil }
+    var lines: [String] = []
     var paragraph: [String] = []
-    var code: [String]?
+    var isCode = false
     func close() {
       guard let first = paragraph.first else { return }
       let text = paragraph.map { $0.trimmingPrefix { $0 == " " } }.joined(separator: " ")
-      blocks.append(Self.isItem(first) ? .item(text) : .prose(text))
+      if !isItem(first), !lines.isEmpty { lines.append("") }
+      lines += wrapped(text, indent: indent, hanging: isItem(first) ? indent + 2 : indent)
       paragraph = []
     }
-    for line in lines {
+    for line in source {
       if line.hasPrefix("```") {
         close()
-        if let finished = code { blocks.append(.code(finished)) }
-        code = code == nil ? [] : nil
-      } else if code != nil {
-        code?.append(line)
+        isCode.toggle()
+        if isCode, !lines.isEmpty { lines.append("") }
+      } else if isCode {
+        lines += clipped(line, indent: indent + 2)
       } else if line.allSatisfy(\.isWhitespace) {
         close()
       } else {
-        if Self.isItem(line) { close() }
+        if isItem(line) { close() }
         paragraph.append(line)
       }
     }
     close()
-    if let code { blocks.append(.code(code)) }
-    self.blocks = blocks
-  }
-
-  private static func isItem(_ line: String) -> Bool {
-    line.firstMatch(of: #/^\s*([-*]|\d+\.)\s/#) != nil
-  }
-
-  func lines(indent: Int, style: Style) -> [String] {
-    var lines: [String] = []
-    for (index, block) in blocks.enumerated() {
-      switch block {
-      case .prose(let text):
-        lines += (index == 0 ? [] : [""]) + style.wrapped(text, indent: indent)
-      case .item(let text):
-        lines += style.wrapped(text, indent: indent, hanging: indent + 2)
-      case .code(let code):
-        lines += (index == 0 ? [] : [""]) + code.flatMap { style.clipped($0, indent: indent + 2) }
-      }
-    }
     return lines
   }
-}
 
-extension Style {
   /// A line of source, indented; where it is too long, it goes on in the next line.
   func clipped(_ line: String, indent: Int) -> [String] {
     let margin = String(repeating: " ", count: indent)

@@ -45,9 +45,6 @@ package final class Screen: Sendable {
       showsChangingLine: showsChangingLine, height: height, output: output, errors: errors)
   }
 
-  /// A screen that shows nothing.
-  static let silent = Screen(style: .plain, output: { _ in }, errors: { _ in })
-
   /// The process's own output, as the terminal and `NO_COLOR` ask for it.
   static func standard(environment: [String: String]) -> Screen {
     let isDumb = environment["TERM"].map { $0 == "dumb" || $0.isEmpty } ?? true

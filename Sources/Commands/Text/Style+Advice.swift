@@ -32,8 +32,8 @@ extension Style {
   private func ending(of command: String) -> String {
     guard let learner else { return "" }
     let command = Subcommand.all.first { $0.name == command.prefix { $0 != " " } }
-    let isForLearners = command?.options.contains { $0.name == Subcommand.Option.learner.name }
-    return isForLearners == true ? " \(Subcommand.Option.learner.name) \(learner)" : ""
+    let isForLearners = command?.options.contains { $0.name == Subcommand.Line.learner.name }
+    return isForLearners == true ? " \(Subcommand.Line.learner.name) \(learner)" : ""
   }
 
   /// A sentence, and below it commands with what they are for.

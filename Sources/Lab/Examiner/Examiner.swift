@@ -61,11 +61,12 @@ public struct Examiner: Sendable {
     try? output.close()
     let lines = ReportLine.read((try? Data(contentsOf: report)) ?? Data())
     let printed = Self.end(of: log)
-    let paths = paths(of: chapter, subject)
+    // The file that holds the steps comes first.
+    let paths = subject == .solution ? chapter.solutionPaths : chapter.paths
     let ended = EndedChild(
       lines: lines, text: printed.text, end: end, limit: limit,
       isCutOff: printed.size >= Self.outputLimit)
-    guard !ended.isMissing else { throw RunnerFailed(output: printed.text) }
+    guard !lines.isEmpty else { throw RunnerFailed(output: printed.text) }
     return ended.verdict(
       on: step, file: paths[0], source: sourceFile(paths[0]),
       others: paths.dropFirst().map { ($0, sourceFile($0)) }, earlier: chapter.requiredSteps)
@@ -100,11 +101,6 @@ public struct Examiner: Sendable {
       }
       return chapter.steps.indices.compactMap { verdicts[$0] }
     }
-  }
-
-  /// The files that are judged; the one that holds the steps comes first.
-  private func paths(of chapter: Chapter, _ subject: Subject) -> [String] {
-    subject == .solution ? chapter.solutionPaths : chapter.paths
   }
 
   /// The end of what a child printed, which is where a crash stands, and the size of it all.
@@ -157,8 +153,7 @@ struct EndedChild {
   /// Whether it printed more than was kept.
   var isCutOff = false
 
-  /// Whether it ended before it checked anything.
-  var isMissing: Bool { lines.isEmpty }
+  private var printed: [String] { CrashLog(text, signal: nil).printed }
 
   /// The verdict that follows for the step.
   ///
@@ -181,8 +176,11 @@ struct EndedChild {
           .map { (other.path, $0) }
       }
     if let (path, violation) = violations.first {
+      let finding = Finding(
+        Forbidden.rule(violation.rule, in: step.number),
+        "Line \(violation.line) uses \(violation.text), which is not handed in.")
       return Verdict(
-        step: step, status: .failed, finding: Messages.forbidden(violation, in: step),
+        step: step, status: .failed, finding: finding,
         place: Place(file: path, line: violation.line), printed: judged.printed)
     }
     // A step that is not begun yet is "not written", and not wrong.
@@ -216,7 +214,7 @@ struct EndedChild {
       case .tried(let words): tried.append(words)
       case .passed(let memory):
         return Verdict(
-          step: step, status: .passed, printed: CrashLog(text, signal: nil).printed, tried: tried,
+          step: step, status: .passed, printed: printed, tried: tried,
           peakMemory: memory)
       case .unwritten(let heading, _, _) where isPreparing: missing = heading
       case .unwritten(let heading, let path, let line):
@@ -230,17 +228,14 @@ struct EndedChild {
         return Verdict(
           step: step, status: .failed, finding: finding,
           place: source.line(of: step, calling: functions).map { Place(file: file, line: $0) },
-          printed: CrashLog(text, signal: nil).printed)
+          printed: printed)
       case .stuck(let finding):
         return Verdict(
-          step: step, status: .timeout, finding: finding, place: wait,
-          printed: CrashLog(text, signal: nil).printed)
+          step: step, status: .timeout, finding: finding, place: wait, printed: printed)
       }
     }
     if isPreparing {
-      return Verdict(
-        step: step, status: .passed, unwritten: missing,
-        printed: CrashLog(text, signal: nil).printed)
+      return Verdict(step: step, status: .passed, unwritten: missing, printed: printed)
     }
     guard let checking else { return Verdict(step: step, status: .crashed, place: home) }
     return crash(
@@ -253,31 +248,29 @@ struct EndedChild {
     var signal: Int32?
     if case .signalled(let number) = end { signal = number }
     let log = CrashLog(text, signal: signal, paths: paths)
-    func verdict(_ status: Verdict.Status, _ finding: Finding) -> Verdict {
+    func verdict(_ status: Verdict.Status, _ happened: String) -> Verdict {
       Verdict(
-        step: step, status: status, finding: finding,
+        step: step, status: status, finding: Finding(rule, "\(call) \(happened)."),
         place: log.place ?? (status == .timeout ? wait : home), printed: log.printed)
     }
-    if isCutOff {
-      let reason = "it printed more than \(Examiner.outputLimit >> 20) MB"
-      return verdict(.timeout, Messages.noAnswer(rule, calling: call, reason: reason))
-    }
-    if let silence = log.silence {
-      return verdict(.timeout, Messages.noAnswer(rule, calling: call, reason: silence))
-    }
+    func noAnswer(_ reason: String) -> Verdict { verdict(.timeout, "gave no answer: \(reason)") }
+    if isCutOff { return noAnswer("it printed more than \(Examiner.outputLimit >> 20) MB") }
+    if let silence = log.silence { return noAnswer(silence) }
     switch end {
-    case .timedOut:
-      let reason = "the check was still running after \(Messages.describe(limit))"
-      return verdict(.timeout, Messages.noAnswer(rule, calling: call, reason: reason))
+    case .timedOut: return noAnswer("the check was still running after \(Messages.describe(limit))")
     case .exited(let code):
-      return verdict(.crashed, Messages.endedTheProcess(rule, calling: call, code: code))
+      return verdict(.crashed, "ended the whole process, with exit code \(code)")
     case .signalled:
-      if let place = log.ownPlace, log.reason != CrashLog.outOfMemory {
-        let finding = Messages.graderCrashed(rule, at: place, reason: log.reason)
-        return Verdict(
-          step: step, status: .crashed, finding: finding, place: place, printed: log.printed)
+      guard let place = log.ownPlace, log.reason != CrashLog.outOfMemory else {
+        return verdict(.crashed, "crashed: \(log.reason)")
       }
-      return verdict(.crashed, Messages.crashed(rule, calling: call, reason: log.reason))
+      // The rule has an id of its own, since it is not known which check was being made.
+      let finding = Finding(
+        Rule("grader.crashed", rule.sentence, section: rule.section),
+        "The grader crashed, and not your code: \(log.reason). That is a mistake of the workbook, "
+          + "in \(place).")
+      return Verdict(
+        step: step, status: .crashed, finding: finding, place: place, printed: log.printed)
     }
   }
 

@@ -1,17 +1,7 @@
-/// A file whose functions' bodies can be read and replaced, also when it does not compile.
-public struct EditableSource: Sendable {
-  public private(set) var lines: [String]
-  private var functions: [SourceFile.Function]
+public typealias EditableSource = SourceFile
 
-  public init(_ text: String) {
-    // Whatever ends a line counts, as it does for tokens: files of other systems, too.
-    lines = text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
-      .map(String.init)
-    functions = SourceFile(text).functions
-  }
-
-  public var text: String { lines.joined(separator: "\n") }
-
+/// The bodies of functions can be read and replaced, also when the file does not compile.
+extension SourceFile {
   /// The labelled name of the function around a line (from 0), or nil outside of all; with the
   /// types, where labels alone do not tell which function it is.
   public func function(around line: Int) -> String? {
@@ -24,7 +14,7 @@ public struct EditableSource: Sendable {
   ///
   /// A name with labels also finds the only function of that base name, so that it is found even if
   /// the learner has renamed a parameter.
-  private func find(_ name: String) -> SourceFile.Function? {
+  private func find(_ name: String) -> Function? {
     if let exact = functions.first(where: { $0.answers(to: name) }) { return exact }
     let base = name.prefix { $0 != "(" }
     let candidates = functions.filter { $0.name == base }
@@ -39,71 +29,40 @@ public struct EditableSource: Sendable {
   /// What stands between the braces of `name`, or nil where there is no such function.
   public func body(of name: String) -> [String]? {
     guard let function = find(name) else { return nil }
-    let parts = self.parts(of: function)
-    return parts.body
-  }
-
-  /// The line (from 1) on which `name` is declared.
-  public func line(of name: String) -> Int? { find(name)?.line }
-
-  /// Puts `body` between the braces of `name`. False where there is no such function.
-  public mutating func replaceBody(of name: String, with body: [String]) -> Bool {
-    guard let function = find(name) else { return false }
-    let parts = self.parts(of: function)
-    let indent = String(lines[function.line - 1].prefix { $0 == " " })
-    let tail = parts.tail.first == "}" && parts.tailIndent.isEmpty ? indent : parts.tailIndent
-    lines.replaceSubrange(
-      function.open - 1...function.close - 1, with: [parts.head] + body + [tail + parts.tail])
-    functions = SourceFile(text).functions
-    return true
-  }
-
-  private struct Parts {
-    /// Up to and with the opening brace.
-    var head: String
-    var body: [String]
-    /// From the closing brace on, and the spaces before it if it opens its line.
-    var tail: String
-    var tailIndent: String
-  }
-
-  private func parts(of function: SourceFile.Function) -> Parts {
-    let first = lines[function.open - 1]
-    let last = lines[function.close - 1]
-    let openBrace = first.index(first.startIndex, offsetBy: function.tokens.first?.column ?? 0)
-    let afterOpen = first.index(after: openBrace)
-    let head = String(first[..<afterOpen])
-    let close = last.index(last.startIndex, offsetBy: function.tokens.last?.column ?? 0)
-    if function.open == function.close {
-      let inside = last[afterOpen..<close].trimmed
-      return Parts(
-        head: head, body: inside.isEmpty ? [] : [inside], tail: String(last[close...]),
-        tailIndent: "")
+    let (first, last) = (lines[function.open - 1], lines[function.close - 1])
+    let (start, end) = columns(of: function)
+    guard function.open < function.close else {
+      let inside = first.prefix(end).dropFirst(start).trimmed
+      return inside.isEmpty ? [] : [inside]
     }
     var body: [String] = []
     let indent = lines[function.line - 1].prefix { $0.isWhitespace } + "  "
-    if !first[afterOpen...].trimmed.isEmpty { body.append(indent + first[afterOpen...].trimmed) }
+    let (after, before) = (first.dropFirst(start), last.prefix(end))
+    if !after.trimmed.isEmpty { body.append(indent + after.trimmed) }
     body += lines[function.open..<function.close - 1]
-    let before = last[..<close]
     if !before.trimmed.isEmpty { body.append(before.prefix { $0.isWhitespace } + before.trimmed) }
-    return Parts(
-      head: head, body: body, tail: String(last[close...]),
-      tailIndent: before.trimmed.isEmpty ? String(before) : "")
+    return body
   }
-}
 
-extension SourceFile.Function {
-  /// The lines (from 1) of the body's braces.
-  var open: Int { tokens.first?.line ?? line }
-  var close: Int { tokens.last?.line ?? line }
-}
+  /// Puts `body` between the braces of `name`. False where there is no such function.
+  @discardableResult
+  public mutating func replaceBody(of name: String, with body: [String]) -> Bool {
+    guard let function = find(name) else { return false }
+    let (start, end) = columns(of: function)
+    let head = String(lines[function.open - 1].prefix(start))
+    var tail = lines[function.close - 1]
+    // A closing brace that is not indented on a line of its own goes below the function's head.
+    if end == 0 || !tail.prefix(end).trimmed.isEmpty {
+      tail = String(lines[function.line - 1].prefix { $0 == " " } + tail.dropFirst(end))
+    }
+    var lines = lines
+    lines.replaceSubrange(function.open - 1...function.close - 1, with: [head] + body + [tail])
+    self = SourceFile(lines.joined(separator: "\n"))
+    return true
+  }
 
-extension StringProtocol {
-  /// Without the white space at both ends.
-  var trimmed: String {
-    var text = self[...]
-    while text.first?.isWhitespace == true { text.removeFirst() }
-    while text.last?.isWhitespace == true { text.removeLast() }
-    return String(text)
+  /// Where a body begins in the line of its `{`, and where it ends in that of its `}`.
+  private func columns(of function: Function) -> (start: Int, end: Int) {
+    ((function.tokens.first?.column ?? 0) + 1, function.tokens.last?.column ?? 0)
   }
 }

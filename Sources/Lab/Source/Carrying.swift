@@ -5,15 +5,8 @@
 /// copied as well. A function that would not compile there stays solved, with the reason, so the
 /// file always compiles.
 public struct Carrying: Sendable {
-  /// A function of the earlier chapter.
-  public struct Place: Hashable, Sendable {
-    /// The step's number, such as "3.2".
-    public let step: String
-    public let name: String
-  }
-
   /// Why a function stays solved.
-  public enum Reason: Hashable, Sendable {
+  public enum Reason: Error, Hashable {
     case missing
     case unwritten
     /// It does not call a function that the earlier chapter gives and the later one writes.
@@ -26,8 +19,10 @@ public struct Carrying: Sendable {
 
   /// The file with the learner's functions in it.
   public let text: String
-  public let carried: [Place]
-  public let left: [(place: Place, reason: Reason)]
+  /// The step of each function that was carried, such as "3.2".
+  public private(set) var carried: [String] = []
+  /// The functions that stay solved, each with its step: "3.2 receive".
+  public private(set) var left: [(function: String, reason: Reason)] = []
   /// The learner's own functions that came along, by their titles.
   public let helpers: [String]
 
@@ -42,29 +37,24 @@ public struct Carrying: Sendable {
     state: String, reference: String
   ) {
     let search = Search(learner: learner, skeleton: skeleton, state: state, reference: reference)
-    let target = Declarations(solved)
+    let target = SourceFile(solved)
     var functions: [[String]] = []
     var needed: Set<Int> = []
-    var carried: [Place] = []
-    var left: [(place: Place, reason: Reason)] = []
-    for function in target.all {
-      let place = Place(
-        step: earlier.step(of: function.signature)?.number ?? "", name: function.name)
-      switch search.function(like: function) {
-      case .success(let found):
-        functions.append(found.lines)
-        needed.formUnion(found.helpers)
-        carried.append(place)
-      case .failure(let error):
-        functions.append(target.text(of: function))
-        left.append((place, error.reason))
+    for function in target.declarations {
+      let step = earlier.step(of: function.signature)?.number ?? ""
+      do throws(Reason) {
+        let found = try search.function(like: function)
+        needed.formUnion(try search.helpers(of: found, like: function))
+        functions.append(search.lines(of: found))
+        carried.append(step)
+      } catch {
+        functions.append(Array(target.lines[function.lines]))
+        left.append(("\(step) \(function.name)", error))
       }
     }
     let helpers = needed.sorted().map { search.own[$0] }
     functions += helpers.map(search.lines(of:))
     text = target.text(with: functions)
-    self.carried = carried
-    self.left = left
     self.helpers = helpers.map(\.title)
   }
 
@@ -82,98 +72,90 @@ public struct Carrying: Sendable {
 
 /// Looks for functions in the earlier chapter's file, and for what they need.
 private struct Search {
-  struct Left: Error { let reason: Carrying.Reason }
-  struct Found {
-    let lines: [String]
-    /// The learner's own functions that are copied as well, as places in `own`.
-    let helpers: Set<Int>
-  }
-
   /// What the learner declares and the skeleton does not.
-  let own: [Declarations.Declaration]
+  let own: [Declaration]
   /// What the earlier chapter gives and the later one writes: the later chapter's own is used
   /// there.
-  private let given: [Declarations.Declaration]
-  private let declarations: Declarations
+  private let given: [Declaration]
+  private let learner: SourceFile
+  private let declarations: [Declaration]
   private let state: Set<String>
   private let reference: Set<String>
 
   init(learner: String, skeleton: String, state: String, reference: String) {
-    let known = Declarations(skeleton)
-    let later = Declarations(reference).signatures
-    declarations = Declarations(learner)
-    own = declarations.all.filter { !known.signatures.contains($0.signature) }
-    given = known.all.filter {
-      $0.kind == .movable && !$0.isUnwritten && later.contains($0.signature)
-    }
-    self.state = Declarations(state).signatures
+    let known = SourceFile(skeleton).declarations
+    let later = SourceFile(reference).declarations.signatures
+    self.learner = SourceFile(learner)
+    declarations = self.learner.declarations
+    own = declarations.filter { !known.signatures.contains($0.signature) }
+    given = known.filter { $0.isMovable && !$0.isUnwritten && later.contains($0.signature) }
+    self.state = SourceFile(state).declarations.signatures
     self.reference = later
   }
 
   /// The learner's function of the same name and parameters.
-  func function(like solved: Declarations.Declaration) -> Result<Found, Left> {
-    func left(_ reason: Carrying.Reason) -> Result<Found, Left> { .failure(Left(reason: reason)) }
-    guard
-      let function = declarations.all.first(where: {
-        $0.signature == solved.signature && $0.kind == .movable
-      })
-    else { return left(.missing) }
-    guard !function.isUnwritten else { return left(.unwritten) }
+  func function(like solved: Declaration) throws(Carrying.Reason) -> Declaration {
+    let function = declarations.first { $0.signature == solved.signature && $0.isMovable }
+    guard let function else { throw .missing }
+    guard !function.isUnwritten else { throw .unwritten }
+    return function
+  }
+
+  /// The learner's own functions that are copied with `function`, as places in `own`.
+  func helpers(
+    of function: Declaration, like solved: Declaration
+  ) throws(Carrying.Reason) -> Set<Int> {
     var helpers: Set<Int> = []
     var open = [function.tokens]
-    var missed = Declarations.used(in: solved.tokens, of: given)
+    var missed = given.used(in: solved.tokens)
     while let tokens = open.popLast() {
-      let called = Declarations.used(in: tokens, of: missed).map(\.signature)
+      let called = missed.used(in: tokens).map(\.signature)
       missed.removeAll { called.contains($0.signature) }
-      for declaration in Declarations.used(in: tokens, of: own) {
+      for declaration in own.used(in: tokens) {
         guard let index = own.firstIndex(where: { $0.line == declaration.line }) else { continue }
-        switch availability(of: declaration) {
-        case .failure(let error): return .failure(error)
-        case .success(false): break
-        case .success(true):
-          if helpers.insert(index).inserted { open.append(declaration.tokens) }
+        if try isCopied(declaration), helpers.insert(index).inserted {
+          open.append(declaration.tokens)
         }
       }
     }
-    if let first = missed.first { return left(.passesBy(first.title)) }
-    return .success(Found(lines: lines(of: function), helpers: helpers))
+    if let first = missed.first { throw .passesBy(first.title) }
+    return helpers
   }
 
   /// Whether a declaration is copied; false where the later chapter has it already.
-  private func availability(of declaration: Declarations.Declaration) -> Result<Bool, Left> {
-    let title = declaration.title
-    switch declaration.kind {
-    case .movable where reference.contains(declaration.signature):
-      return .failure(Left(reason: .taken(title, line: declaration.line)))
-    case .movable:
-      return .success(!state.contains(declaration.signature))
-    case .stored, .fixed:
-      guard !state.contains(declaration.signature) else { return .success(false) }
-      let text = declarations.lines[declaration.line - 1].trimmed
-      return .failure(Left(reason: .needs(title, line: declaration.line, text: text)))
+  private func isCopied(_ declaration: Declaration) throws(Carrying.Reason) -> Bool {
+    let (title, line) = (declaration.title, declaration.line)
+    if declaration.isMovable, reference.contains(declaration.signature) {
+      throw .taken(title, line: line)
     }
+    if state.contains(declaration.signature) { return false }
+    if declaration.isMovable { return true }
+    throw .needs(title, line: line, text: learner.lines[line - 1].trimmed)
   }
 
   /// A declaration as the learner wrote it, without the lines that mark a body in a solution.
-  func lines(of declaration: Declarations.Declaration) -> [String] {
-    declarations.text(of: declaration)
+  func lines(of declaration: Declaration) -> [String] {
+    learner.lines[declaration.lines]
       .filter { $0.trimmed.firstMatch(of: /^\/\/ (?:BEGIN|END) \d/) == nil }
   }
 }
 
-extension Declarations {
-  fileprivate var signatures: Set<String> { Set(all.map(\.signature)) }
+extension [Declaration] {
+  fileprivate var signatures: Set<String> { Set(map(\.signature)) }
+}
 
+extension SourceFile {
   /// The file with other functions in place of its own, an empty line between them.
   fileprivate func text(with functions: [[String]]) -> String {
-    guard let first = all.first, let last = all.last else { return lines.joined(separator: "\n") }
+    let all = declarations
+    guard let first = all.first, let last = all.last else { return text }
     let head = lines[..<first.lines.lowerBound]
     let end = lines[(last.lines.upperBound + 1)...]
     return (head + functions.joined(separator: [""]) + end).joined(separator: "\n")
   }
 }
 
-extension Declarations.Declaration {
+extension Declaration {
   /// Whether nothing stands there but a `todo`, or nothing at all.
   fileprivate var isUnwritten: Bool {
     tokens.contains { $0.text == "todo" } || tokens.suffix(2).map(\.text) == ["{", "}"]

@@ -1,46 +1,22 @@
 /// What a file declares outside of its functions: what a body that moves elsewhere may need.
-struct Declarations {
-  /// One of them.
-  struct Declaration {
-    enum Kind: Hashable {
-      /// A function, a computed property or a type inside `State`: it can stand in an extension.
-      case movable
-      /// A stored property of `State`.
-      case stored
-      /// Anything else.
-      case fixed
-    }
+struct Declaration {
+  let name: String
+  /// With labels, where it is a function.
+  let title: String
+  /// With labels and types, which tell overloads apart.
+  let signature: String
+  /// Whether it can stand in an extension: a function, a computed property or a type in `State`.
+  let isMovable: Bool
+  /// The line (from 1) of its first word.
+  let line: Int
+  let tokens: ArraySlice<Token>
+  /// Its lines (from 0), with the comments and attributes above it.
+  let lines: ClosedRange<Int>
+}
 
-    let name: String
-    /// With labels, where it is a function.
-    let title: String
-    /// With labels and types, which tell overloads apart.
-    let signature: String
-    let kind: Kind
-    /// The line (from 1) of its first word.
-    let line: Int
-    let tokens: ArraySlice<Token>
-    /// Its lines (from 0), with the comments and attributes above it.
-    let lines: ClosedRange<Int>
-  }
-
-  let all: [Declaration]
-  let lines: [String]
-  private let file: SourceFile
-
-  init(_ text: String) {
-    file = SourceFile(text)
-    lines = EditableSource(text).lines
-    all = Self.find(in: file, lines: lines)
-  }
-
-  /// The lines of a declaration, as they stand there.
-  func text(of declaration: Declaration) -> [String] { Array(lines[declaration.lines]) }
-
-  /// What of `candidates` is used by name in `tokens`: bare, or as something of one's own.
-  static func used(
-    in tokens: ArraySlice<Token>, of candidates: [Declaration]
-  ) -> [Declaration] {
+extension [Declaration] {
+  /// Those that are used by name in `tokens`: bare, or as something of one's own.
+  func used(in tokens: ArraySlice<Token>) -> [Declaration] {
     let owners: Set<String> = ["self", "Self", "State"]
     var words: Set<String> = []
     for index in tokens.indices {
@@ -49,15 +25,16 @@ struct Declarations {
       else { continue }
       words.insert(tokens[index].text)
     }
-    return candidates.filter { words.contains($0.name) }
+    return filter { words.contains($0.name) }
   }
+}
 
+extension SourceFile {
   private static let keywords: Set<String> = [
     "func", "var", "let", "struct", "enum", "class", "actor", "typealias", "protocol",
   ]
 
-  private static func find(in file: SourceFile, lines: [String]) -> [Declaration] {
-    let tokens = file.tokens
+  var declarations: [Declaration] {
     var found: [Declaration] = []
     var depth = 0
     // The depth-1 braces that are State's own.
@@ -66,19 +43,19 @@ struct Declarations {
       if token.text == "}" { depth -= 1 }
       if token.text == "{" {
         depth += 1
-        if depth == 1 { isInState = opensState(tokens, at: index) }
+        if depth == 1 { isInState = opensState(at: index) }
       }
       let isMember = depth == 1 && isInState
-      guard depth == 0 || isMember, keywords.contains(token.text), index + 1 < tokens.count,
-        isDeclared(tokens, at: index)
+      guard depth == 0 || isMember, Self.keywords.contains(token.text), index + 1 < tokens.count,
+        isDeclared(at: index)
       else { continue }
-      found.append(declaration(at: index, isMember: isMember, in: file, lines: lines))
+      found.append(declaration(at: index, isMember: isMember))
     }
     return found
   }
 
   /// Whether the brace at `index` opens `actor State` or an extension of it.
-  private static func opensState(_ tokens: [Token], at index: Int) -> Bool {
+  private func opensState(at index: Int) -> Bool {
     let head = tokens[..<index].reversed().prefix { !["{", "}"].contains($0.text) }.map(\.text)
     return zip(head.dropFirst(), head).contains {
       ["actor", "extension"].contains($0) && $1 == "State"
@@ -86,20 +63,17 @@ struct Declarations {
   }
 
   /// Whether the keyword at `index` declares something, and is no word of something else's.
-  private static func isDeclared(_ tokens: [Token], at index: Int) -> Bool {
+  private func isDeclared(at index: Int) -> Bool {
     let name = tokens[index + 1].text
     let before = index > 0 ? tokens[index - 1].text : ""
     return name.first.map { $0.isLetter || $0 == "_" } == true && before != "."
-      && !keywords.contains(name)
+      && !Self.keywords.contains(name)
   }
 
-  private static func declaration(
-    at index: Int, isMember: Bool, in file: SourceFile, lines: [String]
-  ) -> Declaration {
-    let tokens = file.tokens
+  private func declaration(at index: Int, isMember: Bool) -> Declaration {
     let name = tokens[index + 1].text
-    let function = file.functions.first { $0.start == index }
-    let end = self.end(of: index, function: function, in: tokens)
+    let function = functions.first { $0.start == index }
+    let end = self.end(of: index, function: function)
     let isStored = ["var", "let"].contains(tokens[index].text) && !end.isComputed
     let first = tokens[index].line - 1
     let last = tokens[end.index].line - 1
@@ -111,13 +85,13 @@ struct Declarations {
       isMember && isAlone && end.isClosed && !isStored && tokens[index].text != "typealias"
     return Declaration(
       name: name, title: function?.labels ?? name, signature: function?.signature ?? name,
-      kind: isMovable ? .movable : isMember && isStored ? .stored : .fixed, line: first + 1,
-      tokens: tokens[index...end.index], lines: start(of: first, in: lines)...last)
+      isMovable: isMovable, line: first + 1, tokens: tokens[index...end.index],
+      lines: start(of: first)...last)
   }
 
   /// Where the declaration that begins at `index` ends, and whether that is a brace's end.
-  private static func end(
-    of index: Int, function: SourceFile.Function?, in tokens: [Token]
+  private func end(
+    of index: Int, function: Function?
   ) -> (index: Int, isClosed: Bool, isComputed: Bool) {
     if let function { return (function.tokens.endIndex - 1, true, false) }
     let isProperty = ["var", "let"].contains(tokens[index].text)
@@ -139,7 +113,7 @@ struct Declarations {
   }
 
   /// The first of the comments and attributes that stand right above a line.
-  private static func start(of line: Int, in lines: [String]) -> Int {
+  private func start(of line: Int) -> Int {
     var first = line
     while first > 0 {
       let above = lines[first - 1].trimmed

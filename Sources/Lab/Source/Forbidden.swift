@@ -160,7 +160,6 @@ extension SourceFile {
           .filter { makesBytes || !$0.isHash }
       }
       + Forbidden.calls(in: outside.map { tokens[$0] }, declared: declared).filter { !$0.isHash }
-    var seen: Set<Forbidden.Call> = []
-    return found.filter { seen.insert($0).inserted }.sorted { $0.line < $1.line }
+    return found.unique.sorted { $0.line < $1.line }
   }
 }

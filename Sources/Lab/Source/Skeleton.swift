@@ -26,9 +26,12 @@ public struct MarkedSource: Sendable {
   public let lines: [String]
   public let regions: [Region]
 
-  /// - Throws: `MarkerError` where markers do not match, or stand inside one another.
-  public init(_ text: String) throws(MarkerError) {
-    let source = EditableSource(text)
+  /// The text with one `todo` in place of each marked body.
+  public var skeleton: String { replacing { [$0.todo] } }
+
+  /// - Throws: `Trouble` where markers do not match, or stand inside one another.
+  public init(_ text: String) throws(Trouble) {
+    let source = SourceFile(text)
     lines = source.lines
     regions = try Self.findRegions(in: lines).map { region in
       var region = region
@@ -37,7 +40,7 @@ public struct MarkedSource: Sendable {
     }
   }
 
-  private static func findRegions(in lines: [String]) throws(MarkerError) -> [Region] {
+  private static func findRegions(in lines: [String]) throws(Trouble) -> [Region] {
     var regions: [Region] = []
     var open: (heading: String, line: Int, indent: String)?
     for (index, line) in lines.enumerated() {
@@ -45,62 +48,30 @@ public struct MarkedSource: Sendable {
       let text = line.dropFirst(indent.count)
       if let heading = text.after("// BEGIN ") {
         if let open {
-          throw MarkerError(
-            line: index + 1,
-            "BEGIN \(heading) stands inside \(open.heading), of line \(open.line)")
+          throw Trouble(
+            "line \(index + 1): BEGIN \(heading) stands inside \(open.heading), of line "
+              + "\(open.line)")
         }
         open = (heading, index + 1, indent)
       } else if let number = text.after("// END ") {
         guard let begin = open else {
-          throw MarkerError(line: index + 1, "END \(number) has no BEGIN")
+          throw Trouble("line \(index + 1): END \(number) has no BEGIN")
         }
         let region = Region(
           heading: begin.heading, begin: begin.line - 1, end: index, indent: begin.indent)
         guard region.step == number else {
-          throw MarkerError(
-            line: index + 1,
-            "END \(number) does not match BEGIN \(region.step) of line \(begin.line)")
+          throw Trouble(
+            "line \(index + 1): END \(number) does not match BEGIN \(region.step) of line "
+              + "\(begin.line)")
         }
         regions.append(region)
         open = nil
       }
     }
-    if let open { throw MarkerError(line: open.line, "BEGIN \(open.heading) has no END") }
+    if let open { throw Trouble("line \(open.line): BEGIN \(open.heading) has no END") }
     return regions
   }
-}
 
-/// Markers that do not match.
-public struct MarkerError: Error, Hashable, CustomStringConvertible {
-  public let line: Int
-  public let problem: String
-
-  init(line: Int, _ problem: String) {
-    self.line = line
-    self.problem = problem
-  }
-
-  public var description: String { "line \(line): \(problem)" }
-}
-
-/// What is made from a solution: the learner's first file, and the reference without its markers.
-///
-/// The solution is the one source, so a skeleton cannot promise what the solution does not keep.
-public enum Skeleton {
-  /// The solution with one `todo` in place of each marked body.
-  public static func cut(_ solution: String) throws(MarkerError) -> String {
-    let source = try MarkedSource(solution)
-    return source.replacing { [$0.todo] }
-  }
-
-  /// The solution without the marker lines.
-  public static func stripped(_ solution: String) throws(MarkerError) -> String {
-    let source = try MarkedSource(solution)
-    return source.replacing { Array(source.lines[$0.body]) }
-  }
-}
-
-extension MarkedSource {
   /// The text with each marked body, markers included, replaced by other lines.
   public func replacing(_ replacement: (Region) -> [String]) -> String {
     var result: [String] = []
@@ -111,6 +82,22 @@ extension MarkedSource {
       next = region.end + 1
     }
     return (result + lines[next...]).joined(separator: "\n")
+  }
+}
+
+/// What is made from a solution: the learner's first file, and the reference without its markers.
+///
+/// The solution is the one source, so a skeleton cannot promise what the solution does not keep.
+public enum Skeleton {
+  /// The solution with one `todo` in place of each marked body.
+  public static func cut(_ solution: String) throws(Trouble) -> String {
+    try MarkedSource(solution).skeleton
+  }
+
+  /// The solution without the marker lines.
+  public static func stripped(_ solution: String) throws(Trouble) -> String {
+    let source = try MarkedSource(solution)
+    return source.replacing { Array(source.lines[$0.body]) }
   }
 }
 

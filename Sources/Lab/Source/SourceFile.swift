@@ -1,4 +1,4 @@
-/// A learner's file, read for places: where a function stands, and what it calls.
+/// A Swift file, read for places: where a function stands, what it calls, and what its body is.
 ///
 /// It works on tokens, so comments and strings do not count, and on files that do not compile.
 public struct SourceFile: Sendable {
@@ -14,15 +14,25 @@ public struct SourceFile: Sendable {
     /// The body, with its braces.
     let tokens: ArraySlice<Token>
 
+    /// The lines (from 1) of the body's braces.
+    var open: Int { tokens.first?.line ?? line }
+    var close: Int { tokens.last?.line ?? line }
+
     func answers(to name: String) -> Bool {
       name == self.name || name == labels || name == signature
     }
   }
 
+  public let lines: [String]
   public let tokens: [Token]
   let functions: [Function]
 
+  public var text: String { lines.joined(separator: "\n") }
+
   public init(_ text: String) {
+    // Whatever ends a line counts, as it does for tokens: files of other systems, too.
+    lines = text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
+      .map(String.init)
     tokens = Lexer.tokens(of: text)
     functions = Self.findFunctions(in: tokens)
   }

@@ -53,20 +53,17 @@ struct Lexer {
       if closing != nil, next == "(" { depth += 1 }
       if closing != nil, next == ")" { depth -= 1 }
       if isAt("//") {
-        while let character = peek(), !character.isNewline {
-          _ = character
-          advance()
-        }
+        while peek()?.isNewline == false { advance() }
       } else if isAt("/*") {
         skipBlockComment()
       } else if next == "\"" || isRawString() {
         readString()
       } else if next.isLetter || next == "_" || next == "@" || next == "#" {
-        readWord()
+        readToken { $0.isLetter || $0.isNumber || $0 == "_" || $0 == "@" || $0 == "#" }
       } else if next.isWhitespace {
         advance()
       } else if next.isNumber {
-        readNumber()
+        readToken { $0.isNumber || $0.isLetter || $0 == "_" }
       } else {
         tokens.append(Token(text: String(next), line: line, column: column))
         advance()
@@ -95,27 +92,15 @@ struct Lexer {
     } while depth > 0 && peek() != nil
   }
 
-  private mutating func readWord() {
+  /// Reads a word or a number, as far as its characters belong to it.
+  private mutating func readToken(while belongs: (Character) -> Bool) {
     let start = (line: line, column: column)
-    var word = ""
-    while let character = peek(),
-      character.isLetter || character.isNumber || character == "_" || character == "@"
-        || character == "#"
-    {
-      word.append(character)
+    var text = ""
+    while let character = peek(), belongs(character) {
+      text.append(character)
       advance()
     }
-    tokens.append(Token(text: word, line: start.line, column: start.column))
-  }
-
-  private mutating func readNumber() {
-    let start = (line: line, column: column)
-    var number = ""
-    while let character = peek(), character.isNumber || character.isLetter || character == "_" {
-      number.append(character)
-      advance()
-    }
-    tokens.append(Token(text: number, line: start.line, column: start.column))
+    tokens.append(Token(text: text, line: start.line, column: start.column))
   }
 
   /// Skips a string, but reads what stands in its interpolations.

@@ -1,9 +1,7 @@
 internal import Foundation
 internal import Simulator
 
-/// The sentences of verdicts. They stand together, and tests check their words.
-///
-/// `VerdictText` sets them on a screen.
+/// The sentences of verdicts, and how they are set on a screen. Tests check their words.
 public enum Messages {
   static func neverCameBack(_ check: Check, after time: Duration) -> Finding {
     Finding(
@@ -23,34 +21,8 @@ public enum Messages {
     Finding(check.rule, "\(check.call) threw \(error).")
   }
 
-  static func crashed(_ rule: Rule, calling call: String, reason: String) -> Finding {
-    Finding(rule, "\(call) crashed: \(reason).")
-  }
-
-  /// The rule has an id of its own, since it is not known which check was being made.
-  static func graderCrashed(_ rule: Rule, at place: Place, reason: String) -> Finding {
-    Finding(
-      Rule("grader.crashed", rule.sentence, section: rule.section),
-      "The grader crashed, and not your code: \(reason). That is a mistake of the workbook, in "
-        + "\(place).")
-  }
-
-  static func endedTheProcess(_ rule: Rule, calling call: String, code: Int32) -> Finding {
-    Finding(rule, "\(call) ended the whole process, with exit code \(code).")
-  }
-
-  static func noAnswer(_ rule: Rule, calling call: String, reason: String) -> Finding {
-    Finding(rule, "\(call) gave no answer: \(reason).")
-  }
-
-  static func forbidden(_ violation: Forbidden.Call, in step: Step) -> Finding {
-    Finding(
-      Forbidden.rule(violation.rule, in: step.number),
-      "Line \(violation.line) uses \(violation.text), which is not handed in.")
-  }
-
   /// "not written yet", or the step that this one waits for.
-  static func unwritten(_ verdict: Verdict) -> String {
+  private static func unwritten(_ verdict: Verdict) -> String {
     if verdict.waitsForAnother, let unwritten = verdict.unwritten {
       return "waits: \(unwritten) is not written yet"
     }
@@ -59,16 +31,13 @@ public enum Messages {
 
   /// How much a pass covers: what was tried, or what is not judged yet; nil where there is nothing
   /// to say.
-  static func extent(of verdict: Verdict) -> String? {
+  private static func extent(of verdict: Verdict) -> String? {
     guard verdict.status == .passed else { return nil }
     guard let later = verdict.unwritten else {
       return verdict.tried.isEmpty ? nil : verdict.tried.joined(separator: ", ")
     }
     return "so far. The rest is judged after \(later.prefix { $0 != " " })"
   }
-
-  /// The command that gives the next hint.
-  static func hintCommand(_ step: Step) -> String { "swift run workbook hint \(step.number)" }
 
   /// A duration as people say it: "0 s", "250 ms", "1.5 s".
   public static func describe(_ time: Duration) -> String {
@@ -85,5 +54,100 @@ public enum Messages {
     let rounded = (number * 1000).rounded() / 1000
     return rounded == rounded.rounded() && abs(rounded) < 1e15
       ? String(Int(rounded)) : String(rounded)
+  }
+}
+
+extension Messages {
+  /// The line of a step on a board, and below it what there is to say.
+  public static func lines(for verdict: Verdict, style: Style = .plain) -> [String] {
+    switch verdict.status {
+    case .passed, .todo:
+      return [headline(for: verdict, style: style)] + printed(by: verdict, style: style)
+    case .failed, .crashed, .timeout:
+      return [headline(for: verdict, style: style)]
+        + (verdict.finding.map { story(of: $0, for: verdict, style: style) } ?? [])
+        + printed(by: verdict, style: style) + whatNext(after: verdict)
+    }
+  }
+
+  /// The line of a step on a board, and nothing below it.
+  public static func headline(for verdict: Verdict, style: Style = .plain) -> String {
+    let heading = "\(verdict.step.number.padded(to: 4)) \(verdict.step.title)"
+    switch verdict.status {
+    case .passed:
+      let extent = extent(of: verdict).map { style.quiet(", \($0)") } ?? ""
+      return "  \(style.good("✓")) \(heading)\(extent)"
+    case .todo:
+      let place = verdict.place.map { " (\($0))" } ?? ""
+      return "  \(style.quiet("○")) \(heading): \(unwritten(verdict))\(place)"
+    case .failed, .crashed, .timeout:
+      return "  \(style.bad("✗")) \(style.strong(heading))"
+    }
+  }
+
+  /// A verdict for a test's output: one line, and the story below it where there is one.
+  public static func testLines(for verdict: Verdict) -> String {
+    let place = verdict.place.map { " — \($0)" } ?? ""
+    let first: String
+    switch verdict.status {
+    case .passed:
+      first = "\(verdict.step.heading): passed" + (extent(of: verdict).map { " \($0)" } ?? "")
+    case .todo where verdict.waitsForAnother:
+      first = "\(verdict.step.number) \(unwritten(verdict))\(place)"
+    case .todo:
+      first = "\(verdict.step.heading): \(unwritten(verdict))\(place)"
+    case .failed, .crashed, .timeout:
+      first = "\(verdict.step.heading): \(verdict.finding?.happened ?? "no verdict")\(place)"
+    }
+    guard let finding = verdict.finding else { return first }
+    let rest =
+      story(of: finding, for: verdict, style: .plain, withWhatHappened: false)
+      + printed(by: verdict, style: .plain) + whatNext(after: verdict)
+    return ([first] + rest).joined(separator: "\n")
+  }
+
+  // MARK: - The parts of a message
+
+  /// What happened; the rule and where it comes from; what was had, got and said; the trace.
+  private static func story(
+    of finding: Finding, for verdict: Verdict, style: Style, withWhatHappened: Bool = true
+  ) -> [String] {
+    // A rule that was still being checked is not broken yet.
+    let lead = verdict.status == .failed ? "" : "This was being checked: "
+    var lines = withWhatHappened ? style.wrapped(finding.happened, indent: 9) : []
+    lines += style.wrapped("\(lead)\(finding.rule.sentence) (\(finding.rule.section))", indent: 9)
+    lines += facts(of: finding, style: style)
+    if !finding.trace.isEmpty {
+      let table = TraceTable(finding.trace, width: style.width - 11)
+      lines += [""] + table.lines.map { "           " + style.quiet($0) } + [""]
+    }
+    if let diagram = finding.diagram {
+      lines += [""] + diagram.lines(width: style.width - 9).map { "         " + style.quiet($0) }
+      lines.append("")
+    }
+    return lines
+  }
+
+  /// What was had, got and said; then, in a line of its own, what is right.
+  private static func facts(of finding: Finding, style: Style) -> [String] {
+    let facts = finding.facts + (finding.reference.map { [Fact("right is", $0)] } ?? [])
+    let width = facts.map(\.label.count).max() ?? 0
+    return facts.flatMap { fact in
+      let label = fact.label.padded(to: width)
+      return style.wrapped("\(label)   \(fact.text)", indent: 11, hanging: 11 + width + 3)
+    }
+  }
+
+  private static func printed(by verdict: Verdict, style: Style) -> [String] {
+    guard !verdict.printed.isEmpty else { return [] }
+    return ["         Your code printed:"] + verdict.printed.map { "           \(style.quiet($0))" }
+  }
+
+  /// Where to look, the command for a hint, and the command that runs exactly this again.
+  private static func whatNext(after verdict: Verdict) -> [String] {
+    let place = verdict.place.map { "\($0)    " } ?? ""
+    return ["         \(place)swift run workbook hint \(verdict.step.number)"]
+      + (verdict.finding?.replay.map { ["         Again: \($0)"] } ?? [])
+      + (verdict.finding?.picture.map { ["         To see it, open \($0) in a browser."] } ?? [])
   }
 }

@@ -59,3 +59,21 @@ extension String {
   /// At the right of a column that is so wide, as numbers stand.
   package func rightAligned(to width: Int) -> String { blanks(to: width) + self }
 }
+
+extension StringProtocol {
+  /// Without the white space at both ends.
+  var trimmed: String {
+    var text = self[...]
+    while text.first?.isWhitespace == true { text.removeFirst() }
+    while text.last?.isWhitespace == true { text.removeLast() }
+    return String(text)
+  }
+}
+
+extension Sequence where Element: Hashable {
+  /// Each element once, in order.
+  package var unique: [Element] {
+    var seen: Set<Element> = []
+    return filter { seen.insert($0).inserted }
+  }
+}

@@ -104,8 +104,7 @@ public struct TraceTable: Sendable {
 
   /// The tasks and servers, in the order of first appearance; but task 1 stands before task 2.
   private static func lanes(of events: [TaskNote]) -> [String] {
-    var lanes: [String] = []
-    for event in events where !lanes.contains(event.lane) { lanes.append(event.lane) }
+    let lanes = events.map(\.lane).unique
     func word(_ lane: String) -> String { String(lane.reversed().drop(while: \.isNumber)) }
     func number(_ lane: String) -> Int {
       Int(lane.reversed().prefix(while: \.isNumber).reversed().map(String.init).joined()) ?? 0
