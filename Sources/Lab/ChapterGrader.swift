@@ -22,7 +22,11 @@ package protocol ChapterGrader {
   static func judge(_ history: ClientHistory, width: Int) throws -> [String]?
 
   /// Searches clusters and reports its progress with `tell`; false where something is wrong there.
-  static func search(by story: SearchStory, tell: (String) -> Void) throws -> Bool?
+  ///
+  /// - Parameter clock: nanoseconds that never go back.
+  static func search(
+    _ options: RunOptions, clock: @escaping @Sendable () -> Int64, tell: (String) -> Void
+  ) throws -> Bool?
 }
 
 extension ChapterGrader {
@@ -30,7 +34,9 @@ extension ChapterGrader {
   package static func explore(_ options: RunOptions) throws -> ShownRun? { nil }
   package static func pace(_ options: RunOptions) throws -> ShownRun? { nil }
   package static func judge(_ history: ClientHistory, width: Int) throws -> [String]? { nil }
-  package static func search(by story: SearchStory, tell: (String) -> Void) throws -> Bool? { nil }
+  package static func search(
+    _ options: RunOptions, clock: @escaping @Sendable () -> Int64, tell: (String) -> Void
+  ) throws -> Bool? { nil }
 }
 
 /// What a run is shown as.

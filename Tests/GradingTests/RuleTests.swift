@@ -78,14 +78,14 @@ import Testing
     let path = Path(
       start: Start(servers: 3),
       events: [
-        Observe(term: 1), LeaderSends(leader: 1, term: 2), Stand(), Ask(0, in: 4), Observe(term: 3),
-        Ask(1, in: 4),
+        .observe(1), .message(leader: 1, term: 2), .stand, .ask(0, in: 4), .observe(3),
+        .ask(1, in: 4),
       ])
     let found = try #require(await lockstep.run(path))
     let shortest = await lockstep.shrink(found)
     #expect(found.path.events.count == 6)
     #expect(
-      shortest.path == Path(start: Start(servers: 3), events: [Ask(0, in: 4), Ask(1, in: 4)]))
+      shortest.path == Path(start: Start(servers: 3), events: [.ask(0, in: 4), .ask(1, in: 4)]))
   }
 
   @Test func `a log is shown by its terms, and by its ends where no screen can show it`() {
@@ -101,7 +101,7 @@ import Testing
 @Suite struct HistoryTests {
   /// Whether `event` can happen after those before it.
   private func happens(
-    _ event: any Event, servers: Int, after events: [any Event] = []
+    _ event: Event, servers: Int, after events: [Event] = []
   ) async -> Bool {
     let lockstep = Lockstep(specification: ElectionRules<ModelNode>.specification, step: 5)
     let path = Path(start: Start(servers: servers), events: events + [event])
@@ -109,31 +109,33 @@ import Testing
   }
 
   @Test func `there is one leader a term`() async {
-    let first = LeaderSends(leader: 0, term: 1)
+    let first = Event.message(leader: 0, term: 1)
     #expect(await happens(first, servers: 3, after: [first]))
-    #expect(await !happens(LeaderSends(leader: 1, term: 1), servers: 3, after: [first]))
+    #expect(await !happens(.message(leader: 1, term: 1), servers: 3, after: [first]))
   }
 
   @Test func `a leader had the votes of a majority`() async {
     // Of two servers, S2 cannot lead without S1's vote.
-    let message = LeaderSends(leader: 0, term: 1)
-    #expect(await !happens(message, servers: 2, after: [Stand()]))
-    #expect(await happens(message, servers: 2, after: [Ask(0, in: 1)]))
+    let message = Event.message(leader: 0, term: 1)
+    #expect(await !happens(message, servers: 2, after: [.stand]))
+    #expect(await happens(message, servers: 2, after: [.ask(0, in: 1)]))
   }
 
   @Test func `a vote comes from a server that can have given it, to what was asked`() async {
-    let vote = Poll(0, in: 1, .granted)
+    let vote = Event.poll(0, in: 1, .granted)
     #expect(await !happens(vote, servers: 3))
-    #expect(await happens(vote, servers: 3, after: [Stand()]))
-    #expect(await !happens(vote, servers: 3, after: [Stand(), Ask(0, in: 1)]))
+    #expect(await happens(vote, servers: 3, after: [.stand]))
+    #expect(await !happens(vote, servers: 3, after: [.stand, .ask(0, in: 1)]))
   }
 
   @Test func `the same happens to another server of the cluster, under its own name`() async {
-    let path = Path(start: Start(servers: 3), events: [Ask(0, in: 1), Ask(1, in: 2)])
+    let path = Path(start: Start(servers: 3), events: [.ask(0, in: 1), .ask(1, in: 2)])
     let lockstep = Lockstep(specification: ElectionRules<ModelNode>.specification, step: 5)
-    #expect(await lockstep.go(path).turns.map(\.happened)[0] == "S2 asked for S1's vote in term 1")
     #expect(
-      await lockstep.go(path.around(3)).turns.map(\.happened)
+      await lockstep.go(path).turns[0].call.happened(to: 1)
+        == "S2 asked for S1's vote in term 1")
+    #expect(
+      await lockstep.go(path.around(3)).turns.map { $0.call.happened(to: 3) }
         == ["S1 asked for S3's vote in term 1", "S2 asked for S3's vote in term 2"])
   }
 

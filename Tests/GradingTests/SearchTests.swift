@@ -17,16 +17,16 @@ import Testing
   private func elections<Own: Habit>(
     _: Own.Type, _ start: SearchStart
   ) throws -> ClusterSearch<NodeWith<Own>>.Result {
-    try SearchRun<ElectionScenario, NodeWith<Own>>(
-      start: start, rules: .elections
+    try ClusterSearch<NodeWith<Own>>(
+      chapter: 3, start: start, rules: .elections
     ).result(situations: Self.situations)
   }
 
   private func replication<Own: Habit>(
     _: Own.Type, _ start: SearchStart
   ) throws -> ClusterSearch<NodeWith<Own>>.Result {
-    try SearchRun<ReplicationScenario, NodeWith<Own>>(
-      start: start, rules: .replication
+    try ClusterSearch<NodeWith<Own>>(
+      chapter: 4, start: start, rules: .replication
     ).result(situations: Self.situations)
   }
 
@@ -103,10 +103,10 @@ import Testing
 
   @Test func `a find is shown in the chapter's words`() throws {
     let start = SearchStart.replication[1]
-    let run = SearchRun<ReplicationScenario, NodeWith<CommitsOldTerms>>(
-      start: start, rules: .replication)
+    let run = ClusterSearch<NodeWith<CommitsOldTerms>>(
+      chapter: 4, start: start, rules: .replication)
     let breach = try #require(try run.result(situations: Self.situations).breach)
-    let finding = run.finding(breach)
+    let finding = run.finding(breach, of: ReplicationScenario.promises)
     #expect(finding.rule.id == "4.10.safe")
     #expect(finding.facts.first?.text == "search, \(start.name): in 9 steps, and not in fewer")
     #expect(finding.replay == "swift run workbook search 4")

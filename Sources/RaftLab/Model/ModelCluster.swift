@@ -1,4 +1,4 @@
-public import Raft
+package import Raft
 
 /// A cluster of model servers around the learner's: who led, what logs they hold, what may still be
 /// under way.
@@ -8,50 +8,40 @@ public import Raft
 /// majority with logs no better than its own; one log from which all messages of a leader are
 /// taken; no acknowledged entry that is not held. A right server need not cope with calls that no
 /// cluster could lead to.
-public struct ModelCluster: Hashable, Sendable {
+package struct ModelCluster: Hashable, Sendable {
   /// A term with a leader: its log, of which every message is a part.
-  public struct Reign: Hashable, Sendable {
-    public let leader: ServerID
-    public var log: Log
+  package struct Reign: Hashable, Sendable {
+    package let leader: ServerID
+    package var log: Log
     /// What the leader took for committed in the course of its term; after a restart, nothing.
-    public var commitIndexes: [LogIndex]
+    package var commitIndexes: [LogIndex]
     /// How much of that log each server is known to hold, the leader included.
-    public var held: [ServerID: LogIndex] = [:]
-  }
-
-  /// A server that stood in a term.
-  public struct Candidacy: Hashable, Sendable {
-    public let term: Term
-    public let candidate: ServerID
-
-    public init(term: Term, candidate: ServerID) {
-      self.term = term
-      self.candidate = candidate
-    }
+    package var held: [ServerID: LogIndex] = [:]
   }
 
   /// The learner's server, and the others in order.
-  public let me: ServerID
-  public let peers: [ServerID]
+  package let me: ServerID
+  package let peers: [ServerID]
   /// In the order of their numbers.
   private var members: [ModelServer]
-  public private(set) var reigns: [Term: Reign] = [:]
-  public private(set) var requests: [Candidacy: RequestVote] = [:]
+  package private(set) var reigns: [Term: Reign] = [:]
+  /// What each server asked in each term in which it stood.
+  package private(set) var requests: [RequestVote] = []
 
-  public init(size: Int, around me: ServerID = 1) {
+  package init(size: Int, around me: ServerID = 1) {
     let ids = (1...size).map { ServerID($0) }
     self.me = me
     peers = ids.filter { $0 != me }
     members = ids.map { id in ModelServer(id, peers: ids.filter { $0 != id }) }
   }
 
-  public subscript(id: ServerID) -> ModelServer {
+  package subscript(id: ServerID) -> ModelServer {
     get { members[id.number - 1] }
     set { members[id.number - 1] = newValue }
   }
 
   /// What is on every server's disk, and how much of it each takes for committed.
-  public var disks: [ServerReport] {
+  package var disks: [ServerReport] {
     ([me] + peers).map {
       ServerReport(
         persistent: self[$0].report.persistent, commitIndex: self[$0].report.commitIndex)
@@ -64,35 +54,32 @@ public struct ModelCluster: Hashable, Sendable {
 // MARK: - Elections
 
 extension ModelCluster {
-  /// Lets `candidate` stand in `term`, unless it has; false where it is past that term.
-  public mutating func stand(_ candidate: ServerID, in term: Term) -> Bool {
-    let candidacy = Candidacy(term: term, candidate: candidate)
-    if requests[candidacy] != nil { return true }
-    guard self[candidate].term < term else { return false }
-    requests[candidacy] = self[candidate].becomeCandidate(in: term)
-    return true
-  }
-
-  /// What `voter` answers to a request, and does about it.
-  public mutating func vote(_ voter: ServerID, on request: RequestVote) -> Bool {
-    self[voter].receive(request).voteGranted
+  /// Lets `candidate` stand in `term`, unless it has; nil where it is past that term.
+  mutating func stand(_ candidate: ServerID, in term: Term) -> RequestVote? {
+    for request in requests where request.term == term && request.candidateID == candidate {
+      return request
+    }
+    guard self[candidate].term < term else { return nil }
+    let request = self[candidate].becomeCandidate(in: term)
+    requests.append(request)
+    return request
   }
 
   /// Lets `candidate` win `term`, if it can, with no more voters than it needs; false if it can't.
   ///
   /// Votes that it has already count; of the others, `voters` are asked, in that order.
-  public mutating func elect(
+  package mutating func elect(
     _ candidate: ServerID, in term: Term, asking voters: [ServerID]
   ) -> Bool {
     if let reign = reigns[term] { return reign.leader == candidate }
     var next = self
-    guard next.stand(candidate, in: term), next[candidate].term == term,
-      let request = next.requests[Candidacy(term: term, candidate: candidate)]
-    else { return false }
+    guard let request = next.stand(candidate, in: term), next[candidate].term == term else {
+      return false
+    }
     var votes = Set(
       next.members.lazy.filter { $0.term == term && $0.report.votedFor == candidate }.map(\.id))
     for voter in voters where !quorum.isReached(by: votes) {
-      if next.vote(voter, on: request) { votes.insert(voter) }
+      if next[voter].receive(request).voteGranted { votes.insert(voter) }
     }
     guard quorum.isReached(by: votes) else { return false }
     let (log, known) = (next[candidate].log, next[candidate].report.commitIndex)
@@ -108,7 +95,7 @@ extension ModelCluster {
 
 extension ModelCluster {
   /// Lets the leader of `term` take `count` commands into its log; false if it leads no longer.
-  public mutating func propose(_ count: Int, in term: Term) -> Bool {
+  package mutating func propose(_ count: Int, in term: Term) -> Bool {
     guard count > 0 else { return true }
     guard var reign = reigns[term], self[reign.leader].term == term else { return false }
     for _ in 0..<count {
@@ -123,7 +110,7 @@ extension ModelCluster {
   }
 
   /// Brings `follower` the log of `term`'s leader up to `index`; false if it is past that term.
-  public mutating func replicate(
+  package mutating func replicate(
     _ term: Term, to follower: ServerID, upTo index: LogIndex
   ) -> Bool {
     guard var reign = reigns[term], follower != reign.leader, self[follower].term <= term else {
@@ -141,14 +128,14 @@ extension ModelCluster {
   }
 
   /// Notes that the learner's server acknowledged the log of `term`'s leader up to `index`.
-  public mutating func acknowledge(_ term: Term, _ index: LogIndex) {
+  package mutating func acknowledge(_ term: Term, _ index: LogIndex) {
     let held = reigns[term]?.held[me] ?? 0
     reigns[term]?.held[me] = max(held, index)
     commit(term)
   }
 
   /// Lets the leader of `term` have its whole log committed, as far as others will hold it.
-  public mutating func commitAll(_ term: Term) {
+  package mutating func commitAll(_ term: Term) {
     guard let reign = reigns[term], reign.log.lastTerm == term else { return }
     for follower in peers {
       if reigns[term]?.commitIndexes.last == reign.log.lastIndex { return }
@@ -165,5 +152,87 @@ extension ModelCluster {
     }
     reigns[term]?.commitIndexes.append(majority)
     self[reign.leader].report.commitIndex = majority
+  }
+}
+
+// MARK: - The past
+
+/// What happened in a cluster before the learner's server was started, term by term.
+///
+/// A server has the number of its place: 1 is the learner's, and 2, 3, … are the others in order.
+/// So the same past serves every server of a cluster.
+package enum PastTerm: Hashable, Sendable {
+  /// The leader won the term, took that many commands, and brought its log to others, so far.
+  case reign(Term, of: Int, commands: Int, reaching: [Int: LogIndex])
+  /// The learner's server voted for the candidate, maybe itself, and more is not known.
+  case vote(Term, for: Int)
+  /// The learner's server saw the term, and gave no vote in it.
+  case seen(Term)
+}
+
+/// How a server is started, in which cluster.
+package struct Start: Hashable, Sendable {
+  package var servers: Int
+  /// What came to pass before. A server has the number of its place: 1 is the learner's.
+  package var past: [PastTerm] = []
+  /// Which of the servers is the learner's.
+  var me: ServerID = 1
+  /// What it is called in the paper, where it is a figure of it.
+  package var name: String?
+
+  package init(servers: Int, past: [PastTerm] = [], me: ServerID = 1, name: String? = nil) {
+    (self.servers, self.past) = (servers, past)
+    (self.me, self.name) = (me, name)
+  }
+
+  var cluster: ModelCluster {
+    ModelCluster(size: servers, around: me, past: past) ?? ModelCluster(size: servers, around: me)
+  }
+
+  /// Whether a cluster can have such a past.
+  package var isPossible: Bool { ModelCluster(size: servers, around: me, past: past) != nil }
+
+  /// The cluster as a story tells it.
+  var told: String {
+    if servers == 1 { return "\(me) alone" }
+    return "\(servers) servers" + (me == 1 ? "" : ", yours is \(me)")
+      + (name.map { ", \($0)" } ?? "")
+  }
+}
+
+extension ModelCluster {
+  /// A cluster with such a past; nil where none could have it.
+  package init?(size: Int, around me: ServerID = 1, past: [PastTerm]) {
+    self.init(size: size, around: me)
+    for term in past {
+      guard happen(term) else { return nil }
+    }
+    self[me].restart()
+  }
+
+  private func name(_ number: Int) -> ServerID { ([me] + peers)[number - 1] }
+
+  private mutating func happen(_ past: PastTerm) -> Bool {
+    switch past {
+    case .seen(let term):
+      self[me].observe(term)
+      return true
+    case .vote(let term, let number):
+      let candidate = name(number)
+      guard let request = stand(candidate, in: term) else { return false }
+      return candidate == me || self[me].receive(request).voteGranted
+    case .reign(let term, let number, let commands, let reach):
+      // The servers that the leader reached voted for it, where they could; the learner's server
+      // only where it had to.
+      let places = Array(1...peers.count + 1)
+      let voters =
+        places.filter { reach[$0] != nil } + places.filter { reach[$0] == nil }.reversed()
+      guard elect(name(number), in: term, asking: voters.map(name)), propose(commands, in: term)
+      else { return false }
+      for (follower, index) in reach.sorted(by: { $0.key < $1.key }) {
+        guard replicate(term, to: name(follower), upTo: index) else { return false }
+      }
+      return true
+    }
   }
 }

@@ -7,14 +7,6 @@ public import Raft
 /// well, but they change with what is taught.
 public typealias ModelNode = NodeWith<NoHabit>
 
-extension Habit {
-  /// A snapshot comes from a server with the same kind of store.
-  fileprivate static func restored(from snapshot: Snapshot) -> Store {
-    let machine = Store.self as? any SnapshotMachine.Type
-    return (try? machine?.init(contents: snapshot.contents)) as? Store ?? Store()
-  }
-}
-
 /// A model that has its host's network, timers and clients, and maybe a habit.
 public actor NodeWith<Own: Habit>: ElectionsChapter, ReplicationChapter {
   private var habit = Own()
@@ -29,7 +21,13 @@ public actor NodeWith<Own: Habit>: ElectionsChapter, ReplicationChapter {
     self.setup = setup
     model = habit.start(setup)
     (commits, committed) = AsyncStream.makeStream()
-    if let snapshot = setup.saved.snapshot { store = Own.restored(from: snapshot) }
+    if let snapshot = setup.saved.snapshot { store = Self.restored(from: snapshot) }
+  }
+
+  /// A snapshot comes from a server with the same kind of store.
+  private static func restored(from snapshot: Snapshot) -> Own.Store {
+    let machine = Own.Store.self as? any SnapshotMachine.Type
+    return (try? machine?.init(contents: snapshot.contents)) as? Own.Store ?? Own.Store()
   }
 
   public var report: ServerReport { model.report }
@@ -65,7 +63,7 @@ public actor NodeWith<Own: Habit>: ElectionsChapter, ReplicationChapter {
     if let snapshot = model.report.persistent.snapshot,
       snapshot.lastIncludedIndex > before.lastApplied
     {
-      store = Own.restored(from: snapshot)
+      store = Self.restored(from: snapshot)
     }
     let applied = model.commits(after: before.lastApplied, upTo: report.lastApplied)
     for commit in habit.handOn(applied, of: model, since: before) {

@@ -3,10 +3,10 @@ package import Raft
 
 /// A call of one of a server's rules, with what it is given.
 ///
-/// A chapter that has a new rule adds a type for it; nothing else needs to know.
+/// A chapter that has a new rule adds a type for it, and an `Event` that leads to it.
 package protocol Call: Hashable, Sendable, Describable {
   /// What the rule returns.
-  associatedtype Said: Hashable, Sendable, Describable
+  associatedtype Said: Sendable
 
   /// Makes the call on a right server.
   func make(on server: inout ModelServer) -> Said
@@ -22,66 +22,19 @@ extension Call {
   package func note(_ said: Said, of server: ServerReport, in history: inout History) {}
 }
 
-/// A message that servers send each other: what a right server does with the reply.
-///
-/// That it arrives is one call, and that its reply arrives another: `Answer`.
-package protocol PeerRequest: Request, Call where Said == Reply, Reply: Describable {
-  var term: Term { get }
-  static func receive(_ answer: Answer<Self>, on server: inout ModelServer)
-  /// What became of it, as the beginning of a sentence.
-  static func happened(_ answer: Answer<Self>, to server: ServerID) -> String
-}
-
-/// A reply that arrives, with the question that it answers.
-package struct Answer<Question: PeerRequest>: Call {
-  package let reply: Question.Reply
-  package let peer: ServerID
-  package let request: Question
-
-  package init(reply: Question.Reply, peer: ServerID, request: Question) {
-    self.reply = reply
-    self.peer = peer
-    self.request = request
-  }
-
-  package func make(on server: inout ModelServer) -> Nothing {
-    Question.receive(self, on: &server)
-    return Nothing()
-  }
-
-  package func happened(to server: ServerID) -> String { Question.happened(self, to: server) }
-
-  package var told: String { "\(peer)'s reply to \(request.told): \(reply.told)" }
-}
-
-/// What a rule returns that returns nothing.
-package struct Nothing: Hashable, Sendable, Describable {
-  package init() {}
-
-  package var told: String { "nothing" }
-}
-
 // MARK: - Chapter 3's rules
 
 /// A term is seen.
 package struct Observe: Call {
   package let term: Term
 
-  package init(term: Term) { self.term = term }
-
-  package func make(on server: inout ModelServer) -> Nothing {
-    server.observe(term)
-    return Nothing()
-  }
-
+  package func make(on server: inout ModelServer) { server.observe(term) }
   package func happened(to server: ServerID) -> String { "\(server) saw term \(term)" }
   package var told: String { "observe(\(term))" }
 }
 
 /// The election timer has elapsed.
 package struct Stand: Call {
-  package init() {}
-
   package func make(on server: inout ModelServer) -> RequestVote { server.becomeCandidate() }
 
   package func note(_ said: RequestVote, of server: ServerReport, in history: inout History) {
@@ -92,25 +45,30 @@ package struct Stand: Call {
   package var told: String { "becomeCandidate()" }
 }
 
-extension RequestVote: PeerRequest {
+extension RequestVote: Call {
   package func make(on server: inout ModelServer) -> Reply { server.receive(self) }
-
-  package static func receive(_ answer: Answer<Self>, on server: inout ModelServer) {
-    server.receive(answer.reply, from: answer.peer, to: answer.request)
-  }
 
   package func happened(to server: ServerID) -> String {
     "\(candidateID) asked for \(server)'s vote in term \(term)"
   }
-
-  package static func happened(_ answer: Answer<Self>, to server: ServerID) -> String {
-    let (peer, term) = (answer.peer, answer.request.term)
-    return "\(peer) \(answer.reply.voteGranted ? "gave" : "refused") \(server) its vote in term "
-      + "\(term)"
-  }
 }
 
-extension AppendEntries: PeerRequest {
+/// A peer's reply to a request for its vote arrives.
+package struct VoteAnswer: Call {
+  package let reply: RequestVote.Reply
+  package let peer: ServerID
+  package let request: RequestVote
+
+  package func make(on server: inout ModelServer) { server.receive(reply, from: peer, to: request) }
+
+  package func happened(to server: ServerID) -> String {
+    "\(peer) \(reply.voteGranted ? "gave" : "refused") \(server) its vote in term \(request.term)"
+  }
+
+  package var told: String { "\(peer)'s reply to \(request.told): \(reply.told)" }
+}
+
+extension AppendEntries: Call {
   package func make(on server: inout ModelServer) -> Reply { server.receive(self) }
 
   package func note(_ said: Reply, of server: ServerReport, in history: inout History) {
@@ -122,19 +80,24 @@ extension AppendEntries: PeerRequest {
     history.cluster.acknowledge(term, lastIndex)
   }
 
-  package static func receive(_ answer: Answer<Self>, on server: inout ModelServer) {
-    server.receive(answer.reply, from: answer.peer, to: answer.request)
-  }
-
   package func happened(to server: ServerID) -> String {
     "\(server) heard from \(leaderID), leader of term \(term)"
   }
+}
 
-  package static func happened(_ answer: Answer<Self>, to server: ServerID) -> String {
-    let (peer, term) = (answer.peer, answer.request.term)
-    return
-      "\(peer) \(answer.reply.success ? "took" : "refused") what \(server) sent in term \(term)"
+/// A peer's reply to a leader's message arrives.
+package struct AppendAnswer: Call {
+  package let reply: AppendEntries.Reply
+  package let peer: ServerID
+  package let request: AppendEntries
+
+  package func make(on server: inout ModelServer) { server.receive(reply, from: peer, to: request) }
+
+  package func happened(to server: ServerID) -> String {
+    "\(peer) \(reply.success ? "took" : "refused") what \(server) sent in term \(request.term)"
   }
+
+  package var told: String { "\(peer)'s reply to \(request.told): \(reply.told)" }
 }
 
 // MARK: - Chapter 4's rules
@@ -184,13 +147,7 @@ package struct Write: Call {
 
 /// The leader is asked to commit what it can.
 package struct Advance: Call {
-  package init() {}
-
-  package func make(on server: inout ModelServer) -> Nothing {
-    server.advanceCommitIndex()
-    return Nothing()
-  }
-
+  package func make(on server: inout ModelServer) { server.advanceCommitIndex() }
   package func happened(to server: ServerID) -> String { "\(server) knows what its peers hold" }
   package var told: String { "advanceCommitIndex()" }
 }

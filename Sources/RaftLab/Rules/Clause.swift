@@ -10,7 +10,8 @@ package struct Clause<Got: Call>: Sendable {
   package typealias Condition = @Sendable (Turn<Got>) -> Bool
 
   package let rule: Rule
-  /// The step that asks for it, by its place in the chapter; 0 for one of an earlier chapter.
+  /// The step that asks for it, by its place in the chapter: 10 for "4.10.safe", and 0 for one of
+  /// an earlier chapter.
   private(set) var step: Int
   /// Whether the clause speaks of the situation, whatever comes of it.
   private(set) var applies: Condition = { _ in true }
@@ -21,7 +22,7 @@ package struct Clause<Got: Call>: Sendable {
 
   package init(_ id: String, _ section: String, _ sentence: String) {
     rule = Rule(id, sentence, section: section)
-    step = rule.step
+    step = id.split(separator: ".").dropFirst().first.flatMap { Int($0) } ?? 0
   }
 
   /// What a server may do, although a clause after this one says otherwise.
@@ -35,8 +36,6 @@ package struct Clause<Got: Call>: Sendable {
     if !rule.id.hasPrefix("\(chapter).") { clause.step = 0 }
     return clause
   }
-
-  fileprivate var isAllowance: Bool { rule.id.isEmpty }
 
   /// The clause speaks of such situations alone.
   package func when(_ situation: @escaping Condition) -> Self {
@@ -154,7 +153,7 @@ extension Clause {
   }
 
   /// Demands that the server names the same leader, or the one that it has heard of.
-  func keepsLeader() -> Self { then(.leader, isOneOf: \.sameLeader) }
+  package func keepsLeader() -> Self { then(.leader, isOneOf: \.sameLeader) }
 
   /// Demands that the server has its election timer running, unless it leads.
   package func waits() -> Self {
@@ -220,22 +219,14 @@ struct Breach: Sendable {
 
 extension Array {
   /// The first clause up to that step that applies and does not hold.
-  func breach<Got>(
-    by turn: Turn<Got>, upTo step: Int
-  ) -> Breach? where Element == Clause<Got> {
+  func breach<Got>(by turn: Turn<Got>, upTo step: Int) -> Breach? where Element == Clause<Got> {
     for clause in self where clause.step <= step && clause.applies(turn) {
       if let speaks = clause.speaksOfOutcome, !speaks(turn) { continue }
-      if clause.isAllowance { return nil }
+      // An allowance has no name.
+      if clause.rule.id.isEmpty { return nil }
       if let breach = clause.breach(by: turn) { return breach }
     }
     return nil
-  }
-
-  /// The rules of that step that apply.
-  func rules<Got>(
-    of step: Int, applyingTo turn: Turn<Got>
-  ) -> [Rule] where Element == Clause<Got> {
-    filter { $0.step == step && $0.applies(turn) }.map(\.rule)
   }
 }
 

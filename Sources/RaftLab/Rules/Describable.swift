@@ -51,14 +51,7 @@ extension ClosedRange: Describable where Bound: Describable {
 }
 
 extension RecordedTimer.Effect: Describable {
-  package var told: String {
-    switch self {
-    case .restarted: "restarted"
-    case .stopped: "stopped"
-    case .fired: "fired"
-    }
-  }
-
+  package var told: String { rawValue }
   package static var toldWhereMissing: String { "left alone" }
 }
 

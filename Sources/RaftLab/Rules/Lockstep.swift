@@ -2,6 +2,7 @@ internal import Contracts
 internal import Lab
 internal import Raft
 internal import Simulator
+internal import Synchronization
 
 /// The learner's server, one turn at a time.
 ///
@@ -9,47 +10,28 @@ internal import Simulator
 /// difference in one call, the next call is judged from there, and whole histories are never
 /// compared.
 struct Lockstep<Server: RaftServer>: Sendable {
-  /// A turn that no right server takes.
-  struct Divergence: Error, Sendable {
-    let path: Path
-    let turns: [any JudgedTurn]
-    let breach: Breach
-  }
-
   let specification: Specification<Server>
   /// The step that is judged: where only the rules of later steps demand something, it is no
   /// mistake yet.
   let step: Int
 
-  /// What a server made of one event after the other.
-  struct Played: Sendable {
-    let start: Start
-    /// The cluster as it was when the server started.
-    fileprivate let beginning: ModelCluster
-    /// Where the last call left the server.
-    fileprivate(set) var server: ServerReport
-    /// What is known of the cluster by now.
-    fileprivate(set) var history: History
-    fileprivate(set) var events: [any Event] = []
-    fileprivate(set) var turns: [any JudgedTurn] = []
-    /// The calls alone, to bring another server as far.
-    fileprivate var calls: [@Sendable (isolated Server) -> Void] = []
-  }
-
   /// Goes `path`, and returns the first divergence, if there is one.
-  func run(_ path: Path) async -> Divergence? { await lasting(judge(await go(path))) }
+  func run(_ path: Path) async -> Divergence? { await judge(go(path)) }
 
   /// What comes of `event` after a path that is known to be right: many events are tried after one
   /// path.
-  func run(_ event: any Event, after way: Played) async -> Divergence? {
-    guard event.isPossible(at: way.server, in: way.history) else { return nil }
-    let played: Played? = await visit(way.beginning) { server, timers in
-      for call in way.calls { call(server) }
-      var played = way
-      let isThere = server.report == way.server
-      return isThere && make(event, on: server, timers, in: &played) ? played : nil
+  func run(_ event: Event, after way: Played) async -> Divergence? {
+    var begun = way
+    guard let call = begun.happen(event) else { return nil }
+    let timers = RuleTimers()
+    let played: Played? = await server(for: way, timers).visit { [begun] server in
+      for turn in way.turns { replay(turn.call, on: server) }
+      var played = begun
+      return server.report == way.report && make(call, on: server, timers, in: &played)
+        ? played : nil
     }
-    return await lasting(played.flatMap { judge($0, after: way.turns.count) })
+    guard let played else { return nil }
+    return await judge(played, after: way.turns.count)
   }
 
   /// Goes `path`. Nil where the learner's server rightly does not get to its end, or breaks a rule
@@ -60,18 +42,7 @@ struct Lockstep<Server: RaftServer>: Sendable {
     // way.
     let onTheWay = Self(specification: specification, step: step - 1)
     guard played.turns.count == path.events.count else { return nil }
-    return await onTheWay.lasting(onTheWay.judge(played)) == nil ? played : nil
-  }
-
-  /// Goes on from `path` with `count` more events, as `next` draws them.
-  func walk(
-    from path: Path, _ count: Int,
-    _ next: @Sendable (History, ServerReport, _ index: Int) -> (any Event)?
-  ) async -> Played {
-    await play(path.start) { history, server, index in
-      if index < path.events.count { return path.events[index] }
-      return index < path.events.count + count ? next(history, server, index) : nil
-    }
+    return await onTheWay.judge(played) == nil ? played : nil
   }
 
   /// Goes `path`, and judges nothing.
@@ -79,63 +50,50 @@ struct Lockstep<Server: RaftServer>: Sendable {
   /// It ends early where one of its events cannot happen to the learner's server, which may rightly
   /// differ from the model.
   func go(_ path: Path) async -> Played {
-    await play(path.start) { _, _, index in
-      index < path.events.count ? path.events[index] : nil
-    }
+    await play(path.start) { path.events.dropFirst($0.turns.count).first }
   }
 
   /// Makes one call after the other on a fresh server, all in one visit.
-  private func play(
-    _ start: Start, _ next: @Sendable (History, ServerReport, Int) -> (any Event)?
-  ) async -> Played {
-    let beginning = start.cluster
-    return await visit(beginning) { server, timers in
-      var played = Played(start: start, beginning: beginning, server: server.report)
-      while let event = next(played.history, played.server, played.events.count),
-        make(event, on: server, timers, in: &played)
+  func play(_ start: Start, _ next: @Sendable (Played) -> Event?) async -> Played {
+    let (beginning, timers) = (Played(start), RuleTimers())
+    return await server(for: beginning, timers).visit { server in
+      var played = beginning
+      played.report = server.report
+      while let event = next(played), let call = played.happen(event),
+        make(call, on: server, timers, in: &played)
       {}
       return played
     }
   }
 
-  private func visit<Result: Sendable>(
-    _ cluster: ModelCluster, _ body: @Sendable (isolated Server, RuleTimers) -> Result
-  ) async -> Result {
-    let timers = RuleTimers()
-    return await Self.server(of: cluster, timers, NoNetwork()).visit { body($0, timers) }
-  }
-
-  static func server(
-    of cluster: ModelCluster, _ timers: RuleTimers, _ network: any Network
+  /// A fresh server, as it was where `played` begins.
+  private func server(
+    for played: Played, _ timers: RuleTimers, _ network: any Network = NoNetwork()
   ) -> Server {
-    Server(
-      ServerSetup(
-        id: cluster.me, peers: cluster.peers, network: network, electionTimer: timers.election,
-        heartbeatTimer: timers.heartbeat, saved: cluster[cluster.me].report.persistent))
+    Server(timers.setup(played.history.me, played.history.peers, network, saved: played.saved))
   }
 
-  /// Makes the call that `event` comes to; false where there is none.
-  private func make<Happening: Event>(
-    _ event: Happening, on server: isolated Server, _ timers: RuleTimers, in played: inout Played
+  /// Makes a call, and notes what came of it; false where the chapter has no rule for it.
+  private func make(
+    _ call: some Call, on server: isolated Server, _ timers: RuleTimers, in played: inout Played
   ) -> Bool {
-    var known = played.history
-    guard let part = specification.part(for: Happening.Got.self),
-      let got = event.call(at: played.server, in: &known)
-    else { return false }
+    guard let part = specification.part(for: call) else { return false }
     timers.forget()
-    let said = part.make(got, server)
-    let turn = Turn(
-      me: played.start.me, had: played.server, got: got, said: said, has: server.report,
-      electionTimer: timers.election.take(), heartbeatTimer: timers.heartbeat.take(), known: known)
-    played.add(turn, of: part, after: event)
+    let said = part.make(call, server)
+    played.note(
+      call, of: part, said: said, has: server.report, election: timers.election.take(),
+      heartbeat: timers.heartbeat.take())
     return true
   }
 
-  /// The first turn that no right server takes, if there is one.
-  func judge(_ played: Played, after count: Int = 0) -> Divergence? {
+  private func replay(_ call: some Call, on server: isolated Server) {
+    _ = specification.part(for: call)?.make(call, server)
+  }
+
+  private func firstDivergence(in played: Played, after count: Int) -> Divergence? {
     for index in played.turns.indices.dropFirst(count) {
-      guard let breach = played.turns[index].breach(in: step) else { continue }
-      let path = Path(start: played.start, events: Array(played.events[...index]))
+      guard let breach = played.turns[index].breach(step) else { continue }
+      let path = Path(start: played.path.start, events: Array(played.path.events[...index]))
       return Divergence(path: path, turns: Array(played.turns[...index]), breach: breach)
     }
     return nil
@@ -155,40 +113,66 @@ struct Lockstep<Server: RaftServer>: Sendable {
   }
 }
 
-extension Lockstep.Played {
-  /// - Parameter beginning: the cluster as it was when the server started.
-  init(start: Start, beginning: ModelCluster, server: ServerReport) {
-    self.init(
-      start: start, beginning: beginning, server: server, history: History(beginning))
+/// A rule may leave a part of its work to a task: that part belongs to its turn.
+extension Lockstep {
+  /// The first turn that no right server takes, if it still is one when the tasks have run that the
+  /// rules started.
+  ///
+  /// A server may apply what is committed in a task, or send its first heartbeats in one. To wait
+  /// for that costs time, so it is done only where something seems to be wrong.
+  func judge(_ played: Played, after count: Int = 0) async -> Divergence? {
+    guard let found = firstDivergence(in: played, after: count) else { return nil }
+    let (timers, network) = (RuleTimers(), SilentNetwork())
+    var again = Played(found.path.start)
+    let server = server(for: again, timers, network)
+    again.report = await server.report
+    for event in found.path.events {
+      guard let call = again.happen(event) else { break }
+      await make(call, on: server, timers, network, in: &again)
+    }
+    return firstDivergence(in: again, after: found.turns.count - 1)
   }
 
-  mutating func add<Got: Call>(
-    _ turn: Turn<Got>, of part: Specification<Server>.Part<Got>, after event: any Event
-  ) {
-    history = turn.known
-    history.note(turn)
-    server = turn.has
-    events.append(event)
-    calls.append { _ = part.make(turn.got, $0) }
-    turns.append(Specification.Judged(turn: turn, part: part))
+  /// Makes one call, and waits for the tasks that it starts.
+  private func make(
+    _ call: some Call, on server: Server, _ timers: RuleTimers, _ network: SilentNetwork,
+    in played: inout Played
+  ) async {
+    guard let part = specification.part(for: call) else { return }
+    timers.forget()
+    let said = await server.visit { part.make(call, $0) }
+    // A task may start another, and wait for it.
+    for _ in 1...10 { await Task.yield() }
+    // One that applies what is committed may suspend after each entry.
+    for _ in 1...50 {
+      let report = await server.report
+      if report.lastApplied == report.commitIndex { break }
+      await Task.yield()
+    }
+    var heartbeat = timers.heartbeat.take()
+    // Sending heartbeats at once is as good as firing their timer.
+    let peers = played.history.peers
+    if !peers.isEmpty, network.take() == Set(peers) { heartbeat = .fired }
+    played.note(
+      call, of: part, said: said, has: await server.report, election: timers.election.take(),
+      heartbeat: heartbeat)
   }
 }
 
-extension Event {
-  /// Whether a cluster can lead to it.
-  func isPossible(at server: ServerReport, in history: History) -> Bool {
-    var history = history
-    return call(at: server, in: &history) != nil
+/// A network whose peers never answer. It notes which of them were sent a leader's message.
+private final class SilentNetwork: Network {
+  private let told = Mutex<Set<ServerID>>([])
+
+  /// The peers that were sent one since `take` was called before.
+  func take() -> Set<ServerID> {
+    told.withLock { told in
+      defer { told = [] }
+      return told
+    }
   }
-}
 
-/// A server's two timers.
-package struct RuleTimers: Sendable {
-  package let election = RecordedTimer()
-  package let heartbeat = RecordedTimer()
-
-  func forget() {
-    _ = election.take()
-    _ = heartbeat.take()
+  func send<R: Request>(_ request: R, to peer: ServerID) async throws -> R.Reply {
+    if request is AppendEntries { told.withLock { _ = $0.insert(peer) } }
+    return await withUnsafeContinuation { (_: UnsafeContinuation<R.Reply, Never>) in }
   }
 }

@@ -1,6 +1,6 @@
 package import Contracts
 package import Lab
-package import Raft
+internal import Raft
 package import Simulator
 internal import Synchronization
 
@@ -13,10 +13,8 @@ package protocol RuleChapter: Sendable {
   static var lastStep: Int { get }
 
   /// Something that can happen next, for a rule of one of the steps up to `step`.
-  static func draw(
-    at server: ServerReport, in history: History, upTo step: Int,
-    from generator: inout SeededGenerator
-  ) -> (any Event)?
+  static func draw(at place: Played, upTo step: Int, from generator: inout SeededGenerator)
+    -> Event?
 
   /// Finds what can happen to a server that the rules of one step speak of.
   static func search(_ situations: inout Situations<Server>)
@@ -25,64 +23,52 @@ package protocol RuleChapter: Sendable {
   static var beginnings: [Start] { get }
 }
 
-/// The checks of a chapter's rules.
-package enum RuleChecks<Chapter: RuleChapter> {
-  typealias Case = Situations<Chapter.Server>.Case
+/// The checks of the rules of one step.
+package final class RuleChecks<Chapter: RuleChapter>: Sendable {
+  private typealias Case = Situations<Chapter.Server>.Case
 
-  /// The checks of the rules of one step.
-  ///
+  /// How many cases a check tries, spread over all that there are for it.
+  private static var most: Int { 120 }
+
+  private let lockstep: Lockstep<Chapter.Server>
+  private var step: Int { lockstep.step }
+  /// The cases by their rule, and by the latest step whose rule their way needs. They are searched
+  /// for once, when the first check asks.
+  private let known = Mutex<[Rule: [Int: [Case]]]?>(nil)
+
+  private init(of step: Int) {
+    lockstep = Lockstep(specification: Chapter.specification, step: step)
+  }
+
   /// First come the situations that the steps up to this one lead to. The others need a rule that
   /// a learner writes later; they are judged once it is there.
   package static func rules(of step: Int, calling call: String) -> [Check] {
-    let lockstep = Lockstep(specification: Chapter.specification, step: step)
-    let rules = lockstep.specification.rules.filter { $0.step == step }
-    let cases = CaseList<Chapter>(of: step)
-    let last = Chapter.lastStep
-    return (step...last).flatMap { needed -> [Check] in
+    let own = RuleChecks(of: step)
+    let rules = own.lockstep.specification.rules[step] ?? []
+    return (step...Chapter.lastStep).flatMap { needed -> [Check] in
+      func check(
+        _ rule: Rule, going: @escaping @Sendable () async throws -> Void,
+        judging: @escaping @Sendable () async throws -> Void
+      ) -> Check {
+        let preparation: @Sendable (CheckRuns) throws -> Void = { _ in try runInOrder(going) }
+        return Check(
+          rule.id, rule.sentence, section: rule.section, calling: call,
+          preparing: needed > step ? preparation : nil
+        ) { _ in try runInOrder(judging) }
+      }
       // A later step's rule makes a candidate or a leader of the server: the cases that need most
       // come last.
-      var checks = (needed == step ? rules : rules.reversed()).map { rule in
-        check(rule, needed, call) { _ in
-          let cases = cases.list(rule, needed)
-          try inOrder { await go(cases, by: lockstep) }
-        } judging: { _ in
-          let cases = cases.list(rule, needed)
-          try inOrder { try await judge(cases, by: lockstep) }
-        }
+      let checks = (needed == step ? rules : rules.reversed()).map { rule in
+        check(
+          rule, going: { await own.go(own.cases(rule, needed)) },
+          judging: { try await own.judge(own.cases(rule, needed)) })
       }
-      if needed == step || needed == last {
-        checks.append(
-          check(rules[0], needed, call) { _ in
-            try inOrder { await walk(upTo: needed, by: lockstep) { _ in } }
-          } judging: { _ in
-            try inOrder {
-              try await walk(upTo: needed, by: lockstep) { played in
-                guard let found = await lockstep.lasting(lockstep.judge(played)),
-                  found.breach.step == step
-                else { return }
-                throw await lockstep.shrink(found).finding
-              }
-            }
-          })
-      }
-      return checks
+      guard needed == step || needed == Chapter.lastStep else { return checks }
+      let walks = check(
+        rules[0], going: { try await own.walk(upTo: needed, isJudged: false) },
+        judging: { try await own.walk(upTo: needed, isJudged: true) })
+      return checks + [walks]
     }
-  }
-
-  private static func check(
-    _ rule: Rule, _ needed: Int, _ call: String,
-    going preparation: @escaping @Sendable (CheckRuns) throws -> Void,
-    judging body: @escaping @Sendable (CheckRuns) throws -> Void
-  ) -> Check {
-    Check(
-      rule.id, rule.sentence, section: rule.section, calling: call,
-      preparing: needed > rule.step ? preparation : nil, body)
-  }
-
-  private static func inOrder(_ body: @escaping @Sendable () async throws -> Void) throws {
-    let simulation = Simulation(schedule: .inOrder, limits: Limits(steps: .max, watchdog: 1))
-    try simulation.run { _ in try await body() }
-    if let leak = simulation.leaks.first { throw leak }
   }
 
   /// Goes the paths alone, so that unwritten code or a crash on the way is not counted against this
@@ -90,16 +76,16 @@ package enum RuleChecks<Chapter: RuleChapter> {
   ///
   /// Each path ends where the step's own rule would be called after a later step's: a crash in that
   /// call does count against this step.
-  private static func go(_ cases: [Case], by lockstep: Lockstep<Chapter.Server>) async {
+  private func go(_ cases: [Case]) async {
     var paths: Set<Path> = []
     for one in cases {
       var (path, steps) = (one.path, one.steps[...])
-      if let last = steps.last, last <= lockstep.step {
+      if let last = steps.last, last <= step {
         path.events.removeLast()
         steps.removeLast()
       }
-      if let first = steps.firstIndex(where: { $0 > lockstep.step }),
-        let own = steps[first...].firstIndex(where: { $0 == lockstep.step })
+      if let first = steps.firstIndex(where: { $0 > step }),
+        let own = steps[first...].firstIndex(where: { $0 == step })
       {
         path.events.removeSubrange(own...)
       }
@@ -107,17 +93,15 @@ package enum RuleChecks<Chapter: RuleChapter> {
     }
   }
 
-  private static func judge(
-    _ cases: [Case], by lockstep: Lockstep<Chapter.Server>
-  ) async throws {
+  private func judge(_ cases: [Case]) async throws {
     // Many events are tried at the end of the same path, so each path is judged once.
-    var ways: [Path: Lockstep<Chapter.Server>.Played?] = [:]
+    var ways: [Path: Played?] = [:]
     for one in cases {
       var path = one.path
       let event = path.events.removeLast()
       if ways[path] == nil { ways[path] = .some(await lockstep.arrive(at: path)) }
       guard let way = ways[path] ?? nil, let found = await lockstep.run(event, after: way),
-        found.breach.step == lockstep.step
+        found.breach.step == step
       else { continue }
       throw found.finding
     }
@@ -125,10 +109,7 @@ package enum RuleChecks<Chapter: RuleChapter> {
 
   /// Long paths drawn from seeds: they find mistakes in state that the server keeps and does not
   /// report.
-  private static func walk(
-    upTo last: Int, by lockstep: Lockstep<Chapter.Server>,
-    _ body: (Lockstep<Chapter.Server>.Played) async throws -> Void
-  ) async rethrows {
+  private func walk(upTo last: Int, isJudged: Bool) async throws {
     for (index, start) in Chapter.beginnings.enumerated() {
       for round in 0..<3 {
         let seed = UInt64(index * 3 + round)
@@ -136,55 +117,38 @@ package enum RuleChecks<Chapter: RuleChapter> {
         let length = round == 0 && start.past.isEmpty ? 200 : 24
         // Each round plays another server of the cluster, to find code that relies on one number.
         let path = Path(start: start).around(ServerID((index + round) % start.servers + 1))
-        try await body(
-          lockstep.walk(from: path, length) { history, server, index in
-            var generator = SeededGenerator(seed: seed &* 1_000_003 &+ UInt64(index))
-            for _ in 0..<20 {
-              let event = Chapter.draw(at: server, in: history, upTo: last, from: &generator)
-              if let event, event.isPossible(at: server, in: history) { return event }
-            }
-            return nil
-          })
+        let played = await lockstep.play(path.start) { place in
+          guard place.turns.count < length else { return nil }
+          var generator = SeededGenerator(seed: seed &* 1_000_003 &+ UInt64(place.turns.count))
+          for _ in 0..<20 {
+            let event = Chapter.draw(at: place, upTo: last, from: &generator)
+            if let event, place.call(for: event) != nil { return event }
+          }
+          return nil
+        }
+        if isJudged, let found = await lockstep.judge(played), found.breach.step == step {
+          throw await lockstep.shrink(found).finding
+        }
       }
     }
   }
-}
-
-/// The cases of a step, searched for once, when the first check asks.
-private final class CaseList<Chapter: RuleChapter>: Sendable {
-  typealias Case = Situations<Chapter.Server>.Case
-
-  /// What a check judges together: the rule at stake, and the latest rule on the way.
-  private struct Kind: Hashable {
-    let rule: Rule
-    let needed: Int
-  }
-
-  /// How many cases of a kind are tried, spread over all of them.
-  private static var most: Int { 120 }
-
-  private let step: Int
-  private let known = Mutex<[Kind: [Case]]?>(nil)
-
-  init(of step: Int) { self.step = step }
 
   /// The cases for this rule whose way needs the rules up to `needed`, shortest ways first.
-  func list(_ rule: Rule, _ needed: Int) -> [Case] {
+  private func cases(_ rule: Rule, _ needed: Int) -> [Case] {
     known.withLock { known in
-      let cases = known ?? search()
-      known = cases
-      return cases[Kind(rule: rule, needed: needed)] ?? []
+      if known == nil { known = search() }
+      return known?[rule]?[needed] ?? []
     }
   }
 
-  private func search() -> [Kind: [Case]] {
-    var situations = Situations(for: step, of: Chapter.specification)
+  private func search() -> [Rule: [Int: [Case]]] {
+    var situations = Situations(specification: lockstep.specification, step: step)
     Chapter.search(&situations)
-    return Dictionary(grouping: situations.cases) {
-      Kind(rule: $0.rule, needed: max($0.needs, step))
-    }.mapValues { cases in
-      let some = cases.spread(most: Self.most)
-      return some + elsewhere(some)
+    return situations.cases.mapValues { cases in
+      Dictionary(grouping: cases) { $0.steps.reduce(step, max) }.mapValues { cases in
+        let some = cases.spread(most: Self.most)
+        return some + elsewhere(some)
+      }
     }
   }
 
@@ -202,6 +166,16 @@ private final class CaseList<Chapter: RuleChapter>: Sendable {
       }
     }
   }
+}
+
+/// Runs `body` in a simulation that runs jobs in order, and takes as many steps as it needs.
+func runInOrder<Value: Sendable>(_ body: @escaping @Sendable () async throws -> Value) throws
+  -> Value
+{
+  let simulation = Simulation(schedule: .inOrder, limits: Limits(steps: .max, watchdog: 1))
+  let value = try simulation.run { _ in try await body() }
+  if let leak = simulation.leaks.first { throw leak }
+  return value
 }
 
 extension Array {

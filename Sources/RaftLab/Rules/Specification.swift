@@ -18,8 +18,8 @@ package struct Specification<Server: RaftServer>: Sendable {
 
   private let chapter: Int
   private var parts: [ObjectIdentifier: any Sendable] = [:]
-  /// What the clauses demand, each rule once, in the order in which they are checked.
-  private(set) var rules: [Rule] = []
+  /// What the clauses of each step demand, in the order in which they are checked.
+  private(set) var rules: [Int: [Rule]] = [:]
 
   package init(of chapter: Int) { self.chapter = chapter }
 
@@ -39,8 +39,8 @@ package struct Specification<Server: RaftServer>: Sendable {
     whole.parts[ObjectIdentifier(Got.self)] = Part(
       clauses: clauses, step: step, functions: functions, make: make)
     for clause in clauses
-    where clause.step > 0 && !rules.contains(where: { $0.id == clause.rule.id }) {
-      whole.rules.append(clause.rule)
+    where !rules[clause.step, default: []].contains(where: { $0.id == clause.rule.id }) {
+      whole.rules[clause.step, default: []].append(clause.rule)
     }
     return whole
   }
@@ -52,74 +52,97 @@ package struct Specification<Server: RaftServer>: Sendable {
     with(clauses, step: { _ in step }, in: functions, make)
   }
 
-  /// The same for a rule that returns nothing.
-  package func with<Got: Call>(
-    _ clauses: [Clause<Got>], step: Int, in functions: [String] = [],
-    _ make: @escaping @Sendable (Got, isolated Server) -> Void
-  ) -> Self where Got.Said == Nothing {
-    with(clauses, step: step, in: functions) { call, server -> Nothing in
-      make(call, server)
-      return Nothing()
-    }
-  }
-
   /// The rule that such a call is of; nil where this chapter's servers have none.
-  func part<Got: Call>(for _: Got.Type) -> Part<Got>? {
-    parts[ObjectIdentifier(Got.self)] as? Part<Got>
-  }
+  func part<Got: Call>(for _: Got) -> Part<Got>? { parts[ObjectIdentifier(Got.self)] as? Part<Got> }
 }
 
-/// A turn of any rule, with what its clauses say of it.
-protocol JudgedTurn: Sendable {
-  var had: ServerReport { get }
-  var has: ServerReport { get }
+/// A turn of any rule, with what its clauses say of it. It is an object, since many paths share it.
+final class JudgedTurn: Sendable {
+  let call: any Call
+  let had, has: ServerReport
+  private let answer: any Sendable
   /// The step in which a learner writes the rule.
-  var step: Int { get }
+  let step: Int
   /// Where in the learner's file a verdict points; nothing for the step's first function.
-  var functions: [String] { get }
-
+  let functions: [String]
   /// The first rule that is broken, of that step or an earlier one.
-  func breach(in step: Int) -> Breach?
+  let breach: @Sendable (_ step: Int) -> Breach?
   /// The rules of that step that apply.
-  func rules(of step: Int) -> [Rule]
+  let rules: @Sendable (_ step: Int) -> [Rule]
 
-  // In words.
-  var happened: String { get }
-  var call: String { get }
-  var said: String { get }
-}
-
-extension Specification {
-  struct Judged<Got: Call>: JudgedTurn {
-    let turn: Turn<Got>
-    let part: Part<Got>
-
-    var had: ServerReport { turn.had }
-    var has: ServerReport { turn.has }
-    var step: Int { part.step(turn) }
-    var functions: [String] { part.functions }
-
-    func breach(in step: Int) -> Breach? {
+  init<Server, Got>(_ turn: Turn<Got>, of part: Specification<Server>.Part<Got>) {
+    let own = part.step(turn)
+    (call, had, has, answer) = (turn.got, turn.had, turn.has, turn.said)
+    (step, functions) = (own, part.functions)
+    breach = { step in
       // A rule that is called has been written, even if it belongs to a later step than the judged
       // one.
-      var breach = part.clauses.breach(by: turn, upTo: Swift.max(step, self.step))
+      var breach = part.clauses.breach(by: turn, upTo: max(step, own))
       // A clause of an earlier chapter is laid to the step that wrote this rule last.
-      if breach?.step == 0 { breach?.step = self.step }
+      if breach?.step == 0 { breach?.step = own }
       return breach
     }
-
-    func rules(of step: Int) -> [Rule] { part.clauses.rules(of: step, applyingTo: turn) }
-
-    var happened: String { turn.got.happened(to: turn.me) }
-    var call: String { turn.got.told }
-    var said: String { turn.said.told }
+    rules = { step in part.clauses.filter { $0.step == step && $0.applies(turn) }.map(\.rule) }
   }
+
+  /// What the rule returned, in words.
+  var said: String { (answer as? any Describable)?.told ?? "nothing" }
 }
 
-extension Rule {
-  /// The place in the chapter of the step that it belongs to: 10 for "4.10.safe".
-  var step: Int {
-    let parts = id.split(separator: ".", maxSplits: 2)
-    return parts.count > 1 ? Int(parts[1]) ?? 0 : 0
+/// What can happen to a server, found with a model: so mistakes in a learner's code cannot disturb
+/// the search.
+package struct Situations<Server: RaftServer>: Sendable {
+  /// A way into a situation, with the event that is judged there at its end.
+  struct Case: Sendable {
+    var path: Path
+    /// The steps of the rules on the way, and of the one at its end.
+    let steps: [Int]
+    /// The rules that apply at its end.
+    fileprivate let rules: [Rule]
+  }
+
+  let specification: Specification<Server>
+  /// The step whose rules the cases are for.
+  package let step: Int
+  var found: [Case] = []
+
+  /// What comes of `event`, or nil where no cluster could lead to it.
+  package func go(_ event: Event, from place: Played) -> Played? {
+    var next = place
+    return next.happen(event).flatMap { make($0, after: next) }
+  }
+
+  /// Notes `event` as a case, if a rule of this step speaks of it.
+  ///
+  /// - Returns: what comes of it.
+  @discardableResult
+  package mutating func judge(_ event: Event, at place: Played) -> Played? {
+    guard let next = go(event, from: place) else { return nil }
+    if let rules = next.turns.last?.rules(step), !rules.isEmpty {
+      found.append(Case(path: next.path, steps: next.turns.map { $0.step }, rules: rules))
+    }
+    return next
+  }
+
+  private func make(_ call: some Call, after place: Played) -> Played? {
+    guard let part = specification.part(for: call) else { return nil }
+    var next = place
+    var server = ModelServer(place.history.me, peers: place.history.peers)
+    server.report = place.report
+    let said = call.make(on: &server)
+    next.note(
+      call, of: part, said: said, has: server.report, election: server.electionTimer,
+      heartbeat: server.heartbeatTimer)
+    return next
+  }
+
+  /// The cases that were found, shortest paths first. Each is tried for one of the rules that
+  /// apply: the one that fewest cases are about.
+  var cases: [Rule: [Case]] {
+    var counts: [String: Int] = [:]
+    for one in found { for id in Set(one.rules.map(\.id)) { counts[id, default: 0] += 1 } }
+    return Dictionary(grouping: found.sorted { $0.steps.count < $1.steps.count }) { one in
+      one.rules.min { counts[$0.id] ?? 0 < counts[$1.id] ?? 0 } ?? one.rules[0]
+    }
   }
 }

@@ -1,7 +1,89 @@
-internal import Contracts
+package import Contracts
 internal import Lab
 internal import Raft
 internal import Simulator
+
+/// One step of a cluster that is searched: a call of one rule with what a host does around it, or a
+/// crash.
+enum SearchMove: Hashable, Sendable {
+  /// The election timer elapses, and the server asks all for their votes.
+  case timeout(ServerID)
+  /// The heartbeat timer elapses, and the leader sends to all.
+  case heartbeat(ServerID)
+  case propose(ServerID, Command)
+  /// The message of this number arrives, a reply with the conversation that waits for it.
+  case receive(ServerID, Int)
+  /// The server crashes, and starts again from its disk.
+  case restart(ServerID)
+
+  var server: ServerID {
+    switch self {
+    case .timeout(let id), .heartbeat(let id), .restart(let id): id
+    case .propose(let id, _), .receive(let id, _): id
+    }
+  }
+}
+
+/// How a search calls what only a server of one chapter has.
+package struct SearchRules<Server: RaftServer>: Sendable {
+  /// What the leader of that id sends to a peer when the heartbeat timer elapses.
+  let entries: @Sendable (isolated Server, _ id: ServerID, _ peer: ServerID) -> AppendEntries
+  /// Nil where servers take no commands.
+  let propose: (@Sendable (isolated Server, Command) -> Proposal)?
+}
+
+extension SearchRules where Server: ElectionsChapter {
+  /// Heartbeats have no rule of their own in chapter 3: there is but one way to write them.
+  package static var elections: Self {
+    Self(
+      entries: { server, id, _ in
+        AppendEntries(term: server.report.persistent.currentTerm, leaderID: id)
+      }, propose: nil)
+  }
+}
+
+extension SearchRules where Server: ReplicationChapter {
+  package static var replication: Self {
+    Self(entries: { server, _, peer in server.entries(for: peer) }, propose: { $0.propose($1) })
+  }
+}
+
+/// A server from its start up to one of its calls. One thread alone touches it: the simulation's.
+final class SearchLife: @unchecked Sendable {
+  let server: ServerID
+  /// What it started from.
+  let disk: PersistentState
+  /// How often this server has started again.
+  let restarts: Int
+  let situation: Situation
+  let isElectionTimerRunning: Bool
+  /// What the server shows: whatever differs in it may go on differently.
+  let appearance: Int
+  /// The calls so far, whatever their order: a server may remember what it does not report.
+  fileprivate(set) var experience = 0
+  /// The messages that the call sent, by number.
+  fileprivate(set) var sent: [Int] = []
+  /// What the call said, as stories tell it.
+  fileprivate(set) var said: HostCall?
+  /// The call, and the life before it; nil where the life begins.
+  fileprivate var move: SearchMove?
+  fileprivate unowned var past: SearchLife?
+  /// How it goes on, as far as that has been tried.
+  fileprivate var next: [SearchMove: SearchLife] = [:]
+
+  fileprivate init(
+    _ id: ServerID, from disk: PersistentState, restarts: Int, _ report: ServerReport,
+    isElectionTimerRunning: Bool
+  ) {
+    (server, self.disk, self.restarts) = (id, disk, restarts)
+    (situation, self.isElectionTimerRunning) = (Situation(report), isElectionTimerRunning)
+    var hasher = Hasher()
+    hasher.combine(report)
+    hasher.combine(isElectionTimerRunning)
+    hasher.combine(restarts)
+    appearance = hasher.finalize()
+  }
+}
 
 /// What servers have gone through in a search, and what they reported after each call.
 ///
@@ -9,173 +91,114 @@ internal import Simulator
 /// calls is made once, and all runs with the same sequence share its result. That makes a search
 /// fast: most steps of most runs are known already.
 final class SearchLives<Server: RaftServer>: @unchecked Sendable {
-  /// A life up to one of its calls.
-  struct Life {
-    let server: ServerID
-    /// The life before this call; nil where it begins.
-    let past: Int?
-    let call: SearchCall?
-    let disk: PersistentState
-    let situation: Situation
-    let isElectionTimerRunning: Bool
-    /// The messages that the call sent, by number.
-    let sent: [Int]
-    /// What the call said, as stories tell it.
-    let said: HostCall?
-    /// What the server shows: whatever differs in it may go on differently.
-    let appearance: Int
-    /// The calls so far, whatever their order: a server may remember what it does not report.
-    let experience: Int
-    /// Counts the lives of this server before.
-    let number: Int
-  }
-
-  private struct Beginning: Hashable {
-    let server: ServerID
-    let disk: PersistentState
-    let number: Int
-  }
-
-  private struct Continuation: Hashable {
-    let past: Int
-    let call: SearchCall
+  /// A message that some run has sent.
+  ///
+  /// A search does not lose, repeat or reorder messages. It keeps all that were sent, and
+  /// delivers any of them at any time, as often as it likes, or never: a network can do no more.
+  struct Parcel: Hashable {
+    let from: ServerID
+    let to: ServerID
+    let message: AnyMessage
+    /// How often the asking server had started again when it began the conversation. A reply to a
+    /// conversation of an earlier life is dropped.
+    let restarts: Int
+    /// The number of the request that this answers; nil for a request.
+    let answers: Int?
   }
 
   private let servers: Int
   private let rules: SearchRules<Server>
-  var post = SearchPost()
-  private(set) var lives: [Life] = []
-  private var beginnings: [Beginning: Int] = [:]
-  private var continuations: [Continuation: Int] = [:]
+  /// The lives without a call yet, by their disks.
+  private var beginnings: [PersistentState: [SearchLife]] = [:]
+  private(set) var parcels: [Parcel] = []
+  private var numbers: [Parcel: Int] = [:]
 
-  init(servers: Int, rules: SearchRules<Server>) {
-    self.servers = servers
-    self.rules = rules
-  }
+  init(servers: Int, rules: SearchRules<Server>) { (self.servers, self.rules) = (servers, rules) }
 
   var takesCommands: Bool { rules.propose != nil }
 
   /// The beginning of a life from what is on the disk.
-  func begin(_ id: ServerID, from disk: PersistentState, as number: Int) async -> Int {
-    let beginning = Beginning(server: id, disk: disk, number: number)
-    if let known = beginnings[beginning] { return known }
-    let timers = RuleTimers()
-    let situation = await server(id, from: disk, timers).visit { Situation($0.report) }
-    let life = add(
-      Life(
-        server: id, past: nil, call: nil, disk: disk, situation: situation,
-        isElectionTimerRunning: true, sent: [], said: nil,
-        appearance: Self.appearance(situation, isElectionTimerRunning: true, number),
-        experience: 0, number: number))
-    beginnings[beginning] = life
+  func begin(_ id: ServerID, from disk: PersistentState, restarts: Int) async -> SearchLife {
+    let known = beginnings[disk]?.first { $0.server == id && $0.restarts == restarts }
+    if let known { return known }
+    let report = await server(id, from: disk, RuleTimers()).visit { $0.report }
+    let life = SearchLife(id, from: disk, restarts: restarts, report, isElectionTimerRunning: true)
+    beginnings[disk, default: []].append(life)
     return life
   }
 
-  /// The life that goes on from `past` with `call`.
-  func go(on past: Int, _ call: SearchCall) async -> Int {
-    let continuation = Continuation(past: past, call: call)
-    if let known = continuations[continuation] { return known }
-    var calls: [SearchCall] = []
-    var index = past
-    while let earlier = lives[index].past, let call = lives[index].call {
-      calls.append(call)
-      index = earlier
+  /// The life that goes on from `past` with `move`.
+  func go(on past: SearchLife, _ move: SearchMove) async -> SearchLife {
+    if case .restart(let id) = move {
+      return await begin(id, from: past.situation.persistent, restarts: past.restarts + 1)
     }
+    if let known = past.next[move] { return known }
+    let way = sequence(first: past) { $0.past }.compactMap { $0.move }.reversed()
     let timers = RuleTimers()
-    let before = lives[past]
-    let way = calls.reversed()
-    let next = await server(before.server, from: before.disk, timers).visit { server in
-      for call in way { _ = make(call, on: server, before.server, timers) }
-      let (messages, said) = make(call, on: server, before.server, timers)
-      let situation = Situation(server.report)
-      let isRunning = timers.election.isRunning
-      return Life(
-        server: before.server, past: past, call: call, disk: before.disk, situation: situation,
-        isElectionTimerRunning: isRunning,
-        sent: messages.map { send($0.message, to: $0.peer, in: before, answering: call) },
-        said: said,
-        appearance: Self.appearance(situation, isElectionTimerRunning: isRunning, before.number),
-        experience: before.experience &+ call.hashValue, number: before.number)
+    let life = await server(past.server, from: past.disk, timers).visit { server in
+      for move in way { _ = make(move, on: server, timers, restarts: past.restarts) }
+      let (sent, said) = make(move, on: server, timers, restarts: past.restarts)
+      let life = SearchLife(
+        past.server, from: past.disk, restarts: past.restarts, server.report,
+        isElectionTimerRunning: timers.election.isRunning)
+      (life.sent, life.said) = (sent.map(number), said)
+      return life
     }
-    let life = add(next)
-    continuations[continuation] = life
+    (life.past, life.move) = (past, move)
+    life.experience = past.experience &+ move.hashValue
+    past.next[move] = life
     return life
   }
 
-  private func add(_ life: Life) -> Int {
-    lives.append(life)
-    return lives.count - 1
+  func envelope(_ number: Int) -> Envelope {
+    let parcel = parcels[number]
+    return Envelope(
+      number: number, from: parcel.from, to: parcel.to, message: parcel.message,
+      answers: parcel.answers, request: parcel.answers.map { parcels[$0].message })
   }
 
-  private func server(
-    _ id: ServerID, from disk: PersistentState, _ timers: RuleTimers
-  ) -> Server {
-    Server(
-      ServerSetup(
-        id: id, peers: peers(of: id, in: servers), network: NoNetwork(),
-        electionTimer: timers.election,
-        heartbeatTimer: timers.heartbeat, saved: disk))
+  /// The number of a parcel. Equal parcels have the same number, also if one is sent again.
+  private func number(of parcel: Parcel) -> Int {
+    if let number = numbers[parcel] { return number }
+    numbers[parcel] = parcels.count
+    parcels.append(parcel)
+    return parcels.count - 1
   }
 
-  private static func appearance(
-    _ situation: Situation, isElectionTimerRunning: Bool, _ number: Int
-  ) -> Int {
-    var hasher = Hasher()
-    hasher.combine(situation.report)
-    hasher.combine(isElectionTimerRunning)
-    hasher.combine(number)
-    return hasher.finalize()
-  }
-}
-
-// MARK: - Calling
-
-extension SearchLives {
-  private typealias Outgoing = (message: AnyMessage, peer: ServerID)
-
-  private func send(
-    _ message: AnyMessage, to peer: ServerID, in life: Life, answering call: SearchCall
-  ) -> Int {
-    var asker = life.number
-    var request: Int?
-    if case .receive(let number) = call {
-      asker = post.parcels[number].life
-      request = number
-    }
-    return post.number(
-      of: SearchPost.Parcel(
-        from: life.server, to: peer, message: message, life: asker, answers: request))
+  private func server(_ id: ServerID, from disk: PersistentState, _ timers: RuleTimers) -> Server {
+    Server(timers.setup(id, peers(of: id, in: servers), NoNetwork(), saved: disk))
   }
 
   /// Calls the rule, and says what leaves the server for it.
   private func make(
-    _ call: SearchCall, on server: isolated Server, _ id: ServerID, _ timers: RuleTimers
-  ) -> ([Outgoing], HostCall?) {
-    switch call {
+    _ move: SearchMove, on server: isolated Server, _ timers: RuleTimers, restarts: Int
+  ) -> ([Parcel], HostCall?) {
+    let id = move.server
+    func request(_ message: AnyMessage, to peer: ServerID) -> Parcel {
+      Parcel(from: id, to: peer, message: message, restarts: restarts, answers: nil)
+    }
+    switch move {
     case .timeout:
       timers.election.elapse()
-      let request = AnyMessage(server.becomeCandidate())
-      return (peers(of: id, in: servers).map { (request, $0) }, nil)
+      let message = AnyMessage(server.becomeCandidate())
+      return (peers(of: id, in: servers).map { request(message, to: $0) }, nil)
     case .heartbeat:
-      return (
-        peers(of: id, in: servers).map { (AnyMessage(rules.entries(server, id, $0)), $0) }, nil
-      )
-    case .propose(let command):
+      let peers = peers(of: id, in: servers)
+      return (peers.map { request(AnyMessage(rules.entries(server, id, $0)), to: $0) }, nil)
+    case .propose(_, let command):
       guard let propose = rules.propose else { return ([], nil) }
       return ([], .propose(command, propose(server, command)))
-    case .receive(let number):
-      return receive(post.parcels[number], at: server)
+    case .receive(_, let number):
+      let got = parcels[number]
+      if let request = got.answers {
+        server.deliver(got.message, from: got.from, to: parcels[request].message)
+        return ([], nil)
+      }
+      guard let reply = server.deliver(got.message) else { return ([], nil) }
+      let parcel = Parcel(
+        from: id, to: got.from, message: reply, restarts: got.restarts, answers: number)
+      return ([parcel], .deliver(got.message, from: got.from, reply: reply))
+    case .restart: return ([], nil)
     }
-  }
-
-  private func receive(
-    _ parcel: SearchPost.Parcel, at server: isolated Server
-  ) -> ([Outgoing], HostCall?) {
-    if let request = parcel.answers {
-      server.deliver(parcel.message, from: parcel.from, to: post.parcels[request].message)
-      return ([], nil)
-    }
-    guard let reply = server.deliver(parcel.message) else { return ([], nil) }
-    return ([(reply, parcel.from)], .deliver(parcel.message, from: parcel.from, reply: reply))
   }
 }

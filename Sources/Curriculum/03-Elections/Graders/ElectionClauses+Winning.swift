@@ -1,5 +1,5 @@
 internal import Lab
-package import Raft
+internal import Raft
 package import RaftLab
 internal import Simulator
 
@@ -62,7 +62,7 @@ extension ElectionClauses {
 
   // MARK: - 3.5 Counting votes
 
-  package static let counting: [Clause<Answer<RequestVote>>] = clauses {
+  package static let counting: [Clause<VoteAnswer>] = clauses {
     Clause.may("§5.2", "A reply of an election that is over may be dropped unread.")
       .when {
         ($0.got.request.term != $0.had.currentTerm || $0.had.role != .candidate)
@@ -143,7 +143,7 @@ extension ElectionClauses {
     }
   }
 
-  static let acknowledged: [Clause<Answer<AppendEntries>>] = clauses {
+  static let acknowledged: [Clause<AppendAnswer>] = clauses {
     Clause.may("§5.2", "A reply of a leadership that is over may be dropped unread.")
       .when {
         ($0.got.request.term != $0.had.currentTerm || $0.had.role != .leader) && $0.changesNothing
@@ -153,5 +153,28 @@ extension ElectionClauses {
     )
     .then(where: { $0.got.reply.term > $0.had.currentTerm }) { $0.follows(in: \.got.reply.term) }
     .then(where: { $0.got.reply.term <= $0.had.currentTerm }) { $0.changesNothing() }
+  }
+}
+
+extension Turn<VoteAnswer> {
+  /// The reply carries a later term.
+  var isNews: Bool { got.reply.term > had.currentTerm }
+
+  /// The reply is a vote in the election that goes on.
+  var isCounted: Bool {
+    had.role == .candidate && got.request.term == had.currentTerm && got.reply.voteGranted
+  }
+
+  /// The votes that the candidate has with this one.
+  var votes: Set<ServerID> { had.votes.union([got.peer]) }
+  package var wins: Bool { isCounted && Quorum(of: servers).isReached(by: votes) }
+
+  /// Too many have refused, and the candidate is a follower again.
+  var givesUp: Bool {
+    let replies = known.elections[got.request.term]?.replies ?? [:]
+    let refusing = replies.values.count { !$0.voteGranted }
+    return !got.reply.voteGranted && !Quorum(of: servers).isReached(by: servers - refusing)
+      && has.role == .follower && has.currentTerm == had.currentTerm
+      && has.votedFor == had.votedFor && isWaiting && keepsBeating
   }
 }

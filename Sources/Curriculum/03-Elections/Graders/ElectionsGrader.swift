@@ -25,9 +25,9 @@ extension ElectionsChecks {
     return .lines([])
   }
 
-  static func search(by story: SearchStory, tell: (String) -> Void) throws -> Bool? {
-    try story.search(
-      Scenario.self, on: State.self, SearchStart.elections, rules: .elections,
-      tell: tell)
+  static func search(
+    _ options: RunOptions, clock: @escaping @Sendable () -> Int64, tell: (String) -> Void
+  ) throws -> Bool? {
+    try search(SearchStart.elections, rules: .elections, options, clock: clock, tell: tell)
   }
 }

@@ -26,9 +26,9 @@ extension ReplicationChecks {
     return .lines(["\(ProcessGuard.peakMemory)"])
   }
 
-  static func search(by story: SearchStory, tell: (String) -> Void) throws -> Bool? {
-    try story.search(
-      Scenario.self, on: State.self, SearchStart.replication,
-      rules: .replication, tell: tell)
+  static func search(
+    _ options: RunOptions, clock: @escaping @Sendable () -> Int64, tell: (String) -> Void
+  ) throws -> Bool? {
+    try search(SearchStart.replication, rules: .replication, options, clock: clock, tell: tell)
   }
 }

@@ -26,7 +26,6 @@ extension ReplicationClauses {
   /// - Parameter id: the rule that it commits at all.
   @ListBuilder<Clause<Got>>
   static func committing<Got>(_ id: String, _ sentence: String) -> [Clause<Got>] {
-
     Clause(id, "§5.3", sentence)
       .when(\.canCommit)
       .ifThen { $0.has.commitIndex == $0.had.commitIndex }
@@ -36,7 +35,6 @@ extension ReplicationClauses {
   }
 
   @ListBuilder<Clause<Got>> private static func tooMuch<Got>() -> [Clause<Got>] {
-
     Clause("4.6.never-falls", "§5.3", "commitIndex never falls.")
       .ifThen { $0.has.commitIndex < $0.had.commitIndex }
       .then(.commitIndex, is: \.committable)
@@ -74,7 +72,6 @@ extension ReplicationClauses {
   }
 
   @ListBuilder<Clause<Got>> private static func exactly<Got>() -> [Clause<Got>] {
-
     Clause("4.6.majority", majority.rule.section, majority.rule.sentence)
       .when { $0.has.role == .leader }
       .then(.commitIndex, is: \.committable)
@@ -87,7 +84,6 @@ extension ReplicationClauses {
 
   @ListBuilder<Clause<Got>>
   static func applying<Got>(_ id: String, _ sentence: String) -> [Clause<Got>] {
-
     Clause(
       "4.7.only-committed", "Figure 2, All Servers",
       "Nothing is applied before it is committed, and nothing twice."

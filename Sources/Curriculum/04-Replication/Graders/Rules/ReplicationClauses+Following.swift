@@ -1,3 +1,4 @@
+internal import Curriculum03
 internal import Lab
 package import Raft
 package import RaftLab
@@ -7,19 +8,19 @@ extension ReplicationClauses {
   // MARK: - 4.4 The consistency check
 
   package static let following: [Clause<AppendEntries>] = clauses {
-    LeaderClauses.hearing("4.4")
+    ElectionClauses.hearing("4.4")
     yielding
     misfits
     merging
     committingWithTheLeader
-    LeaderClauses.heard("4.4")
+    ElectionClauses.heard("4.4")
     applying(
       "4.7.follower-applies",
       "What a follower commits, it applies: takeEntries calls applyCommitted.")
   }
 
   private static let yielding: [Clause<AppendEntries>] = clauses {
-    LeaderClauses.staleTerm("4.4").then(.success, is: false)
+    ElectionClauses.staleTerm("4.4").then(.success, is: false)
     Clause("4.4.yields", "§5.2", "A server that hears from this term's leader is its follower.")
       .when(\.isOfLeader)
       .then(.role, is: .follower)

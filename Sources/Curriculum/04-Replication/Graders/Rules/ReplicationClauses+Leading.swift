@@ -144,19 +144,14 @@ extension ReplicationClauses {
 extension Field where Value == Term {
   fileprivate static var lastTerm: Self { Self("lastTerm", \.log.lastTerm) }
 }
-extension Field where Got == Write, Value == Term {
-  fileprivate static var messageTerm: Self { Self(said: "term") { $0.term } }
-  fileprivate static var prevLogTerm: Self { Self(said: "prevLogTerm") { $0.prevLogTerm } }
-}
-extension Field where Got == Write, Value == ServerID {
-  fileprivate static var leaderID: Self { Self(said: "leaderID") { $0.leaderID } }
-}
-extension Field where Got == Write, Value == LogIndex {
-  fileprivate static var prevLogIndex: Self { Self(said: "prevLogIndex") { $0.prevLogIndex } }
-  fileprivate static var leaderCommit: Self { Self(said: "leaderCommit") { $0.leaderCommit } }
-}
-extension Field where Got == Write, Value == Log {
-  fileprivate static var entries: Self { Self(said: "entries") { Log($0.entries) } }
+
+extension Field where Got == Write {
+  static var messageTerm: Field<Got, Term> { .init(said: "term") { $0.term } }
+  static var leaderID: Field<Got, ServerID> { .init(said: "leaderID") { $0.leaderID } }
+  static var prevLogIndex: Field<Got, LogIndex> { .init(said: "prevLogIndex") { $0.prevLogIndex } }
+  static var prevLogTerm: Field<Got, Term> { .init(said: "prevLogTerm") { $0.prevLogTerm } }
+  static var entries: Field<Got, Log> { .init(said: "entries") { Log($0.entries) } }
+  static var leaderCommit: Field<Got, LogIndex> { .init(said: "leaderCommit") { $0.leaderCommit } }
 }
 
 extension Turn<Command> {

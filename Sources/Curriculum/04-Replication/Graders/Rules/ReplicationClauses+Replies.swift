@@ -1,12 +1,12 @@
 internal import Lab
-package import Raft
+internal import Raft
 package import RaftLab
 internal import Simulator
 
 extension ReplicationClauses {
   // MARK: - 4.5 What a reply says
 
-  package static let learning: [Clause<Answer<AppendEntries>>] = clauses {
+  package static let learning: [Clause<AppendAnswer>] = clauses {
     notForThisLeader
     given(\.isHeard) { progress }
     committing(
@@ -15,7 +15,7 @@ extension ReplicationClauses {
     applying("4.7.leader-applies", "What a leader commits, it applies.")
   }
 
-  private static let notForThisLeader: [Clause<Answer<AppendEntries>>] = clauses {
+  private static let notForThisLeader: [Clause<AppendAnswer>] = clauses {
     Clause.may("§5.3", "A reply of a leadership that is over may be dropped unread.")
       .when {
         ($0.got.request.term != $0.had.currentTerm || $0.had.role != .leader) && $0.changesNothing
@@ -41,12 +41,12 @@ extension ReplicationClauses {
     .changesNothing()
   }
 
-  private static let nothingElse = Clause<Answer<AppendEntries>>(
+  private static let nothingElse = Clause<AppendAnswer>(
     "4.5.nothing-else", "§5.3",
     "A reply changes what the leader knows of that peer, and nothing else.")
 
   /// A reply counts only where the leader still leads the term in which it sent the message.
-  private static let progress: [Clause<Answer<AppendEntries>>] = clauses {
+  private static let progress: [Clause<AppendAnswer>] = clauses {
     nothingElse
       .then(.role, is: .leader)
     Clause(
@@ -104,25 +104,17 @@ extension ReplicationClauses {
 
 // MARK: - Conditions of these clauses
 
-extension Field where Got == Answer<AppendEntries>, Value == LogIndex {
-  fileprivate static var match: Self {
-    Self("matchIndex") { $0.match(of: $1.got.peer) }
-  }
-  fileprivate static var next: Self {
-    Self("nextIndex") { $0.next(for: $1.got.peer) }
-  }
+extension Field where Got == AppendAnswer, Value == LogIndex {
+  fileprivate static var match: Self { Self("matchIndex") { $0.match(of: $1.got.peer) } }
+  fileprivate static var next: Self { Self("nextIndex") { $0.next(for: $1.got.peer) } }
 }
 
-extension Field where Got == Answer<AppendEntries>, Value == [ServerID: LogIndex] {
-  fileprivate static var matchOfOthers: Self {
-    Self("matchIndex") { $0.matchIndex(of: $1.others) }
-  }
-  fileprivate static var nextForOthers: Self {
-    Self("nextIndex") { $0.nextIndex(for: $1.others) }
-  }
+extension Field where Got == AppendAnswer, Value == [ServerID: LogIndex] {
+  fileprivate static var matchOfOthers: Self { Self("matchIndex") { $0.matchIndex(of: $1.others) } }
+  fileprivate static var nextForOthers: Self { Self("nextIndex") { $0.nextIndex(for: $1.others) } }
 }
 
-extension Turn<Answer<AppendEntries>> {
+extension Turn<AppendAnswer> {
   fileprivate var isHeard: Bool {
     had.role == .leader && got.request.term == had.currentTerm
       && got.reply.term <= had.currentTerm

@@ -6,6 +6,15 @@ package import RaftLab
 internal import Simulator
 
 /// Raft's rules of the log (§5.3, §5.4), as a server is asked about them.
+///
+/// To add a rule, put a `Clause` into the list for its call, here or in a file beside this one. The
+/// first clause that applies and does not hold is the verdict; its name says which step asks for
+/// it. It is tried in those of that step's situations to which it applies.
+///
+/// Every closure gets a `Turn`: the server `had` a report, `got` a call, `said` an answer, and
+/// `has` a report now. `when` picks situations, and `ifThen` outcomes. `then(.log, is:)` and
+/// `keeps(.log)` demand the value of a `Field`, which a verdict can show; `then { … }` demands
+/// anything else.
 package enum ReplicationClauses {
   // MARK: - 4.1 The election restriction
 
@@ -121,11 +130,9 @@ package enum ReplicationClauses {
   }
 }
 
-extension Field where Got == Stand, Value == LogIndex {
-  static var lastLogIndex: Self { Self(said: "lastLogIndex") { $0.lastLogIndex } }
-}
-extension Field where Got == Stand, Value == Term {
-  static var lastLogTerm: Self { Self(said: "lastLogTerm") { $0.lastLogTerm } }
+extension Field where Got == Stand {
+  static var lastLogIndex: Field<Got, LogIndex> { .init(said: "lastLogIndex") { $0.lastLogIndex } }
+  static var lastLogTerm: Field<Got, Term> { .init(said: "lastLogTerm") { $0.lastLogTerm } }
 }
 
 extension Turn<Comparison> {

@@ -1,6 +1,6 @@
 package import Contracts
 internal import Curriculum03
-package import Raft
+internal import Raft
 package import RaftLab
 package import Simulator
 
@@ -20,7 +20,6 @@ package enum ReplicationRules<Server: ReplicationChapter>: RuleChapter {
       // Counting votes is chapter 3's step. Winning is not.
       .with(ReplicationClauses.counting, step: { $0.wins ? 3 : 0 }, in: ["leadershipWon"]) {
         $1.receive($0.reply, from: $0.peer, to: $0.request)
-        return Nothing()
       }
       .with(ReplicationClauses.sending, step: 3) { $1.entries(for: $0.peer) }
       .with(ReplicationClauses.following, step: 4) { $1.receive($0) }
@@ -43,52 +42,45 @@ package enum ReplicationRules<Server: ReplicationChapter>: RuleChapter {
     situations = search.situations
   }
 
-  package static func draw(
-    at server: ServerReport, in history: History, upTo step: Int,
-    from generator: inout SeededGenerator
-  ) -> (any Event)? {
-    let drawn = Int.random(in: 0...step, using: &generator)
-    return event(for: drawn, of: step, at: server, in: history, from: &generator)
-  }
-
   /// First a rule is drawn, then an event, since there are far more messages than anything else.
-  private static func event(
-    for step: Int, of last: Int, at server: ServerReport, in history: History,
-    from generator: inout SeededGenerator
-  ) -> (any Event)? {
+  package static func draw(
+    at place: Played, upTo last: Int, from generator: inout SeededGenerator
+  ) -> Event? {
+    let step = Int.random(in: 0...last, using: &generator)
+    let (server, history) = (place.report, place.history)
     let term = server.currentTerm
     guard let peer = history.peers.indices.randomElement(using: &generator) else {
       // Without peers, a server that stands leads.
-      let alone: [(step: Int, event: any Event)] = [(3, Stand()), (2, Propose()), (6, Advance())]
+      let alone: [(step: Int, event: Event)] = [(3, .stand), (2, .propose()), (6, .advance)]
       return alone.filter { $0.step <= last }.randomElement(using: &generator)?.event
     }
     switch step {
     case 0:
       // Votes can make the server a leader, and its rule for that is written in the third step.
       guard last >= 3, let election = history.elections.keys.max() else { return nil }
-      let ballots: [Poll.Ballot] = [
+      let ballots: [Event.Ballot] = [
         .granted, .granted, .granted, .refused(election), .refused(max(election, term).next),
       ]
-      return Poll(peer, in: election, ballots.randomElement(using: &generator) ?? .granted)
+      return .poll(peer, in: election, ballots.randomElement(using: &generator) ?? .granted)
     case 1:
-      if server.role == .follower, Bool.random(using: &generator) { return Stand() }
-      return Ask(peer, in: Bool.random(using: &generator) ? term : term.next)
-    case 2: return Propose()
-    case 3: return Send(peer, arrives: Int.random(in: 0..<4, using: &generator) > 0)
+      if server.role == .follower, Bool.random(using: &generator) { return .stand }
+      return .ask(peer, in: Bool.random(using: &generator) ? term : term.next)
+    case 2: return .propose()
+    case 3: return .send(peer, arrives: Int.random(in: 0..<4, using: &generator) > 0)
     case 4: return message(from: peer, in: term, history, drawn: &generator)
     case 5:
-      let manners: [Reply.Manner] = [.plain, .plain, .plain, .hinted, .ofLaterTerm]
-      return Reply(
+      let manners: [Event.Manner] = [.plain, .plain, .plain, .hinted, .ofLaterTerm]
+      return .reply(
         peer, back: Int.random(in: 0...2, using: &generator),
         manners.randomElement(using: &generator) ?? .plain)
-    default: return Advance()
+    default: return .advance
     }
   }
 
   /// A message of a present leader, or of one that could be elected now or in the next term.
   private static func message(
     from peer: Int, in term: Term, _ history: History, drawn generator: inout SeededGenerator
-  ) -> LeaderSends? {
+  ) -> Event? {
     var term = Bool.random(using: &generator) ? term : term.next
     var with = history.cluster
     if let past = with.reigns.keys.sorted().randomElement(using: &generator),
@@ -102,10 +94,124 @@ package enum ReplicationRules<Server: ReplicationChapter>: RuleChapter {
       with.propose(fresh, in: term), let last = with.reigns[term]?.log.lastIndex.number
     else { return nil }
     let previous = Int.random(in: 0...last, using: &generator)
-    let commits: [LeaderSends.Commit] = [.nothing, .known, .all]
-    return LeaderSends(
+    let commits: [Event.Commit] = [.nothing, .known, .all]
+    return .message(
       leader: leader, term: term, fresh: fresh, previous: LogIndex(previous),
       count: Int.random(in: 0...last - previous, using: &generator),
       commit: commits.randomElement(using: &generator) ?? .known)
   }
+}
+
+// MARK: - Pasts of small clusters
+
+extension Start {
+  /// Clusters with up to two leaders before the learner's server was started, and logs of up to
+  /// four entries: those of one server first.
+  static let withLogs = (1...5).map(withLogs)
+
+  private static func withLogs(servers: Int) -> [Start] {
+    let none = [Start(servers: servers)]
+    guard servers <= 3 else {
+      return none + few(servers: servers) + (servers == 5 ? figure7 + figure8 : [])
+    }
+    let first = reigns(in: 1, servers: servers)
+    let second = reigns(in: 2, servers: servers) + votes(in: 2, servers: servers)
+    var seen: Set<[ServerReport]> = []
+    let pasts =
+      votes(in: 1, servers: servers).map { [$0] } + first.map { [$0] }
+      + first.flatMap { one in second.map { [one, $0] } }
+    return none
+      + pasts.filter { past in
+        ModelCluster(size: servers, past: past).map { seen.insert($0.disks).inserted } ?? false
+      }.map { Start(servers: servers, past: $0) }
+  }
+
+  /// What may happen in a term: S1 or a peer leads, and others get its entries or do not.
+  private static func reigns(in term: Term, servers: Int) -> [PastTerm] {
+    var reaches: [(Int, [[Int: LogIndex]])] = [(1, [[:]])]
+    if servers >= 2 {
+      reaches = [(1, [[:], [2: 9]]), (2, [[:], [1: 1], [1: 9]])]
+    }
+    if servers >= 3 {
+      reaches = [
+        (1, [[:], [2: 9], [3: 9]]), (2, [[:], [1: 1], [1: 9], [3: 9], [1: 9, 3: 9]]),
+        (3, [[:], [1: 9]]),
+      ]
+    }
+    return reaches.flatMap { leader, reaches in
+      reaches.flatMap { reach in
+        (1...2).map { commands in
+          .reign(term, of: leader, commands: commands, reaching: reach)
+        }
+      }
+    }
+  }
+
+  private static func votes(in term: Term, servers: Int) -> [PastTerm] {
+    servers > 1 ? [.vote(term, for: 2)] : []
+  }
+
+  /// Larger clusters, where it is their size that matters.
+  private static func few(servers: Int) -> [Start] {
+    let all = Dictionary(uniqueKeysWithValues: (3...servers).map { ($0, LogIndex(9)) })
+    let pasts: [[PastTerm]] = [
+      [.vote(1, for: 2)],
+      [.reign(1, of: 1, commands: 1, reaching: [:])],
+      [.reign(1, of: 1, commands: 2, reaching: all)],
+      [.reign(1, of: 2, commands: 2, reaching: [1: 9])],
+      [.reign(1, of: 2, commands: 2, reaching: all.merging([1: 9]) { one, _ in one })],
+      [
+        .reign(1, of: 1, commands: 2, reaching: [2: 1]),
+        .reign(2, of: 3, commands: 1, reaching: [4: 9]),
+      ],
+      [
+        .reign(1, of: 2, commands: 1, reaching: all.merging([1: 9]) { one, _ in one }),
+        .reign(2, of: 1, commands: 1, reaching: [2: 9]),
+      ],
+    ]
+    return pasts.map { Start(servers: servers, past: $0) }.filter(\.isPossible)
+  }
+}
+
+// MARK: - Figures of the paper
+
+extension Start {
+  /// The term in which a new leader stands, where it is not simply the one after S1's.
+  var nextTerm: Term { name == nil ? 0 : 8 }
+
+  /// Six followers of the leader of term 8, whose log is 1 1 1 4 4 5 5 6 6 6 (Figure 7).
+  static let figure7: [Start] = {
+    let first = PastTerm.reign(1, of: 2, commands: 3, reaching: [1: 99, 3: 99, 4: 99, 5: 99])
+    func reign(
+      _ term: Term, _ commands: Int, of leader: Int = 2, _ reach: [Int: LogIndex] = [:]
+    ) -> PastTerm {
+      let others: [Int: LogIndex] = leader == 1 ? [:] : [3: 99, 4: 99]
+      return .reign(
+        term, of: leader, commands: commands,
+        reaching: others.merging(reach) { _, reached in reached })
+    }
+    let (four, five, six) = (reign(4, 2, [1: 99]), reign(5, 2, [1: 99]), reign(6, 3, [1: 99]))
+    let pasts: [(String, [PastTerm])] = [
+      ("a", [first, four, five, reign(6, 3, [1: 9])]),
+      ("b", [first, reign(4, 2, [1: 4]), reign(5, 2), reign(6, 3)]),
+      ("c", [first, four, five, reign(6, 4, of: 1, [2: 10, 3: 10, 4: 10])]),
+      ("d", [first, four, five, six, reign(7, 2, of: 1)]),
+      ("e", [first, reign(4, 4, of: 1, [2: 5, 3: 5, 4: 5]), reign(5, 2), reign(6, 3)]),
+      (
+        "f", [first, reign(2, 3, of: 1), reign(3, 5, of: 1), reign(4, 2), reign(5, 2), reign(6, 3)]
+      ),
+    ]
+    return pasts.map { Start(servers: 5, past: $1, name: "Figure 7 (\($0))") }
+  }()
+
+  /// S1 led term 2, reached S2 alone, and is back after S5 has led term 3 (Figure 8).
+  static let figure8 = [
+    Start(
+      servers: 5,
+      past: [
+        .reign(1, of: 1, commands: 1, reaching: [2: 9, 3: 9, 4: 9, 5: 9]),
+        .reign(2, of: 1, commands: 1, reaching: [2: 9]),
+        .reign(3, of: 5, commands: 1, reaching: [:]),
+      ], name: "Figure 8")
+  ]
 }

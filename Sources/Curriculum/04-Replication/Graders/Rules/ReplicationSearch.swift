@@ -4,8 +4,6 @@ internal import RaftLab
 
 /// Finds what can happen to a server of chapter 4, by short ways into each kind of situation.
 struct ReplicationSearch<Server: ReplicationChapter> {
-  typealias Situation = Situations<Server>.Reached
-
   /// What makes two calls the same for a check: it does not matter which server leads or asks, and
   /// of terms only which is later.
   private struct Tried: Hashable {
@@ -17,7 +15,7 @@ struct ReplicationSearch<Server: ReplicationChapter> {
     let servers: Int
     let call: AnyHashable
 
-    init(_ call: any Call, at place: Situation, for step: Int) {
+    init(_ call: any Call, at place: Played, for step: Int) {
       let server = place.report
       (role, log, commitIndex) = (server.role, server.log, server.commitIndex)
       progress = step == 4 ? [] : [server.nextIndex, server.matchIndex]
@@ -49,7 +47,7 @@ struct ReplicationSearch<Server: ReplicationChapter> {
     // fewer starts.
     let isFull = place % (step == 4 ? 16 : 4) == 0 || start.name != nil
     guard isFull || step != 7 else { return }
-    let beginning = Situation(start)
+    let beginning = Played(start)
     if step <= 4 || step == 7 { judgeAll(at: beginning) }
     guard isFull else { return }
     for way in ways(from: beginning) {
@@ -66,7 +64,7 @@ struct ReplicationSearch<Server: ReplicationChapter> {
     }
   }
 
-  private func follow(_ events: [any Event], from start: Situation) -> Situation? {
+  private func follow(_ events: [Event], from start: Played) -> Played? {
     var place = start
     for event in events {
       guard let next = next(event, from: place) else { return nil }
@@ -75,27 +73,27 @@ struct ReplicationSearch<Server: ReplicationChapter> {
     return place
   }
 
-  private func next(_ event: any Event, from place: Situation) -> Situation? {
+  private func next(_ event: Event, from place: Played) -> Played? {
     guard var next = situations.go(event, from: place) else { return nil }
     // Step 4.6 judges the commit rule by itself, so the reply before it must not have committed
     // anything.
     if step == 6, place.report.role == .leader {
-      next.server.report.commitIndex = place.report.commitIndex
-      next.server.report.lastApplied = place.report.lastApplied
+      next.report.commitIndex = place.report.commitIndex
+      next.report.lastApplied = place.report.lastApplied
     }
     return next
   }
 
   /// Lets the server win an election, if it can, standing up to three times.
-  private mutating func lead(from start: Situation) -> Situation? {
+  private mutating func lead(from start: Played) -> Played? {
     var place = start
     for _ in 1...3 {
-      if step == 3, place.history.peers.isEmpty { judge(Stand(), at: place) }
-      guard let standing = next(Stand(), from: place) else { return nil }
+      if step == 3, place.history.peers.isEmpty { judge(.stand, at: place) }
+      guard let standing = next(.stand, from: place) else { return nil }
       place = standing
       let term = place.report.currentTerm
       for peer in place.history.peers.indices where place.report.role == .candidate {
-        let vote = Poll(peer, in: term, .granted)
+        let vote = Event.poll(peer, in: term, .granted)
         if step == 3 { judge(vote, at: place) }
         place = next(vote, from: place) ?? place
       }
@@ -104,32 +102,32 @@ struct ReplicationSearch<Server: ReplicationChapter> {
     return nil
   }
 
-  private mutating func judgeAll(at place: Situation) {
+  private mutating func judgeAll(at place: Played) {
     for event in events(at: place) { judge(event, at: place) }
   }
 
   /// Notes `event` as a case, unless the same has been tried.
-  private mutating func judge(_ event: any Event, at place: Situation) {
-    guard let call = situations.call(for: event, at: place),
+  private mutating func judge(_ event: Event, at place: Played) {
+    guard let call = place.call(for: event),
       tried.insert(Tried(call, at: place, for: step)).inserted
     else { return }
     situations.judge(event, at: place)
   }
 
   /// What is tried in a situation, for the rules of this step.
-  private func events(at place: Situation) -> [any Event] {
+  private func events(at place: Played) -> [Event] {
     let isLeader = place.report.role == .leader
     switch step {
     case 1: return comparisons(at: place)
-    case 2: return [Propose(), Propose(again: true)]
+    case 2: return [.propose(), .propose(again: true)]
     case 3:
-      return isLeader ? place.history.peers.indices.prefix(2).map { Send($0, arrives: false) } : []
+      return isLeader ? place.history.peers.indices.prefix(2).map { .send($0, arrives: false) } : []
     case 4: return messages(at: place)
     case 5: return replies(at: place)
-    case 6: return (isLeader ? [Advance(), Propose()] : []) + replies(at: place)
+    case 6: return (isLeader ? [.advance, .propose()] : []) + replies(at: place)
     default:
-      let replies = place.history.peers.indices.map { Reply($0) }
-      return messages(at: place, committing: true) + replies + (isLeader ? [Propose()] : [])
+      let replies = place.history.peers.indices.map { Event.reply($0) }
+      return messages(at: place, committing: true) + replies + (isLeader ? [.propose()] : [])
     }
   }
 }
@@ -137,18 +135,17 @@ struct ReplicationSearch<Server: ReplicationChapter> {
 // MARK: - The events that are tried
 
 extension ReplicationSearch {
-  private func comparisons(at place: Situation) -> [any Event] {
+  private func comparisons(at place: Played) -> [Event] {
     let term = place.report.currentTerm
     let (peers, cluster) = (place.history.peers, place.history.cluster)
-    var events: [any Event] = peers.isEmpty ? [] : [Stand()]
+    var events: [Event] = peers.isEmpty ? [] : [.stand]
     for peer in peers.indices {
-      events.append(Compare(peer, in: term.next))
-      for asked in [term, term.next] { events.append(Ask(peer, in: asked)) }
+      events.append(.compare(peer, in: term.next))
+      for asked in [term, term.next] { events.append(.ask(peer, in: asked)) }
     }
-    for candidacy in cluster.requests.keys.sorted(by: { $0.term < $1.term })
-    where candidacy.term < term {
-      if let peer = peers.firstIndex(of: candidacy.candidate) {
-        events.append(Ask(peer, in: candidacy.term))
+    for request in cluster.requests.sorted(by: { $0.term < $1.term }) where request.term < term {
+      if let peer = peers.firstIndex(of: request.candidateID) {
+        events.append(.ask(peer, in: request.term))
       }
     }
     return events
@@ -157,7 +154,7 @@ extension ReplicationSearch {
   /// The messages of every present or possible leader: each part of its log, old commits and new.
   ///
   /// - Parameter committing: only whole logs, with which everything is committed that can be.
-  private func messages(at place: Situation, committing: Bool = false) -> [any Event] {
+  private func messages(at place: Played, committing: Bool = false) -> [Event] {
     let term = place.report.currentTerm
     let (peers, cluster) = (place.history.peers, place.history.cluster)
     var leaders = cluster.reigns.sorted { $0.key < $1.key }.compactMap { term, reign in
@@ -168,23 +165,22 @@ extension ReplicationSearch {
       if cluster.reigns[term] == nil { leaders.append((term, peer)) }
     }
     return leaders.flatMap { term, leader in
-      (0...1).flatMap { fresh -> [any Event] in
+      (0...1).flatMap { fresh -> [Event] in
         var with = cluster
         guard with.elect(peers[leader], in: term, asking: peers), with.propose(fresh, in: term),
           let log = with.reigns[term]?.log
         else { return [] }
-        let whole = LeaderSends(
-          leader: leader, term: term, fresh: fresh, count: log.lastIndex.number, commit: .all)
-        if committing { return [whole] }
+        func message(_ previous: LogIndex, _ count: Int, _ commit: Event.Commit) -> Event {
+          .message(
+            leader: leader, term: term, fresh: fresh, previous: previous, count: count,
+            commit: commit)
+        }
+        if committing { return [message(0, log.lastIndex.number, .all)] }
         // Commits that were known before are tried only in messages without new commands.
-        let commits: [LeaderSends.Commit] =
+        let commits: [Event.Commit] =
           fresh == 0 ? [.nothing, .known, .all] : [.nothing, .all]
         return parts(of: log).flatMap { previous, count in
-          commits.map { commit in
-            var part = whole
-            (part.previous, part.count, part.commit) = (previous, count, commit)
-            return part
-          }
+          commits.map { message(previous, count, $0) }
         }
       }
     }
@@ -198,10 +194,10 @@ extension ReplicationSearch {
     }
   }
 
-  private func replies(at place: Situation) -> [any Event] {
+  private func replies(at place: Played) -> [Event] {
     place.history.peers.indices.flatMap { peer in
       (0...2).flatMap { back in
-        [Reply.Manner.plain, .hinted, .ofLaterTerm].map { Reply(peer, back: back, $0) }
+        [Event.Manner.plain, .hinted, .ofLaterTerm].map { .reply(peer, back: back, $0) }
       }
     }
   }

@@ -2,9 +2,13 @@ internal import Lab
 internal import Raft
 internal import Simulator
 
-/// A divergence in words: what happened, what the server had, what it got, and the value that is
-/// wrong beside the right one.
-extension Lockstep.Divergence {
+/// A turn that no right server takes, at the end of the path that leads to it.
+struct Divergence: Sendable {
+  let path: Path
+  let turns: [JudgedTurn]
+  let breach: Breach
+
+  /// What happened, what the server had, what it got, and the wrong value beside the right one.
   var finding: Finding {
     var finding = Finding(
       breach.rule, happened, facts: way + [had] + wrong, reference: breach.right)
@@ -12,10 +16,10 @@ extension Lockstep.Divergence {
     return finding
   }
 
-  private var last: any JudgedTurn { turns[turns.count - 1] }
+  private var last: JudgedTurn { turns[turns.count - 1] }
   private var name: ServerID { path.start.me }
 
-  private var happened: String { breach.story ?? "\(last.happened), and \(became)." }
+  private var happened: String { breach.story ?? "\(last.call.happened(to: name)), and \(became)." }
 
   /// What became of the server, where a story has no words of its own for it.
   private var became: String {
@@ -38,9 +42,8 @@ extension Lockstep.Divergence {
     facts.append(Fact("\(name) began", turns[0].had.told))
     for (place, turn) in turns.dropLast().enumerated() {
       let changes = turn.has.toldChanges(since: turn.had)
-      facts.append(
-        Fact(
-          place == 0 ? "first" : "then", "\(turn.call) → \(changes.isEmpty ? turn.said : changes)"))
+      let outcome = changes.isEmpty ? turn.said : changes
+      facts.append(Fact(place == 0 ? "first" : "then", "\(turn.call.told) → \(outcome)"))
     }
     return facts
   }
@@ -49,7 +52,7 @@ extension Lockstep.Divergence {
 
   /// What it got, and the value that is wrong; all that came of it, where it is not one value.
   private var wrong: [Fact] {
-    let got = Fact("it got", last.call)
+    let got = Fact("it got", last.call.told)
     let value = breach.name.isEmpty ? breach.was : "\(breach.name) \(breach.was)"
     return switch breach.place {
     case .said: [got, Fact("it said", value)]
