@@ -47,26 +47,30 @@ package final class RuleChecks<Chapter: RuleChapter>: Sendable {
     let rules = own.lockstep.specification.rules[step] ?? []
     return (step...Chapter.lastStep).flatMap { needed -> [Check] in
       func check(
-        _ rule: Rule, going: @escaping @Sendable () async throws -> Void,
-        judging: @escaping @Sendable () async throws -> Void
+        _ rule: Rule, going: @escaping @Sendable (CheckRuns) throws -> Void,
+        judging: @escaping @Sendable (CheckRuns) throws -> Void
       ) -> Check {
-        let preparation: @Sendable (CheckRuns) throws -> Void = { _ in try runInOrder(going) }
-        return Check(
+        Check(
           rule.id, rule.sentence, section: rule.section, calling: call,
-          preparing: needed > step ? preparation : nil
-        ) { _ in try runInOrder(judging) }
+          preparing: needed > step ? going : nil, judging)
       }
       // A later step's rule makes a candidate or a leader of the server: the cases that need most
       // come last.
       let checks = (needed == step ? rules : rules.reversed()).map { rule in
-        check(
-          rule, going: { await own.go(own.cases(rule, needed)) },
-          judging: { try await own.judge(own.cases(rule, needed)) })
+        check(rule) { _ in
+          let cases = own.cases(rule, needed)
+          try runInOrder { await own.go(cases) }
+        } judging: { _ in
+          let cases = own.cases(rule, needed)
+          try runInOrder { try await own.judge(cases) }
+        }
       }
       guard needed == step || needed == Chapter.lastStep else { return checks }
-      let walks = check(
-        rules[0], going: { try await own.walk(upTo: needed, isJudged: false) },
-        judging: { try await own.walk(upTo: needed, isJudged: true) })
+      let walks = check(rules[0]) { _ in
+        try runInOrder { try await own.walk(upTo: needed, isJudged: false) }
+      } judging: { _ in
+        try runInOrder { try await own.walk(upTo: needed, isJudged: true) }
+      }
       return checks + [walks]
     }
   }
@@ -134,6 +138,8 @@ package final class RuleChecks<Chapter: RuleChapter>: Sendable {
   }
 
   /// The cases for this rule whose way needs the rules up to `needed`, shortest ways first.
+  ///
+  /// To be called outside a simulation, whose watchdog would take the search for an endless loop.
   private func cases(_ rule: Rule, _ needed: Int) -> [Case] {
     known.withLock { known in
       if known == nil { known = search() }
