@@ -6,7 +6,7 @@ import Testing
 
 /// The pictures of a `State` reading files.
 @Suite struct TasksStoryTests {
-  private typealias Story = TasksStory<Reader>
+  private typealias Story = TasksChecks<Reader>
 
   @Test func `readings one after another are stairs`() throws {
     #expect(

@@ -1,7 +1,6 @@
 internal import Contracts
 internal import Lab
-internal import Simulator
-internal import Synchronization
+internal import Platform
 
 /// 1.10: how much faster a job gets, said by a formula and by a clock.
 extension TasksChecks {
@@ -12,8 +11,7 @@ extension TasksChecks {
       "1.10.formula", "The speedup is 1 / ((1 - P) + P / N), for a part P and N workers.",
       calling: "speedup(parallel: 0.5, workers: 2)"
     ) { runs in
-      try underSeeds(1) { simulation in
-        let state = TasksWorld(simulation).makeState(State.self)
+      try play(seeds: 1) { state, _ in
         for part in [0.5, 0, 1, 0.25, 0.95] {
           for workers in [2, 1, 4, 1_000_000] {
             let said = await state.speedup(parallel: part, workers: workers)
@@ -73,7 +71,7 @@ extension TasksChecks {
     ) { runs in
       for workers in [3, 2] {
         try measuring(pieces: 7, workers: workers) { job, _ in
-          let most = job.runs.map(\.most).sorted()
+          let most = job.mostAtOnce.sorted()
           guard most.count == 2, most[0] <= 1, most[1] <= workers else {
             let isAlone = (most.first ?? 0) > 1
             throw runs.broken(
@@ -92,14 +90,12 @@ extension TasksChecks {
         (7, 3, 2250, 1250), (2, 3, 1000, 750), (7, 5, 2250, 1000), (4, 1, 1500, 1500),
       ] {
         try measuring(pieces: pieces, workers: workers) { job, _ in
-          let expected = [Duration.milliseconds(together), .milliseconds(alone)]
-          let lengths = job.runs.map(\.length).sorted()
+          let expected = [Duration.milliseconds(alone), .milliseconds(together)]
           try runs.expect(
-            lengths == expected,
+            job.lengths == expected,
             "A worker was idle while pieces were left: a serial part of 500 ms and \(pieces) "
               + "pieces of 250 ms were done by one worker, and again by \(workers).",
-            [Fact("it took", list(lengths.reversed().map(at)))],
-            reference: list(expected.reversed().map(at)))
+            [Fact("it took", list(job.lengths.map(at)))], reference: list(expected.map(at)))
         }
       }
     }
@@ -108,12 +104,11 @@ extension TasksChecks {
       "1.10.ratio", "The speedup is the time it takes alone, divided by the time it takes together."
     ) { runs in
       // The same state measures two jobs, the second one while the first is done.
-      try underSeeds(3) { simulation in
-        let state = TasksWorld(simulation).makeState(State.self)
+      try play(seeds: 3) { state, world in
         for number in 1...2 {
-          let jobs = [7, 4].map { SimulatedJob(simulation, pieces: $0) }
+          let jobs = [7, 4].map { SimulatedJob(world: world, pieces: $0) }
           async let first = state.measuredSpeedup(of: jobs[0], workers: 3)
-          try await simulation.clock.sleep(for: .milliseconds(800))
+          try await world.sleep(for: .milliseconds(800))
           let said = try await [state.measuredSpeedup(of: jobs[1], workers: 2), first]
           try runs.expect(
             abs(said[0] - 1.5) <= 1e-9 && abs(said[1] - 1.8) <= 1e-9,
@@ -125,8 +120,7 @@ extension TasksChecks {
         try measuring(pieces: pieces) { job, said in
           try runs.expect(
             abs(said - expected) <= 1e-9,
-            "The job took \(list(job.runs.map(\.length).sorted().reversed().map(at))), and the "
-              + "speedup returned is another one.",
+            "The job took \(list(job.lengths.map(at))), and the speedup returned is another one.",
             [Fact("it returned", Messages.trimmed(said))],
             reference: Messages.trimmed(expected))
         }
@@ -140,14 +134,13 @@ extension TasksChecks {
       // The last piece is tried as well, since no other piece waits for it. The job runs twice: a
       // part that was done the first time may fail the second time.
       for (part, run) in [(4, 1), (6, 1), (nil, 1), (4, 2), (6, 2), (nil, 2)] as [(Int?, Int)] {
-        try underSeeds(3) { simulation in
-          let state = TasksWorld(simulation).makeState(State.self)
-          let failure = PartFailed(piece: part, run: run)
-          let job = SimulatedJob(simulation, pieces: 7, failing: failure)
-          let outcome = await simulation.outcome {
+        try play(seeds: 3) { state, world in
+          let failure = SimulatedJob.failure(of: part)
+          let job = SimulatedJob(world: world, pieces: 7, failing: (part, run))
+          let outcome = await world.outcome {
             try await state.measuredSpeedup(of: job, workers: 3)
           }
-          guard outcome.error is PartFailed else {
+          guard outcome.threw(failure) else {
             let name = part.map { "Piece \($0) of the job" } ?? "The serial part of the job"
             throw runs.broken(
               "\(name) failed when it was done \(run == 1 ? "first" : "for the second time"), "
@@ -164,26 +157,17 @@ extension TasksChecks {
     pieces: Int, workers: Int = 3,
     _ judge: @escaping @Sendable (SimulatedJob, Double) throws -> Void
   ) throws {
-    try underSeeds(3) { simulation in
-      let state = TasksWorld(simulation).makeState(State.self)
-      let job = SimulatedJob(simulation, pieces: pieces)
+    try play(seeds: 3) { state, world in
+      let job = SimulatedJob(world: world, pieces: pieces)
       let said = try await state.measuredSpeedup(of: job, workers: workers)
       try judge(job, said)
     }
   }
 }
 
-/// A part of a job failed, the first time or the second.
-private struct PartFailed: Error, CustomStringConvertible {
-  /// nil is the serial part.
-  let piece: Int?
-  let run: Int
-  var description: String { piece.map { "PieceFailed(\($0))" } ?? "SerialPartFailed()" }
-}
-
 /// A job whose serial part takes 500 ms and each piece 250 ms, and a record of when each part was
 /// done.
-private final class SimulatedJob: Job {
+private struct SimulatedJob: Job {
   struct Work: Sendable {
     /// nil is the serial part.
     let piece: Int?
@@ -191,42 +175,39 @@ private final class SimulatedJob: Job {
     var end: Duration
   }
 
-  /// What was done from one serial part to the next.
-  struct Run: Sendable {
-    var work: [Work] = []
+  let world: TasksWorld
+  let pieces: Int
+  /// The part that fails, and whether it does so the first time or the second.
+  var failing: (piece: Int?, run: Int)?
+  let log = Shared<[Work]>([])
 
-    var length: Duration {
-      guard let first = work.first else { return .zero }
-      return (work.map(\.end).max() ?? first.start) - first.start
-    }
+  /// Everything that was done, in the order in which it was begun.
+  var work: [Work] { log.value }
 
-    /// The most pieces that were under way at one time.
-    var most: Int {
-      let pieces = work.filter { $0.piece != nil }
+  /// How long each run took, the longest first.
+  var lengths: [Duration] {
+    runs.map { run in (run.map(\.end).max() ?? run[0].start) - run[0].start }.sorted(by: >)
+  }
+
+  /// For each run, the most pieces that were under way at one time.
+  var mostAtOnce: [Int] {
+    runs.map { run in
+      let pieces = run.filter { $0.piece != nil }
       return pieces.map { one in pieces.count { $0.start <= one.start && one.start < $0.end } }
         .max() ?? 0
     }
   }
 
-  let pieces: Int
-  private let failing: PartFailed?
-  private let simulation: Simulation
-  private let log = Mutex<[Work]>([])
-
-  init(_ simulation: Simulation, pieces: Int, failing: PartFailed? = nil) {
-    self.simulation = simulation
-    self.pieces = pieces
-    self.failing = failing
+  /// A run is what was done from one serial part to the next.
+  private var runs: [[Work]] {
+    work.reduce(into: []) { runs, work in
+      if work.piece == nil || runs.isEmpty { runs.append([]) }
+      runs[runs.count - 1].append(work)
+    }
   }
 
-  /// Everything that was done, in the order in which it was begun.
-  var work: [Work] { log.withLock { $0 } }
-
-  var runs: [Run] {
-    work.reduce(into: []) { runs, work in
-      if work.piece == nil || runs.isEmpty { runs.append(Run()) }
-      runs[runs.count - 1].work.append(work)
-    }
+  static func failure(of piece: Int?) -> Trouble {
+    Trouble(piece.map { "PieceFailed(\($0))" } ?? "SerialPartFailed()")
   }
 
   func serialPart() async throws { try await perform(nil, for: .milliseconds(500)) }
@@ -234,16 +215,12 @@ private final class SimulatedJob: Job {
   func piece(_ number: Int) async throws { try await perform(number, for: .milliseconds(250)) }
 
   private func perform(_ piece: Int?, for duration: Duration) async throws {
-    let number = log.withLock {
-      $0.append(Work(piece: piece, start: simulation.now, end: simulation.now + duration))
-      return $0.count - 1
-    }
-    simulation.record("job", piece.map { "piece \($0)" } ?? "the serial part")
-    try await simulation.clock.sleep(for: duration)
-    let run = log.withLock {
-      $0[number].end = simulation.now
-      return $0[...number].count { $0.piece == piece }
-    }
-    if let failing, failing.piece == piece, failing.run == run { throw failing }
+    let number = work.count
+    log.value.append(Work(piece: piece, start: world.now, end: world.now + duration))
+    world.record("job", piece.map { "piece \($0)" } ?? "the serial part")
+    try await world.sleep(for: duration)
+    log.value[number].end = world.now
+    let run = work[...number].count { $0.piece == piece }
+    if let failing, failing == (piece, run) { throw Self.failure(of: piece) }
   }
 }

@@ -1,6 +1,5 @@
 internal import Contracts
 internal import Lab
-internal import Simulator
 
 /// 1.2: three files at once.
 extension TasksChecks {
@@ -11,10 +10,9 @@ extension TasksChecks {
       "1.2.contents", "Each of the three files is read once, and its contents are returned.",
       calling: #"readAtOnce("a", "b", "c"), or of a, b and a again,"#
     ) { runs in
-      try underSeeds(3) { simulation in
-        let world = TasksWorld(simulation)
-        let said = try await world.makeState(State.self).readAtOnce("a", "b", "c")
-        let read = world.files.readings.map(\.name).sorted()
+      try play(seeds: 3) { state, world in
+        let said = try await state.readAtOnce("a", "b", "c")
+        let read = world.readings.map(\.name).sorted()
         try runs.expect(
           read == ["a", "b", "c"],
           "It was asked for a, b and c, and read \(list(read)).",
@@ -24,27 +22,23 @@ extension TasksChecks {
           "What it returned is not what is in the three files.",
           [Fact("it returned", "\(said)")], reference: "\(contents(of: ["a", "b", "c"]))")
       }
-      try underSeeds(1) { simulation in
-        let state = TasksWorld(simulation).makeState(State.self)
+      try play(seeds: 1) { state, _ in
         let said = try await state.readAtOnce("a", "b", "a")
-        try runs.expect(
-          said == contents(of: ["a", "b", "a"]),
-          "It was asked for a, b and a again, and did not return that.",
-          [Fact("it returned", "\(said)")],
-          reference: "\(contents(of: ["a", "b", "a"]))")
+        try runs.compare(
+          "it returned", said, with: contents(of: ["a", "b", "a"]),
+          "It was asked for a, b and a again, and did not return that.")
       }
     }
 
     Check(
       "1.2.at-once", "All three readings are under way together: it takes as long as the slowest."
     ) { runs in
-      try underSeeds(5) { simulation in
-        let world = TasksWorld(
-          simulation, durations: ["a": .seconds(1), "b": .seconds(3), "c": .seconds(2)])
-        _ = try await world.makeState(State.self).readAtOnce("a", "b", "c")
-        let total = simulation.now
+      try play(seeds: 5, durations: ["a": .seconds(1), "b": .seconds(3), "c": .seconds(2)]) {
+        state, world in
+        _ = try await state.readAtOnce("a", "b", "c")
+        let total = world.now
         let facts = [Fact("in all", "it took \(at(total))")]
-        if let late = world.files.readings.first(where: { $0.start > .zero }) {
+        if let late = world.readings.first(where: { $0.start > .zero }) {
           throw runs.broken(
             "\(late.name) was asked for only at \(at(late.start)).", facts,
             reference: at(.seconds(3)))
@@ -59,26 +53,21 @@ extension TasksChecks {
     Check("1.2.order", "The contents are returned in the order asked, whichever arrives first.") {
       runs in
       for order in [["a", "b", "c"], ["b", "c", "a"], ["c", "a", "b"], ["c", "b", "a"]] {
-        try underSeeds(3) { simulation in
-          let world = TasksWorld(
-            simulation, durations: Self.durations(arriving: order))
-          let said = try await world.makeState(State.self).readAtOnce("a", "b", "c")
-          try runs.expect(
-            said == contents(of: ["a", "b", "c"]),
-            "It was asked for a, b and c, and returned them in another order.",
-            [Fact("it returned", "\(said)")], reference: "\(contents(of: ["a", "b", "c"]))")
+        try play(seeds: 3, durations: durations(arriving: order)) { state, _ in
+          let said = try await state.readAtOnce("a", "b", "c")
+          try runs.compare(
+            "it returned", said, with: contents(of: ["a", "b", "c"]),
+            "It was asked for a, b and c, and returned them in another order.")
         }
       }
     }
 
     Check("1.2.failure", "If one of the readings fails, its error is thrown on.") { runs in
       for missing in ["a", "b", "c"] {
-        try underSeeds(2) { simulation in
-          let world = TasksWorld(simulation, missing: [missing])
-          let state = world.makeState(State.self)
-          let outcome = await simulation.outcome { try await state.readAtOnce("a", "b", "c") }
+        try play(seeds: 2, missing: [missing]) { state, world in
+          let outcome = await world.outcome { try await state.readAtOnce("a", "b", "c") }
           try runs.expect(
-            outcome.error as? NoSuchFile == NoSuchFile(name: missing),
+            outcome.threw(.noSuchFile(missing)),
             "\(missing) is missing, and the caller did not get the error.", [outcome.fact],
             reference: "NoSuchFile(\"\(missing)\")")
         }
@@ -87,17 +76,15 @@ extension TasksChecks {
 
     Check("1.2.nothing-left", "When it returns or throws, none of its readings is still under way.")
     { runs in
-      try underSeeds(5) { simulation in
-        let world = TasksWorld(simulation, durations: ["c": .seconds(5)], missing: ["b"])
-        let state = world.makeState(State.self)
-        let outcome = await simulation.outcome { try await state.readAtOnce("a", "b", "c") }
-        simulation.record("caller", "has the error")
-        await simulation.settle()
+      try play(seeds: 5, durations: ["c": .seconds(5)], missing: ["b"]) { state, world in
+        let outcome = await world.outcome { try await state.readAtOnce("a", "b", "c") }
+        world.record("caller", "has the error")
+        await world.settle()
         try runs.expect(
-          world.files.underWay.isEmpty,
+          world.underWay.isEmpty,
           "b failed, and the error was thrown at \(at(outcome.time)); "
-            + "\(list(world.files.underWay)) was still being read.",
-          [Fact("under way", list(world.files.underWay))], reference: "nothing")
+            + "\(list(world.underWay)) was still being read.",
+          [Fact("under way", list(world.underWay))], reference: "nothing")
       }
       try judgeClosing(runs, taking: ["c": .seconds(5)]) { try await $0.readAtOnce("a", "b", "c") }
     }
@@ -113,15 +100,12 @@ extension TasksChecks {
     _ runs: CheckRuns, taking durations: [String: Duration],
     _ read: @escaping @Sendable (State) async throws -> [String]
   ) throws {
-    try underSeeds(5) { simulation in
-      let world = TasksWorld(
-        simulation, durations: durations, missing: ["b"],
-        windingDown: .milliseconds(500))
-      let state = world.makeState(State.self)
-      let outcome = await simulation.outcome { try await read(state) }
-      let underWay = world.files.underWay
-      simulation.record("caller", "has the error")
-      await simulation.sleepThrough(.seconds(1))
+    try play(seeds: 5, durations: durations, missing: ["b"], windingDown: .milliseconds(500)) {
+      state, world in
+      let outcome = await world.outcome { try await read(state) }
+      let underWay = world.underWay
+      world.record("caller", "has the error")
+      await world.sleepThrough(.seconds(1))
       try runs.expect(
         underWay.isEmpty,
         "A reading here takes 500 ms to close its file once it is cancelled. "
@@ -134,18 +118,12 @@ extension TasksChecks {
   static func judgeCancelling(
     _ runs: CheckRuns, _ read: @escaping @Sendable (State) async throws -> [String]
   ) throws {
-    try underSeeds(5) { simulation in
-      let world = TasksWorld(simulation)
-      let state = world.makeState(State.self)
-      let caller = Task {
-        await simulation.outcome { try await read(state) }
+    try play(seeds: 5) { state, world in
+      let outcome = try await world.cancel(after: .milliseconds(500)) {
+        await world.outcome { try await read(state) }
       }
-      try await simulation.clock.sleep(for: .milliseconds(500))
-      simulation.record("caller", "cancelled")
-      caller.cancel()
-      let outcome = await caller.value
-      await simulation.settle()
-      if let reading = world.files.readings.first(where: { !$0.wasCancelled }) {
+      await world.settle()
+      if let reading = world.readings.first(where: { !$0.wasCancelled }) {
         throw runs.broken(
           "The caller was cancelled at 500 ms, and \(reading.name) was read on to its end.")
       }

@@ -1,5 +1,6 @@
 internal import Contracts
 internal import Lab
+internal import Platform
 internal import Simulator
 
 /// 1.7: numbers that come one after another.
@@ -12,18 +13,16 @@ extension TasksChecks {
       calling: "countdown(from: 3, every: .seconds(1))"
     ) { runs in
       for start in [3, 0] {
-        try underSeeds(3) { simulation in
-          let state = TasksWorld(simulation).makeState(State.self)
-          let numbers = Arrivals<Int>(simulation)
+        try play(seeds: 3) { state, world in
+          let numbers = Arrivals<Int>(world)
           let consumer = follow(
-            await state.countdown(from: start, every: .seconds(1)), in: simulation, numbers)
-          try await simulation.clock.sleep(for: .seconds(20))
+            await state.countdown(from: start, every: .seconds(1)), in: world, numbers)
+          try await world.sleep(for: .seconds(20))
           consumer.cancel()
           let expected = Array((0...start).reversed())
-          try runs.expect(
-            numbers.values == expected,
-            "Asked to count from \(start), it gave other numbers.",
-            [Fact("it gave", "\(numbers.values)")], reference: "\(expected)")
+          try runs.compare(
+            "it gave", numbers.values, with: expected,
+            "Asked to count from \(start), it gave other numbers.")
         }
       }
     }
@@ -32,12 +31,11 @@ extension TasksChecks {
       "1.7.times", "The first number comes at once, and then one each interval.",
       calling: "countdown(from: 3, every: .milliseconds(250))"
     ) { runs in
-      try underSeeds(3) { simulation in
-        let state = TasksWorld(simulation).makeState(State.self)
-        let numbers = Arrivals<Int>(simulation)
+      try play(seeds: 3) { state, world in
+        let numbers = Arrivals<Int>(world)
         let consumer = follow(
-          await state.countdown(from: 3, every: .milliseconds(250)), in: simulation, numbers)
-        try await simulation.clock.sleep(for: .seconds(20))
+          await state.countdown(from: 3, every: .milliseconds(250)), in: world, numbers)
+        try await world.sleep(for: .seconds(20))
         consumer.cancel()
         let expected = (0...3).map { Duration.milliseconds($0 * 250) }
         try runs.expect(
@@ -53,19 +51,18 @@ extension TasksChecks {
       calling: "countdown(from: 2, every: .seconds(1))"
     ) { runs in
       for start in [2, 0] {
-        try underSeeds(3) { simulation in
-          let state = TasksWorld(simulation).makeState(State.self)
-          let numbers = Arrivals<Int>(simulation)
-          let ends = Arrivals<Bool>(simulation)
+        try play(seeds: 3) { state, world in
+          let numbers = Arrivals<Int>(world)
+          let hasEnded = Shared(false)
           let stream = await state.countdown(from: start, every: .seconds(1))
           let consumer = Task {
-            await follow(stream, in: simulation, numbers).value
-            ends.add(true)
+            await follow(stream, in: world, numbers).value
+            hasEnded.value = true
           }
-          try await simulation.clock.sleep(for: .seconds(20))
+          try await world.sleep(for: .seconds(20))
           consumer.cancel()
           try runs.expect(
-            ends.values.count == 1,
+            hasEnded.value,
             "The stream did not end after 0: a loop over it still waited \(20 - start) s later.",
             [Fact("it gave", "\(numbers.values)")],
             reference: "\(Array((0...start).reversed())), and the end")
@@ -79,13 +76,12 @@ extension TasksChecks {
     ) { runs in
       // Six make a trace that can be read. A thousand are more than a buffer with a bound holds.
       for start in [5, 1000] {
-        try underSeeds(start < 10 ? 3 : 1) { simulation in
-          let state = TasksWorld(simulation).makeState(State.self)
-          let numbers = Arrivals<Int>(simulation)
+        try play(seeds: start < 10 ? 3 : 1) { state, world in
+          let numbers = Arrivals<Int>(world)
           for await number in await state.countdown(from: start, every: .milliseconds(100)) {
             numbers.add(number)
-            simulation.record("consumer", "works on \(number)")
-            try await simulation.clock.sleep(for: .seconds(1))
+            world.record("consumer", "works on \(number)")
+            try await world.sleep(for: .seconds(1))
           }
           let expected = Array((0...start).reversed())
           guard numbers.values == expected else {
@@ -107,29 +103,28 @@ extension TasksChecks {
     ) { runs in
       for isCancelled in [true, false] {
         try underSeeds(3) { simulation in
-          let clock = ListeningClock(simulation)
-          let state = TasksWorld(simulation).makeState(State.self, clock: clock)
+          let world = TasksWorld(simulation)
+          let clock = ListeningClock(clock: simulation.clock)
+          let state = world.makeState(State.self, clock: clock)
           if isCancelled {
-            let numbers = Arrivals<Int>(simulation)
-            let consumer = follow(
-              await state.countdown(from: 100, every: .seconds(1)), in: simulation, numbers)
-            try await simulation.clock.sleep(for: .milliseconds(2500))
-            simulation.record("consumer", "is cancelled")
+            let consumer = follow(await state.countdown(from: 100, every: .seconds(1)), in: world)
+            try await world.sleep(for: .milliseconds(2500))
+            world.record("consumer", "is cancelled")
             consumer.cancel()
           } else {
-            await leaveAfterThree(state, simulation)
+            await leaveAfterThree(state, world)
           }
-          let before = clock.sleeps.all.count
+          let before = clock.sleeps.value
           // Not a moment at which a number is due: then no task would be asleep.
-          try await simulation.clock.sleep(for: .milliseconds(2300))
+          try await world.sleep(for: .milliseconds(2300))
           let left = "The consumer \(isCancelled ? "was cancelled" : "left its loop") after 98."
           try runs.expect(
-            simulation.sleepingTasks == 0,
-            "\(left) At \(at(simulation.now)) the countdown still goes on.",
+            world.simulation.sleepingTasks == 0,
+            "\(left) At \(at(world.now)) the countdown still goes on.",
             [Fact("asleep", "a task, until the next number")], reference: "no task")
           // A sleep in a cancelled task returns at once: a loop that ignores that asks again and
           // again.
-          let more = clock.sleeps.all.count - before
+          let more = clock.sleeps.value - before
           try runs.expect(
             more <= 1,
             "\(left) The countdown's task was cancelled too, but it ignored the error of the "
@@ -143,25 +138,21 @@ extension TasksChecks {
       "1.7.independent", "Each call counts for itself.",
       calling: "countdown(from: 3, every: .seconds(1)), twice,"
     ) { runs in
-      try underSeeds(3) { simulation in
-        let state = TasksWorld(simulation).makeState(State.self)
-        let first = Arrivals<Int>(simulation)
-        let second = Arrivals<Int>(simulation)
+      try play(seeds: 3) { state, world in
+        let first = Arrivals<Int>(world)
+        let second = Arrivals<Int>(world)
         let tasks = [
           follow(
-            await state.countdown(from: 3, every: .seconds(1)), in: simulation, first,
-            as: "first"),
+            await state.countdown(from: 3, every: .seconds(1)), in: world, first, as: "first"),
           follow(
-            await state.countdown(from: 3, every: .seconds(2)), in: simulation, second,
-            as: "second"),
+            await state.countdown(from: 3, every: .seconds(2)), in: world, second, as: "second"),
         ]
         // The consumer of a third one goes away while the two count.
         let third = follow(
-          await state.countdown(from: 9, every: .seconds(1)), in: simulation,
-          Arrivals<Int>(simulation), as: "third")
-        try await simulation.clock.sleep(for: .milliseconds(1_500))
+          await state.countdown(from: 9, every: .seconds(1)), in: world, as: "third")
+        try await world.sleep(for: .milliseconds(1_500))
         third.cancel()
-        try await simulation.clock.sleep(for: .seconds(20))
+        try await world.sleep(for: .seconds(20))
         for task in tasks { task.cancel() }
         try runs.expect(
           first.values == [3, 2, 1, 0] && second.values == [3, 2, 1, 0],
@@ -181,8 +172,7 @@ extension TasksChecks {
       calling: "countdown(from: -1, every: .seconds(1))"
     ) { runs in
       for start in [-1, -5] {
-        try underSeeds(1) { simulation in
-          let state = TasksWorld(simulation).makeState(State.self)
+        try play(seeds: 1) { state, _ in
           for await number in await state.countdown(from: start, every: .seconds(1)) {
             throw runs.broken(
               "Asked to count from \(start), it gave \(number).",
@@ -195,24 +185,38 @@ extension TasksChecks {
 
   /// Takes every number of the stream as soon as it comes, in a task of its own.
   private static func follow(
-    _ stream: AsyncStream<Int>, in simulation: Simulation, _ numbers: Arrivals<Int>,
+    _ stream: AsyncStream<Int>, in world: TasksWorld, _ numbers: Arrivals<Int>? = nil,
     as name: String = "consumer"
   ) -> Task<Void, Never> {
     Task {
       for await number in stream {
-        numbers.add(number)
-        simulation.record(name, "\(number)")
+        numbers?.add(number)
+        world.record(name, "\(number)")
       }
-      simulation.record(name, "the end")
+      world.record(name, "the end")
     }
   }
 
   /// A loop that is left at the third number; nothing of the stream is kept.
-  private static func leaveAfterThree(_ state: State, _ simulation: Simulation) async {
+  private static func leaveAfterThree(_ state: State, _ world: TasksWorld) async {
     for await number in await state.countdown(from: 100, every: .seconds(1)) {
-      simulation.record("consumer", "\(number)")
+      world.record("consumer", "\(number)")
       if number == 98 { break }
     }
-    simulation.record("consumer", "leaves")
+    world.record("consumer", "leaves")
+  }
+}
+
+/// The simulation's clock, with a count of the sleeps that were asked of it.
+private struct ListeningClock: Clock {
+  let clock: VirtualClock
+  let sleeps = Shared(0)
+
+  var now: VirtualClock.Instant { clock.now }
+  var minimumResolution: Duration { clock.minimumResolution }
+
+  func sleep(until deadline: VirtualClock.Instant, tolerance: Duration?) async throws {
+    sleeps.value += 1
+    try await clock.sleep(until: deadline, tolerance: tolerance)
   }
 }

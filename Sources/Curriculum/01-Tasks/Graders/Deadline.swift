@@ -1,5 +1,6 @@
 internal import Contracts
 internal import Lab
+internal import Platform
 internal import Simulator
 
 /// 1.8: a value, or an error when the time is up.
@@ -12,25 +13,19 @@ extension TasksChecks {
       calling: "withDeadline(.milliseconds(1_500)) { 7, after 1.2 s }"
     ) { runs in
       // A year is a limit like any other.
-      try underSeeds(1) { simulation in
-        let state = TasksWorld(simulation).makeState(State.self)
-        let operation = SimulatedOperation(simulation, takes: .seconds(300 * 86_400))
-        let outcome = await simulation.outcome {
-          try await state.withDeadline(.seconds(365 * 86_400)) { try await operation.run() }
-        }
+      try play(seeds: 1) { state, world in
+        let operation = SimulatedOperation(world: world, duration: .seconds(300 * 86_400))
+        let outcome = await operation.outcome(within: .seconds(365 * 86_400), on: state)
         guard case .success(7) = outcome.result else {
           throw runs.broken(
             "The operation had its value, 7, after 300 days. The limit was a year.", [outcome.fact],
             reference: "7")
         }
       }
-      try underSeeds(5) { simulation in
-        let state = TasksWorld(simulation).makeState(State.self)
+      try play(seeds: 5) { state, world in
         // Not whole seconds: code that drops the rest must not be right by chance.
-        let operation = SimulatedOperation(simulation, takes: .milliseconds(1_200))
-        let outcome = await simulation.outcome {
-          try await state.withDeadline(.milliseconds(1_500)) { try await operation.run() }
-        }
+        let operation = SimulatedOperation(world: world, duration: .milliseconds(1_200))
+        let outcome = await operation.outcome(within: .milliseconds(1_500), on: state)
         guard case .success(7) = outcome.result, outcome.time == .milliseconds(1_200) else {
           throw runs.broken(
             "The operation had its value, 7, at 1.2 s, and the caller did not get it then. The "
@@ -45,12 +40,11 @@ extension TasksChecks {
     ) { runs in
       // The operation may throw a CancellationError by itself, although no task was cancelled and
       // no limit passed.
-      for error in [NoSuchFile(name: "a") as any Error, CancellationError()] {
-        try underSeeds(5) { simulation in
-          let state = TasksWorld(simulation).makeState(State.self)
-          let outcome = await simulation.outcome {
+      for error in [Trouble.noSuchFile("a") as any Error, CancellationError()] {
+        try play(seeds: 5) { state, world in
+          let outcome = await world.outcome {
             try await state.withDeadline(.seconds(3)) { () -> Int in
-              try await simulation.clock.sleep(for: .seconds(1))
+              try await world.sleep(for: .seconds(1))
               throw error
             }
           }
@@ -68,28 +62,25 @@ extension TasksChecks {
       calling: "withDeadline(.seconds(1)) { 7, after 3 s }"
     ) { runs in
       for manner in SimulatedOperation.Manner.allCases {
-        try underSeeds(5) { simulation in
-          let operation = SimulatedOperation(simulation, takes: .seconds(3), ifCancelled: manner)
-          let outcome = await exceed(.seconds(1), operation, in: simulation)
-          let happened =
+        try play(seeds: 5) { state, world in
+          let operation = SimulatedOperation(world: world, duration: .seconds(3), manner: manner)
+          let outcome = await operation.outcome(within: .seconds(1), on: state)
+          let detail =
             switch manner {
-            case .throwsCancellationError:
-              "The limit of 1 s was over, and the caller did not get DeadlineExceeded."
+            case .throwsCancellationError: ""
             case .takesNoNotice:
-              "The limit of 1 s was over, and the caller did not get DeadlineExceeded. The "
-                + "operation ignored that it was cancelled, and had its value at 3 s."
-            case .throwsAnotherError:
-              "The limit of 1 s was over, and the caller did not get DeadlineExceeded. The "
-                + "operation was cancelled, and threw an error of its own."
+              " The operation ignored that it was cancelled, and had its value at 3 s."
+            case .throwsAnotherError: " The operation was cancelled, and threw an error of its own."
             }
           try runs.expect(
-            outcome.error is DeadlineExceeded, happened, [outcome.fact],
-            reference: "DeadlineExceeded()")
+            outcome.error is DeadlineExceeded,
+            "The limit of 1 s was over, and the caller did not get DeadlineExceeded.\(detail)",
+            [outcome.fact], reference: "DeadlineExceeded()")
         }
       }
-      try underSeeds(5) { simulation in
-        let operation = SimulatedOperation(simulation, takes: .seconds(3))
-        let outcome = await exceed(.zero, operation, in: simulation)
+      try play(seeds: 5) { state, world in
+        let operation = SimulatedOperation(world: world, duration: .seconds(3))
+        let outcome = await operation.outcome(within: .zero, on: state)
         try runs.expect(
           outcome.error is DeadlineExceeded,
           "The limit was 0 s, and DeadlineExceeded was not thrown.", [outcome.fact],
@@ -101,16 +92,13 @@ extension TasksChecks {
       "1.8.cancels-loser", "At the limit the operation is cancelled, and the caller gets on.",
       calling: "withDeadline(.seconds(1)) { 7, after 9 s }"
     ) { runs in
-      try underSeeds(5) { simulation in
-        let state = TasksWorld(simulation).makeState(State.self)
-        let operation = SimulatedOperation(simulation, takes: .seconds(9))
-        let outcome = await simulation.outcome {
-          try await state.withDeadline(.seconds(1)) { try await operation.run() }
-        }
-        simulation.record("caller", "gets on")
-        await simulation.settle()
+      try play(seeds: 5) { state, world in
+        let operation = SimulatedOperation(world: world, duration: .seconds(9))
+        let outcome = await operation.outcome(within: .seconds(1), on: state)
+        world.record("caller", "gets on")
+        await world.settle()
         try runs.expect(
-          operation.cancelled == .seconds(1),
+          operation.cancelled.value == .seconds(1),
           "The limit passed at 1 s, and the operation was not cancelled then.",
           [outcome.fact], reference: "DeadlineExceeded() at 1 s")
         try runs.expect(
@@ -125,7 +113,7 @@ extension TasksChecks {
       calling: "withDeadline(.seconds(1)) { 7, after 9 s; 500 ms to clean up if cancelled }"
     ) { runs in
       for limit in [1, 3] {
-        try underSeeds(5) { try await judgeCleaningUp(limit: limit, $0, runs) }
+        try play(seeds: 5) { try await judgeCleaningUp(limit: limit, $0, $1, runs) }
       }
     }
 
@@ -134,30 +122,29 @@ extension TasksChecks {
       calling: "withDeadline(.seconds(60)) { 7, after 1 s }"
     ) { runs in
       try underSeeds(5) { simulation in
-        let operation = SimulatedOperation(simulation, takes: .seconds(1))
-        _ = await exceed(.seconds(60), operation, in: simulation)
-        simulation.record("caller", "has 7")
-        try await judgeAlarm("The value was there at 1 s.", simulation, runs)
+        let world = TasksWorld(simulation)
+        let operation = SimulatedOperation(world: world, duration: .seconds(1))
+        _ = await operation.outcome(within: .seconds(60), on: world.makeState(State.self))
+        world.record("caller", "has 7")
+        try await judgeAlarm("The value was there at 1 s.", world, runs)
       }
-      try underSeeds(5) { simulation in
-        let state = TasksWorld(simulation).makeState(State.self)
-        _ = await simulation.outcome {
+      try play(seeds: 5) { state, world in
+        _ = await world.outcome {
           try await state.withDeadline(.seconds(60)) { () -> Int in
-            try await simulation.clock.sleep(for: .seconds(1))
-            throw NoSuchFile(name: "a")
+            try await world.sleep(for: .seconds(1))
+            throw Trouble.noSuchFile("a")
           }
         }
-        simulation.record("caller", "has the error")
-        try await judgeAlarm("The operation failed at 1 s.", simulation, runs)
+        world.record("caller", "has the error")
+        try await judgeAlarm("The operation failed at 1 s.", world, runs)
       }
       try underSeeds(5) { simulation in
-        let operation = SimulatedOperation(simulation, takes: .seconds(9))
-        let caller = Task { await exceed(.seconds(60), operation, in: simulation) }
-        try await simulation.clock.sleep(for: .seconds(1))
-        simulation.record("caller", "is cancelled")
-        caller.cancel()
-        _ = await caller.value
-        try await judgeAlarm("The caller was cancelled at 1 s.", simulation, runs)
+        let world = TasksWorld(simulation)
+        let operation = SimulatedOperation(world: world, duration: .seconds(9))
+        _ = try await world.cancel(after: .seconds(1), noting: "is cancelled") {
+          await operation.outcome(within: .seconds(60), on: world.makeState(State.self))
+        }
+        try await judgeAlarm("The caller was cancelled at 1 s.", world, runs)
       }
     }
 
@@ -165,21 +152,14 @@ extension TasksChecks {
       "1.8.cancelled", "Cancelling the caller cancels the operation; that is not a deadline.",
       calling: "withDeadline(.seconds(3)) { 7, after 2 s }, cancelled at 1 s,"
     ) { runs in
-      try underSeeds(5) { simulation in
-        let state = TasksWorld(simulation).makeState(State.self)
-        let operation = SimulatedOperation(simulation, takes: .seconds(2))
-        let caller = Task {
-          await simulation.outcome {
-            try await state.withDeadline(.seconds(3)) { try await operation.run() }
-          }
+      try play(seeds: 5) { state, world in
+        let operation = SimulatedOperation(world: world, duration: .seconds(2))
+        let outcome = try await world.cancel(after: .seconds(1), noting: "is cancelled") {
+          await operation.outcome(within: .seconds(3), on: state)
         }
-        try await simulation.clock.sleep(for: .seconds(1))
-        simulation.record("caller", "is cancelled")
-        caller.cancel()
-        let outcome = await caller.value
-        await simulation.settle()
+        await world.settle()
         try runs.expect(
-          operation.cancelled == .seconds(1),
+          operation.cancelled.value == .seconds(1),
           "The caller was cancelled at 1 s, and the operation went on.", [outcome.fact],
           reference: "CancellationError() at 1 s")
         try runs.expect(
@@ -193,13 +173,12 @@ extension TasksChecks {
       "1.8.independent", "Each call has a deadline of its own.",
       calling: "withDeadline(_:_:), three times side by side,"
     ) { runs in
-      try underSeeds(5) { simulation in
-        let state = TasksWorld(simulation).makeState(State.self)
+      try play(seeds: 5) { state, world in
         let calls = [1, 2, 3].map { limit in
           Task {
-            await simulation.outcome {
+            await world.outcome {
               try await state.withDeadline(.seconds(limit)) {
-                try await simulation.clock.sleep(for: .seconds(9))
+                try await world.sleep(for: .seconds(9))
               }
             }
           }
@@ -210,7 +189,7 @@ extension TasksChecks {
           times == [.seconds(1), .seconds(2), .seconds(3)],
           "Three operations had limits of 1 s, 2 s and 3 s, and did not all end at their limits.",
           [Fact("they ended", "at " + list(times.map(at)))], reference: "at 1 s, 2 s and 3 s")
-        let next = await simulation.outcome { try await state.withDeadline(.seconds(1)) { 7 } }
+        let next = await world.outcome { try await state.withDeadline(.seconds(1)) { 7 } }
         guard case .success(7) = next.result else {
           throw runs.broken(
             "Three operations had come to their limits. The next one had its value at once.",
@@ -220,36 +199,24 @@ extension TasksChecks {
     }
   }
 
-  private static func exceed(
-    _ limit: Duration, _ operation: SimulatedOperation, in simulation: Simulation
-  ) async -> CallOutcome<Int> {
-    let state = TasksWorld(simulation).makeState(State.self)
-    return await simulation.outcome {
-      try await state.withDeadline(limit) { try await operation.run() }
-    }
-  }
-
   /// The operation is cancelled at 1 s: by a limit of 1 s, or with its caller.
   private static func judgeCleaningUp(
-    limit: Int, _ simulation: Simulation, _ runs: CheckRuns
+    limit: Int, _ state: State, _ world: TasksWorld, _ runs: CheckRuns
   ) async throws {
-    let state = TasksWorld(simulation).makeState(State.self)
     let operation = SimulatedOperation(
-      simulation, takes: .seconds(9), cleansUpFor: .milliseconds(500))
+      world: world, duration: .seconds(9), cleanup: .milliseconds(500))
     let caller = Task {
-      let outcome = await simulation.outcome {
-        try await state.withDeadline(.seconds(limit)) { try await operation.run() }
-      }
-      simulation.record("caller", "gets on")
-      return (outcome, operation.ended != nil)
+      let outcome = await operation.outcome(within: .seconds(limit), on: state)
+      world.record("caller", "gets on")
+      return (outcome, operation.hasEnded.value)
     }
     if limit > 1 {
-      try await simulation.clock.sleep(for: .seconds(1))
-      simulation.record("caller", "is cancelled")
+      try await world.sleep(for: .seconds(1))
+      world.record("caller", "is cancelled")
       caller.cancel()
     }
     let (outcome, hadEnded) = await caller.value
-    await simulation.sleepThrough(.seconds(1))
+    await world.sleepThrough(.seconds(1))
     try runs.expect(
       hadEnded,
       "Cancelled at 1 s\(limit > 1 ? ", with its caller" : ""), the operation takes 500 ms to "
@@ -259,12 +226,11 @@ extension TasksChecks {
   }
 
   private static func judgeAlarm(
-    _ happened: String, _ simulation: Simulation, _ runs: CheckRuns
+    _ happened: String, _ world: TasksWorld, _ runs: CheckRuns
   ) async throws {
-    await simulation.settle()
-    try runs.expect(
-      simulation.sleepingTasks == 0,
-      "\(happened) After that a task still slept towards the limit, at 60 s.",
-      [Fact("asleep", "\(simulation.sleepingTasks)")], reference: "0")
+    await world.settle()
+    try runs.compare(
+      "asleep", world.simulation.sleepingTasks, with: 0,
+      "\(happened) After that a task still slept towards the limit, at 60 s.")
   }
 }

@@ -1,7 +1,7 @@
 internal import Contracts
 internal import Lab
+internal import Platform
 internal import Simulator
-internal import Synchronization
 
 /// 1.5: a long computation that lets others have their turn.
 extension TasksChecks {
@@ -9,26 +9,21 @@ extension TasksChecks {
     Checks.all(section: "chapter 1, give way")
 
     Check("1.5.total", "The sum is that of all chunks.", calling: "sum(of 23 chunks)") { runs in
-      try underSeeds(3) { simulation in
-        let world = TasksWorld(simulation)
-        let bench = Workbench(world)
-        let state = world.makeState(State.self)
+      try play(seeds: 3) { state, world in
+        let bench = Workbench(world: world)
         let total = try await state.sum(bench.chunks(23))
         let expected = (1...23).reduce(0, +)
-        try runs.expect(
-          total == expected,
-          "The chunks 1, 2, 3, … 23 do not add up to \(total).",
-          [Fact("it returned", "\(total)")], reference: "\(expected)")
+        try runs.compare(
+          "it returned", total, with: expected,
+          "The chunks 1, 2, 3, … 23 do not add up to \(total).")
       }
       // Two sums at once, and one after a sum that was cancelled.
-      try underSeeds(3) { simulation in
-        let world = TasksWorld(simulation)
-        let bench = Workbench(world)
-        let state = world.makeState(State.self)
+      try play(seeds: 3) { state, world in
+        let bench = Workbench(world: world)
         let cancelled = Task { try await state.sum(bench.chunks(40)) }
-        bench.onChunk(1) { cancelled.cancel() }
+        bench.onChunk.value[1] = { cancelled.cancel() }
         _ = await cancelled.result
-        let outcome = await simulation.outcome {
+        let outcome = await world.outcome {
           async let one = state.sum(bench.chunks(23))
           async let two = state.sum(bench.chunks(10))
           return try await [one, two]
@@ -45,10 +40,8 @@ extension TasksChecks {
       "1.5.gives-way", "After at most \(bound) chunks it suspends, so that others have their turn.",
       calling: "sum(of 40 chunks)"
     ) { runs in
-      try underSeeds(3) { simulation in
-        let world = TasksWorld(simulation)
-        let bench = Workbench(world)
-        let state = world.makeState(State.self)
+      try play(seeds: 3) { state, world in
+        let bench = Workbench(world: world)
         _ = try await state.sum(bench.chunks(40))
         let stretch = bench.longestStretch
         try runs.expect(
@@ -66,12 +59,10 @@ extension TasksChecks {
       calling: "sum(of 100 chunks)"
     ) { runs in
       // In the order of arrival: chance could let the other task wait, whatever the code does.
-      try underSeeds(1) { simulation in
-        let world = TasksWorld(simulation)
-        let bench = Workbench(world)
-        let state = world.makeState(State.self)
-        let turns = Arrivals<Int>(simulation)
-        bench.onChunk(1) { Task { turns.add(bench.computedInPool) } }
+      try play(seeds: 1) { state, world in
+        let bench = Workbench(world: world)
+        let turns = Arrivals<Int>(world)
+        bench.onChunk.value[1] = { Task { turns.add(bench.computedInPool) } }
         _ = try await state.sum(bench.chunks(100))
         let computed = turns.values.first ?? bench.computedInPool
         // Some children with a part of the chunks each are right, and take longer than one loop.
@@ -90,17 +81,15 @@ extension TasksChecks {
       // Cancelled at different chunks: code that looks only at every tenth is in time for some of
       // them.
       for number in [10] + Array(1...30) {
-        try underSeeds(2) { try await cancelled(during: number, $0, runs) }
+        try play(seeds: 2) { try await cancelled(during: number, $0, $1, runs) }
       }
     }
 
     Check("1.5.none", "The sum of no chunks is 0.", calling: "sum([])") { runs in
-      try underSeeds(1) { simulation in
-        let total = try await TasksWorld(simulation).makeState(State.self).sum([])
-        try runs.expect(
-          total == 0,
-          "There was nothing to add up, and the sum is not 0.", [Fact("it returned", "\(total)")],
-          reference: "0")
+      try play(seeds: 1) { state, _ in
+        let total = try await state.sum([])
+        try runs.compare(
+          "it returned", total, with: 0, "There was nothing to add up, and the sum is not 0.")
       }
     }
   }
@@ -109,16 +98,14 @@ extension TasksChecks {
   private static var bound: Int { 5 }
 
   private static func cancelled(
-    during number: Int, _ simulation: Simulation, _ runs: CheckRuns
+    during number: Int, _ state: State, _ world: TasksWorld, _ runs: CheckRuns
   ) async throws {
-    let world = TasksWorld(simulation)
-    let bench = Workbench(world)
-    let state = world.makeState(State.self)
+    let bench = Workbench(world: world)
     let caller = Task { try await state.sum(bench.chunks(40)) }
-    bench.onChunk(number) { caller.cancel() }
+    bench.onChunk.value[number] = { caller.cancel() }
     let result = await caller.result
     let computed = bench.computed
-    let outcome = CallOutcome(result: result, time: simulation.now)
+    let outcome = CallOutcome(result: result, time: world.now)
     try runs.expect(
       computed <= number + bound,
       "It was cancelled during chunk \(number), and went on up to chunk \(computed).",
@@ -132,31 +119,26 @@ extension TasksChecks {
 }
 
 /// Where chunks are computed, and a record of how many in one go.
-private final class Workbench: Sendable {
-  private struct Contents {
-    /// For each chunk computed, the job of the simulation in which it was; nil for one that kept
-    /// no thread of the pool.
-    var jobs: [Int?] = []
-    var hooks: [Int: @Sendable () -> Void] = [:]
-  }
-
-  private let world: TasksWorld
-  private let contents = Mutex(Contents())
-
-  init(_ world: TasksWorld) { self.world = world }
+private struct Workbench: Sendable {
+  let world: TasksWorld
+  /// For each chunk computed, the job of the simulation in which it was; nil for one that kept no
+  /// thread of the pool.
+  let jobs = Shared<[Int?]>([])
+  /// What happens when so many chunks have been computed.
+  let onChunk = Shared<[Int: @Sendable () -> Void]>([:])
 
   /// Chunks that compute 1, 2, 3, … and hold their thread for 10 ms each.
   func chunks(_ count: Int) -> [any Chunk] {
     (1...count).map { BenchChunk(bench: self, value: $0) }
   }
 
-  var computed: Int { contents.withLock { $0.jobs.count } }
+  var computed: Int { jobs.value.count }
   /// Those that kept a thread from other tasks.
-  var computedInPool: Int { contents.withLock { $0.jobs.count { $0 != nil } } }
+  var computedInPool: Int { jobs.value.count { $0 != nil } }
 
   /// The most chunks that were computed without a suspension, counted from 1.
   var longestStretch: ClosedRange<Int> {
-    let jobs = contents.withLock { $0.jobs }
+    let jobs = jobs.value
     var longest = 1...1
     var start = 0
     for end in jobs.indices {
@@ -166,17 +148,10 @@ private final class Workbench: Sendable {
     return longest
   }
 
-  func onChunk(_ number: Int, _ hook: @escaping @Sendable () -> Void) {
-    contents.withLock { $0.hooks[number] = hook }
-  }
-
-  fileprivate func compute(_ value: Int) -> Int {
-    let isOnThread = world.threads.block(for: .milliseconds(10))
-    let hook = contents.withLock { contents in
-      contents.jobs.append(isOnThread ? nil : world.simulation.steps)
-      return contents.hooks[contents.jobs.count]
-    }
-    hook?()
+  func compute(_ value: Int) -> Int {
+    let isOnThread = world.block(for: .milliseconds(10))
+    jobs.value.append(isOnThread ? nil : world.simulation.steps)
+    onChunk.value[computed]?()
     return value
   }
 }

@@ -1,6 +1,5 @@
 internal import Contracts
 internal import Lab
-internal import Simulator
 
 /// 1.6: a value that is set once, and that many tasks wait for.
 extension TasksChecks {
@@ -13,17 +12,16 @@ extension TasksChecks {
     ) { runs in
       // 0 is a value, as good as any other, and so is -1.
       for number in [7, 0, -1] {
-        try underSeeds(3) { simulation in
-          let state = TasksWorld(simulation).makeState(State.self)
-          simulation.record("setter", "fulfill(with: \(number))")
+        try play(seeds: 3) { state, world in
+          world.record("setter", "fulfill(with: \(number))")
           _ = await state.fulfill(with: number)
           for asking in ["asked for", "asked for a second time"] {
-            simulation.record("waiter", "value()")
+            world.record("waiter", "value()")
             let value = await state.value()
             try runs.expect(
-              value == number && simulation.now == .zero,
+              value == number && world.now == .zero,
               "The value was set to \(number), and after that \(asking).",
-              [Fact("it returned", "\(value) at \(at(simulation.now))")],
+              [Fact("it returned", "\(value) at \(at(world.now))")],
               reference: "\(number) at 0 s")
           }
         }
@@ -34,17 +32,15 @@ extension TasksChecks {
       "1.6.set-after", "A task that waits for the value is woken at the moment when it is set.",
       calling: "value()"
     ) { runs in
-      try underSeeds(3) { simulation in
-        let state = TasksWorld(simulation).makeState(State.self)
-        let woken = Arrivals<Int>(simulation)
-        startWaiters(1, on: state, in: simulation, woken)
+      try play(seeds: 3) { state, world in
+        let woken = startWaiters(1, on: state, in: world)
         // Not a round number: polling every millisecond must not hit it by chance.
-        try await simulation.clock.sleep(for: .microseconds(1_234_567))
-        let set = simulation.now
-        simulation.record("setter", "fulfill(with: 7)")
+        try await world.sleep(for: .microseconds(1_234_567))
+        let set = world.now
+        world.record("setter", "fulfill(with: 7)")
         _ = await state.fulfill(with: 7)
-        try await simulation.clock.sleep(for: .seconds(1))
-        guard let first = woken.all.first else {
+        try await world.sleep(for: .seconds(1))
+        guard let first = woken.first else {
           throw runs.broken(
             "A task waited for the value. It was set to 7 and the task was not woken.")
         }
@@ -60,18 +56,15 @@ extension TasksChecks {
       "1.6.all", "All tasks that wait for the value are woken, each once.",
       calling: "value(), by three tasks,"
     ) { runs in
-      try underSeeds(5) { simulation in
-        let state = TasksWorld(simulation).makeState(State.self)
-        let woken = Arrivals<Int>(simulation)
-        startWaiters(3, on: state, in: simulation, woken)
-        try await simulation.clock.sleep(for: .seconds(1))
-        simulation.record("setter", "fulfill(with: 7)")
+      try play(seeds: 5) { state, world in
+        let woken = startWaiters(3, on: state, in: world)
+        try await world.sleep(for: .seconds(1))
+        world.record("setter", "fulfill(with: 7)")
         _ = await state.fulfill(with: 7)
-        try await simulation.clock.sleep(for: .seconds(1))
-        try runs.expect(
-          woken.values == [7, 7, 7],
-          "Three tasks waited for the value. It was set to 7, and not each of them got it.",
-          [Fact("they got", "\(woken.values)")], reference: "[7, 7, 7]")
+        try await world.sleep(for: .seconds(1))
+        try runs.compare(
+          "they got", woken.values, with: [7, 7, 7],
+          "Three tasks waited for the value. It was set to 7, and not each of them got it.")
       }
     }
 
@@ -79,26 +72,21 @@ extension TasksChecks {
       "1.6.once", "Only the first call sets the value and returns true. Later ones change nothing.",
       calling: "fulfill(with: 7), and again,"
     ) { runs in
-      try underSeeds(3) { simulation in
-        let state = TasksWorld(simulation).makeState(State.self)
-        let woken = Arrivals<Int>(simulation)
-        startWaiters(1, on: state, in: simulation, woken)
-        try await simulation.clock.sleep(for: .seconds(1))
+      try play(seeds: 3) { state, world in
+        _ = startWaiters(1, on: state, in: world)
+        try await world.sleep(for: .seconds(1))
         for (number, isFirst) in [(7, true), (7, false), (8, false)] {
-          simulation.record("setter", "fulfill(with: \(number))")
+          world.record("setter", "fulfill(with: \(number))")
           let said = await state.fulfill(with: number)
-          try runs.expect(
-            said == isFirst,
+          try runs.compare(
+            "it returned", said, with: isFirst,
             isFirst
               ? "fulfill(with: \(number)) was the first call, and it returned false."
-              : "The value was already set, and fulfill(with: \(number)) returned true.",
-            [Fact("it returned", "\(said)")], reference: "\(isFirst)")
+              : "The value was already set, and fulfill(with: \(number)) returned true.")
         }
         let value = await state.value()
-        try runs.expect(
-          value == 7,
-          "The value was set to 7, and a later call changed it.",
-          [Fact("it is", "\(value)")], reference: "7")
+        try runs.compare(
+          "it is", value, with: 7, "The value was set to 7, and a later call changed it.")
       }
     }
 
@@ -108,23 +96,22 @@ extension TasksChecks {
     ) { runs in
       // Cancelled while it waits, and asking when it has been cancelled already.
       for asked in [Duration.zero, .milliseconds(1500)] {
-        try underSeeds(3) { simulation in
-          let state = TasksWorld(simulation).makeState(State.self)
-          let woken = Arrivals<Int>(simulation)
+        try play(seeds: 3) { state, world in
+          let woken = Arrivals<Int>(world)
           let waiter = Task {
-            await simulation.sleepThrough(asked)
-            simulation.record("waiter", "value()")
+            await world.sleepThrough(asked)
+            world.record("waiter", "value()")
             woken.add(await state.value())
           }
-          try await simulation.clock.sleep(for: .seconds(1))
-          simulation.record("waiter", "is cancelled")
+          try await world.sleep(for: .seconds(1))
+          world.record("waiter", "is cancelled")
           waiter.cancel()
-          try await simulation.clock.sleep(for: .seconds(1))
-          simulation.record("setter", "fulfill(with: 7)")
+          try await world.sleep(for: .seconds(1))
+          world.record("setter", "fulfill(with: 7)")
           _ = await state.fulfill(with: 7)
-          try await simulation.clock.sleep(for: .seconds(1))
+          try await world.sleep(for: .seconds(1))
           guard woken.values == [7], woken.times == [.seconds(2)] else {
-            let told = woken.all.first.map { "\($0.value) at \(at($0.time))" } ?? "nothing"
+            let told = woken.first.map { "\($0.value) at \(at($0.time))" } ?? "nothing"
             throw runs.broken(
               "A task was cancelled at 1 s and asked for the value at \(at(asked)). "
                 + "The value was set to 7 at 2 s, and the task did not get it then.",
@@ -140,8 +127,8 @@ extension TasksChecks {
       calling: "value() and fulfill(with:), at one time,"
     ) { runs in
       for (waiters, setters) in [(2, [7]), (1, [7, 8])] {
-        try runs.everySchedule { simulation in
-          try await handOver(to: waiters, by: setters, in: simulation, runs)
+        try runs.everySchedule {
+          try await handOver(to: waiters, by: setters, in: TasksWorld($0), runs)
         }
       }
     }
@@ -149,20 +136,19 @@ extension TasksChecks {
 
   /// Waiters and setters set off together; afterwards all must agree.
   private static func handOver(
-    to waiters: Int, by setters: [Int], in simulation: Simulation, _ runs: CheckRuns
+    to waiters: Int, by setters: [Int], in world: TasksWorld, _ runs: CheckRuns
   ) async throws {
-    let state = TasksWorld(simulation).makeState(State.self)
-    let woken = Arrivals<Int>(simulation)
-    let firsts = Arrivals<Int>(simulation)
-    startWaiters(waiters, on: state, in: simulation, woken)
+    let state = world.makeState(State.self)
+    let woken = startWaiters(waiters, on: state, in: world)
+    let firsts = Arrivals<Int>(world)
     for number in setters {
       Task {
         let isFirst = await state.fulfill(with: number)
         if isFirst { firsts.add(number) }
-        simulation.record("setter \(number)", isFirst ? "was first" : "came late")
+        world.record("setter \(number)", isFirst ? "was first" : "came late")
       }
     }
-    try await simulation.clock.sleep(for: .seconds(1))
+    try await world.sleep(for: .seconds(1))
     guard let first = firsts.values.first, firsts.values.count == 1 else {
       throw runs.broken(
         "\(firsts.values.count) of \(setters.count) calls of fulfill returned true, and one should."
@@ -180,16 +166,19 @@ extension TasksChecks {
       reference: expected)
   }
 
+  /// - Returns: what the waiters get, as they get it.
   private static func startWaiters(
-    _ count: Int, on state: State, in simulation: Simulation, _ woken: Arrivals<Int>
-  ) {
+    _ count: Int, on state: State, in world: TasksWorld
+  ) -> Arrivals<Int> {
+    let woken = Arrivals<Int>(world)
     for number in 1...count {
       Task {
-        simulation.record("waiter \(number)", "value()")
+        world.record("waiter \(number)", "value()")
         let value = await state.value()
-        simulation.record("waiter \(number)", "got \(value)")
+        world.record("waiter \(number)", "got \(value)")
         woken.add(value)
       }
     }
+    return woken
   }
 }

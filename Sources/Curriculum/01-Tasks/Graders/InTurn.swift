@@ -1,6 +1,5 @@
 internal import Contracts
 internal import Lab
-internal import Simulator
 
 /// 1.1: one file after another.
 extension TasksChecks {
@@ -8,11 +7,10 @@ extension TasksChecks {
     Checks.all(calling: #"readInTurn(["a", "b", "c"])"#, section: "chapter 1, in turn")
 
     Check("1.1.one-at-a-time", "Each reading begins when the one before it has ended.") { runs in
-      try underSeeds(3) { simulation in
-        let world = TasksWorld(simulation, durations: ["b": .seconds(2)])
-        _ = try await world.makeState(State.self).readInTurn(["a", "b", "c"])
-        let total = simulation.now
-        let readings = world.files.readings
+      try play(seeds: 3, durations: ["b": .seconds(2)]) { state, world in
+        _ = try await state.readInTurn(["a", "b", "c"])
+        let total = world.now
+        let readings = world.readings
         for (before, next) in zip(readings, readings.dropFirst())
         where before.end.map({ next.start < $0 }) ?? true {
           throw runs.broken(
@@ -31,11 +29,10 @@ extension TasksChecks {
       "1.1.order", "The files are read in the order asked.",
       calling: #"readInTurn(["c", "a", "b"])"#
     ) { runs in
-      try underSeeds(3) { simulation in
-        let world = TasksWorld(simulation)
+      try play(seeds: 3) { state, world in
         let asked = ["c", "a", "b"]
-        _ = try await world.makeState(State.self).readInTurn(asked)
-        let read = world.files.readings.map(\.name)
+        _ = try await state.readInTurn(asked)
+        let read = world.readings.map(\.name)
         try runs.expect(
           read.sorted() != asked.sorted() || read == asked,
           "It was asked for \(list(asked)), and read \(list(read)).",
@@ -47,45 +44,37 @@ extension TasksChecks {
       "1.1.contents", "Every file asked for is read once, and its contents are returned.",
       calling: #"readInTurn(["c", "a", "b"])"#
     ) { runs in
-      try underSeeds(3) { simulation in
-        let world = TasksWorld(simulation)
+      try play(seeds: 3) { state, world in
         let asked = ["c", "a", "b"]
-        let said = try await world.makeState(State.self).readInTurn(asked)
-        let read = world.files.readings.map(\.name)
+        let said = try await state.readInTurn(asked)
+        let read = world.readings.map(\.name)
         try runs.expect(
           read == asked,
           "It was asked for \(list(asked)), and read \(list(read)).",
           [Fact("it read", list(read))], reference: list(asked))
-        try runs.expect(
-          said == contents(of: asked),
-          "What it returned is not what is in the three files.",
-          [Fact("it returned", "\(said)")], reference: "\(contents(of: asked))")
+        try runs.compare(
+          "it returned", said, with: contents(of: asked),
+          "What it returned is not what is in the three files.")
       }
-      try underSeeds(1) { simulation in
+      try play(seeds: 1) { state, _ in
         let asked = ["a", "b", "a"]
-        let said = try await TasksWorld(simulation).makeState(State.self).readInTurn(asked)
-        try runs.expect(
-          said == contents(of: asked),
-          "It was asked for a, b and a again, and did not return that.",
-          [Fact("it returned", "\(said)")],
-          reference: "\(contents(of: asked))")
+        let said = try await state.readInTurn(asked)
+        try runs.compare(
+          "it returned", said, with: contents(of: asked),
+          "It was asked for a, b and a again, and did not return that.")
       }
       try judgeTwice(runs) { try await $0.readInTurn($1) }
     }
 
     Check("1.1.failure", "A failure is thrown on, and nothing after it is read.") { runs in
-      try underSeeds(3) { simulation in
-        let world = TasksWorld(simulation, missing: ["b"])
-        let state = world.makeState(State.self)
-        let outcome = await simulation.outcome { try await state.readInTurn(["a", "b", "c"]) }
-        let read = world.files.readings.map(\.name)
-        guard let error = outcome.error else {
-          throw runs.broken(
-            "b is missing, and the call returned as if nothing had happened.", [outcome.fact],
-            reference: "NoSuchFile(\"b\")")
-        }
+      try play(seeds: 3, missing: ["b"]) { state, world in
+        let outcome = await world.outcome { try await state.readInTurn(["a", "b", "c"]) }
+        let read = world.readings.map(\.name)
         try runs.expect(
-          error as? NoSuchFile == NoSuchFile(name: "b"),
+          outcome.error != nil, "b is missing, and the call returned as if nothing had happened.",
+          [outcome.fact], reference: "NoSuchFile(\"b\")")
+        try runs.expect(
+          outcome.threw(.noSuchFile("b")),
           "b is missing, and the call threw another error than the one it got.",
           [outcome.fact], reference: "NoSuchFile(\"b\")")
         try runs.expect(
@@ -93,18 +82,17 @@ extension TasksChecks {
           "b is missing, and after that it went on reading.", [Fact("it read", list(read))],
           reference: "a and b")
       }
-      try underSeeds(3) { try await inTurnCancelled($0, runs) }
+      try play(seeds: 3) { try await inTurnCancelled($0, $1, runs) }
     }
 
     Check(
       "1.1.none", "Asked for nothing, it reads nothing and returns an empty list.",
       calling: "readInTurn([])"
     ) { runs in
-      try underSeeds(1) { simulation in
-        let world = TasksWorld(simulation)
-        let said = try await world.makeState(State.self).readInTurn([])
+      try play(seeds: 1) { state, world in
+        let said = try await state.readInTurn([])
         try runs.expect(
-          said.isEmpty && world.files.readings.isEmpty,
+          said.isEmpty && world.readings.isEmpty,
           "It was asked for nothing, and returned \(said).", [Fact("it returned", "\(said)")],
           reference: "[]")
       }
@@ -115,14 +103,12 @@ extension TasksChecks {
   static func judgeTwice(
     _ runs: CheckRuns, _ read: @escaping @Sendable (State, [String]) async throws -> [String]
   ) throws {
-    try underSeeds(3) { simulation in
-      let world = TasksWorld(simulation, durations: ["b": .seconds(2)])
-      let state = world.makeState(State.self)
+    try play(seeds: 3, durations: ["b": .seconds(2)]) { state, world in
       async let one = read(state, ["c", "a", "b"])
       async let two = read(state, ["b", "c"])
       let said = try await [one, two, read(state, ["a"])]
       let expected = [["c", "a", "b"], ["b", "c"], ["a"]].map(contents)
-      let read = world.files.readings.map(\.name).sorted()
+      let read = world.readings.map(\.name).sorted()
       try runs.expect(
         said == expected && read == ["a", "a", "b", "b", "c", "c"],
         "There were two calls at once, for c, a and b, and for b and c; and then one for a.",
@@ -133,26 +119,22 @@ extension TasksChecks {
 
   /// A reading that was cancelled has failed, too. This does not ask whether cancelling the caller
   /// also cancels its readings.
-  private static func inTurnCancelled(_ simulation: Simulation, _ runs: CheckRuns) async throws {
-    let world = TasksWorld(simulation)
-    let state = world.makeState(State.self)
-    let caller = Task {
-      await simulation.outcome { try await state.readInTurn(["a", "b", "c"]) }
+  private static func inTurnCancelled(
+    _ state: State, _ world: TasksWorld, _ runs: CheckRuns
+  ) async throws {
+    let outcome = try await world.cancel(after: .milliseconds(1500)) {
+      await world.outcome { try await state.readInTurn(["a", "b", "c"]) }
     }
-    try await simulation.clock.sleep(for: .milliseconds(1500))
-    simulation.record("caller", "cancelled")
-    caller.cancel()
-    let outcome = await caller.value
-    guard let failed = world.files.readings.first(where: \.wasCancelled) else { return }
+    guard let failed = world.readings.first(where: \.wasCancelled) else { return }
     try runs.expect(
       outcome.error is CancellationError,
       "The caller was cancelled at 1.5 s, and the reading of \(failed.name) failed with a "
         + "CancellationError. The call did not throw it.",
       [outcome.fact], reference: "CancellationError()")
-    guard let last = world.files.readings.last, last.wasCancelled else {
+    guard let last = world.readings.last, last.wasCancelled else {
       throw runs.broken(
         "The reading of \(failed.name) was cancelled, and after that it went on reading.",
-        [Fact("it read", list(world.files.readings.map(\.name)))], reference: "a and b")
+        [Fact("it read", list(world.readings.map(\.name)))], reference: "a and b")
     }
   }
 }

@@ -1,6 +1,5 @@
 internal import Contracts
 internal import Lab
-internal import Simulator
 
 /// 1.3: any number of files at once.
 extension TasksChecks {
@@ -13,12 +12,11 @@ extension TasksChecks {
     ) { runs in
       // Five names make a trace that can be read. Forty leave no room for a bound.
       for names in [["a", "b", "c", "d", "e"], (1...40).map { "\($0)" }] {
-        try underSeeds(3) { simulation in
-          let world = TasksWorld(simulation, durations: ["b": .seconds(2), "2": .seconds(2)])
-          _ = try await world.makeState(State.self).readAll(names)
-          let total = simulation.now
+        try play(seeds: 3, durations: ["b": .seconds(2), "2": .seconds(2)]) { state, world in
+          _ = try await state.readAll(names)
+          let total = world.now
           let facts = [Fact("in all", "it took \(at(total))")]
-          if let late = world.files.readings.first(where: { $0.start > .zero }) {
+          if let late = world.readings.first(where: { $0.start > .zero }) {
             throw runs.broken(
               "Of \(names.count) files, \(late.name) was asked for only at \(at(late.start)).",
               facts, reference: at(.seconds(2)))
@@ -40,13 +38,11 @@ extension TasksChecks {
         ["a", "b", "c"], ["a", "c", "b"], ["b", "a", "c"], ["b", "c", "a"], ["c", "a", "b"],
         ["c", "b", "a"],
       ] {
-        try underSeeds(3) { simulation in
-          let world = TasksWorld(simulation, durations: durations(arriving: order))
-          let said = try await world.makeState(State.self).readAll(asked)
-          try runs.expect(
-            said == contents(of: asked),
-            "It was asked for \(list(asked)), and returned them in another order.",
-            [Fact("it returned", "\(said)")], reference: "\(contents(of: asked))")
+        try play(seeds: 3, durations: durations(arriving: order)) { state, _ in
+          let said = try await state.readAll(asked)
+          try runs.compare(
+            "it returned", said, with: contents(of: asked),
+            "It was asked for \(list(asked)), and returned them in another order.")
         }
       }
       try judgeTwice(runs) { try await $0.readAll($1) }
@@ -57,46 +53,45 @@ extension TasksChecks {
       "Every name asked for has its place in the list, even one that comes twice.",
       calling: #"readAll(["a", "b", "a"])"#
     ) { runs in
-      try underSeeds(5) { simulation in
-        let world = TasksWorld(simulation)
-        let said = try await world.makeState(State.self).readAll(["a", "b", "a"])
-        try runs.expect(
-          said == contents(of: ["a", "b", "a"]),
-          "a was asked for twice, and does not stand in both of its places.",
-          [Fact("it returned", "\(said)")], reference: "\(contents(of: ["a", "b", "a"]))")
+      try play(seeds: 5) { state, _ in
+        let said = try await state.readAll(["a", "b", "a"])
+        try runs.compare(
+          "it returned", said, with: contents(of: ["a", "b", "a"]),
+          "a was asked for twice, and does not stand in both of its places.")
       }
     }
 
     Check("1.3.first-failure", "The failure that comes first in time is the one that is thrown.") {
       runs in
-      let orders = [["b", "c", "a"], ["c", "b", "a"], ["c", "a", "b"]]
-      for order in orders {
-        try underSeeds(5) { simulation in
-          let world = TasksWorld(
-            simulation, durations: durations(arriving: order), missing: ["a", "b"])
-          try await judgeFirstFailure(order, world, runs)
-        }
-      }
       // A cancelled reading may throw an error of its own: that is still not the first failure.
-      for order in orders {
-        try underSeeds(5) { simulation in
-          let world = TasksWorld(
-            simulation, durations: durations(arriving: order), missing: ["a", "b"],
-            saysInOwnWords: true)
-          try await judgeFirstFailure(order, world, runs)
+      for saysInOwnWords in [false, true] {
+        for order in [["b", "c", "a"], ["c", "b", "a"], ["c", "a", "b"]] {
+          try play(
+            seeds: 5, durations: durations(arriving: order), missing: ["a", "b"],
+            saysInOwnWords: saysInOwnWords
+          ) { state, world in
+            let outcome = await world.outcome { try await state.readAll(["a", "b", "c"]) }
+            guard let index = order.firstIndex(where: { $0 != "c" }) else { return }
+            let first = Trouble.noSuchFile(order[index])
+            try runs.expect(
+              outcome.threw(first),
+              outcome.error == nil
+                ? "a and b are missing, and the call returned as if nothing had happened."
+                : "\(order[index]) was the first to fail, at \(index + 1) s. The caller got "
+                  + "another error.",
+              [outcome.fact], reference: "\(first)")
+          }
         }
       }
     }
 
     Check("1.3.cancels-rest", "The first failure cancels the readings that are still under way.") {
       runs in
-      try underSeeds(5) { simulation in
-        let world = TasksWorld(
-          simulation, durations: ["a": .seconds(5), "c": .seconds(9)], missing: ["b"])
-        let state = world.makeState(State.self)
-        let outcome = await simulation.outcome { try await state.readAll(["a", "b", "c"]) }
-        await simulation.settle()
-        for reading in world.files.readings where reading.name != "b" {
+      try play(seeds: 5, durations: ["a": .seconds(5), "c": .seconds(9)], missing: ["b"]) {
+        state, world in
+        let outcome = await world.outcome { try await state.readAll(["a", "b", "c"]) }
+        await world.settle()
+        for reading in world.readings where reading.name != "b" {
           try runs.expect(
             reading.wasCancelled
               && reading.end.map({ $0 <= .seconds(1) + .nanoseconds(1) }) ?? false,
@@ -111,18 +106,12 @@ extension TasksChecks {
       try judgeClosing(runs, taking: ["a": .seconds(5), "c": .seconds(9)]) {
         try await $0.readAll(["a", "b", "c"])
       }
-      try underSeeds(5) { simulation in
-        let world = TasksWorld(simulation, windingDown: .milliseconds(500))
-        let state = world.makeState(State.self)
-        let underWay = Task {
-          let outcome = await simulation.outcome { try await state.readAll(["a", "b", "c"]) }
-          return (outcome, world.files.underWay)
+      try play(seeds: 5, windingDown: .milliseconds(500)) { state, world in
+        let (outcome, names) = try await world.cancel(after: .milliseconds(500)) {
+          let outcome = await world.outcome { try await state.readAll(["a", "b", "c"]) }
+          return (outcome, world.underWay)
         }
-        try await simulation.clock.sleep(for: .milliseconds(500))
-        simulation.record("caller", "cancelled")
-        underWay.cancel()
-        let (outcome, names) = await underWay.value
-        await simulation.sleepThrough(.seconds(1))
+        await world.sleepThrough(.seconds(1))
         try runs.expect(
           names.isEmpty,
           "The caller was cancelled at 500 ms, and a reading here takes 500 ms to close its "
@@ -139,33 +128,13 @@ extension TasksChecks {
       "1.3.none", "Asked for nothing, it reads nothing and returns an empty list.",
       calling: "readAll([])"
     ) { runs in
-      try underSeeds(1) { simulation in
-        let world = TasksWorld(simulation)
-        let said = try await world.makeState(State.self).readAll([])
+      try play(seeds: 1) { state, _ in
+        let said = try await state.readAll([])
         try runs.expect(
           said.isEmpty,
           "It was asked for nothing, and returned \(said).", [Fact("it returned", "\(said)")],
           reference: "[]")
       }
     }
-  }
-
-  /// The files arrive in this order, a second apart, and a and b are missing.
-  private static func judgeFirstFailure(
-    _ order: [String], _ world: TasksWorld, _ runs: CheckRuns
-  ) async throws {
-    let state = world.makeState(State.self)
-    let outcome = await world.simulation.outcome { try await state.readAll(["a", "b", "c"]) }
-    guard let place = order.firstIndex(where: { $0 != "c" }) else { return }
-    let first = NoSuchFile(name: order[place])
-    guard let error = outcome.error else {
-      throw runs.broken(
-        "a and b are missing, and the call returned as if nothing had happened.",
-        [outcome.fact], reference: "\(first)")
-    }
-    try runs.expect(
-      error as? NoSuchFile == first,
-      "\(first.name) was the first to fail, at \(place + 1) s. The caller got another error.",
-      [outcome.fact], reference: "\(first)")
   }
 }

@@ -8,22 +8,20 @@ extension TasksChecks {
     Checks.all(calling: "startTimer(.seconds(3)) { … }", section: "chapter 1, a restartable timer")
 
     Check("1.9.fires-once", "The action runs once, a period after the start.") { runs in
-      try underSeeds(3) { simulation in
-        let state = TasksWorld(simulation).makeState(State.self)
-        let bell = Bell(simulation)
-        simulation.record("you", "startTimer(3 s)")
+      try play(seeds: 3) { state, world in
+        let bell = Bell(world)
+        world.record("you", "startTimer(3 s)")
         await state.startTimer(.seconds(3), bell.ring)
-        try await simulation.clock.sleep(for: .seconds(10))
+        try await world.sleep(for: .seconds(10))
         try bell.mustHaveRung(
           at: [.seconds(3)], runs, "A timer of 3 s was started at 0 s and left alone.")
       }
       // Not a round number: code that looks at the clock now and then must not hit it by chance.
-      try underSeeds(3) { simulation in
-        let state = TasksWorld(simulation).makeState(State.self)
-        let bell = Bell(simulation)
+      try play(seeds: 3) { state, world in
+        let bell = Bell(world)
         let period = Duration.microseconds(1_234_567)
         await state.startTimer(period, bell.ring)
-        try await simulation.clock.sleep(for: .seconds(10))
+        try await world.sleep(for: .seconds(10))
         try bell.mustHaveRung(
           at: [period], runs, "A timer of \(at(period)) was started at 0 s and left alone.")
       }
@@ -33,17 +31,16 @@ extension TasksChecks {
       "1.9.reset", "A reset begins the period anew: one firing, a period after the last reset.",
       calling: "resetTimer()"
     ) { runs in
-      try underSeeds(3) { simulation in
-        let state = TasksWorld(simulation).makeState(State.self)
-        let bell = Bell(simulation)
-        simulation.record("you", "startTimer(3 s)")
+      try play(seeds: 3) { state, world in
+        let bell = Bell(world)
+        world.record("you", "startTimer(3 s)")
         await state.startTimer(.seconds(3), bell.ring)
         for _ in 1...3 {
-          try await simulation.clock.sleep(for: .seconds(2))
-          simulation.record("you", "resetTimer()")
+          try await world.sleep(for: .seconds(2))
+          world.record("you", "resetTimer()")
           await state.resetTimer()
         }
-        try await simulation.clock.sleep(for: .seconds(20))
+        try await world.sleep(for: .seconds(20))
         try bell.mustHaveRung(
           at: [.seconds(9)], runs,
           "A timer of 3 s was started at 0 s, and reset at 2 s, 4 s and 6 s.")
@@ -53,20 +50,19 @@ extension TasksChecks {
     Check(
       "1.9.stop", "Once stopTimer() has returned, the action does not run.", calling: "stopTimer()"
     ) { runs in
-      try underSeeds(3) { simulation in
-        let state = TasksWorld(simulation).makeState(State.self)
-        let bell = Bell(simulation)
-        simulation.record("you", "startTimer(3 s)")
+      try play(seeds: 3) { state, world in
+        let bell = Bell(world)
+        world.record("you", "startTimer(3 s)")
         await state.startTimer(.seconds(3), bell.ring)
-        try await simulation.clock.sleep(for: .seconds(2))
-        simulation.record("you", "stopTimer()")
+        try await world.sleep(for: .seconds(2))
+        world.record("you", "stopTimer()")
         await state.stopTimer()
-        try await simulation.clock.sleep(for: .seconds(20))
+        try await world.sleep(for: .seconds(20))
         try bell.mustHaveRung(
           at: [], runs, "A timer of 3 s was started at 0 s and stopped at 2 s.")
         // Stopping a timer that does not run is allowed.
         await state.stopTimer()
-        await TasksWorld(simulation).makeState(State.self).stopTimer()
+        await world.makeState(State.self).stopTimer()
       }
     }
 
@@ -75,35 +71,34 @@ extension TasksChecks {
       "A start counts, whatever was before: a timer running, stopped or fired is replaced.",
       calling: "startTimer(.seconds(3)) { … }, again,"
     ) { runs in
-      try underSeeds(3) { simulation in
-        let state = TasksWorld(simulation).makeState(State.self)
-        let old = Bell(simulation, called: "old bell")
-        let new = Bell(simulation, called: "bell")
-        simulation.record("you", "startTimer(5 s)")
+      try play(seeds: 3) { state, world in
+        let old = Bell(world, called: "old bell")
+        let new = Bell(world)
+        world.record("you", "startTimer(5 s)")
         await state.startTimer(.seconds(5), old.ring)
-        try await simulation.clock.sleep(for: .seconds(1))
-        simulation.record("you", "startTimer(3 s)")
+        try await world.sleep(for: .seconds(1))
+        world.record("you", "startTimer(3 s)")
         await state.startTimer(.seconds(3), new.ring)
-        try await simulation.clock.sleep(for: .seconds(1))
-        simulation.record("you", "resetTimer()")
+        try await world.sleep(for: .seconds(1))
+        world.record("you", "resetTimer()")
         await state.resetTimer()
-        try await simulation.clock.sleep(for: .seconds(8))
+        try await world.sleep(for: .seconds(8))
         try old.mustHaveRung(
           at: [], runs, "A timer was started at 0 s, and at 1 s started with another action.")
         try new.mustHaveRung(
           at: [.seconds(5)], runs,
           "While a timer ran, one of 3 s was started at 1 s, and reset at 2 s.")
-        simulation.record("you", "startTimer(3 s)")
+        world.record("you", "startTimer(3 s)")
         await state.startTimer(.seconds(3), new.ring)
-        try await simulation.clock.sleep(for: .seconds(10))
+        try await world.sleep(for: .seconds(10))
         try new.mustHaveRung(
           at: [.seconds(5), .seconds(13)], runs,
           "A timer had fired at 5 s, and one of 3 s was started at 10 s.")
         await state.startTimer(.seconds(3), old.ring)
         await state.stopTimer()
-        simulation.record("you", "stopTimer(), startTimer(3 s)")
+        world.record("you", "stopTimer(), startTimer(3 s)")
         await state.startTimer(.seconds(3), new.ring)
-        try await simulation.clock.sleep(for: .seconds(10))
+        try await world.sleep(for: .seconds(10))
         try new.mustHaveRung(
           at: [.seconds(5), .seconds(13), .seconds(23)], runs,
           "A timer was stopped at 20 s, and one of 3 s started after that.")
@@ -114,11 +109,10 @@ extension TasksChecks {
       "1.9.on-the-actor",
       "The action runs on the actor: between looking whether to fire and firing, no stop can come."
     ) { runs in
-      try underSeeds(3) { simulation in
-        let state = TasksWorld(simulation).makeState(State.self)
-        let wasBeside = Arrivals<Bool>(simulation)
+      try play(seeds: 3) { state, world in
+        let wasBeside = Arrivals<Bool>(world)
         await state.startTimer(.seconds(3)) { wasBeside.add(state.isRunningHere == false) }
-        try await simulation.clock.sleep(for: .seconds(10))
+        try await world.sleep(for: .seconds(10))
         try runs.expect(
           !wasBeside.values.contains(true),
           "The action ran beside the actor. On a machine with several threads a stop can come "
@@ -133,10 +127,9 @@ extension TasksChecks {
       calling: "stopTimer(), just when the timer fires,"
     ) { runs in
       try runs.everySchedule { simulation in
-        let bell = Bell(simulation)
-        let before = try await rings(of: bell, before: "stopTimer()", in: simulation) {
-          $0.stopTimer()
-        }
+        let world = TasksWorld(simulation)
+        let bell = Bell(world)
+        let before = try await rings(of: bell, before: "stopTimer()", in: world) { $0.stopTimer() }
         try runs.expect(
           bell.times.count == before,
           "A timer of 3 s was stopped at 3 s, when it had woken but not fired yet. "
@@ -149,9 +142,9 @@ extension TasksChecks {
       "Once resetTimer() has returned, the action does not run before a whole period has passed.",
       calling: "resetTimer(), just when the timer fires,"
     ) { runs in
-      @Sendable func judge(_ simulation: Simulation, resets: Int) async throws {
-        let bell = Bell(simulation)
-        let before = try await rings(of: bell, before: "resetTimer()", in: simulation) {
+      @Sendable func judge(_ world: TasksWorld, resets: Int) async throws {
+        let bell = Bell(world)
+        let before = try await rings(of: bell, before: "resetTimer()", in: world) {
           for _ in 1...resets { $0.resetTimer() }
         }
         let after = bell.times.dropFirst(before)
@@ -162,8 +155,8 @@ extension TasksChecks {
           [Fact("it fired", after.isEmpty ? "never" : "at " + list(after.map(at)))],
           reference: "at 6 s")
       }
-      try runs.everySchedule { try await judge($0, resets: 1) }
-      try underSeeds(50) { try await judge($0, resets: 2) }
+      try runs.everySchedule { try await judge(TasksWorld($0), resets: 1) }
+      try underSeeds(50) { try await judge(TasksWorld($0), resets: 2) }
     }
 
     Check(
@@ -172,9 +165,10 @@ extension TasksChecks {
       calling: "startTimer(.seconds(2)) { … }, just when another timer fires,"
     ) { runs in
       try runs.everySchedule { simulation in
-        let old = Bell(simulation, called: "old bell")
-        let new = Bell(simulation, called: "bell")
-        let before = try await rings(of: old, before: "startTimer(2 s)", in: simulation) {
+        let world = TasksWorld(simulation)
+        let old = Bell(world, called: "old bell")
+        let new = Bell(world)
+        let before = try await rings(of: old, before: "startTimer(2 s)", in: world) {
           $0.startTimer(.seconds(2), new.ring)
         }
         let situation = "A timer of 3 s had woken but not fired yet when one of 2 s was started."
@@ -191,20 +185,19 @@ extension TasksChecks {
       calling: "startTimer(.seconds(3)) { startTimer(.seconds(2)) { … } }"
     ) { runs in
       for stopped in [false, true] {
-        try underSeeds(3) { simulation in
-          let state = TasksWorld(simulation).makeState(State.self)
-          let bell = Bell(simulation)
+        try play(seeds: 3) { state, world in
+          let bell = Bell(world)
           await state.startTimer(.seconds(3)) {
             guard state.isRunningHere != false else { return }
-            simulation.record("action", "startTimer(2 s)")
+            world.record("action", "startTimer(2 s)")
             state.assumeIsolated { $0.startTimer(.seconds(2), bell.ring) }
           }
-          try await simulation.clock.sleep(for: .seconds(4))
+          try await world.sleep(for: .seconds(4))
           if stopped {
-            simulation.record("you", "stopTimer()")
+            world.record("you", "stopTimer()")
             await state.stopTimer()
           }
-          try await simulation.clock.sleep(for: .seconds(10))
+          try await world.sleep(for: .seconds(10))
           let situation = "A timer fired at 3 s, and its action started one of 2 s"
           try bell.mustHaveRung(
             at: stopped ? [] : [.seconds(5)], runs,
@@ -218,39 +211,39 @@ extension TasksChecks {
   ///
   /// - Returns: how often the bell had rung when the call returned.
   private static func rings(
-    of bell: Bell, before name: String, in simulation: Simulation,
+    of bell: Bell, before name: String, in world: TasksWorld,
     _ call: @Sendable (isolated State) -> Void
   ) async throws -> Int {
-    let state = TasksWorld(simulation).makeState(State.self)
+    let state = world.makeState(State.self)
     await state.startTimer(.seconds(3), bell.ring)
-    try await simulation.clock.sleep(for: .seconds(3))
+    try await world.sleep(for: .seconds(3))
     let count = await state.visit { state in
       call(state)
-      simulation.record("you", "\(name) returned")
+      world.record("you", "\(name) returned")
       return bell.times.count
     }
-    try await simulation.clock.sleep(for: .seconds(10))
+    try await world.sleep(for: .seconds(10))
     return count
   }
 }
 
 /// What a timer sets going, and a record of when it did.
-private final class Bell: Sendable {
-  private let simulation: Simulation
+private struct Bell: Sendable {
+  private let world: TasksWorld
   private let name: String
   private let rings: Arrivals<Void>
 
-  init(_ simulation: Simulation, called name: String = "bell") {
-    self.simulation = simulation
+  init(_ world: TasksWorld, called name: String = "bell") {
+    self.world = world
     self.name = name
-    rings = Arrivals(simulation)
+    rings = Arrivals(world)
   }
 
   var times: [Duration] { rings.times }
 
   var ring: @Sendable () -> Void {
-    { [self] in
-      simulation.record(name, "rings")
+    {
+      world.record(name, "rings")
       rings.add(())
     }
   }

@@ -1,8 +1,9 @@
-internal import Simulator
-internal import Synchronization
+internal import Contracts
+internal import Lab
+internal import Platform
 
 /// Something that takes its time, and a record of what became of it.
-final class SimulatedOperation: Sendable {
+struct SimulatedOperation: Sendable {
   /// What it does when it is cancelled.
   enum Manner: CaseIterable, Sendable {
     case throwsCancellationError
@@ -10,52 +11,40 @@ final class SimulatedOperation: Sendable {
     case throwsAnotherError
   }
 
-  private struct Course {
-    var cancelled: Duration?
-    var ended: Duration?
-  }
-
-  private let simulation: Simulation
-  private let duration: Duration
-  private let cleanup: Duration
-  private let manner: Manner
-  private let course = Mutex(Course())
-
-  init(
-    _ simulation: Simulation, takes duration: Duration, cleansUpFor cleanup: Duration = .zero,
-    ifCancelled manner: Manner = .throwsCancellationError
-  ) {
-    self.simulation = simulation
-    self.duration = duration
-    self.cleanup = cleanup
-    self.manner = manner
-  }
-
+  let world: TasksWorld
+  let duration: Duration
+  /// How long it goes on after it was cancelled.
+  var cleanup = Duration.zero
+  var manner = Manner.throwsCancellationError
   /// When it noticed that it was cancelled; nil if it never did.
-  var cancelled: Duration? { course.withLock { $0.cancelled } }
-  /// When it was over, however it ended; nil while it is under way.
-  var ended: Duration? { course.withLock { $0.ended } }
+  let cancelled = Shared<Duration?>(nil)
+  /// Whether it is over, however it ended.
+  let hasEnded = Shared(false)
 
-  func run() async throws -> Int {
-    simulation.record("operation", "begins")
-    defer { course.withLock { $0.ended = simulation.now } }
-    guard manner != .takesNoNotice else {
-      await simulation.sleepThrough(duration)
-      simulation.record("operation", "has 7")
-      return 7
-    }
+  /// What comes of running it with a deadline.
+  func outcome(within limit: Duration, on state: some TasksChapter) async -> CallOutcome<Int> {
+    await world.outcome { try await state.withDeadline(limit) { try await run() } }
+  }
+
+  private func run() async throws -> Int {
+    world.record("operation", "begins")
+    defer { hasEnded.value = true }
     do {
-      try await simulation.clock.sleep(for: duration)
-    } catch {
-      course.withLock { $0.cancelled = simulation.now }
-      simulation.record("operation", "is cancelled")
-      if cleanup > .zero {
-        await simulation.sleepThrough(cleanup)
-        simulation.record("operation", "has cleaned up")
+      if manner == .takesNoNotice {
+        await world.sleepThrough(duration)
+      } else {
+        try await world.sleep(for: duration)
       }
-      throw manner == .throwsAnotherError ? Interrupted() : error
+    } catch {
+      cancelled.value = world.now
+      world.record("operation", "is cancelled")
+      if cleanup > .zero {
+        await world.sleepThrough(cleanup)
+        world.record("operation", "has cleaned up")
+      }
+      throw manner == .throwsAnotherError ? Trouble.interrupted : error
     }
-    simulation.record("operation", "has 7")
+    world.record("operation", "has 7")
     return 7
   }
 }

@@ -1,14 +1,18 @@
 internal import Contracts
 internal import Lab
+internal import Platform
 internal import Simulator
-internal import Synchronization
 
 /// What chapter 1's `State` is given: files, a disk and threads, all in virtual time.
-struct TasksWorld: Sendable {
+final class TasksWorld: Sendable {
   let simulation: Simulation
-  let files: SimulatedFiles
-  let threads: SimulatedThreads
-  let disk: SimulatedDisk
+  private let durations: [String: Duration]
+  private let missing: Shared<Set<String>>
+  private let windingDown: Duration
+  private let saysInOwnWords: Bool
+  private let log = Shared<[Reading]>([])
+  /// For how long the body that now runs on one of the threads has blocked it; nil if none runs.
+  private let blocked = Shared<Duration?>(nil)
 
   /// - Parameters:
   ///   - durations: how long each file takes; files not named take one second.
@@ -20,72 +24,155 @@ struct TasksWorld: Sendable {
     windingDown: Duration = .zero, saysInOwnWords: Bool = false
   ) {
     self.simulation = simulation
-    files = SimulatedFiles(
-      simulation, durations: durations, missing: missing, windingDown: windingDown,
-      saysInOwnWords: saysInOwnWords)
-    threads = SimulatedThreads(simulation)
-    disk = SimulatedDisk(simulation, threads: threads, durations: durations, missing: missing)
+    self.durations = durations
+    self.missing = Shared(missing)
+    self.windingDown = windingDown
+    self.saysInOwnWords = saysInOwnWords
   }
 
   /// - Parameter clock: what the state sleeps by, where that is not the simulation's clock itself.
   func makeState<State: TasksChapter>(
     _: State.Type, clock: (any Clock<Duration>)? = nil
   ) -> State {
-    State(clock: clock ?? simulation.clock, files: files, disk: disk, threads: threads)
+    State(clock: clock ?? simulation.clock, files: self, disk: self, threads: self)
   }
 }
 
-/// The simulation's clock, with a list of the sleeps that were asked of it.
-struct ListeningClock: Clock {
-  let clock: VirtualClock
-  let sleeps: Arrivals<VirtualClock.Instant>
-
-  init(_ simulation: Simulation) {
-    clock = simulation.clock
-    sleeps = Arrivals(simulation)
+/// Files arrive after a while, and there is a record of when each was read.
+extension TasksWorld: Files {
+  /// One reading of one file.
+  struct Reading: Sendable {
+    let name: String
+    let start: Duration
+    /// When it was over, however it ended; nil while it is under way.
+    var end: Duration?
+    var wasCancelled = false
+    var wasMissing = false
   }
 
-  var now: VirtualClock.Instant { clock.now }
-  var minimumResolution: Duration { clock.minimumResolution }
+  /// Every reading so far, in the order in which they began.
+  var readings: [Reading] { log.value }
 
-  func sleep(until deadline: VirtualClock.Instant, tolerance: Duration?) async throws {
-    sleeps.add(deadline)
-    try await clock.sleep(until: deadline, tolerance: tolerance)
+  /// The names of the files that are being read right now.
+  var underWay: [String] { readings.filter { $0.end == nil }.map(\.name) }
+
+  func read(_ name: String) async throws -> String {
+    let number = readings.count
+    log.value.append(Reading(name: name, start: now))
+    defer { log.value[number].end = now }
+    record(name, "asked for")
+    do {
+      try await sleep(for: durations[name] ?? .seconds(1))
+    } catch {
+      log.value[number].wasCancelled = true
+      record(name, "cancelled")
+      if windingDown > .zero {
+        await sleepThrough(windingDown)
+        record(name, "closed")
+      }
+      throw saysInOwnWords ? Trouble.interrupted : error
+    }
+    let isMissing = missing.value.contains(name)
+    log.value[number].wasMissing = isMissing
+    record(name, isMissing ? "is missing" : "there")
+    if isMissing { throw Trouble.noSuchFile(name) }
+    return Self.inFile(name)
+  }
+
+  static func inFile(_ name: String) -> String { "contents of \(name)" }
+}
+
+/// The disk blocks the thread that reads from it.
+extension TasksWorld: Disk {
+  func readBlocking(_ name: String) throws -> String {
+    record("disk", "reads \(name)")
+    let isOnThread = block(for: durations[name] ?? .seconds(1))
+    if !isOnThread { record("disk", "has \(name)") }
+    if missing.value.contains(name) { throw Trouble.noSuchFile(name) }
+    return Self.onDisk(name)
+  }
+
+  /// From now on there is a file of that name.
+  func put(_ name: String) { missing.value.remove(name) }
+
+  /// Differs from what `Files` has under that name: they are two places.
+  static func onDisk(_ name: String) -> String { "\(name) from the disk" }
+}
+
+/// In virtual time, code that runs on these threads blocks no other task.
+extension TasksWorld: Threads {
+  /// Runs `body` at once and takes as long as it blocked. A thread cannot be cancelled.
+  func run<Value: Sendable>(
+    _ body: @escaping @Sendable () throws -> Value
+  ) async throws -> Value {
+    blocked.value = .zero
+    let result = Result { try body() }
+    let duration = blocked.value ?? .zero
+    blocked.value = nil
+    await sleepThrough(duration)
+    return try result.get()
+  }
+
+  /// Lets a blocking call take its time: on these threads if one runs it, else on the pool, where
+  /// no other task runs meanwhile.
+  ///
+  /// - Returns: whether it was on one of these threads.
+  func block(for duration: Duration) -> Bool {
+    guard let before = blocked.value else {
+      simulation.block(for: duration)
+      return false
+    }
+    blocked.value = before + duration
+    return true
   }
 }
 
-/// There is no such file.
-struct NoSuchFile: Error, Hashable, CustomStringConvertible {
-  let name: String
-  var description: String { "NoSuchFile(\"\(name)\")" }
+/// The errors of this world, in the words that a verdict shows.
+extension Trouble {
+  static func noSuchFile(_ name: String) -> Trouble { Trouble("NoSuchFile(\"\(name)\")") }
+
+  /// The error of something cancelled that does not throw CancellationError.
+  static var interrupted: Trouble { Trouble("Interrupted()") }
 }
 
-/// The error of a cancelled reading that does not throw CancellationError.
-struct Interrupted: Error, CustomStringConvertible {
-  var description: String { "Interrupted()" }
-}
+// MARK: - Time
 
-extension Simulation {
+extension TasksWorld {
+  var now: Duration { simulation.now }
+
+  func record(_ lane: String, _ text: String) { simulation.record(lane, text) }
+
+  func sleep(for duration: Duration) async throws {
+    try await simulation.clock.sleep(for: duration)
+  }
+
   /// Lets every task run that is ready at this instant, and the tasks that these wake.
-  func settle() async {
-    try? await clock.sleep(for: .nanoseconds(1))
-  }
+  func settle() async { try? await sleep(for: .nanoseconds(1)) }
 
   /// Sleeps whether the task is cancelled or not, like an operation that cannot be interrupted.
   func sleepThrough(_ duration: Duration) async {
-    await Task { [clock] in try? await clock.sleep(for: duration) }.value
+    await Task { try? await sleep(for: duration) }.value
   }
 
   /// Runs `body`, and returns its result or error, with the time.
-  func outcome<Value: Sendable>(
-    of body: () async throws -> Value
-  ) async -> CallOutcome<Value> {
+  func outcome<Value: Sendable>(of body: () async throws -> Value) async -> CallOutcome<Value> {
     do {
-      let value = try await body()
-      return CallOutcome(result: .success(value), time: now)
+      return CallOutcome(result: .success(try await body()), time: now)
     } catch {
       return CallOutcome(result: .failure(error), time: now)
     }
+  }
+
+  /// Runs `body` in a task of its own, the caller, which it cancels after `delay` and waits for.
+  func cancel<Value: Sendable>(
+    after delay: Duration, noting text: String = "cancelled",
+    _ body: @escaping @Sendable () async -> Value
+  ) async throws -> Value {
+    let caller = Task(operation: body)
+    try await sleep(for: delay)
+    record("caller", text)
+    caller.cancel()
+    return await caller.value
   }
 }
 
@@ -94,10 +181,9 @@ struct CallOutcome<Value: Sendable>: Sendable {
   let result: Result<Value, any Error>
   let time: Duration
 
-  var error: (any Error)? {
-    if case .failure(let error) = result { return error }
-    return nil
-  }
+  var error: (any Error)? { if case .failure(let error) = result { error } else { nil } }
+
+  func threw(_ trouble: Trouble) -> Bool { error as? Trouble == trouble }
 
   /// As a fact under a finding.
   var fact: Fact {
@@ -111,21 +197,14 @@ struct CallOutcome<Value: Sendable>: Sendable {
 
 /// What arrived, and when: values that were handed over, numbers of a stream, firings of a timer.
 final class Arrivals<Value: Sendable>: Sendable {
-  struct Arrival: Sendable {
-    let value: Value
-    let time: Duration
-  }
+  private let world: TasksWorld
+  private let log = Shared<[(value: Value, time: Duration)]>([])
 
-  private let simulation: Simulation
-  private let log = Mutex<[Arrival]>([])
+  init(_ world: TasksWorld) { self.world = world }
 
-  init(_ simulation: Simulation) { self.simulation = simulation }
+  var first: (value: Value, time: Duration)? { log.value.first }
+  var values: [Value] { log.value.map(\.value) }
+  var times: [Duration] { log.value.map(\.time) }
 
-  var all: [Arrival] { log.withLock { $0 } }
-  var values: [Value] { all.map(\.value) }
-  var times: [Duration] { all.map(\.time) }
-
-  func add(_ value: Value) {
-    log.withLock { $0.append(Arrival(value: value, time: simulation.now)) }
-  }
+  func add(_ value: Value) { log.value.append((value, world.now)) }
 }
