@@ -1,22 +1,34 @@
 package import Contracts
 package import Lab
+internal import Raft
+internal import Simulator
 
 extension CounterChapter {
   package static var grader: any ChapterGrader.Type { CounterChecks<Self>.self }
 }
 
-extension CounterChecks: ChapterGrader {
-  static func explore(_ options: RunOptions) throws -> ShownRun? {
-    .lines(
-      try CounterStory<State>.increment(
-        seed: options.number("seed", or: 1), tasks: options.number("tasks", or: 2),
-        width: options.width))
+/// The checks of chapter 2, on any `State` that keeps its contract.
+enum CounterChecks<State: CounterChapter>: ChapterGrader {
+  /// The checks of one step, in the order in which they are made.
+  static func checks(on step: String, runs: Int = 0) -> [Check] {
+    switch step {
+    case "2.1": predict
+    case "2.2": increment
+    case "2.3": reentrancy
+    case "2.4": lock
+    case "2.5": tickets
+    case "2.6": transfer
+    case "2.7": peerCounters
+    case "2.8": amdahl
+    default: []
+    }
   }
 
-  static func simulate(_ options: RunOptions) throws -> ShownRun? {
-    .lines(
-      try CounterStory<State>.cluster(
-        servers: options.number("servers", or: 3), seed: options.number("seed", or: 1),
-        width: options.width))
+  /// A fresh `State`; objects that a step does not use can be left out.
+  static func makeState(
+    id: ServerID = 1, peers: [ServerID] = [], network: any Network = NoNetwork(),
+    tickets: any Guarded = GuardedRecord()
+  ) -> State {
+    State(id: id, peers: peers, network: network, tickets: tickets)
   }
 }

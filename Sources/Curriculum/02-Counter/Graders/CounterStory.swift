@@ -1,73 +1,70 @@
 internal import Contracts
 internal import Lab
-internal import Raft
+internal import Platform
 internal import Simulator
 
 /// Runs of a learner's own counter, as tables. The same seed gives the same table.
-enum CounterStory<State: CounterChapter> {
+extension CounterChecks {
   /// Several tasks that call `increment(pausing:)` at once: the runs that step 2.2 judges.
-  static func increment(seed: UInt64, tasks: Int, width: Int) throws -> [String] {
-    let style = Style(width: width, isColoured: false)
-    let simulation = Simulation(schedule: .seeded(seed), seed: seed, limits: .grading)
-    let result = Result {
-      try simulation.run {
-        await IncrementRun(
-          of: CounterChecks<State>.makeState(), in: $0, tasks: tasks,
-          pause: IncrementRun.shownPause)
-      }
-    }
-    var lines = style.wrapped(
-      "\(tasks) tasks call your increment(pausing:) at once. Seed \(seed) chose who goes on:",
-      indent: 0)
-    lines += table(simulation.trace, width: width)
-    switch result {
-    case .success(let run):
-      let returned = run.returned.map(\.description).joined(separator: ", ")
+  static func explore(_ options: RunOptions) throws -> ShownRun? {
+    let (seed, tasks) = (options.number("seed", or: UInt64(1)), options.number("tasks", or: 2))
+    let title =
+      "\(tasks) tasks call your increment(pausing:) at once. Seed \(seed) chose who goes on:"
+    return try show(title, seed: seed, width: options.width, command: exploreCommand) {
+      await IncrementRun(of: makeState(), in: $0, tasks: tasks, pause: IncrementRun.shownPause)
+    } ending: { run, style in
       let isRight = run.value == tasks && run.returned.sorted() == Array(1...max(tasks, 1))
-      lines += style.wrapped(
-        "The value is \(run.value), and the calls returned \(returned). "
+      return style.wrapped(
+        "The value is \(run.value), and the calls returned \(list(run.returned)). "
           + (isRight
             ? "Nothing is lost in this run."
             : "\(tasks) increments should leave \(tasks), and return each number once."),
         indent: 0)
-    case .failure(SimulationError.stuck):
-      lines += style.wrapped(
-        "Here it ends: everything waits, and nothing is left that could wake it.", indent: 0)
-    case .failure(let error): throw error
     }
-    return lines + ["", "Another run: swift run workbook explore 2.2 --seed \(seed &+ 1)"]
   }
 
   /// Servers that exchange their counts over a bad network: the runs that step 2.7 judges.
-  static func cluster(servers: Int, seed: UInt64, width: Int) throws -> [String] {
-    let style = Style(width: width, isColoured: false)
-    let simulation = Simulation(schedule: .seeded(seed), seed: seed, limits: .grading)
-    let result = Result {
-      try simulation.run { await CountCluster(of: State.self, servers: servers, in: $0) }
+  static func simulate(_ options: RunOptions) throws -> ShownRun? {
+    let (seed, servers) = (options.number("seed", or: UInt64(1)), options.number("servers", or: 3))
+    let title =
+      "\(servers) servers, \(CountCluster<State>.rounds) exchanges each, over a network that loses,"
+      + " delays, repeats and reorders; then one exchange each without faults. Seed \(seed):"
+    return try show(title, seed: seed, width: options.width, command: simulateCommand) {
+      await CountCluster<State>(servers: servers, in: $0)
+    } ending: { cluster, style in
+      let end =
+        cluster.isAgreed
+        ? "No server ever knew more of another than the other had, and in the end all agree."
+        : "Some server still does not know another's count."
+      return ["What each server knows at the end:", ""] + cluster.table.map { "  " + $0 } + [""]
+        + style.wrapped(cluster.problem.value?.happened ?? end, indent: 0)
     }
-    var lines = style.wrapped(
-      "\(servers) servers, \(CountCluster.rounds) exchanges each, over a network that loses,"
-        + " delays, repeats and reorders; then one exchange each without faults. Seed \(seed):",
-      indent: 0)
-    lines += table(simulation.trace, width: width)
-    switch result {
-    case .success(let cluster):
-      lines += ["What each server knows at the end:", ""] + cluster.table.map { "  " + $0 } + [""]
-      lines += style.wrapped(
-        cluster.problem?.happened
-          ?? (cluster.isAgreed
-            ? "No server ever knew more of another than the other had, and in the end all agree."
-            : "Some server still does not know another's count."),
-        indent: 0)
-    case .failure(SimulationError.stuck):
-      lines += style.wrapped(
-        "Here it ends: everything waits, and nothing is left that could wake it.", indent: 0)
-    case .failure(let error): throw error
-    }
-    return lines + ["", "Another run: swift run workbook simulate 2 --seed \(seed &+ 1)"]
   }
 
-  private static func table(_ trace: [TaskNote], width: Int) -> [String] {
-    [""] + TraceTable(trace, width: width - 2, most: .max).lines.map { "  " + $0 } + [""]
+  static func exploreCommand(_ seed: UInt64) -> String {
+    "swift run workbook explore 2.2 --seed \(seed)"
+  }
+
+  static func simulateCommand(_ seed: UInt64) -> String {
+    "swift run workbook simulate 2 --seed \(seed)"
+  }
+
+  /// A title, the table of one run, how it ended, and the command for the next seed.
+  private static func show<Run: Sendable>(
+    _ title: String, seed: UInt64, width: Int, command: (UInt64) -> String,
+    _ body: @escaping @Sendable (Simulation) async -> Run, ending: (Run, Style) -> [String]
+  ) throws -> ShownRun {
+    let style = Style(width: width, isColoured: false)
+    let simulation = Simulation(schedule: .seeded(seed), seed: seed, limits: .grading)
+    let end: [String]
+    do {
+      end = ending(try simulation.run(body), style)
+    } catch SimulationError.stuck {
+      end = style.wrapped(
+        "Here it ends: everything waits, and nothing is left that could wake it.", indent: 0)
+    }
+    let table = TraceTable(simulation.trace, width: width - 2, most: .max).lines.map { "  " + $0 }
+    let next = "Another run: \(command(seed &+ 1))"
+    return .lines(style.wrapped(title, indent: 0) + [""] + table + [""] + end + ["", next])
   }
 }

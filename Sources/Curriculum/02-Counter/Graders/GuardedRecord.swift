@@ -1,91 +1,63 @@
 internal import Contracts
+internal import Lab
+internal import Platform
 internal import Simulator
-internal import Synchronization
 
 /// A number behind a mutex that no thread waits for: it shows what real threads could do.
 ///
 /// Real threads cannot be steered, so they are played on one. Between two uses of the mutex another
 /// thread may run: there, another thread's whole call is put in.
 final class GuardedRecord: Guarded {
-  private struct Record {
-    var number = 0
-    var thread = 1
-    var isHeld = false
-    var usesItself = false
-    var uses = 0
-    var gap: Int?
-    var intrusions = 0
-    var intruder: (@Sendable () -> Void)?
-    var trace: [TaskNote] = []
-  }
-
-  private let record = Mutex(Record())
-
   /// Whether a body asked for the mutex that its own thread was holding.
-  var usesItself: Bool { record.withLock { $0.usesItself } }
-
+  let usesItself = Shared(false)
   /// How often the mutex was used.
-  var uses: Int { record.withLock { $0.uses } }
-
-  var trace: [TaskNote] { record.withLock { $0.trace } }
+  let uses = Shared(0)
+  /// Runs whenever thread 1 has given the mutex back.
+  let intruder = Shared<@Sendable () -> Void>({})
+  private let number = Shared(0)
+  private let thread = Shared(1)
+  private let isHeld = Shared(false)
+  private let trace = Shared<[TaskNote]>([])
 
   func withLock<Result: Sendable>(_ body: (inout Int) -> Result) -> Result {
-    let (wasHeld, before) = record.withLock {
-      let wasHeld = $0.isHeld
-      $0.isHeld = true
-      if wasHeld { $0.usesItself = true } else { $0.uses += 1 }
-      return (wasHeld, $0.number)
+    let before = number.value
+    var after = before
+    if isHeld.value {
+      usesItself.value = true
+      tell("asks for the lock that it holds")
+      return body(&after)
     }
-    tell(wasHeld ? "asks for the lock that it holds" : "takes the lock")
-    var number = before
-    let result = body(&number)
-    if wasHeld { return result }
-    tell(number == before ? "reads \(before)" : "\(before) becomes \(number)")
-    record.withLock {
-      $0.number = number
-      $0.isHeld = false
-    }
+    isHeld.value = true
+    uses.value += 1
+    tell("takes the lock")
+    let result = body(&after)
+    tell(after == before ? "reads \(before)" : "\(before) becomes \(after)")
+    number.value = after
+    isHeld.value = false
     tell("gives it back")
-    intrude()
+    if thread.value == 1 { intruder.value() }
     return result
   }
 
-  /// Lets thread 2 run `call` as soon as the mutex has been used `gap` times, and again after each
-  /// further use, up to `times`.
-  func overtake(after gap: Int, times: Int, with call: @escaping @Sendable () -> Void) {
-    record.withLock {
-      $0.gap = gap
-      $0.intrusions = times
-      $0.intruder = call
-    }
-  }
-
   /// Runs `call` as the thread with this number.
-  func run(asThread thread: Int, _ call: () -> Int) -> Int {
-    let before = record.withLock { record in
-      defer { record.thread = thread }
-      return record.thread
-    }
+  func run(asThread other: Int, _ call: () -> Int) -> Int {
+    let before = thread.value
+    thread.value = other
+    defer { thread.value = before }
     tell("calls nextTicket()")
     let ticket = call()
     tell("has ticket \(ticket)")
-    record.withLock { $0.thread = before }
     return ticket
   }
 
-  private func intrude() {
-    let intruder: (@Sendable () -> Void)? = record.withLock {
-      guard $0.thread == 1, $0.intrusions > 0, let gap = $0.gap, $0.uses >= gap
-      else { return nil }
-      $0.intrusions -= 1
-      return $0.intruder
-    }
-    intruder?()
+  /// The finding, with what the threads did as its trace.
+  func showing(_ finding: Finding) -> Finding {
+    var finding = finding
+    finding.trace = trace.value
+    return finding
   }
 
   private func tell(_ text: String) {
-    record.withLock {
-      $0.trace.append(TaskNote(time: .zero, lane: "thread \($0.thread)", text: text))
-    }
+    trace.value.append(TaskNote(time: .zero, lane: "thread \(thread.value)", text: text))
   }
 }

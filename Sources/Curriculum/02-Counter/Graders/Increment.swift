@@ -1,19 +1,18 @@
 internal import Contracts
 internal import Lab
+internal import Platform
 internal import Simulator
 
 extension CounterChapter {
   /// Increments once, and records that on the actor, so that the events stand in their real order.
-  func tellIncrement(
-    task number: Int, pausing pause: SimulatedPause, to answers: Answers<Int>
-  ) async {
+  func tellIncrement(pausing pause: SimulatedWait, to answers: Answers<Int>) async {
     let before = value
-    pause.simulation.record(pause.lane, "calls increment, value is \(before)")
+    pause.record("calls increment, value is \(before)")
     let result = await increment(pausing: pause)
-    pause.simulation.record(pause.lane, "returns \(result), value is \(value)")
-    answers[number] = result
+    pause.record("returns \(result), value is \(value)")
+    answers[pause.task] = result
     // What it made itself came up while it ran.
-    if !(before + 1...max(before + 1, value)).contains(result) { answers[-number] = result }
+    if !(before + 1...max(before + 1, value)).contains(result) { answers[-pause.task] = result }
   }
 }
 
@@ -31,26 +30,23 @@ struct IncrementRun: Sendable {
     first: Duration? = nil
   ) async {
     let pauses = (1...tasks).map {
-      SimulatedPause(
-        simulation, lane: "task \($0)", duration: $0 == 1 ? first ?? duration : duration)
+      SimulatedWait(
+        simulation: simulation, task: $0, duration: $0 == 1 ? first ?? duration : duration)
     }
     let start = simulation.now
     let answers = Answers<Int>()
     await atOnce(tasks) { number in
-      { await state.tellIncrement(task: number, pausing: pauses[number - 1], to: answers) }
+      { await state.tellIncrement(pausing: pauses[number - 1], to: answers) }
     }
     stray = answers.inOrder.count > tasks ? answers.inOrder[0] : nil
     returned = answers.inOrder.suffix(tasks)
     value = await state.value
     self.duration = simulation.now - start
-    self.pauses = pauses.map(\.count)
+    self.pauses = pauses.map(\.calls.value)
   }
 
   /// With such a pause, all tasks are in it at once: so their lines stand side by side in a table.
   static let shownPause = Duration.seconds(1)
-
-  /// The run that `workbook explore 2.2` shows, and that a finding names.
-  static func command(_ seed: UInt64) -> String { "swift run workbook explore 2.2 --seed \(seed)" }
 }
 
 /// 2.2: the new value is written before another task can read the old one.
@@ -96,7 +92,7 @@ extension CounterChecks {
           [Fact("it returned", list(run.returned)), Fact("value", "\(run.value)")],
           reference: "\(tasks)")
       }
-      try runs.seeds(20, replay: IncrementRun.command) {
+      try runs.seeds(20, replay: exploreCommand) {
         try await judge($0, 2, pause: IncrementRun.shownPause)
       }
       for tasks in 2...3 { try runs.everySchedule { try await judge($0, tasks) } }
@@ -119,7 +115,7 @@ extension CounterChecks {
             [Fact("it returned", list(run.returned))], reference: "the value that it made")
         }
       }
-      try runs.seeds(20, replay: IncrementRun.command) {
+      try runs.seeds(20, replay: exploreCommand) {
         try await judge($0, 2, pause: IncrementRun.shownPause)
       }
       try runs.everySchedule { try await judge($0, 2) }
@@ -138,19 +134,18 @@ extension CounterChecks {
       }
       try runs.once { simulation in
         let state = makeState()
-        let early = Answers<Int>()
-        await withDiscardingTaskGroup { group in
+        let early = await withDiscardingTaskGroup { group in
           group.addTask {
             _ = await IncrementRun(
               of: state, in: simulation, tasks: 3, pause: .seconds(1), first: .seconds(3))
           }
           await simulation.sleep(untilSecond: 2)
-          early[1] = simulation.trace.count { $0.text.hasPrefix("returns") }
+          return simulation.trace.count { $0.text.hasPrefix("returns") }
         }
         try runs.expect(
-          early[1] == 2,
+          early == 2,
           "Task 1 pauses for 3 s, tasks 2 and 3 for 1 s, and these two waited for task 1.",
-          [Fact("back after 2 s", "\(early[1] ?? 0) tasks")], reference: "2 tasks")
+          [Fact("back after 2 s", "\(early) tasks")], reference: "2 tasks")
       }
     }
   }

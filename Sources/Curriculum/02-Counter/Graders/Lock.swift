@@ -1,5 +1,6 @@
 internal import Contracts
 internal import Lab
+internal import Platform
 internal import Simulator
 
 /// 2.4: one task at a time, in the order of arrival, and no task waits for ever.
@@ -10,9 +11,8 @@ extension CounterChecks {
     Check("2.4.free", "A lock that no task holds is had at once.") { runs in
       let meaning = "acquire() of a free lock never came back, and no task held it."
       try runs.once(hang: .means(meaning)) { simulation in
-        let state = makeState()
-        let watch = LockWatch(simulation)
-        for _ in 1...3 { await state.holdLock(task: 1, watch: watch) }
+        let watch = LockWatch(makeState(), in: simulation)
+        for _ in 1...3 { await watch.state.holdLock(task: 1, watch: watch) }
         try judgeRefusals(runs, watch)
       }
     }
@@ -21,7 +21,7 @@ extension CounterChecks {
       let meaning = "The lock was released, and a task that waits for it was not woken."
       let hang = CheckRuns.Hang.means(meaning)
       try runs.once(hang: hang) {
-        try judgeRefusals(runs, await crowd($0, tasks: 3, each: .seconds(1)))
+        try judgeRefusals(runs, await crowd($0, tasks: 3, each: 1))
       }
       try runs.everySchedule(hang: hang) { try judgeRefusals(runs, await crowd($0, tasks: 2)) }
       try runs.seeds(50, hang: hang) { try judgeRefusals(runs, await crowd($0, tasks: 10)) }
@@ -41,26 +41,19 @@ extension CounterChecks {
     Check("2.4.fair", "First come, first served: the task that has waited longest gets the lock.") {
       runs in
       try runs.once { simulation in
-        let state = makeState()
-        let watch = LockWatch(simulation)
-        await simulation.play(
-          (1...4).map { number in
-            Entrance(number - 1) {
-              await state.holdLock(task: number, for: .seconds(5), watch: watch)
-            }
-          })
-        if watch.order != [1, 2, 3, 4] { throw unfair(runs, watch, reference: "1, 2, 3, 4") }
+        let watch = LockWatch(makeState(), in: simulation)
+        await simulation.play((1...4).map { watch.task($0, at: $0 - 1, holding: 5) })
+        if watch.order.value != [1, 2, 3, 4] { throw unfair(runs, watch, reference: "1, 2, 3, 4") }
       }
       // Task 1 wants the lock again, and task 3 comes, at the moment when task 2 is due.
       try runs.everySchedule { simulation in
-        let state = makeState()
-        let watch = LockWatch(simulation)
+        let watch = LockWatch(makeState(), in: simulation)
         await simulation.play([
-          Entrance(0) { await state.holdLockAgain(task: 1, for: .seconds(5), watch: watch) },
-          Entrance(1) { await state.holdLock(task: 2, watch: watch) },
-          Entrance(5) { await state.holdLock(task: 3, watch: watch) },
+          Entrance(0) { await watch.state.holdLockAgain(task: 1, for: 5, watch: watch) },
+          watch.task(2, at: 1),
+          watch.task(3, at: 5),
         ])
-        if watch.order.prefix(2) != [1, 2] {
+        if watch.order.value.prefix(2) != [1, 2] {
           throw unfair(runs, watch, reference: "task 2 after task 1")
         }
       }
@@ -73,19 +66,18 @@ extension CounterChecks {
 
   /// Tasks 1 to `tasks`, which all want the lock at once.
   private static func crowd(
-    _ simulation: Simulation, tasks: Int, each duration: Duration = .zero
+    _ simulation: Simulation, tasks: Int, each seconds: Int = 0
   ) async -> LockWatch {
-    let state = makeState()
-    let watch = LockWatch(simulation)
+    let watch = LockWatch(makeState(), in: simulation)
     await atOnce(tasks) { number in
-      { await state.holdLock(task: number, for: duration, watch: watch) }
+      { await watch.state.holdLock(task: number, for: seconds, watch: watch) }
     }
     return watch
   }
 
   /// No task is cancelled here, so none may go on without the lock.
   private static func judgeRefusals(_ runs: CheckRuns, _ watch: LockWatch) throws {
-    if let (number, refusal) = watch.refusals.min(by: { $0.key < $1.key }) {
+    if let (number, refusal) = watch.refusals.value.min(by: { $0.key < $1.key }) {
       throw runs.broken(
         "Task \(number) asked for the lock, was not cancelled, and was turned away.",
         [Fact("it threw", refusal.error)])
@@ -93,7 +85,7 @@ extension CounterChecks {
   }
 
   static func judgeClash(_ runs: CheckRuns, _ watch: LockWatch) throws {
-    if let clash = watch.clash {
+    if let clash = watch.clash.value {
       var finding = runs.broken(
         "Task \(clash.second) got the lock while task \(clash.first) still held it.")
       if clash.wasWoken { finding.functions = ["release"] }
@@ -104,7 +96,7 @@ extension CounterChecks {
   private static func unfair(
     _ runs: CheckRuns, _ watch: LockWatch, reference: String
   ) -> Finding {
-    let order = watch.order
+    let order = watch.order.value
     let place = order.indices.first { order[$0] != $0 + 1 } ?? 0
     return runs.broken(
       "Task \(order[place]) got the lock before task \(place + 1), which had waited longer.",

@@ -1,5 +1,6 @@
 internal import Contracts
 internal import Lab
+internal import Platform
 internal import Simulator
 
 /// 2.4, the difficult half: a task that waits for the lock is cancelled.
@@ -30,57 +31,38 @@ extension CounterChecks {
       let hang = CheckRuns.Hang.means(
         "The lock went to a task that had left the queue, and those behind it wait for ever.")
       try runs.once(hang: hang) { simulation in
-        let state = makeState()
-        let watch = LockWatch(simulation)
+        let watch = LockWatch(makeState(), in: simulation)
         await simulation.play([
-          Entrance(0) { await state.holdLock(task: 1, for: .seconds(10), watch: watch) },
-          Entrance(1) { await state.holdLock(task: 2, watch: watch) },
-          Entrance(2) {
-            await simulation.cancel(atSecond: 5, saying: { watch.isCancelled(3) }) {
-              await state.holdLock(task: 3, watch: watch)
-            }
-          },
-          Entrance(3) { await state.holdLock(task: 4, watch: watch) },
-          Entrance(4) { await state.holdLock(task: 5, watch: watch) },
-          Entrance(20) { await state.holdLock(task: 6, watch: watch) },
+          watch.task(1, at: 0, holding: 10),
+          watch.task(2, at: 1),
+          watch.task(3, at: 2, cancelledAt: 5),
+          watch.task(4, at: 3),
+          watch.task(5, at: 4),
+          watch.task(6, at: 20),
         ])
         try judgeClash(runs, watch)
         try judge(runs, watch, cancelling: 3, order: [1, 2, 4, 5, 6])
       }
       // Task 5 comes when task 2 has been served: the queue is as long as it was for task 4.
       try runs.once(hang: hang) { simulation in
-        let state = makeState()
-        let watch = LockWatch(simulation)
+        let watch = LockWatch(makeState(), in: simulation)
         await simulation.play([
-          Entrance(0) { await state.holdLock(task: 1, for: .seconds(4), watch: watch) },
-          Entrance(1) { await state.holdLock(task: 2, for: .seconds(10), watch: watch) },
-          Entrance(2) { await state.holdLock(task: 3, watch: watch) },
-          Entrance(3) { await state.holdLock(task: 4, watch: watch) },
-          Entrance(6) {
-            await simulation.cancel(atSecond: 8, saying: { watch.isCancelled(5) }) {
-              await state.holdLock(task: 5, watch: watch)
-            }
-          },
+          watch.task(1, at: 0, holding: 4),
+          watch.task(2, at: 1, holding: 10),
+          watch.task(3, at: 2),
+          watch.task(4, at: 3),
+          watch.task(5, at: 6, cancelledAt: 8),
         ])
         try judge(runs, watch, cancelling: 5, order: [1, 2, 3, 4])
       }
       // All that wait are cancelled, one after the other. Task 1 still has the lock.
       try runs.once(hang: hang) { simulation in
-        let state = makeState()
-        let watch = LockWatch(simulation)
+        let watch = LockWatch(makeState(), in: simulation)
         await simulation.play([
-          Entrance(0) { await state.holdLock(task: 1, for: .seconds(10), watch: watch) },
-          Entrance(1) {
-            await simulation.cancel(atSecond: 5, saying: { watch.isCancelled(2) }) {
-              await state.holdLock(task: 2, watch: watch)
-            }
-          },
-          Entrance(2) {
-            await simulation.cancel(atSecond: 6, saying: { watch.isCancelled(3) }) {
-              await state.holdLock(task: 3, watch: watch)
-            }
-          },
-          Entrance(7) { await state.holdLock(task: 4, watch: watch) },
+          watch.task(1, at: 0, holding: 10),
+          watch.task(2, at: 1, cancelledAt: 5),
+          watch.task(3, at: 2, cancelledAt: 6),
+          watch.task(4, at: 7),
         ])
         try judgeClash(runs, watch)
         try judge(runs, watch, cancelling: 3, order: [1, 4])
@@ -93,52 +75,37 @@ extension CounterChecks {
     ) { runs in
       let hang = CheckRuns.Hang.means(
         "The lock is lost: no task holds it, and a task that asks for it waits for ever.")
+      @Sendable func judgeOthers(_ watch: LockWatch) throws {
+        try judgeClash(runs, watch)
+        if let number = watch.refusals.value.keys.first(where: { $0 != 2 }) {
+          throw runs.broken("Task 2 was cancelled, and task \(number) was turned away.")
+        }
+      }
       // The task is cancelled as the lock is handed to it, with and without another task in the
       // queue; and once it arrives at that very moment.
       for (arrival, next) in [(1, nil), (1, 3), (1, 5), (5, nil)] as [(Int, Int?)] {
         try runs.everySchedule(hang: hang) { simulation in
-          let state = makeState()
-          let watch = LockWatch(simulation)
+          let watch = LockWatch(makeState(), in: simulation)
           var entrances = [
-            Entrance(0) { await state.holdLock(task: 1, for: .seconds(5), watch: watch) },
-            Entrance(1) {
-              await simulation.cancel(atSecond: 5, saying: { watch.isCancelled(2) }) {
-                await simulation.sleep(untilSecond: arrival)
-                await state.holdLock(task: 2, watch: watch)
-              }
-            },
+            watch.task(1, at: 0, holding: 5),
+            watch.task(2, at: 1, askingAt: arrival, cancelledAt: 5),
           ]
-          if let next {
-            entrances.append(Entrance(next) { await state.holdLock(task: 3, watch: watch) })
-          }
+          if let next { entrances.append(watch.task(3, at: next)) }
           await simulation.play(entrances)
-          await state.holdLock(task: 4, watch: watch)
-          try judgeClash(runs, watch)
-          if let number = watch.refusals.keys.first(where: { $0 != 2 }) {
-            throw runs.broken("Task 2 was cancelled, and task \(number) was turned away.")
-          }
+          await watch.state.holdLock(task: 4, watch: watch)
+          try judgeOthers(watch)
         }
       }
       // The cancellation comes so late that the lock has been free, and others wait for it.
       try runs.seeds(300, hang: hang) { simulation in
-        let state = makeState()
-        let watch = LockWatch(simulation)
-        await simulation.play(
-          [
-            Entrance(0) { await state.holdLock(task: 1, for: .seconds(5), watch: watch) },
-            Entrance(1) {
-              await simulation.cancel(atSecond: 5, saying: { watch.isCancelled(2) }) {
-                await state.holdLock(task: 2, watch: watch)
-              }
-            },
-          ]
-            + (3...4).map { number in
-              Entrance(5) { await state.holdLock(task: number, for: .seconds(1), watch: watch) }
-            })
-        try judgeClash(runs, watch)
-        if let number = watch.refusals.keys.first(where: { $0 != 2 }) {
-          throw runs.broken("Task 2 was cancelled, and task \(number) was turned away.")
-        }
+        let watch = LockWatch(makeState(), in: simulation)
+        await simulation.play([
+          watch.task(1, at: 0, holding: 5),
+          watch.task(2, at: 1, cancelledAt: 5),
+          watch.task(3, at: 5, holding: 1),
+          watch.task(4, at: 5, holding: 1),
+        ])
+        try judgeOthers(watch)
       }
     }
   }
@@ -156,20 +123,14 @@ extension CounterChecks {
         ? "Task 2 was cancelled while it waited for the lock,"
         : "Task 2 asked for the lock when it had been cancelled already,"
       try runs.once(hang: hang(who)) { simulation in
-        let state = makeState()
-        let watch = LockWatch(simulation)
+        let watch = LockWatch(makeState(), in: simulation)
         await simulation.play([
-          Entrance(0) { await state.takeLock(task: 1, watch: watch) },
-          Entrance(0) {
-            await simulation.cancel(atSecond: 2, saying: { watch.isCancelled(2) }) {
-              await simulation.sleep(untilSecond: arrival)
-              await state.holdLock(task: 2, watch: watch)
-            }
-          },
+          Entrance(0) { await watch.state.takeLock(task: 1, watch: watch) },
+          watch.task(2, at: 0, askingAt: arrival, cancelledAt: 2),
           Entrance(10) {
-            guard watch.refusals[2] == nil else { return }
+            guard watch.refusals.value[2] == nil else { return }
             watch.releases(1)
-            await state.release()
+            await watch.state.release()
           },
         ])
         try judge(runs, watch, who)
@@ -179,9 +140,9 @@ extension CounterChecks {
 
   private static func judge(_ runs: CheckRuns, _ watch: LockWatch, _ who: String) throws {
     let cancellation = Fact("cancelled", "at 2 s")
-    guard let refusal = watch.refusals[2] else {
+    guard let refusal = watch.refusals.value[2] else {
       let end =
-        watch.clash == nil
+        watch.clash.value == nil
         ? "waited on, until the lock was released."
         : "went on without an error, as if it had the lock."
       throw runs.broken(
@@ -200,13 +161,13 @@ extension CounterChecks {
   private static func judge(
     _ runs: CheckRuns, _ watch: LockWatch, cancelling number: Int, order: [Int]
   ) throws {
-    if watch.order == order { return }
-    let other = watch.refusals.keys.sorted().first { $0 != number }
+    if watch.order.value == order { return }
+    let other = watch.refusals.value.keys.sorted().first { $0 != number }
     var finding = runs.broken(
       "Task \(number) was cancelled while it waited, and "
         + (other.map { "task \($0) left the queue in its place." }
           ?? "the others did not get the lock in their order."),
-      [Fact("order", list(watch.order))], reference: list(order))
+      [Fact("order", list(watch.order.value))], reference: list(order))
     finding.functions = ["leaveQueue"]
     throw finding
   }

@@ -1,8 +1,9 @@
 internal import Contracts
+internal import Platform
 internal import Simulator
-internal import Synchronization
 
-/// Notes which tasks get a lock, in which order, and whether two ever have it at once.
+/// The lock of one `State`. Notes which tasks get it, in which order, and whether two ever have it
+/// at once.
 final class LockWatch: Sendable {
   /// Why, and when, a task went on without the lock.
   struct Refusal: Sendable {
@@ -17,70 +18,74 @@ final class LockWatch: Sendable {
     let wasWoken: Bool
   }
 
-  private struct Record {
-    var holder: Int?
-    var order: [Int] = []
-    var clash: Clash?
-    /// The task whose question for the lock was the last event.
-    var asking: Int?
-    var refusals: [Int: Refusal] = [:]
+  let state: any CounterChapter
+  let simulation: Simulation
+  /// The tasks that have had the lock, in the order in which they got it.
+  let order = Shared<[Int]>([])
+  let clash = Shared<Clash?>(nil)
+  /// The tasks that went on without the lock.
+  let refusals = Shared<[Int: Refusal]>([:])
+  private let holder = Shared<Int?>(nil)
+  /// The task whose question for the lock was the last event.
+  private let asking = Shared<Int?>(nil)
+
+  init(_ state: any CounterChapter, in simulation: Simulation) {
+    self.state = state
+    self.simulation = simulation
   }
 
-  let simulation: Simulation
-  private let record = Mutex(Record())
+  /// A task that comes at this second, takes the lock, holds it for some seconds and gives it back.
+  func task(_ number: Int, at second: Int, holding seconds: Int = 0) -> Entrance {
+    Entrance(second) { await self.state.holdLock(task: number, for: seconds, watch: self) }
+  }
 
-  init(_ simulation: Simulation) { self.simulation = simulation }
-
-  /// The tasks that have had the lock, in the order in which they got it.
-  var order: [Int] { record.withLock { $0.order } }
-
-  var clash: Clash? { record.withLock { $0.clash } }
-
-  /// The tasks that went on without the lock.
-  var refusals: [Int: Refusal] { record.withLock { $0.refusals } }
+  /// A task that is cancelled. It asks for the lock when it comes, or at the second `askingAt`.
+  func task(_ number: Int, at second: Int, askingAt: Int = 0, cancelledAt: Int) -> Entrance {
+    Entrance(second) { [self] in
+      await simulation.cancel(atSecond: cancelledAt, saying: { tell(number, "is cancelled") }) {
+        await self.simulation.sleep(untilSecond: askingAt)
+        await self.state.holdLock(task: number, watch: self)
+      }
+    }
+  }
 
   func asks(_ number: Int) {
-    simulation.record("task \(number)", "asks for the lock")
-    record.withLock { $0.asking = number }
+    tell(number, "asks for the lock")
+    asking.value = number
   }
 
   func gets(_ number: Int) {
-    simulation.record("task \(number)", "has the lock")
-    record.withLock {
-      if let holder = $0.holder, $0.clash == nil {
-        $0.clash = Clash(first: holder, second: number, wasWoken: $0.asking != number)
-      }
-      $0.asking = nil
-      $0.holder = number
-      $0.order.append(number)
+    tell(number, "has the lock")
+    if let first = holder.value, clash.value == nil {
+      clash.value = Clash(first: first, second: number, wasWoken: asking.value != number)
     }
+    asking.value = nil
+    holder.value = number
+    order.value.append(number)
   }
 
   func releases(_ number: Int) {
-    simulation.record("task \(number)", "releases it")
-    record.withLock {
-      if $0.holder == number { $0.holder = nil }
-      $0.asking = nil
-    }
+    tell(number, "releases it")
+    if holder.value == number { holder.value = nil }
+    asking.value = nil
   }
-
-  func isCancelled(_ number: Int) { simulation.record("task \(number)", "is cancelled") }
 
   func isRefused(_ number: Int, _ error: any Error) {
-    simulation.record("task \(number)", "throws \(error)")
-    let refusal = Refusal(error: "\(error)", time: simulation.now)
-    record.withLock { $0.refusals[number] = refusal }
+    tell(number, "throws \(error)")
+    refusals.value[number] = Refusal(error: "\(error)", time: simulation.now)
   }
+
+  private func tell(_ number: Int, _ text: String) { simulation.record("task \(number)", text) }
 }
 
 extension CounterChapter {
   /// Takes the lock, holds it for a while, and gives it back. It is recorded on the actor, so that
   /// the events stand in their real order.
-  func holdLock(task number: Int, for duration: Duration = .zero, watch: LockWatch) async {
+  func holdLock(task number: Int, for seconds: Int = 0, watch: LockWatch) async {
     watch.asks(number)
     do { try await acquire() } catch { return watch.isRefused(number, error) }
     watch.gets(number)
-    await elsewhere(for: duration, watch.simulation)
+    await elsewhere(for: .seconds(seconds), watch.simulation)
     watch.releases(number)
     release()
   }
@@ -93,8 +98,8 @@ extension CounterChapter {
   }
 
   /// Holds the lock twice, the second time as soon as possible after the first.
-  func holdLockAgain(task number: Int, for duration: Duration, watch: LockWatch) async {
-    await holdLock(task: number, for: duration, watch: watch)
+  func holdLockAgain(task number: Int, for seconds: Int, watch: LockWatch) async {
+    await holdLock(task: number, for: seconds, watch: watch)
     await holdLock(task: number, watch: watch)
   }
 
@@ -133,8 +138,7 @@ extension Simulation {
 
   /// Runs `task` and cancels it at that second.
   func cancel(
-    atSecond second: Int, saying tell: @escaping @Sendable () -> Void,
-    _ task: @escaping @Sendable () async -> Void
+    atSecond second: Int, saying tell: () -> Void, _ task: @escaping @Sendable () async -> Void
   ) async {
     await withDiscardingTaskGroup { group in
       group.addTask(operation: task)

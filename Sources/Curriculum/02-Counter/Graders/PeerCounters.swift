@@ -109,10 +109,11 @@ extension CounterChecks {
         let peers: [ServerID] = [2, 3, 5]
         let network = ScriptedNetwork(
           simulation,
-          Dictionary(
-            uniqueKeysWithValues: peers.enumerated().map {
-              ($1, ScriptedNetwork.Line(delay: .milliseconds(10 * ($0 + 1)), reply: 2))
-            }))
+          [
+            2: .init(delay: .milliseconds(10), reply: 2),
+            3: .init(delay: .milliseconds(20), reply: 2),
+            5: .init(delay: .milliseconds(30), reply: 2),
+          ])
         let state = makeState(id: 1, peers: peers, network: network)
         // S9 is known, but it is no peer: nothing may be sent to it.
         for sender in [ServerID(2), 9] {
@@ -131,14 +132,12 @@ extension CounterChecks {
           throw runs.broken(
             wrong.peer == 1
               ? "S1 sent a message to itself." : "S1 sent to \(wrong.peer), which is not a peer.",
-            [Fact("sent to", sent.map(\.peer.description).joined(separator: ", "))],
-            reference: "S2, S3, S5")
+            [network.receivers], reference: "S2, S3, S5")
         }
         try runs.expect(
           sent.map(\.peer).sorted() == peers,
           "S1 did not send to each of its peers once.",
-          [Fact("sent to", sent.map(\.peer.description).joined(separator: ", "))],
-          reference: "S2, S3, S5")
+          [network.receivers], reference: "S2, S3, S5")
         let own = known[1] ?? 0
         if own != 5 || sent.contains(where: { $0.request != Count(sender: 1, value: 5) }) {
           throw runs.broken(

@@ -1,5 +1,6 @@
 internal import Contracts
 internal import Lab
+internal import Platform
 internal import Raft
 internal import Simulator
 
@@ -27,8 +28,7 @@ extension CounterChecks {
         try runs.expect(
           network.sendings.count == 3,
           "S2 was out of reach, and S1 did not send to each of its peers once.",
-          [Fact("sent to", network.sendings.map(\.peer.description).joined(separator: ", "))],
-          reference: "S2, S3, S4")
+          [network.receivers], reference: "S2, S3, S4")
       }
     }
 
@@ -36,9 +36,9 @@ extension CounterChecks {
       "2.7.cluster",
       "What a server knows of another never falls, and is never more than the other has."
     ) { runs in
-      try runs.seeds(60, replay: CountCluster.command) { simulation in
-        let cluster = await CountCluster(of: State.self, servers: 3, in: simulation)
-        if let problem = cluster.problem {
+      try runs.seeds(60, replay: simulateCommand) { simulation in
+        let cluster = await CountCluster<State>(servers: 3, in: simulation)
+        if let problem = cluster.problem.value {
           var finding = runs.broken(
             problem.happened, [Fact("network", "loses, delays, repeats and reorders")])
           // The events up to the problem, and the one that is recorded just after it.
@@ -48,7 +48,7 @@ extension CounterChecks {
         try runs.expect(
           cluster.isAgreed,
           "After a round without faults, some server still does not know another's count.",
-          cluster.counters.enumerated().map { Fact("S\($0 + 1) knows", list($1)) })
+          cluster.counters.value.enumerated().map { Fact("S\($0 + 1) knows", list($1)) })
       }
     }
   }

@@ -1,18 +1,17 @@
 internal import Contracts
 internal import Lab
+internal import Platform
 internal import Simulator
 
 extension CounterChapter {
   /// Asks and increments once, recorded on the actor.
   func tellIncrement(
-    task number: Int, upTo limit: Int, asking permission: SimulatedPermission,
-    to answers: Answers<Bool>
+    upTo limit: Int, asking permission: SimulatedWait, to answers: Answers<Bool>
   ) async {
-    permission.simulation.record(permission.lane, "calls increment")
+    permission.record("calls increment")
     let counted = await increment(upTo: limit, asking: permission)
-    permission.simulation.record(
-      permission.lane, "returns \(counted), value is \(value)")
-    answers[number] = counted
+    permission.record("returns \(counted), value is \(value)")
+    answers[permission.task] = counted
   }
 }
 
@@ -30,24 +29,21 @@ struct LimitedRun: Sendable {
     asking duration: Duration = .zero, first: Duration? = nil
   ) async {
     let permissions = answers.enumerated().map {
-      SimulatedPermission(
-        simulation, lane: "task \($0 + 1)", answer: $1,
-        duration: $0 == 0 ? first ?? duration : duration)
+      SimulatedWait(
+        simulation: simulation, task: $0 + 1, duration: $0 == 0 ? first ?? duration : duration,
+        answer: $1)
     }
     let start = simulation.now
     let results = Answers<Bool>()
     await atOnce(answers.count) { number in
-      {
-        await state.tellIncrement(
-          task: number, upTo: limit, asking: permissions[number - 1], to: results)
-      }
+      { await state.tellIncrement(upTo: limit, asking: permissions[number - 1], to: results) }
     }
     counted = results.inOrder
     value = await state.value
     self.duration = simulation.now - start
     self.limit = limit
     self.answers = answers
-    asked = permissions.map(\.count)
+    asked = permissions.map(\.calls.value)
   }
 
   /// How many of the tasks were allowed to count.
@@ -64,8 +60,7 @@ extension CounterChecks {
 
     Check("2.3.asks", "Each increment asks once before it counts.") { runs in
       try runs.once { simulation in
-        let run = await LimitedRun(
-          of: makeState(), in: simulation, limit: 3, answers: [true])
+        let run = await LimitedRun(of: makeState(), in: simulation, limit: 3, answers: [true])
         try runs.expect(
           run.asked == [1],
           run.asked == [0]
@@ -170,20 +165,19 @@ extension CounterChecks {
       }
       try runs.once { simulation in
         let state = makeState()
-        let early = Answers<Int>()
-        await withDiscardingTaskGroup { group in
+        let early = await withDiscardingTaskGroup { group in
           group.addTask {
             _ = await LimitedRun(
               of: state, in: simulation, limit: 3, answers: [true, true, true],
               asking: .seconds(1), first: .seconds(3))
           }
           await simulation.sleep(untilSecond: 2)
-          early[1] = await state.value
+          return await state.value
         }
         try runs.expect(
-          early[1] == 2,
+          early == 2,
           "Task 1 has its answer after 3 s, tasks 2 and 3 after 1 s. They waited for task 1.",
-          [Fact("value after 2 s", "\(early[1] ?? 0)")], reference: "2")
+          [Fact("value after 2 s", "\(early)")], reference: "2")
       }
     }
 
@@ -197,8 +191,8 @@ extension CounterChecks {
             let run = await LimitedRun(of: state, in: simulation, limit: limit, answers: [true])
             said.append("\(run.counted[0])")
           } else {
-            said.append(
-              "\(await state.increment(pausing: SimulatedPause(simulation, lane: "task 1")))")
+            let pause = SimulatedWait(simulation: simulation, task: 1)
+            said.append("\(await state.increment(pausing: pause))")
           }
         }
         let value = await state.value

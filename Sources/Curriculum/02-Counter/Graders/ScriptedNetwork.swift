@@ -1,7 +1,8 @@
 internal import Contracts
+internal import Lab
+internal import Platform
 internal import Raft
 internal import Simulator
-internal import Synchronization
 
 /// A network whose answers are settled beforehand, and a record of what was sent.
 final class ScriptedNetwork: Network {
@@ -19,18 +20,20 @@ final class ScriptedNetwork: Network {
 
   private let simulation: Simulation
   private let lines: [ServerID: Line]
-  private let log = Mutex<[Sending]>([])
+  private let log = Shared<[Sending]>([])
 
   init(_ simulation: Simulation, _ lines: [ServerID: Line]) {
     self.simulation = simulation
     self.lines = lines
   }
 
-  var sendings: [Sending] { log.withLock { $0 } }
+  var sendings: [Sending] { log.value }
+
+  var receivers: Fact { Fact("sent to", sendings.map(\.peer.description).joined(separator: ", ")) }
 
   func send<R: Request>(_ request: R, to peer: ServerID) async throws -> R.Reply {
     guard let count = request as? Count else { throw Unreachable(peer) }
-    log.withLock { $0.append(Sending(request: count, peer: peer, time: simulation.now)) }
+    log.value.append(Sending(request: count, peer: peer, time: simulation.now))
     simulation.record("\(count.sender)", "sends \(count.value) to \(peer)")
     guard let line = lines[peer] else { throw Unreachable(peer) }
     try await simulation.clock.sleep(for: line.delay)

@@ -1,23 +1,23 @@
 internal import Contracts
 internal import Lab
+internal import Platform
 internal import Raft
 internal import Simulator
 
 /// 2.5: numbers for real threads, which an actor does not keep apart.
 extension CounterChecks {
   @Checks static var tickets: [Check] {
-    Checks.all(calling: ticketCall, section: "chapter 2, Tickets for threads")
+    Checks.all(calling: "nextTicket()", section: "chapter 2, Tickets for threads")
 
     Check("2.5.nested", "A thread never asks for a mutex that it holds: it would wait for itself.")
     { runs in
       try runs.once { _ in
         let record = GuardedRecord()
         _ = draw(1, [makeState(tickets: record)], record)
-        if record.usesItself {
-          throw told(
+        if record.usesItself.value {
+          throw record.showing(
             runs.broken(
-              "withLock was called inside of withLock. A real thread stops there for ever."),
-            record)
+              "withLock was called inside of withLock. A real thread stops there for ever."))
         }
       }
     }
@@ -27,11 +27,10 @@ extension CounterChecks {
         let record = GuardedRecord()
         let tickets = draw(3, [makeState(tickets: record)], record)
         if tickets != [1, 2, 3] {
-          throw told(
+          throw record.showing(
             runs.broken(
               "Three threads drew a ticket, one after the other, and got the wrong numbers.",
-              [Fact("it said", list(tickets))], reference: "1, 2, 3"),
-            record)
+              [Fact("it said", list(tickets))], reference: "1, 2, 3"))
         }
       }
     }
@@ -40,27 +39,29 @@ extension CounterChecks {
       try runs.once { _ in
         let quiet = GuardedRecord()
         _ = draw(1, [makeState(tickets: quiet)], quiet)
-        for (gap, times) in (0..<quiet.uses).flatMap({ [($0, 1), ($0, 9)] }) {
+        for (gap, times) in (0..<quiet.uses.value).flatMap({ [($0, 1), ($0, 9)] }) {
           let record = GuardedRecord()
           let state = makeState(id: 1, peers: [2], tickets: record)
           // The second call is made on another server: on the same one it could wait for a lock of
           // the learner's own that the first call still holds.
           let other = makeState(id: 2, peers: [1], tickets: record)
-          let second = Answers<Int>()
-          record.overtake(after: gap + 1, times: times) {
-            second[second.inOrder.count + 2] = record.run(asThread: 2) { other.nextTicket() }
+          // Thread 2 comes in once the mutex has been used more than `gap` times, and again after
+          // each further use, up to `times`.
+          let second = Shared<[Int]>([])
+          record.intruder.value = {
+            guard record.uses.value > gap, second.value.count < times else { return }
+            second.value.append(record.run(asThread: 2) { other.nextTicket() })
           }
           let first = record.run(asThread: 1) { state.nextTicket() }
-          let tickets = [first] + second.inOrder
+          let tickets = [first] + second.value
           if tickets.sorted() != Array(1...tickets.count) {
-            throw told(
+            throw record.showing(
               runs.broken(
                 "Thread 2 came in between, and "
-                  + (first == second[2]
+                  + (first == second.value.first
                     ? "both threads have ticket \(first)."
                     : "the tickets are \(list(tickets.sorted()))."),
-                [Fact("it said", list(tickets))], reference: "1 and 2, one to each"),
-              record)
+                [Fact("it said", list(tickets))], reference: "1 and 2, one to each"))
           }
         }
       }
@@ -75,28 +76,19 @@ extension CounterChecks {
         ]
         let tickets = draw(4, states, record)
         if tickets != [1, 2, 3, 4] {
-          throw told(
+          throw record.showing(
             runs.broken(
               "Two servers share one number and drew tickets in turn. The numbers are wrong.",
-              [Fact("it said", list(tickets))], reference: "1, 2, 3, 4"),
-            record)
+              [Fact("it said", list(tickets))], reference: "1, 2, 3, 4"))
         }
       }
     }
   }
-
-  private static var ticketCall: String { "nextTicket()" }
 
   /// Tickets drawn by one thread after the other, from `states` in turn.
   private static func draw(_ count: Int, _ states: [State], _ record: GuardedRecord) -> [Int] {
     (0..<count).map { index in
       record.run(asThread: index + 1) { states[index % states.count].nextTicket() }
     }
-  }
-
-  private static func told(_ finding: Finding, _ record: GuardedRecord) -> Finding {
-    var finding = finding
-    finding.trace = record.trace
-    return finding
   }
 }

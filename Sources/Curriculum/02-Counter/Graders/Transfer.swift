@@ -53,7 +53,7 @@ extension CounterChecks {
         try runs.once { simulation in
           let ledger = Ledger(simulation, balances: [1: 10, 2: 0])
           await carryOut([TransferOrder(amount, from: 1, to: 2)], in: ledger)
-          try judgeMisuse(runs, ledger)
+          try ledger.judgeMisuse(runs)
         }
       }
     }
@@ -65,7 +65,7 @@ extension CounterChecks {
           try runs.once { simulation in
             let ledger = Ledger(simulation, balances: [source: 10, target: 0])
             await carryOut([TransferOrder(amount, from: source, to: target)], in: ledger)
-            try judgeHeld(runs, ledger, "\(outcome), and afterwards a lock was still held.")
+            try ledger.judgeHeld(runs, "\(outcome), and afterwards a lock was still held.")
           }
         }
       }
@@ -85,14 +85,11 @@ extension CounterChecks {
             ledger.deadlock.isEmpty,
             "Deadlock: \(orders.count) tasks wait for each other, and none can go on.",
             ledger.deadlock)
-          try judgeMisuse(runs, ledger)
+          try ledger.judgeMisuse(runs)
           if ends.contains(where: { $0 != .returned(true) }) || ledger.balances != end {
             throw runs.broken(
               "\(orders.count) transfers ran at once. Each account had enough. The end is wrong.",
-              [
-                Fact("balances", describe(ledger.balances)),
-                Fact("it said", ends.map(\.description).joined(separator: ", ")),
-              ], reference: "true each time, balances \(describe(end))")
+              facts(ledger, ends), reference: "true each time, balances \(describe(end))")
           }
         }
       }
@@ -109,15 +106,12 @@ extension CounterChecks {
           try runs.expect(
             ledger.deadlock.isEmpty,
             "The task waits for a lock that it holds itself: for ever.", ledger.deadlock)
-          try judgeMisuse(runs, ledger)
-          try judgeHeld(runs, ledger, "Afterwards the lock was still held.")
+          try ledger.judgeMisuse(runs)
+          try ledger.judgeHeld(runs, "Afterwards the lock was still held.")
           if ends != [.returned(answer)] || ledger.balances != [1: 10] {
             throw runs.broken(
               "\(amount) were to go from an account with 10 to itself, and the end is wrong.",
-              [
-                Fact("balance", describe(ledger.balances)),
-                Fact("it said", ends.map(\.description).joined()),
-              ], reference: "\(answer), balance 10")
+              facts(ledger, ends, label: "balance"), reference: "\(answer), balance 10")
           }
         }
       }
@@ -130,15 +124,12 @@ extension CounterChecks {
         let ledger = Ledger(simulation, balances: [1: 10, 2: 0, 3: 0])
         let ends = await carryOut(
           [TransferOrder(6, from: 1, to: 2), TransferOrder(6, from: 1, to: 3)], in: ledger)
-        try judgeMisuse(runs, ledger)
+        try ledger.judgeMisuse(runs)
         let done = ends.map { $0 == .returned(true) ? 6 : 0 }
         if done.reduce(0, +) != 6 || ledger.balances != [1: 4, 2: done[0], 3: done[1]] {
           throw runs.broken(
             "Two tasks at once wanted 6 each from an account with 10, and the result is wrong.",
-            [
-              Fact("balances", describe(ledger.balances)),
-              Fact("it said", ends.map(\.description).joined(separator: ", ")),
-            ], reference: "true for one of them, false for the other, 4 left")
+            facts(ledger, ends), reference: "true for one of them, false for the other, 4 left")
         }
       }
     }
@@ -186,11 +177,7 @@ extension CounterChecks {
       let ends = await carryOut([TransferOrder(amount, from: 1, to: 2)], in: ledger)
       if ends != [.returned(answer)] || ledger.balances != balances {
         throw runs.broken(
-          happened,
-          [
-            Fact("balances", describe(ledger.balances)),
-            Fact("it said", ends.map(\.description).joined()),
-          ], reference: "\(answer), balances \(describe(balances))")
+          happened, facts(ledger, ends), reference: "\(answer), balances \(describe(balances))")
       }
     }
   }
@@ -199,15 +186,9 @@ extension CounterChecks {
     list(balances.sorted { $0.key < $1.key }.map(\.value))
   }
 
-  static func judgeMisuse(_ runs: CheckRuns, _ ledger: Ledger) throws {
-    if let misuse = ledger.misuse { throw runs.broken(misuse) }
-  }
-
-  static func judgeHeld(_ runs: CheckRuns, _ ledger: Ledger, _ happened: String) throws {
-    let held = ledger.held.sorted { $0.key < $1.key }
-    try runs.expect(
-      held.isEmpty,
-      happened, held.map { Fact("account \($0.key)", "is held by task \($0.value)") },
-      reference: "held by no task")
+  /// What the accounts have, and what the transfers came to.
+  static func facts(_ ledger: Ledger, _ ends: [TransferEnd], label: String = "balances") -> [Fact] {
+    let said = ends.map(\.description).joined(separator: ", ")
+    return [Fact(label, describe(ledger.balances)), Fact("it said", said)]
   }
 }

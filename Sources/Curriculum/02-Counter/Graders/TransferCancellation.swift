@@ -1,5 +1,6 @@
 internal import Contracts
 internal import Lab
+internal import Platform
 internal import Simulator
 
 /// 2.6, continued: a task that is cancelled while it moves an amount.
@@ -23,18 +24,16 @@ extension CounterChecks {
       for second in [1, 3, 5, 7] {
         try runs.once { simulation in
           let ledger = Ledger(simulation, balances: [1: 10, 2: 0], access: .seconds(2))
-          let ends = Answers<[TransferEnd]>()
-          await simulation.cancel(atSecond: second, saying: { ledger.tell(1, "is cancelled") }) {
-            ends[1] = await carryOut([TransferOrder(4, from: 1, to: 2)], in: ledger)
+          let ends = Shared<[TransferEnd]>([])
+          await ledger.cancel(atSecond: second) {
+            ends.value = await carryOut([TransferOrder(4, from: 1, to: 2)], in: ledger)
           }
-          let isDone = ends[1] == [.returned(true)]
+          let isDone = ends.value == [.returned(true)]
           if ledger.balances != (isDone ? [1: 6, 2: 4] : [1: 10, 2: 0]) {
             throw runs.broken(
               "Task 1 was cancelled while it moved 4 from 10 in one account to the other.",
-              [
-                Fact("balances", describe(ledger.balances)),
-                Fact("it said", (ends[1] ?? []).map(\.description).joined()),
-              ], reference: "true, balances 6, 4; or an error, balances 10, 0")
+              facts(ledger, ends.value),
+              reference: "true, balances 6, 4; or an error, balances 10, 0")
           }
         }
       }
@@ -50,14 +49,9 @@ extension CounterChecks {
     let state = makeState()
     let ends = Answers<TransferEnd>()
     await simulation.play([
-      Entrance(0) {
-        let account = ledger.account(2, for: 3)
-        try? await account.acquire()
-        await simulation.sleep(untilSecond: 10)
-        account.release()
-      },
+      ledger.occupy(2, by: 3),
       Entrance(1) {
-        await simulation.cancel(atSecond: 3, saying: { ledger.tell(1, "is cancelled") }) {
+        await ledger.cancel(atSecond: 3) {
           await make(TransferOrder(6, from: 1, to: 2), task: 1, by: state, in: ledger, ends)
         }
       },
@@ -69,10 +63,7 @@ extension CounterChecks {
       throw runs.broken(
         "Task 1 wanted 6 from an account with 10, and was cancelled while it waited for the other "
           + "account. Task 2 wanted 6 as well, and there was enough for it.",
-        [
-          Fact("balances", describe(ledger.balances)),
-          Fact("it said", ends.inOrder.map(\.description).joined(separator: ", ")),
-        ], reference: "task 2: true, balances 4, 0, 6")
+        facts(ledger, ends.inOrder), reference: "task 2: true, balances 4, 0, 6")
     }
   }
 
@@ -84,22 +75,16 @@ extension CounterChecks {
     let state = makeState()
     let ends = Answers<TransferEnd>()
     await simulation.play([
-      Entrance(0) {
-        let account = ledger.account(busy, for: 2)
-        try? await account.acquire()
-        await simulation.sleep(untilSecond: 10)
-        account.release()
-      },
+      ledger.occupy(busy, by: 2),
       Entrance(1) {
-        await simulation.cancel(atSecond: 2, saying: { ledger.tell(1, "is cancelled") }) {
+        await ledger.cancel(atSecond: 2) {
           await make(order, task: 1, by: state, in: ledger, ends)
         }
       },
     ])
-    try judgeMisuse(runs, ledger)
-    try judgeHeld(
-      runs, ledger,
-      "Task 1 was cancelled while it waited for account \(busy), and a lock is still held.")
+    try ledger.judgeMisuse(runs)
+    try ledger.judgeHeld(
+      runs, "Task 1 was cancelled while it waited for account \(busy), and a lock is still held.")
     guard case .threw = ends[1], ledger.balances == before else {
       throw runs.broken(
         "Task 1 was cancelled while it waited for account \(busy), and did not just throw.",

@@ -1,0 +1,32 @@
+internal import Contracts
+internal import Platform
+internal import Simulator
+
+/// What a task waits for: a pause, or a permission whose answer is settled beforehand.
+///
+/// It lets the tasks that are ready run first. Called from an actor, it leaves the actor free
+/// meanwhile.
+struct SimulatedWait: Pause, Permission {
+  let simulation: Simulation
+  let task: Int
+  var duration = Duration.zero
+  var answer = true
+  /// How often the task waited for it.
+  let calls = Shared(0)
+
+  func record(_ text: String) { simulation.record("task \(task)", text) }
+
+  func callAsFunction() async { await wait(from: "pauses", to: "goes on") }
+
+  func ask() async -> Bool {
+    await wait(from: "asks", to: answer ? "may" : "may not")
+    return answer
+  }
+
+  private func wait(from start: String, to end: String) async {
+    calls.value += 1
+    record(start)
+    if duration > .zero { try? await simulation.clock.sleep(for: duration) }
+    record(end)
+  }
+}
