@@ -1,9 +1,9 @@
 internal import Contracts
 internal import Lab
+internal import Platform
 internal import Raft
 internal import RaftLab
 internal import Simulator
-internal import Synchronization
 
 /// 7.4: a client that asks until it has an answer.
 extension ClientsChecks {
@@ -12,6 +12,8 @@ extension ClientsChecks {
   }
 
   @Checks static var askingAgain: [Check] {
+    Checks.all(calling: "ask(request)", section: section(of: "7.4"))
+
     search("7.4.next", "If a server does not answer, the client asks another one.") { _, _ in nil
     }
     search(
@@ -24,12 +26,10 @@ extension ClientsChecks {
 
     search(
       "7.4.unknown", "“Unknown” is no failure. The command may be in a log, and may be lost."
-    ) { _, _ in
-      .unknown
-    }
+    ) { _, _ in .unknown }
 
     // Kills: going back and forth between a server with an old hint, and the one that it names.
-    ask("7.4.wrong-hint", "A hint may be old. In the end the client asks every server.") { runs in
+    Check("7.4.wrong-hint", "A hint may be old. In the end the client asks every server.") { runs in
       try everySeat(of: 4...5) { count, leader in
         let others = peers(of: leader, in: count)
         let pairs = others.flatMap { one in others.filter { $0 != one }.map { (one, $0) } }
@@ -55,13 +55,13 @@ extension ClientsChecks {
       }
     }
 
-    ask("7.4.asked-before", "A hint counts also for a server that has refused: it may have won.") {
-      runs in
+    Check("7.4.asked-before", "A hint counts also for a server that has refused: it may have won.")
+    { runs in
       try runs.once { simulation in
-        let first = Answers<ServerID>()
+        let first = Shared<ServerID?>(nil)
         let scene = ClientScene<State>(simulation, servers: 5) { asked, _ in
-          defer { first[1] = first[1] ?? asked.server }
-          return asked.server == first[1] ? .applied(.done) : .refused(leader: first[1])
+          defer { first.value = first.value ?? asked.server }
+          return asked.server == first.value ? .applied(.done) : .refused(leader: first.value)
         }
         let said = await scene.outcome { await $0.ask(request) }
         try runs.expect(
@@ -72,18 +72,18 @@ extension ClientsChecks {
     }
 
     // Kills: a list of servers that were silent once.
-    ask("7.4.back-again", "A server that was silent may lead later. Then a hint leads to it.") {
+    Check("7.4.back-again", "A server that was silent may lead later. Then a hint leads to it.") {
       runs in
       try everySeat(of: 2...5) { count, leader in
         try runs.once { simulation in
-          let isBack = Answers<Bool>()
+          let isBack = Shared(false)
           let first = peers(of: leader, in: count)[0]
           let scene = ClientScene<State>(simulation, servers: count) { asked, _ in
-            guard isBack[1] == true else { return asked.server == first ? .applied(.done) : nil }
+            guard isBack.value else { return asked.server == first ? .applied(.done) : nil }
             return asked.server == leader ? .applied(.done) : .refused(leader: leader)
           }
           for _ in 1...2 { _ = await scene.outcome { await $0.ask(request) } }
-          isBack[1] = true
+          isBack.value = true
           let before = scene.servers.asked.count
           let said = await scene.outcome { await $0.ask(request) }
           let next = scene.servers.asked.dropFirst(before).map(\.server.description)
@@ -96,7 +96,7 @@ extension ClientsChecks {
       }
     }
 
-    ask(
+    Check(
       "7.4.attempts", "The client may ask as often as `attempts` says, also if there is one server."
     ) { runs in
       let outcomes: [(Contracts.Outcome?, servers: [Int])] = [
@@ -125,7 +125,8 @@ extension ClientsChecks {
       }
     }
 
-    ask("7.4.gives-up", "Then it gives up, and returns nil: it is unknown what happened.") { runs in
+    Check("7.4.gives-up", "Then it gives up, and returns nil: it is unknown what happened.") {
+      runs in
       let outcomes: [Contracts.Outcome?] = [
         nil, .refused(leader: nil), .refused(leader: 2), .unknown,
       ]
@@ -147,7 +148,7 @@ extension ClientsChecks {
       }
     }
 
-    ask("7.4.pauses", "A client that was refused waits a moment before it asks again.") { runs in
+    Check("7.4.pauses", "A client that was refused waits a moment before it asks again.") { runs in
       try runs.once { simulation in
         let scene = ClientScene<State>(simulation, attempts: 10) { _, _ in .refused(leader: nil) }
         _ = await scene.outcome { await $0.ask(request) }
@@ -163,7 +164,7 @@ extension ClientsChecks {
       }
     }
 
-    ask("7.4.remembers", "The next request goes to the server that answered the last one.") {
+    Check("7.4.remembers", "The next request goes to the server that answered the last one.") {
       runs in
       try everySeat(of: 3...5) { count, leader in
         try runs.once { simulation in
@@ -184,7 +185,7 @@ extension ClientsChecks {
     }
 
     // Kills: one pointer for all requests, which each of them moves on.
-    ask("7.4.together", "Several requests may be under way. Each of them finds the leader.") {
+    Check("7.4.together", "Several requests may be under way. Each of them finds the leader.") {
       runs in
       try everySeat(of: 2...5) { count, leader in
         try runs.once { simulation in
@@ -204,15 +205,15 @@ extension ClientsChecks {
       }
     }
 
-    ask("7.4.cancelled", "If its task is cancelled, the client asks no more, and returns.") {
+    Check("7.4.cancelled", "If its task is cancelled, the client asks no more, and returns.") {
       runs in
       for outcome: Contracts.Outcome? in [nil, .refused(leader: nil)] {
         try runs.once { simulation in
           let scene = ClientScene<State>(simulation, attempts: 50) { _, _ in outcome }
-          let isBack = Answers<Bool>()
+          let isBack = Shared(false)
           let task = simulation.spawn {
             _ = await scene.client.ask(request)
-            isBack[1] = true
+            isBack.value = true
           }
           await scene.wait(atMost: .milliseconds(250))
           let before = scene.servers.asked.count
@@ -220,21 +221,15 @@ extension ClientsChecks {
           await scene.wait(atMost: .milliseconds(250))
           let more = scene.servers.asked.count - before
           try runs.expect(
-            more == 0 && isBack[1] == true,
+            more == 0 && isBack.value,
             "The task was cancelled while the client asked.",
             [
               Fact("it asked", more == 0 ? "no more" : "\(more) times more"),
-              Fact("it returned", isBack[1] == true ? "soon" : "not within 250 ms"),
+              Fact("it returned", isBack.value ? "soon" : "not within 250 ms"),
             ], reference: "no more questions, and back soon")
         }
       }
     }
-  }
-
-  private static func ask(
-    _ id: String, _ sentence: String, _ body: @escaping @Sendable (CheckRuns) throws -> Void
-  ) -> Check {
-    Check(id, sentence, section: section(of: id), calling: "ask(request)", body)
   }
 
   /// One server has the answer, each in turn, and the others say something else.
@@ -242,7 +237,7 @@ extension ClientsChecks {
     _ id: String, _ sentence: String, atMost limit: Int? = nil,
     _ others: @escaping @Sendable (ServerID, _ leader: ServerID) -> Contracts.Outcome?
   ) -> Check {
-    ask(id, sentence) { runs in
+    Check(id, sentence) { runs in
       // The last five are S4 to S8: a client has to take the names from its list.
       for first in [1, 4] {
         try everySeat(of: first == 1 ? 1...5 : 5...5) { count, seat in

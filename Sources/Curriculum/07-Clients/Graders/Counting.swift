@@ -68,13 +68,6 @@ struct Counting: Sendable {
   /// One that does not count. It gets the counter in the end.
   private let reader: any ClientsChapter
 
-  /// What one client did.
-  struct Count: Sendable {
-    var counted = 0
-    var unknown = 0
-    var operations: [ClientOperation] = []
-  }
-
   init(_ client: any ClientsChapter.Type, on cluster: Cluster, losing lost: Int, seed: UInt64) {
     self.cluster = cluster
     func start(_ number: UInt64) -> any ClientsChapter {
@@ -86,23 +79,24 @@ struct Counting: Sendable {
     reader = start(4)
   }
 
-  func run(until end: Duration) async -> [Count] {
+  /// - Returns: the operations of all clients.
+  func run(until end: Duration) async -> [ClientOperation] {
     await withTaskGroup { group in
       for (index, client) in clients.enumerated() {
         group.addTask { await count(client, number: index + 1, until: end) }
       }
-      return await group.reduce(into: []) { $0.append($1) }
+      return await group.reduce(into: []) { $0 += $1 }
     }
   }
 
   private func count(
     _ client: any ClientsChapter, number: Int, until end: Duration
-  ) async -> Count {
-    var count = Count()
+  ) async -> [ClientOperation] {
+    var operations: [ClientOperation] = []
     func call(_ operation: KeyValue.Operation) async -> KeyValue.Answer? {
       let called = cluster.now
       let answer = await client.call(operation)
-      count.operations.append(
+      operations.append(
         ClientOperation(
           client: number, operation, called: called.nanoseconds, returned: cluster.now.nanoseconds,
           ending: answer.map { .ok($0) } ?? .unknown))
@@ -112,28 +106,25 @@ struct Counting: Sendable {
       await cluster.run(for: .milliseconds(5))
       guard case .value(let value) = await call(.get(key: "counter")) else { continue }
       let next = "\((value.flatMap(Int.init) ?? 0) + 1)"
-      switch await call(.compareAndSet(key: "counter", expected: value, value: next)) {
-      case .swapped(true): count.counted += 1
-      case nil: count.unknown += 1
-      default: break
-      }
+      _ = await call(.compareAndSet(key: "counter", expected: value, value: next))
     }
-    return count
+    return operations
   }
 
   /// Compares the counter with what the clients were told, and then judges all their answers.
   ///
   /// - Parameter isCalm: whether nothing has gone wrong, so that every call must have an answer.
   /// - Returns: remarks about the clients.
-  func judge(_ counts: [Count], isCalm: Bool) async throws -> [String] {
-    let counted = counts.reduce(0) { $0 + $1.counted }
-    let unknown = counts.reduce(0) { $0 + $1.unknown }
+  func judge(_ operations: [ClientOperation], isCalm: Bool) async throws -> [String] {
+    let operations = operations.sorted { $0.called < $1.called }
+    let increments = operations.filter { $0.operation != .get(key: "counter") }
+    let counted = increments.count { $0.answer == .swapped(true) }
+    let unknown = increments.count { $0.answer == nil }
     func problem(
       _ rule: Rule, _ happened: String, _ facts: [Fact] = [], at time: Duration? = nil
     ) -> Finding {
       rule.broken(happened, facts, at: time, isAboutClients: true)
     }
-    let operations = counts.flatMap(\.operations).sorted { $0.called < $1.called }
     if isCalm, let first = operations.first(where: { $0.answer == nil }) {
       throw problem(
         .answers, "Nothing went wrong, and a client got no answer to a call.",

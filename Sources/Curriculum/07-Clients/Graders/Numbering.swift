@@ -7,7 +7,9 @@ internal import Simulator
 /// 7.5: a client that numbers its commands, so that servers know them again.
 extension ClientsChecks {
   @Checks static var numbering: [Check] {
-    numbered("7.5.registers", "A client registers once, and gives that number with each command.") {
+    Checks.all(calling: "call(operation)", section: section(of: "7.5"))
+
+    Check("7.5.registers", "A client registers once, and gives that number with each command.") {
       runs in
       try runs.once { simulation in
         let scene = scene(simulation) { _, _ in .applied(.done) }
@@ -38,7 +40,7 @@ extension ClientsChecks {
       }
     }
 
-    numbered(
+    Check(
       "7.5.same-number", "A new operation gets a new number. One that is sent again keeps it."
     ) { runs in
       try runs.once { simulation in
@@ -53,7 +55,7 @@ extension ClientsChecks {
     }
 
     // Kills: one command for two calls that ask for the same.
-    numbered("7.5.its-own", "Several calls may be under way. Each gets its own answer.") { runs in
+    Check("7.5.its-own", "Several calls may be under way. Each gets its own answer.") { runs in
       let swap = KeyValue.Operation.compareAndSet(key: "x", expected: nil, value: "1")
       for operation in [.get(key: "x"), swap] {
         try runs.seeds(10) { simulation in
@@ -77,7 +79,7 @@ extension ClientsChecks {
       }
     }
 
-    numbered(
+    Check(
       "7.5.awaited", "`firstAwaited` is never above the number of a call that is under way."
     ) { runs in
       try runs.once { simulation in
@@ -96,7 +98,7 @@ extension ClientsChecks {
       }
     }
 
-    numbered(
+    Check(
       "7.5.moves-on", "What has ended is no longer awaited, whether it was answered or given up."
     ) { runs in
       for isAnswered in [true, false] {
@@ -133,7 +135,7 @@ extension ClientsChecks {
       }
     }
 
-    numbered(
+    Check(
       "7.5.expired",
       "“Expired” says nothing about earlier attempts: the outcome is unknown. Register again for "
         + "the next command."
@@ -160,7 +162,7 @@ extension ClientsChecks {
       }
     }
 
-    numbered(
+    Check(
       "7.5.in-trouble",
       "All this holds as well while servers are down or forget clients, and some callers go away. "
         + "Then the next call has its answer."
@@ -177,12 +179,6 @@ extension ClientsChecks {
         throw finding
       }
     }
-  }
-
-  private static func numbered(
-    _ id: String, _ sentence: String, _ body: @escaping @Sendable (CheckRuns) throws -> Void
-  ) -> Check {
-    Check(id, sentence, section: section(of: id), calling: "call(operation)", body)
   }
 
   private static func put(_ number: Int) -> KeyValue.Operation {
