@@ -1,6 +1,7 @@
 internal import Contracts
 internal import Lab
 internal import Platform
+internal import Simulator
 
 /// 1.10: how much faster a job gets, said by a formula and by a clock.
 extension TasksChecks {
@@ -108,7 +109,7 @@ extension TasksChecks {
         for number in 1...2 {
           let jobs = [7, 4].map { SimulatedJob(world: world, pieces: $0) }
           async let first = state.measuredSpeedup(of: jobs[0], workers: 3)
-          try await world.sleep(for: .milliseconds(800))
+          try await world.clock.sleep(for: .milliseconds(800))
           let said = try await [state.measuredSpeedup(of: jobs[1], workers: 2), first]
           try runs.expect(
             abs(said[0] - 1.5) <= 1e-9 && abs(said[1] - 1.8) <= 1e-9,
@@ -218,7 +219,7 @@ private struct SimulatedJob: Job {
     let number = work.count
     log.value.append(Work(piece: piece, start: world.now, end: world.now + duration))
     world.record("job", piece.map { "piece \($0)" } ?? "the serial part")
-    try await world.sleep(for: duration)
+    try await world.clock.sleep(for: duration)
     log.value[number].end = world.now
     let run = work[...number].count { $0.piece == piece }
     if let failing, failing == (piece, run) { throw Self.failure(of: piece) }

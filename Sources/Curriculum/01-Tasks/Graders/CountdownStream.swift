@@ -17,7 +17,7 @@ extension TasksChecks {
           let numbers = Arrivals<Int>(world)
           let consumer = follow(
             await state.countdown(from: start, every: .seconds(1)), in: world, numbers)
-          try await world.sleep(for: .seconds(20))
+          try await world.clock.sleep(for: .seconds(20))
           consumer.cancel()
           let expected = Array((0...start).reversed())
           try runs.compare(
@@ -35,7 +35,7 @@ extension TasksChecks {
         let numbers = Arrivals<Int>(world)
         let consumer = follow(
           await state.countdown(from: 3, every: .milliseconds(250)), in: world, numbers)
-        try await world.sleep(for: .seconds(20))
+        try await world.clock.sleep(for: .seconds(20))
         consumer.cancel()
         let expected = (0...3).map { Duration.milliseconds($0 * 250) }
         try runs.expect(
@@ -59,7 +59,7 @@ extension TasksChecks {
             await follow(stream, in: world, numbers).value
             hasEnded.value = true
           }
-          try await world.sleep(for: .seconds(20))
+          try await world.clock.sleep(for: .seconds(20))
           consumer.cancel()
           try runs.expect(
             hasEnded.value,
@@ -81,7 +81,7 @@ extension TasksChecks {
           for await number in await state.countdown(from: start, every: .milliseconds(100)) {
             numbers.add(number)
             world.record("consumer", "works on \(number)")
-            try await world.sleep(for: .seconds(1))
+            try await world.clock.sleep(for: .seconds(1))
           }
           let expected = Array((0...start).reversed())
           guard numbers.values == expected else {
@@ -108,7 +108,7 @@ extension TasksChecks {
           let state = world.makeState(State.self, clock: clock)
           if isCancelled {
             let consumer = follow(await state.countdown(from: 100, every: .seconds(1)), in: world)
-            try await world.sleep(for: .milliseconds(2500))
+            try await world.clock.sleep(for: .milliseconds(2500))
             world.record("consumer", "is cancelled")
             consumer.cancel()
           } else {
@@ -116,7 +116,7 @@ extension TasksChecks {
           }
           let before = clock.sleeps.value
           // Not a moment at which a number is due: then no task would be asleep.
-          try await world.sleep(for: .milliseconds(2300))
+          try await world.clock.sleep(for: .milliseconds(2300))
           let left = "The consumer \(isCancelled ? "was cancelled" : "left its loop") after 98."
           try runs.expect(
             world.simulation.sleepingTasks == 0,
@@ -150,9 +150,9 @@ extension TasksChecks {
         // The consumer of a third one goes away while the two count.
         let third = follow(
           await state.countdown(from: 9, every: .seconds(1)), in: world, as: "third")
-        try await world.sleep(for: .milliseconds(1_500))
+        try await world.clock.sleep(for: .milliseconds(1_500))
         third.cancel()
-        try await world.sleep(for: .seconds(20))
+        try await world.clock.sleep(for: .seconds(20))
         for task in tasks { task.cancel() }
         try runs.expect(
           first.values == [3, 2, 1, 0] && second.values == [3, 2, 1, 0],

@@ -44,7 +44,7 @@ extension TasksChecks {
         try play(seeds: 5) { state, world in
           let outcome = await world.outcome {
             try await state.withDeadline(.seconds(3)) { () -> Int in
-              try await world.sleep(for: .seconds(1))
+              try await world.clock.sleep(for: .seconds(1))
               throw error
             }
           }
@@ -131,7 +131,7 @@ extension TasksChecks {
       try play(seeds: 5) { state, world in
         _ = await world.outcome {
           try await state.withDeadline(.seconds(60)) { () -> Int in
-            try await world.sleep(for: .seconds(1))
+            try await world.clock.sleep(for: .seconds(1))
             throw Trouble.noSuchFile("a")
           }
         }
@@ -155,7 +155,9 @@ extension TasksChecks {
       try play(seeds: 5) { state, world in
         let operation = SimulatedOperation(world: world, duration: .seconds(2))
         let outcome = try await world.cancel(after: .seconds(1), noting: "is cancelled") {
-          await operation.outcome(within: .seconds(3), on: state)
+          await world.outcome {
+            try await state.withDeadline(.seconds(3)) { try await operation.run() }
+          }
         }
         await world.settle()
         try runs.expect(
@@ -178,7 +180,7 @@ extension TasksChecks {
           Task {
             await world.outcome {
               try await state.withDeadline(.seconds(limit)) {
-                try await world.sleep(for: .seconds(9))
+                try await world.clock.sleep(for: .seconds(9))
               }
             }
           }
@@ -206,12 +208,14 @@ extension TasksChecks {
     let operation = SimulatedOperation(
       world: world, duration: .seconds(9), cleanup: .milliseconds(500))
     let caller = Task {
-      let outcome = await operation.outcome(within: .seconds(limit), on: state)
+      let outcome = await world.outcome {
+        try await state.withDeadline(.seconds(limit)) { try await operation.run() }
+      }
       world.record("caller", "gets on")
       return (outcome, operation.hasEnded.value)
     }
     if limit > 1 {
-      try await world.sleep(for: .seconds(1))
+      try await world.clock.sleep(for: .seconds(1))
       world.record("caller", "is cancelled")
       caller.cancel()
     }

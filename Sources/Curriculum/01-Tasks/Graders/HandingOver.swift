@@ -1,5 +1,6 @@
 internal import Contracts
 internal import Lab
+internal import Simulator
 
 /// 1.6: a value that is set once, and that many tasks wait for.
 extension TasksChecks {
@@ -35,11 +36,11 @@ extension TasksChecks {
       try play(seeds: 3) { state, world in
         let woken = startWaiters(1, on: state, in: world)
         // Not a round number: polling every millisecond must not hit it by chance.
-        try await world.sleep(for: .microseconds(1_234_567))
+        try await world.clock.sleep(for: .microseconds(1_234_567))
         let set = world.now
         world.record("setter", "fulfill(with: 7)")
         _ = await state.fulfill(with: 7)
-        try await world.sleep(for: .seconds(1))
+        try await world.clock.sleep(for: .seconds(1))
         guard let first = woken.first else {
           throw runs.broken(
             "A task waited for the value. It was set to 7 and the task was not woken.")
@@ -58,10 +59,10 @@ extension TasksChecks {
     ) { runs in
       try play(seeds: 5) { state, world in
         let woken = startWaiters(3, on: state, in: world)
-        try await world.sleep(for: .seconds(1))
+        try await world.clock.sleep(for: .seconds(1))
         world.record("setter", "fulfill(with: 7)")
         _ = await state.fulfill(with: 7)
-        try await world.sleep(for: .seconds(1))
+        try await world.clock.sleep(for: .seconds(1))
         try runs.compare(
           "they got", woken.values, with: [7, 7, 7],
           "Three tasks waited for the value. It was set to 7, and not each of them got it.")
@@ -74,7 +75,7 @@ extension TasksChecks {
     ) { runs in
       try play(seeds: 3) { state, world in
         _ = startWaiters(1, on: state, in: world)
-        try await world.sleep(for: .seconds(1))
+        try await world.clock.sleep(for: .seconds(1))
         for (number, isFirst) in [(7, true), (7, false), (8, false)] {
           world.record("setter", "fulfill(with: \(number))")
           let said = await state.fulfill(with: number)
@@ -103,13 +104,13 @@ extension TasksChecks {
             world.record("waiter", "value()")
             woken.add(await state.value())
           }
-          try await world.sleep(for: .seconds(1))
+          try await world.clock.sleep(for: .seconds(1))
           world.record("waiter", "is cancelled")
           waiter.cancel()
-          try await world.sleep(for: .seconds(1))
+          try await world.clock.sleep(for: .seconds(1))
           world.record("setter", "fulfill(with: 7)")
           _ = await state.fulfill(with: 7)
-          try await world.sleep(for: .seconds(1))
+          try await world.clock.sleep(for: .seconds(1))
           guard woken.values == [7], woken.times == [.seconds(2)] else {
             let told = woken.first.map { "\($0.value) at \(at($0.time))" } ?? "nothing"
             throw runs.broken(
@@ -148,7 +149,7 @@ extension TasksChecks {
         world.record("setter \(number)", isFirst ? "was first" : "came late")
       }
     }
-    try await world.sleep(for: .seconds(1))
+    try await world.clock.sleep(for: .seconds(1))
     guard let first = firsts.values.first, firsts.values.count == 1 else {
       throw runs.broken(
         "\(firsts.values.count) of \(setters.count) calls of fulfill returned true, and one should."

@@ -16,10 +16,10 @@ extension TasksChecks {
           for beat in 1... {
             beats.add(beat)
             world.record("heartbeat", "beats")
-            try await world.sleep(for: period)
+            try await world.clock.sleep(for: period)
           }
         }
-        try await world.sleep(for: .milliseconds(50))
+        try await world.clock.sleep(for: .milliseconds(50))
         _ = await world.outcome { try await world.makeState(State.self).load("a") }
         await world.settle()
         heartbeat.cancel()

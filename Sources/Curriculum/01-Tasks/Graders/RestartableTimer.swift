@@ -12,7 +12,7 @@ extension TasksChecks {
         let bell = Bell(world)
         world.record("you", "startTimer(3 s)")
         await state.startTimer(.seconds(3), bell.ring)
-        try await world.sleep(for: .seconds(10))
+        try await world.clock.sleep(for: .seconds(10))
         try bell.mustHaveRung(
           at: [.seconds(3)], runs, "A timer of 3 s was started at 0 s and left alone.")
       }
@@ -21,7 +21,7 @@ extension TasksChecks {
         let bell = Bell(world)
         let period = Duration.microseconds(1_234_567)
         await state.startTimer(period, bell.ring)
-        try await world.sleep(for: .seconds(10))
+        try await world.clock.sleep(for: .seconds(10))
         try bell.mustHaveRung(
           at: [period], runs, "A timer of \(at(period)) was started at 0 s and left alone.")
       }
@@ -36,11 +36,11 @@ extension TasksChecks {
         world.record("you", "startTimer(3 s)")
         await state.startTimer(.seconds(3), bell.ring)
         for _ in 1...3 {
-          try await world.sleep(for: .seconds(2))
+          try await world.clock.sleep(for: .seconds(2))
           world.record("you", "resetTimer()")
           await state.resetTimer()
         }
-        try await world.sleep(for: .seconds(20))
+        try await world.clock.sleep(for: .seconds(20))
         try bell.mustHaveRung(
           at: [.seconds(9)], runs,
           "A timer of 3 s was started at 0 s, and reset at 2 s, 4 s and 6 s.")
@@ -54,10 +54,10 @@ extension TasksChecks {
         let bell = Bell(world)
         world.record("you", "startTimer(3 s)")
         await state.startTimer(.seconds(3), bell.ring)
-        try await world.sleep(for: .seconds(2))
+        try await world.clock.sleep(for: .seconds(2))
         world.record("you", "stopTimer()")
         await state.stopTimer()
-        try await world.sleep(for: .seconds(20))
+        try await world.clock.sleep(for: .seconds(20))
         try bell.mustHaveRung(
           at: [], runs, "A timer of 3 s was started at 0 s and stopped at 2 s.")
         // Stopping a timer that does not run is allowed.
@@ -76,13 +76,13 @@ extension TasksChecks {
         let new = Bell(world)
         world.record("you", "startTimer(5 s)")
         await state.startTimer(.seconds(5), old.ring)
-        try await world.sleep(for: .seconds(1))
+        try await world.clock.sleep(for: .seconds(1))
         world.record("you", "startTimer(3 s)")
         await state.startTimer(.seconds(3), new.ring)
-        try await world.sleep(for: .seconds(1))
+        try await world.clock.sleep(for: .seconds(1))
         world.record("you", "resetTimer()")
         await state.resetTimer()
-        try await world.sleep(for: .seconds(8))
+        try await world.clock.sleep(for: .seconds(8))
         try old.mustHaveRung(
           at: [], runs, "A timer was started at 0 s, and at 1 s started with another action.")
         try new.mustHaveRung(
@@ -90,7 +90,7 @@ extension TasksChecks {
           "While a timer ran, one of 3 s was started at 1 s, and reset at 2 s.")
         world.record("you", "startTimer(3 s)")
         await state.startTimer(.seconds(3), new.ring)
-        try await world.sleep(for: .seconds(10))
+        try await world.clock.sleep(for: .seconds(10))
         try new.mustHaveRung(
           at: [.seconds(5), .seconds(13)], runs,
           "A timer had fired at 5 s, and one of 3 s was started at 10 s.")
@@ -98,7 +98,7 @@ extension TasksChecks {
         await state.stopTimer()
         world.record("you", "stopTimer(), startTimer(3 s)")
         await state.startTimer(.seconds(3), new.ring)
-        try await world.sleep(for: .seconds(10))
+        try await world.clock.sleep(for: .seconds(10))
         try new.mustHaveRung(
           at: [.seconds(5), .seconds(13), .seconds(23)], runs,
           "A timer was stopped at 20 s, and one of 3 s started after that.")
@@ -112,7 +112,7 @@ extension TasksChecks {
       try play(seeds: 3) { state, world in
         let wasBeside = Arrivals<Bool>(world)
         await state.startTimer(.seconds(3)) { wasBeside.add(state.isRunningHere == false) }
-        try await world.sleep(for: .seconds(10))
+        try await world.clock.sleep(for: .seconds(10))
         try runs.expect(
           !wasBeside.values.contains(true),
           "The action ran beside the actor. On a machine with several threads a stop can come "
@@ -192,12 +192,12 @@ extension TasksChecks {
             world.record("action", "startTimer(2 s)")
             state.assumeIsolated { $0.startTimer(.seconds(2), bell.ring) }
           }
-          try await world.sleep(for: .seconds(4))
+          try await world.clock.sleep(for: .seconds(4))
           if stopped {
             world.record("you", "stopTimer()")
             await state.stopTimer()
           }
-          try await world.sleep(for: .seconds(10))
+          try await world.clock.sleep(for: .seconds(10))
           let situation = "A timer fired at 3 s, and its action started one of 2 s"
           try bell.mustHaveRung(
             at: stopped ? [] : [.seconds(5)], runs,
@@ -216,13 +216,13 @@ extension TasksChecks {
   ) async throws -> Int {
     let state = world.makeState(State.self)
     await state.startTimer(.seconds(3), bell.ring)
-    try await world.sleep(for: .seconds(3))
+    try await world.clock.sleep(for: .seconds(3))
     let count = await state.visit { state in
       call(state)
       world.record("you", "\(name) returned")
       return bell.times.count
     }
-    try await world.sleep(for: .seconds(10))
+    try await world.clock.sleep(for: .seconds(10))
     return count
   }
 }

@@ -1,6 +1,7 @@
 internal import Contracts
 internal import Lab
 internal import Platform
+internal import Simulator
 
 /// Something that takes its time, and a record of what became of it.
 struct SimulatedOperation: Sendable {
@@ -26,14 +27,14 @@ struct SimulatedOperation: Sendable {
     await world.outcome { try await state.withDeadline(limit) { try await run() } }
   }
 
-  private func run() async throws -> Int {
+  func run() async throws -> Int {
     world.record("operation", "begins")
     defer { hasEnded.value = true }
     do {
       if manner == .takesNoNotice {
         await world.sleepThrough(duration)
       } else {
-        try await world.sleep(for: duration)
+        try await world.clock.sleep(for: duration)
       }
     } catch {
       cancelled.value = world.now

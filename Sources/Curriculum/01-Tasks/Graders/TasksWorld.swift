@@ -62,7 +62,7 @@ extension TasksWorld: Files {
     defer { log.value[number].end = now }
     record(name, "asked for")
     do {
-      try await sleep(for: durations[name] ?? .seconds(1))
+      try await clock.sleep(for: durations[name] ?? .seconds(1))
     } catch {
       log.value[number].wasCancelled = true
       record(name, "cancelled")
@@ -139,19 +139,16 @@ extension Trouble {
 
 extension TasksWorld {
   var now: Duration { simulation.now }
+  var clock: VirtualClock { simulation.clock }
 
   func record(_ lane: String, _ text: String) { simulation.record(lane, text) }
 
-  func sleep(for duration: Duration) async throws {
-    try await simulation.clock.sleep(for: duration)
-  }
-
   /// Lets every task run that is ready at this instant, and the tasks that these wake.
-  func settle() async { try? await sleep(for: .nanoseconds(1)) }
+  func settle() async { try? await clock.sleep(for: .nanoseconds(1)) }
 
   /// Sleeps whether the task is cancelled or not, like an operation that cannot be interrupted.
   func sleepThrough(_ duration: Duration) async {
-    await Task { try? await sleep(for: duration) }.value
+    await Task { try? await clock.sleep(for: duration) }.value
   }
 
   /// Runs `body`, and returns its result or error, with the time.
@@ -169,7 +166,7 @@ extension TasksWorld {
     _ body: @escaping @Sendable () async -> Value
   ) async throws -> Value {
     let caller = Task(operation: body)
-    try await sleep(for: delay)
+    try await clock.sleep(for: delay)
     record("caller", text)
     caller.cancel()
     return await caller.value

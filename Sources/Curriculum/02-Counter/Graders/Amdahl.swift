@@ -133,7 +133,7 @@ extension CounterChecks {
         await simulation.play([
           ledger.occupy(1, by: 2),
           Entrance(1) {
-            await ledger.cancel(atSecond: 2) {
+            await simulation.cancel(atSecond: 2, saying: { ledger.tell(1, "is cancelled") }) {
               await addAll(1, by: state, to: ledger, listing: failures)
             }
           },
@@ -154,7 +154,7 @@ extension CounterChecks {
         try runs.once { simulation in
           let ledger = Ledger(simulation, balances: [1: 10], access: .seconds(2))
           let failures = Shared<[String]>([])
-          await ledger.cancel(atSecond: second) {
+          await simulation.cancel(atSecond: second, saying: { ledger.tell(1, "is cancelled") }) {
             await addAll(1, to: ledger, listing: failures)
           }
           try judgeTotal(

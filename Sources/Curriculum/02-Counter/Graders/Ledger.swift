@@ -47,15 +47,11 @@ final class Ledger: Sendable {
   /// A task that holds an account for the first ten seconds.
   func occupy(_ number: Int, by task: Int) -> Entrance {
     Entrance(0) { [self] in
-      try? await acquire(number, task)
+      let account = account(number, for: task)
+      try? await account.acquire()
       await simulation.sleep(untilSecond: 10)
-      release(number, task)
+      account.release()
     }
-  }
-
-  /// Runs task 1, and cancels it at that second.
-  func cancel(atSecond second: Int, _ task: @escaping @Sendable () async -> Void) async {
-    await simulation.cancel(atSecond: second, saying: { tell(1, "is cancelled") }, task)
   }
 
   func judgeMisuse(_ runs: CheckRuns) throws {
@@ -149,20 +145,21 @@ extension Ledger {
   }
 
   fileprivate func read(_ number: Int, _ task: Int) async -> Int {
-    await use(number, task, "read")
+    if access > .zero { try? await simulation.clock.sleep(for: access) }
+    use(number, task, "read")
     let balance = balances[number] ?? 0
     tell(task, "reads account \(number): \(balance)")
     return balance
   }
 
   fileprivate func write(_ balance: Int, to number: Int, _ task: Int) async {
-    await use(number, task, "wrote")
+    if access > .zero { try? await simulation.clock.sleep(for: access) }
+    use(number, task, "wrote")
     amounts.value[number] = balance
     tell(task, "writes account \(number): \(balance)")
   }
 
-  private func use(_ number: Int, _ task: Int, _ verb: String) async {
-    if access > .zero { try? await simulation.clock.sleep(for: access) }
+  private func use(_ number: Int, _ task: Int, _ verb: String) {
     if holders.value[number] != task {
       note("Task \(task) \(verb) account \(number) without holding its lock.")
     }

@@ -40,10 +40,10 @@ final class LockWatch: Sendable {
   }
 
   /// A task that is cancelled. It asks for the lock when it comes, or at the second `askingAt`.
-  func task(_ number: Int, at second: Int, askingAt: Int = 0, cancelledAt: Int) -> Entrance {
+  func task(_ number: Int, at second: Int, askingAt: Int? = nil, cancelledAt: Int) -> Entrance {
     Entrance(second) { [self] in
       await simulation.cancel(atSecond: cancelledAt, saying: { tell(number, "is cancelled") }) {
-        await self.simulation.sleep(untilSecond: askingAt)
+        if let askingAt { await self.simulation.sleep(untilSecond: askingAt) }
         await self.state.holdLock(task: number, watch: self)
       }
     }

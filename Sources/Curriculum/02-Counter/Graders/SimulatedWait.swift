@@ -16,17 +16,19 @@ struct SimulatedWait: Pause, Permission {
 
   func record(_ text: String) { simulation.record("task \(task)", text) }
 
-  func callAsFunction() async { await wait(from: "pauses", to: "goes on") }
-
-  func ask() async -> Bool {
-    await wait(from: "asks", to: answer ? "may" : "may not")
-    return answer
+  // These two share no async function: each further call would be one more job in the schedule.
+  func callAsFunction() async {
+    calls.value += 1
+    record("pauses")
+    if duration > .zero { try? await simulation.clock.sleep(for: duration) }
+    record("goes on")
   }
 
-  private func wait(from start: String, to end: String) async {
+  func ask() async -> Bool {
     calls.value += 1
-    record(start)
+    record("asks")
     if duration > .zero { try? await simulation.clock.sleep(for: duration) }
-    record(end)
+    record(answer ? "may" : "may not")
+    return answer
   }
 }

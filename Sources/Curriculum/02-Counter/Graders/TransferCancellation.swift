@@ -25,7 +25,7 @@ extension CounterChecks {
         try runs.once { simulation in
           let ledger = Ledger(simulation, balances: [1: 10, 2: 0], access: .seconds(2))
           let ends = Shared<[TransferEnd]>([])
-          await ledger.cancel(atSecond: second) {
+          await simulation.cancel(atSecond: second, saying: { ledger.tell(1, "is cancelled") }) {
             ends.value = await carryOut([TransferOrder(4, from: 1, to: 2)], in: ledger)
           }
           let isDone = ends.value == [.returned(true)]
@@ -51,7 +51,7 @@ extension CounterChecks {
     await simulation.play([
       ledger.occupy(2, by: 3),
       Entrance(1) {
-        await ledger.cancel(atSecond: 3) {
+        await simulation.cancel(atSecond: 3, saying: { ledger.tell(1, "is cancelled") }) {
           await make(TransferOrder(6, from: 1, to: 2), task: 1, by: state, in: ledger, ends)
         }
       },
@@ -77,7 +77,7 @@ extension CounterChecks {
     await simulation.play([
       ledger.occupy(busy, by: 2),
       Entrance(1) {
-        await ledger.cancel(atSecond: 2) {
+        await simulation.cancel(atSecond: 2, saying: { ledger.tell(1, "is cancelled") }) {
           await make(order, task: 1, by: state, in: ledger, ends)
         }
       },
