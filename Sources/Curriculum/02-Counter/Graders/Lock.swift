@@ -49,7 +49,9 @@ extension CounterChecks {
       try runs.everySchedule { simulation in
         let watch = LockWatch(makeState(), in: simulation)
         await simulation.play([
-          Entrance(0) { await watch.state.holdLockAgain(task: 1, for: 5, watch: watch) },
+          Entrance(0) { [state = watch.state] in
+            await state.holdLockAgain(task: 1, for: 5, watch: watch)
+          },
           watch.task(2, at: 1),
           watch.task(3, at: 5),
         ])
@@ -67,16 +69,16 @@ extension CounterChecks {
   /// Tasks 1 to `tasks`, which all want the lock at once.
   private static func crowd(
     _ simulation: Simulation, tasks: Int, each seconds: Int = 0
-  ) async -> LockWatch {
+  ) async -> LockWatch<State> {
     let watch = LockWatch(makeState(), in: simulation)
     await atOnce(tasks) { number in
-      { await watch.state.holdLock(task: number, for: seconds, watch: watch) }
+      { [state = watch.state] in await state.holdLock(task: number, for: seconds, watch: watch) }
     }
     return watch
   }
 
   /// No task is cancelled here, so none may go on without the lock.
-  private static func judgeRefusals(_ runs: CheckRuns, _ watch: LockWatch) throws {
+  private static func judgeRefusals(_ runs: CheckRuns, _ watch: LockWatch<State>) throws {
     if let (number, refusal) = watch.refusals.value.min(by: { $0.key < $1.key }) {
       throw runs.broken(
         "Task \(number) asked for the lock, was not cancelled, and was turned away.",
@@ -84,7 +86,7 @@ extension CounterChecks {
     }
   }
 
-  static func judgeClash(_ runs: CheckRuns, _ watch: LockWatch) throws {
+  static func judgeClash(_ runs: CheckRuns, _ watch: LockWatch<State>) throws {
     if let clash = watch.clash.value {
       var finding = runs.broken(
         "Task \(clash.second) got the lock while task \(clash.first) still held it.")
@@ -94,7 +96,7 @@ extension CounterChecks {
   }
 
   private static func unfair(
-    _ runs: CheckRuns, _ watch: LockWatch, reference: String
+    _ runs: CheckRuns, _ watch: LockWatch<State>, reference: String
   ) -> Finding {
     let order = watch.order.value
     let place = order.indices.first { order[$0] != $0 + 1 } ?? 0

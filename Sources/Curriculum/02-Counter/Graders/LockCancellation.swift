@@ -75,7 +75,7 @@ extension CounterChecks {
     ) { runs in
       let hang = CheckRuns.Hang.means(
         "The lock is lost: no task holds it, and a task that asks for it waits for ever.")
-      @Sendable func judgeOthers(_ watch: LockWatch) throws {
+      @Sendable func judgeOthers(_ watch: LockWatch<State>) throws {
         try judgeClash(runs, watch)
         if let number = watch.refusals.value.keys.first(where: { $0 != 2 }) {
           throw runs.broken("Task 2 was cancelled, and task \(number) was turned away.")
@@ -125,12 +125,12 @@ extension CounterChecks {
       try runs.once(hang: hang(who)) { simulation in
         let watch = LockWatch(makeState(), in: simulation)
         await simulation.play([
-          Entrance(0) { await watch.state.takeLock(task: 1, watch: watch) },
+          Entrance(0) { [state = watch.state] in await state.takeLock(task: 1, watch: watch) },
           watch.task(2, at: 0, askingAt: arrival, cancelledAt: 2),
-          Entrance(10) {
+          Entrance(10) { [state = watch.state] in
             guard watch.refusals.value[2] == nil else { return }
             watch.releases(1)
-            await watch.state.release()
+            await state.release()
           },
         ])
         try judge(runs, watch, who)
@@ -138,7 +138,7 @@ extension CounterChecks {
     }
   }
 
-  private static func judge(_ runs: CheckRuns, _ watch: LockWatch, _ who: String) throws {
+  private static func judge(_ runs: CheckRuns, _ watch: LockWatch<State>, _ who: String) throws {
     let cancellation = Fact("cancelled", "at 2 s")
     guard let refusal = watch.refusals.value[2] else {
       let end =
@@ -159,7 +159,7 @@ extension CounterChecks {
 
   /// Judges which tasks had the lock, one of those that waited having been cancelled.
   private static func judge(
-    _ runs: CheckRuns, _ watch: LockWatch, cancelling number: Int, order: [Int]
+    _ runs: CheckRuns, _ watch: LockWatch<State>, cancelling number: Int, order: [Int]
   ) throws {
     if watch.order.value == order { return }
     let other = watch.refusals.value.keys.sorted().first { $0 != number }

@@ -4,7 +4,7 @@ internal import Simulator
 
 /// The lock of one `State`. Notes which tasks get it, in which order, and whether two ever have it
 /// at once.
-final class LockWatch: Sendable {
+final class LockWatch<State: CounterChapter>: Sendable {
   /// Why, and when, a task went on without the lock.
   struct Refusal: Sendable {
     let error: String
@@ -18,7 +18,9 @@ final class LockWatch: Sendable {
     let wasWoken: Bool
   }
 
-  let state: any CounterChapter
+  /// A task captures it before it starts: work after its last call would be one more job in the
+  /// schedule.
+  let state: State
   let simulation: Simulation
   /// The tasks that have had the lock, in the order in which they got it.
   let order = Shared<[Int]>([])
@@ -29,22 +31,22 @@ final class LockWatch: Sendable {
   /// The task whose question for the lock was the last event.
   private let asking = Shared<Int?>(nil)
 
-  init(_ state: any CounterChapter, in simulation: Simulation) {
+  init(_ state: State, in simulation: Simulation) {
     self.state = state
     self.simulation = simulation
   }
 
   /// A task that comes at this second, takes the lock, holds it for some seconds and gives it back.
   func task(_ number: Int, at second: Int, holding seconds: Int = 0) -> Entrance {
-    Entrance(second) { await self.state.holdLock(task: number, for: seconds, watch: self) }
+    Entrance(second) { [state] in await state.holdLock(task: number, for: seconds, watch: self) }
   }
 
   /// A task that is cancelled. It asks for the lock when it comes, or at the second `askingAt`.
   func task(_ number: Int, at second: Int, askingAt: Int? = nil, cancelledAt: Int) -> Entrance {
-    Entrance(second) { [self] in
+    Entrance(second) { [self, state] in
       await simulation.cancel(atSecond: cancelledAt, saying: { tell(number, "is cancelled") }) {
         if let askingAt { await self.simulation.sleep(untilSecond: askingAt) }
-        await self.state.holdLock(task: number, watch: self)
+        await state.holdLock(task: number, watch: self)
       }
     }
   }
@@ -81,7 +83,7 @@ final class LockWatch: Sendable {
 extension CounterChapter {
   /// Takes the lock, holds it for a while, and gives it back. It is recorded on the actor, so that
   /// the events stand in their real order.
-  func holdLock(task number: Int, for seconds: Int = 0, watch: LockWatch) async {
+  func holdLock(task number: Int, for seconds: Int = 0, watch: LockWatch<Self>) async {
     watch.asks(number)
     do { try await acquire() } catch { return watch.isRefused(number, error) }
     watch.gets(number)
@@ -91,14 +93,14 @@ extension CounterChapter {
   }
 
   /// Takes the lock and keeps it.
-  func takeLock(task number: Int, watch: LockWatch) async {
+  func takeLock(task number: Int, watch: LockWatch<Self>) async {
     watch.asks(number)
     do { try await acquire() } catch { return watch.isRefused(number, error) }
     watch.gets(number)
   }
 
   /// Holds the lock twice, the second time as soon as possible after the first.
-  func holdLockAgain(task number: Int, for seconds: Int, watch: LockWatch) async {
+  func holdLockAgain(task number: Int, for seconds: Int, watch: LockWatch<Self>) async {
     await holdLock(task: number, for: seconds, watch: watch)
     await holdLock(task: number, watch: watch)
   }
