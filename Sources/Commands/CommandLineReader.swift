@@ -54,7 +54,7 @@ package struct CommandLineReader {
         try ThisProcess.become(try await Grader(surroundings).tools(), words)
       }
     } catch let error as UsageError {
-      let help = Subcommand.line("help \(error.command ?? topic)").trimmed
+      let help = Subcommand.line("help \(topic)").trimmed
       screen.complain("\(error.message)\n  \(help)")
       return 2
     } catch is CancellationError {

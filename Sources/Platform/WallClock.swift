@@ -24,17 +24,3 @@ public struct WallClock: Sendable {
     return date.joined(separator: "-") + "T" + time.joined(separator: "-")
   }
 }
-
-/// Something that is done in a while, unless it is called off before.
-public struct Delayed: Sendable {
-  private let task: Task<Void, any Error>
-
-  public init(by delay: Duration, _ body: @escaping @Sendable () -> Void) {
-    task = Task {
-      try await Task.sleep(for: delay)
-      body()
-    }
-  }
-
-  public func callOff() { task.cancel() }
-}

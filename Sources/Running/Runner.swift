@@ -55,6 +55,7 @@ extension ChapterRunner {
       fail(RunnerRequest.usage, code: 64)
     }
     let checks = grader(for: request).checks(on: step, runs: request.options.number("runs", or: 0))
+    if checks.isEmpty { fail(RunnerRequest.usage, code: 64) }
     checks.examine(reportPath: report) { trace in
       guard let folder = request.options["pictures"] else { return nil }
       let name = "\(step).html"
@@ -88,11 +89,9 @@ extension ChapterRunner {
   /// Writes each line as soon as it is known, since a search takes long; exits with 1 if it finds a
   /// breach.
   private static func search(_ request: RunnerRequest) throws {
-    let story = SearchStory(
-      depth: request.options["depth"].flatMap(Int.init),
-      seconds: request.options.number("seconds", or: 20), width: request.options.width
-    ) { Double(MonotonicClock.nanoseconds) / 1e9 }
-    guard let isRight = try grader(for: request).search(by: story, tell: { print($0) }) else {
+    let isRight = try grader(for: request)
+      .search(request.options, clock: { MonotonicClock.nanoseconds }, tell: { print($0) })
+    guard let isRight else {
       fail("there is nothing to search in chapter \(request.chapter) of this build", code: 69)
     }
     if !isRight { exit(1) }
@@ -119,7 +118,6 @@ extension ChapterRunner {
     }
     return grader
   }
-
 }
 
 /// A chapter's code, and what judges it.
@@ -195,14 +193,8 @@ struct RunnerRequest {
     }
     options = RunOptions(values)
     subject = Subject(rawValue: values["subject", default: "learner"])
-    if let number = Int(words[1]), Curriculum.chapter(number) != nil {
-      chapter = number
-      step = nil
-    } else if let (chapter, step) = Curriculum.step(words[1]) {
-      self.chapter = chapter.number
-      self.step = step.number
-    } else {
-      return nil
-    }
+    guard let number = Int(words[1].prefix { $0 != "." }) else { return nil }
+    chapter = number
+    step = words[1].contains(".") ? words[1] : nil
   }
 }

@@ -81,7 +81,7 @@ struct Skeletons {
   @Test("equal what is cut from the solution", arguments: Curriculum.chapters.map(\.number))
   func areCut(_ number: Int) throws {
     let chapter = try #require(Curriculum.chapter(number))
-    #expect(try text(chapter.statePath) == Skeleton.cut(text(chapter.solutionPath)))
+    #expect(try text(chapter.statePath) == MarkedSource(text(chapter.solutionPath)).skeleton)
     for inheritance in chapter.inherited {
       let path = chapter.path(of: inheritance)
       #expect(try text(path) == text(chapter.solutionPath(of: inheritance)))

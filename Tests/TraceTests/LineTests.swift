@@ -38,9 +38,9 @@ import Testing
 
   @Test func `a line that is no event is reported`() {
     let lines = trace.lines + Data("nonsense\n".utf8)
-    let error = #expect(throws: Trace.Unreadable.self) { try Trace(lines: lines) }
+    let error = #expect(throws: Trouble.self) { try Trace(lines: lines) }
     #expect(error?.description == "This is no trace: line 11, it is no event.")
-    #expect(throws: Trace.Unreadable.self) { try Trace(lines: Data()) }
+    #expect(throws: Trouble.self) { try Trace(lines: Data()) }
   }
 
   @Test func `the end of a trace says first what came of the rest`() throws {

@@ -99,7 +99,7 @@ import Testing
     defer { other.remove() }
     let tasks = Curriculum.chapters[0]
     try other.write(
-      try Skeleton.stripped(try Folder.solution(of: tasks)), to: tasks.statePath)
+      try MarkedSource(try Folder.solution(of: tasks)).stripped, to: tasks.statePath)
     #expect(await folder.type("diff 1.1 --of \(other.url.path)") == 0)
     #expect(folder.output.text.hasPrefix("1.1 In turn: same\n"))
     // Where a folder's name is long, the line is wrapped.

@@ -234,7 +234,7 @@ enum Carried {
     ".workbook/backups/04-Replication/Elections.2026-11-20T21-15-07.swift"
 
   static func learner(_ changes: [(String, String)] = []) throws -> String {
-    var text = try Skeleton.stripped(try Folder.solution(of: elections))
+    var text = try MarkedSource(try Folder.solution(of: elections)).stripped
     for (old, new) in changes {
       #expect(text.components(separatedBy: old).count == 2, "\(old)")
       text = text.replacingOccurrences(of: old, with: new)

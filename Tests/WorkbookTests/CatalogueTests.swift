@@ -71,7 +71,7 @@ import Testing
   }
 
   @Test func `an entry is applied to the solution without its markers`() throws {
-    let solution = EditableSource(try Skeleton.stripped(Folder.solution(of: tasks)))
+    let solution = SourceFile(try MarkedSource(Folder.solution(of: tasks)).stripped)
     let mutants = Catalogue(Self.text, file: "M.md").mutants
     let texts = try mutants.map { try $0.applied(to: solution) }
     #expect(!texts.contains { $0.contains("// BEGIN") || $0.contains("todo(") })
@@ -139,7 +139,7 @@ import Testing
   ) throws {
     let text = "## Mutants\n### a: 1.1.r\n" + change
     let mutant = try #require(Catalogue(text, file: "M.md").mutants.first)
-    let solution = EditableSource(
+    let solution = SourceFile(
       "func a() {\n  let twice = 1\n}\nfunc b() {\n    let twice = 1\n}\n")
     let error = #expect(throws: CatalogueError.self) { try mutant.applied(to: solution) }
     #expect(error?.description == "M.md:4: \(problem)")
@@ -162,7 +162,7 @@ import Testing
     guard let body else { return }
     let head = "actor A {\n  func f() {\n    "
     let solution = head + "a()\n    // Why.\n    b()\n    c {\n      d()\n    }\n  }\n}"
-    let changed = try catalogue.mutants[0].applied(to: EditableSource(solution))
+    let changed = try catalogue.mutants[0].applied(to: SourceFile(solution))
     #expect(changed == head + body + "\n  }\n}")
   }
 
@@ -171,7 +171,7 @@ import Testing
     let text = "## Mutants\n### a: 2.2.r\n```diff increment\n+ x\n```"
     let mutant = try #require(Catalogue(text, file: "M.md").mutants.first)
     let error = #expect(throws: CatalogueError.self) {
-      try mutant.applied(to: EditableSource(Folder.solution(of: counter)))
+      try mutant.applied(to: SourceFile(Folder.solution(of: counter)))
     }
     #expect(
       error?.description

@@ -8,8 +8,9 @@ import Testing
 /// A brace that is missing, or one too many, is named where it is, and nothing else is blamed.
 @Suite struct CompileBraceTests {
   private func solution(_ path: String) throws -> String {
-    try Skeleton.stripped(
-      String(contentsOf: Folder.real.appendingPathComponent(path), encoding: .utf8))
+    try MarkedSource(
+      String(contentsOf: Folder.real.appendingPathComponent(path), encoding: .utf8)
+    ).stripped
   }
 
   @Test(arguments: Curriculum.chapters.map(\.number))

@@ -9,7 +9,7 @@ import Testing
   private let tasks = Curriculum.chapters[0]
 
   private func changed(_ changes: [(String, String)]) throws -> String {
-    var text = try Skeleton.stripped(try Folder.solution(of: tasks))
+    var text = try MarkedSource(try Folder.solution(of: tasks)).stripped
     for (old, new) in changes {
       #expect(text.contains(old))
       text = text.replacingOccurrences(of: old, with: new)
@@ -22,7 +22,7 @@ import Testing
     defer { folder.remove() }
     for chapter in Curriculum.chapters {
       try folder.write(
-        try Skeleton.stripped(try Folder.solution(of: chapter)), to: chapter.statePath)
+        try MarkedSource(try Folder.solution(of: chapter)).stripped, to: chapter.statePath)
       #expect(await folder.type("diff \(chapter.number)") == 0)
     }
     let lines = Curriculum.chapters.flatMap { chapter in

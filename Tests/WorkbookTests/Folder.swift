@@ -33,7 +33,7 @@ struct Folder {
     for chapter in Curriculum.chapters {
       let solution = try solution(of: chapter)
       files[chapter.solutionPath] = solution
-      files[chapter.statePath] = try Skeleton.cut(solution)
+      files[chapter.statePath] = try MarkedSource(solution).skeleton
       for inheritance in chapter.inherited {
         let path = chapter.solutionPath(of: inheritance)
         let solved = try String(contentsOf: real.appendingPathComponent(path), encoding: .utf8)

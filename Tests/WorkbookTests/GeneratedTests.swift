@@ -107,7 +107,7 @@ import Testing
       #expect(mutants.count > 5 * chapter.steps.count)
       #expect(Set(mutants.map(\.id)).count == mutants.count)
       #expect(Set(mutants.map(\.text)).count == mutants.count)
-      let skeleton = try Skeleton.cut(solution).split(separator: "\n")
+      let skeleton = try MarkedSource(solution).skeleton.split(separator: "\n")
       for mutant in mutants {
         // What is left of the solution is what the skeleton has, in its order.
         var rest = mutant.text.split(separator: "\n")[...]

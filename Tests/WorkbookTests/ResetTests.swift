@@ -75,7 +75,7 @@ import Testing
   @Test func `one step is cut back and the others stay`() async throws {
     let folder = try Folder()
     defer { folder.remove() }
-    let solution = try Skeleton.stripped(try Folder.solution(of: tasks))
+    let solution = try MarkedSource(try Folder.solution(of: tasks)).stripped
     try folder.write(solution, to: tasks.statePath)
     #expect(await folder.type("reset 1.6") == 0)
     let text = try folder.read(tasks.statePath)
@@ -94,7 +94,7 @@ import Testing
       defer { folder.remove() }
       let skeleton = try folder.read(chapter.statePath)
       try folder.write(
-        try Skeleton.stripped(try Folder.solution(of: chapter)), to: chapter.statePath)
+        try MarkedSource(try Folder.solution(of: chapter)).stripped, to: chapter.statePath)
       for step in chapter.steps { #expect(await folder.type("reset \(step.number)") == 0) }
       #expect(try folder.read(chapter.statePath) == skeleton)
     }
@@ -142,7 +142,7 @@ import Testing
 
   @Test func `a marked body becomes one todo`() throws {
     #expect(
-      try Skeleton.cut(solution) == """
+      try MarkedSource(solution).skeleton == """
         func one() -> Int {
           todo("1.1 In turn")
         }
@@ -156,7 +156,7 @@ import Testing
 
   @Test func `or stays, without its markers`() throws {
     #expect(
-      try Skeleton.stripped(solution) == """
+      try MarkedSource(solution).stripped == """
         func one() -> Int {
           let a = 1
           return a
@@ -175,7 +175,7 @@ import Testing
     ("// BEGIN 1.1 A\n// BEGIN 1.2 B\n", "line 2: BEGIN 1.2 B stands inside 1.1 A, of line 1"),
   ])
   func `markers that do not match are named with their line`(_ text: String, _ problem: String) {
-    let error = #expect(throws: Trouble.self) { try Skeleton.cut(text) }
+    let error = #expect(throws: Trouble.self) { try MarkedSource(text).skeleton }
     #expect(error?.description == problem)
   }
 

@@ -85,10 +85,10 @@ package struct Arguments: Hashable {
   }
 
   /// The chapter whose servers are meant, one of these.
-  package func chapter(among chapters: [Chapter], for command: String) throws -> Chapter {
+  package func chapter(among chapters: [Chapter]) throws -> Chapter {
     let word = values["--chapter"] ?? "\(Chapter.usual)"
     if let chapter = chapters.first(where: { "\($0.number)" == word }) { return chapter }
-    throw UsageError("--chapter takes \(chapters.numbers), and not '\(word)'.", command: command)
+    throw UsageError("--chapter takes \(chapters.numbers), and not '\(word)'.")
   }
 }
 
@@ -131,11 +131,6 @@ struct Target: Hashable {
 /// A command line that cannot be understood. Exit code 2.
 package struct UsageError: Error, Hashable {
   let message: String
-  /// The command whose help says more, if that is not the one that was typed.
-  let command: String?
 
-  package init(_ message: String, command: String? = nil) {
-    self.message = message
-    self.command = command
-  }
+  package init(_ message: String) { self.message = message }
 }

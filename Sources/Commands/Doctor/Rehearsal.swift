@@ -170,7 +170,7 @@ struct Rehearsal {
 
 extension Rehearsal {
   private func tests(of chapter: Chapter) async throws -> Diagnosis {
-    let text = try Skeleton.stripped(try surroundings.read(chapter.solutionPath))
+    let text = try MarkedSource(try surroundings.read(chapter.solutionPath)).stripped
     try put(text, in: chapter)
     defer { try? put(skeletons[chapter.statePath, default: ""], in: chapter) }
     var environment = surroundings.environment

@@ -165,12 +165,13 @@ extension Screen {
 /// Says what goes on, once it has gone on for a second.
 package struct Progress: Sendable {
   private let screen: Screen
-  private let first: Delayed
+  private let first: Task<Void, any Error>
 
   package init(_ text: String, on screen: Screen) {
     self.screen = screen
     if screen.showsChangingLine { screen.progress(text, isNews: true) }
-    first = Delayed(by: .seconds(1)) {
+    first = Task {
+      try await Task.sleep(for: .seconds(1))
       if !screen.showsChangingLine { screen.progress(text, isNews: true) }
     }
   }
@@ -179,7 +180,7 @@ package struct Progress: Sendable {
   package func update(_ text: String) { screen.progress(text, isNews: false) }
 
   package func end() {
-    first.callOff()
+    first.cancel()
     screen.endProgress()
   }
 }

@@ -1,5 +1,3 @@
-public typealias EditableSource = SourceFile
-
 /// The bodies of functions can be read and replaced, also when the file does not compile.
 extension SourceFile {
   /// The labelled name of the function around a line (from 0), or nil outside of all; with the

@@ -29,7 +29,7 @@ extension Trace {
   /// Reads what `lines` wrote. A last line that is not finished is left out: the process that wrote
   /// it was killed meanwhile.
   ///
-  /// - Throws: `Unreadable`, which names the line, where it is not a trace of this version.
+  /// - Throws: `Trouble`, which names the line, where it is not a trace of this version.
   public init(lines data: Data) throws {
     let decoder = JSONDecoder()
     let newline = UInt8(ascii: "\n")
@@ -37,24 +37,17 @@ extension Trace {
     var lines = data[..<end].split(separator: newline)[...]
     guard let first = lines.popFirst(),
       let header = try? decoder.decode(Header.self, from: Data(first))
-    else { throw Unreadable(line: 1, reason: "it does not begin with a trace's header") }
+    else { throw Trouble("This is no trace: line 1, it does not begin with a trace's header.") }
     guard header.version == Self.version else {
-      throw Unreadable(line: 1, reason: "it is of version \(header.version), not \(Self.version)")
+      throw Trouble(
+        "This is no trace: line 1, it is of version \(header.version), not \(Self.version).")
     }
     self.header = header
     events = try lines.enumerated().map { index, line in
       guard let event = try? decoder.decode(Event.self, from: Data(line)) else {
-        throw Unreadable(line: index + 2, reason: "it is no event")
+        throw Trouble("This is no trace: line \(index + 2), it is no event.")
       }
       return event
     }
-  }
-
-  /// Why a file is no trace, and on which line, counted from 1.
-  public struct Unreadable: Error, Hashable, CustomStringConvertible {
-    public let line: Int
-    public let reason: String
-
-    public var description: String { "This is no trace: line \(line), \(reason)." }
   }
 }

@@ -56,7 +56,7 @@ package final class RuleChecks<Chapter: RuleChapter>: Sendable {
       }
       // A later step's rule makes a candidate or a leader of the server: the cases that need most
       // come last.
-      let checks = (needed == step ? rules : rules.reversed()).map { rule in
+      let checks = (needed == step ? rules : rules.reversed()).unique.map { rule in
         check(rule) { _ in
           let cases = own.cases(rule, needed)
           try runInOrder { await own.go(cases) }

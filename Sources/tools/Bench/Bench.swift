@@ -88,7 +88,7 @@ extension Tools {
     let isAll = arguments.has("--all")
     let isCluster = arguments.has("--cluster")
     guard !isAll || !isCluster else {
-      throw UsageError("--all measures what --cluster does as well.", command: "bench")
+      throw UsageError("--all measures what --cluster does as well.")
     }
     let bench = Bench(surroundings: surroundings)
     var parts: [BenchReport.Part] = []

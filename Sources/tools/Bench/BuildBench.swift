@@ -48,7 +48,7 @@ extension Bench {
   private func save(_ edit: Int, in folder: URL) throws {
     let chapter = Curriculum.chapters[0]
     let line = "    var contents: [String] = []\n"
-    let text = try Skeleton.stripped(surroundings.read(chapter.solutionPath))
+    let text = try MarkedSource(surroundings.read(chapter.solutionPath)).stripped
       .replacingOccurrences(of: line, with: line + "    contents.reserveCapacity(\(edit))\n")
     try Data(text.utf8).write(
       to: folder.appendingPathComponent(chapter.statePath), options: .atomic)

@@ -21,7 +21,7 @@ extension Catalogue {
       errors += catalogue.errors
       let solved = try chapter.solved(in: surroundings)
       let paths = solved.keys.sorted()
-      let solution = EditableSource(paths.compactMap { solved[$0] }.joined(separator: seam))
+      let solution = SourceFile(paths.compactMap { solved[$0] }.joined(separator: seam))
       var names = [key(solved): "the solution"]
       for mutant in catalogue.mutants {
         do {
@@ -52,7 +52,7 @@ extension Catalogue {
     let chosen = entries.filter { $0.mutant.name == only }
     guard chosen.isEmpty else { return chosen }
     let hint = only.hint(among: entries.map(\.mutant.name))
-    throw UsageError("There is no mutant or variant '\(only)'.\(hint)", command: "certify")
+    throw UsageError("There is no mutant or variant '\(only)'.\(hint)")
   }
 
   /// The chapter's files as they are in a folder; those that are not there are solved.
@@ -87,7 +87,7 @@ extension Catalogue {
 extension Chapter {
   /// The learner's files, by path, each as the solution has it.
   func solved(in surroundings: Surroundings) throws -> [String: String] {
-    var files = [statePath: try Skeleton.stripped(surroundings.read(solutionPath))]
+    var files = [statePath: try MarkedSource(surroundings.read(solutionPath)).stripped]
     for inheritance in inherited {
       files[path(of: inheritance)] = try surroundings.read(solutionPath(of: inheritance))
     }

@@ -12,11 +12,11 @@ extension Tools {
       return try await certifyGenerated(of: chapters, arguments, surroundings)
     }
     guard !arguments.has("--list") else {
-      throw UsageError("--list goes with --generate.", command: "certify")
+      throw UsageError("--list goes with --generate.")
     }
     let (only, sample) = (arguments.values["--only"], try arguments.sample())
     guard !arguments.has("--record") || only == nil else {
-      throw UsageError("--record is for whole chapters, without --only.", command: "certify")
+      throw UsageError("--record is for whole chapters, without --only.")
     }
     var entries = try Catalogue.entries(of: chapters, only: only, in: surroundings)
     let screen = surroundings.screen
@@ -78,11 +78,11 @@ extension Arguments {
     let count = try number("--sample", in: 1...Int.max)
     let seed = try seed()
     guard let count else {
-      guard seed == nil else { throw UsageError("--seed goes with --sample.", command: "certify") }
+      guard seed == nil else { throw UsageError("--seed goes with --sample.") }
       return nil
     }
     guard values["--only"] == nil else {
-      throw UsageError("--only and --sample do not go together.", command: "certify")
+      throw UsageError("--only and --sample do not go together.")
     }
     return EntrySample(count: count, seed: seed ?? 1)
   }

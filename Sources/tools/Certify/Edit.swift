@@ -45,9 +45,9 @@ struct Edit: Hashable, Sendable {
     }
   }
 
-  func apply(to source: inout EditableSource) throws(CatalogueError) {
+  func apply(to source: inout SourceFile) throws(CatalogueError) {
     guard let function else {
-      source = EditableSource(try changed(source.lines).joined(separator: "\n"))
+      source = SourceFile(try changed(source.lines).joined(separator: "\n"))
       return
     }
     guard !source.isAmbiguous(function) else {

@@ -18,7 +18,7 @@ struct Mutant: Hashable, Sendable {
   var isVariant: Bool { breaks == nil }
 
   /// The solution with this mutant's changes, as it is put in the learner's place.
-  func applied(to solution: EditableSource) throws -> String {
+  func applied(to solution: SourceFile) throws -> String {
     var source = solution
     for edit in edits { try edit.apply(to: &source) }
     return source.text

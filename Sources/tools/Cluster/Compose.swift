@@ -150,12 +150,12 @@ extension Tools {
     _ arguments: Arguments, _ surroundings: Surroundings
   ) async throws -> Int32 {
     guard let word = arguments.words.first else {
-      throw UsageError("'compose' needs the number of servers, such as 5.", command: "compose")
+      throw UsageError("'compose' needs the number of servers, such as 5.")
     }
     guard let servers = Int(word), (1...9).contains(servers) else {
-      throw UsageError("'\(word)' is no number of servers from 1 to 9.", command: "compose")
+      throw UsageError("'\(word)' is no number of servers from 1 to 9.")
     }
-    let chapter = try arguments.chapter(among: Curriculum.withClusters, for: "compose")
+    let chapter = try arguments.chapter(among: Curriculum.withClusters)
     let folder = try composeFolder(arguments.values["--output"], root: surroundings.root)
     let paths = try Compose(
       servers: servers, chapter: chapter, subject: arguments.subject, folder: folder,

@@ -12,7 +12,7 @@ extension Fleet.Plan {
     in surroundings: Surroundings
   ) throws {
     self.init(
-      chapter: try arguments.chapter(among: chapters, for: command), subject: arguments.subject,
+      chapter: try arguments.chapter(among: chapters), subject: arguments.subject,
       servers: try arguments.number("--servers", in: leastServers...9) ?? 5,
       folder: surroundings.url(".workbook/\(command)"), root: surroundings.root,
       isTraced: arguments.values["--trace"] != nil || arguments.values["--html"] != nil)

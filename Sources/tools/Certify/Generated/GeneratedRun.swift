@@ -22,12 +22,12 @@ extension Tools {
     let isPart = sample != nil || only != nil
     guard !arguments.has("--record") || !isPart && !arguments.has("--list") else {
       throw UsageError(
-        "--record is for whole chapters, without --sample, --only and --list.", command: "certify")
+        "--record is for whole chapters, without --sample, --only and --list.")
     }
     let mutants = sample?.drawn(from: all) ?? all.filter { only == nil || $0.id == only }
     if let only, mutants.isEmpty {
       let hint = only.hint(among: all.map(\.id))
-      throw UsageError("There is no generated mutant '\(only)'.\(hint)", command: "certify")
+      throw UsageError("There is no generated mutant '\(only)'.\(hint)")
     }
     let screen = surroundings.screen
     if arguments.has("--list") {

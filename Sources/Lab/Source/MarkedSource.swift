@@ -3,6 +3,8 @@
 ///     // BEGIN 1.1 In turn
 ///     …
 ///     // END 1.1
+///
+/// The solution is the one source, so a skeleton cannot promise what the solution does not keep.
 public struct MarkedSource: Sendable {
   /// The lines of one marked body.
   public struct Region: Hashable, Sendable {
@@ -28,6 +30,9 @@ public struct MarkedSource: Sendable {
 
   /// The text with one `todo` in place of each marked body.
   public var skeleton: String { replacing { [$0.todo] } }
+
+  /// The text without the marker lines.
+  public var stripped: String { replacing { Array(lines[$0.body]) } }
 
   /// - Throws: `Trouble` where markers do not match, or stand inside one another.
   public init(_ text: String) throws(Trouble) {
@@ -82,22 +87,6 @@ public struct MarkedSource: Sendable {
       next = region.end + 1
     }
     return (result + lines[next...]).joined(separator: "\n")
-  }
-}
-
-/// What is made from a solution: the learner's first file, and the reference without its markers.
-///
-/// The solution is the one source, so a skeleton cannot promise what the solution does not keep.
-public enum Skeleton {
-  /// The solution with one `todo` in place of each marked body.
-  public static func cut(_ solution: String) throws(Trouble) -> String {
-    try MarkedSource(solution).skeleton
-  }
-
-  /// The solution without the marker lines.
-  public static func stripped(_ solution: String) throws(Trouble) -> String {
-    let source = try MarkedSource(solution)
-    return source.replacing { Array(source.lines[$0.body]) }
   }
 }
 
