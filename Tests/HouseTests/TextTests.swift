@@ -30,7 +30,6 @@ import Testing
         // A rule that several steps have is written once, without the step's number.
         let ids =
           ["\(match.1).\(match.2)", "\\(step).\(match.2)", "\(match.2)"].map { "\"\($0)\"" }
-          + ["    case .\(match.2): \""]
         #expect(ids.contains(where: sources.contains), "\(text.path): \(match.0)")
       }
     }
