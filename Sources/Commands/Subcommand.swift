@@ -13,6 +13,7 @@ package struct Subcommand: Sendable {
 
     /// Of an option: "--seed".
     var name: String { String(head.prefix { $0 != " " }) }
+    var takesValue: Bool { head.contains(" ") }
   }
 
   package let name: String

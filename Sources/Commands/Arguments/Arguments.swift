@@ -24,7 +24,7 @@ package struct Arguments: Hashable {
         let hint = parts[0].hint(among: command.options.map(\.name) + ["--help"])
         throw UsageError("\(name) has no option '\(parts[0])'.\(hint)")
       }
-      guard option.head != option.name else {
+      guard option.takesValue else {
         guard parts.count == 1 else { throw UsageError("\(option.name) takes no value.") }
         flags.insert(option.name)
         continue

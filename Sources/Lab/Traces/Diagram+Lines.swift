@@ -98,7 +98,6 @@ private struct Page {
       line.put(" \(text) ", at: lane - text.count - 2)
     }
   }
-
 }
 
 extension Trace {

@@ -125,7 +125,9 @@ public struct Finding: Error, Hashable, Codable, Sendable {
   public var picture: String?
   /// The command that runs exactly this again.
   public var replay: String?
-  /// In a cluster: when it happened, if that was before the run ended.
+
+  // These two say how a cluster's run is drawn. They stay in the process that found it, too.
+  /// When it happened, if that was before the run ended.
   public var time: Duration?
   /// Whether its diagram shows what clients asked, and no messages between servers.
   public var isAboutClients = false

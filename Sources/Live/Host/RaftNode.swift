@@ -54,7 +54,7 @@ final class RaftNode: @unchecked Sendable {
       guard let port else { return }
       peers.start(for: host)
       port.start()
-      world.loop.every(100_000_000) { self.sweep() }
+      world.loop.every(100_000_000) { [weak self] in self?.sweep() }
       begin(clientListener.address, peerListener.address)
     }
   }

@@ -10,9 +10,9 @@ package struct Sending<Message: Sendable>: Sendable {
   package let peer: ServerID
   package let time: Duration
   /// When its answer had come; nil while it is under way, or lost.
-  package var answered: Duration?
+  package internal(set) var answered: Duration?
   /// Where the entries or the snapshot in it end, if the peer has said yes to them.
-  package var acknowledged: LogIndex?
+  package internal(set) var acknowledged: LogIndex?
   /// When the server cancelled the task that waited for the answer.
   var cancelled: Duration?
 }

@@ -37,7 +37,10 @@ extension Chapter {
     // What only other chapters ask of their servers cannot change a verdict here. So a contract
     // counts only if the chapter's code names it, or another contract that counts.
     var unnamed: [String: Substring] = [:]
-    for path in shared { unnamed[path] = path.firstMatch(of: /Contracts\/(\w+Chapter)\.swift/)?.1 }
+    for path in shared {
+      guard let match = path.firstMatch(of: /Contracts\/(\w+Chapter)\.swift/) else { continue }
+      unnamed[path] = match.1
+    }
     while let path = unnamed.first(where: { code.contains($0.value) })?.key {
       unnamed[path] = nil
       code += try surroundings.read(path)

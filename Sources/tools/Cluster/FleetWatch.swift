@@ -40,10 +40,11 @@ final class FleetWatch: Sendable {
   func start() {
     let all = fleet.servers
     let new = seen.withLock { seen in
+      let isFirst = seen.servers.isEmpty
       let new = all.dropFirst(seen.servers.count)
       seen.servers += new.map { ServerView(server: $0, state: "starting") }
       // At the very start there is something to see before any server has answered.
-      if new.first == 1 { show(seen.servers) }
+      if isFirst { show(seen.servers) }
       return new
     }
     for server in new { Thread { self.watch(server) }.start() }
@@ -60,6 +61,10 @@ final class FleetWatch: Sendable {
       var view = fleet.view(of: server, by: connections, since: place)
       place = view.status?.sent ?? place
       let messages = view.status?.messages.take() ?? []
+      // These change all the time, and no view shows them.
+      view.status?.sent = nil
+      view.status?.memory = nil
+      view.status?.storage = nil
       note(view, messages)
       Thread.sleep(forTimeInterval: pause)
     }

@@ -91,7 +91,7 @@ extension DisksChecks {
     // Kills: a candidate that counts on a vote of its own that its disk does not know; a door that
     // nothing can leave.
     Check(
-      "5.7.message", "A server leads once its disk knows its term, and its own vote.",
+      "5.7.request", "A server leads once its disk knows its term, and its own vote.",
       section: "§5.2, Figure 2", calling: "electionTimeoutElapsed()"
     ) { runs in
       try runs.seeds(10) { simulation in

@@ -117,13 +117,13 @@ extension MembershipChecks {
   /// - Parameters:
   ///   - others: servers that confirm entries, and are not in the list.
   ///   - unsaved: how many more entries S1 has that are not on its disk.
-  ///   - seconds: lists of which one counts, too, beside each of `lists`.
+  ///   - nextLists: lists of which one counts, too, beside each of `lists`.
   static func committed(
     _ id: String, _ sentence: String, _ lists: [[ServerID]], others: [ServerID] = [],
-    unsaved: Int = 0, next seconds: [[ServerID]] = [[]]
+    unsaved: Int = 0, next nextLists: [[ServerID]] = [[]]
   ) -> Check {
     Check(id, sentence, calling: "advanceCommitIndex()") { runs in
-      for (servers, next) in seconds.flatMap({ next in lists.map { ($0, next) } }) {
+      for (servers, next) in nextLists.flatMap({ next in lists.map { ($0, next) } }) {
         // With two lists, S1 is in one of them: otherwise it could not have been elected.
         guard next.isEmpty || (servers + next).contains(1) else { continue }
         let founders = next.isEmpty ? nil : servers

@@ -9,12 +9,17 @@ internal import Simulator
 ///
 /// To add a rule, put a `Clause` into the list for its call, here or in a file beside this one. The
 /// first clause that applies and does not hold is the verdict; its name says which step asks for
-/// it. It is tried in those of that step's situations to which it applies.
+/// it. It is tried in those of that step's situations to which it applies. Then add a mistake that
+/// breaks it to Tests/Mutants/04-Replication.md: `certify 4` shows whether it is found.
 ///
 /// Every closure gets a `Turn`: the server `had` a report, `got` a call, `said` an answer, and
-/// `has` a report now. `when` picks situations, and `ifThen` outcomes. `then(.log, is:)` and
-/// `keeps(.log)` demand the value of a `Field`, which a verdict can show; `then { … }` demands
-/// anything else.
+/// `has` a report now.
+/// - `when { … }` picks situations, and `ifThen { … }` picks outcomes. Neither demands anything.
+/// - `then(.log, is:)` and `keeps(.log)` demand the value of a `Field`, which a verdict can show.
+///   Every call has `.currentTerm`, `.votedFor`, `.role`, `.leader`, `.votes`, `.log`,
+///   `.commitIndex` and `.lastApplied`. `keepsState()` demands that none of Figure 2 changes.
+/// - `then { … }` demands anything else.
+/// - `Clause.may` allows what a clause after it would refuse.
 package enum ReplicationClauses {
   // MARK: - 4.1 The election restriction
 
