@@ -23,14 +23,16 @@ import Testing
   }
 
   @Test func `a rule that a text names is one of the graders'`() throws {
-    let sources = House.swiftFiles(in: "Sources/Curriculum", "Sources/RaftLab").map(\.text)
-      .joined()
+    // All that stands between two quotation marks, and so every text of the graders.
+    let quoted = Set(
+      House.swiftFiles(in: "Sources/Curriculum", "Sources/RaftLab").flatMap { file in
+        file.text.utf8.split(separator: UInt8(ascii: "\"")).compactMap(String.init)
+      })
     for text in try texts() {
       for match in text.text.matches(of: /`(\d+\.\d+)\.([a-z-]+)`/) {
         // A rule that several steps have is written once, without the step's number.
-        let ids =
-          ["\(match.1).\(match.2)", "\\(step).\(match.2)", "\(match.2)"].map { "\"\($0)\"" }
-        #expect(ids.contains(where: sources.contains), "\(text.path): \(match.0)")
+        let ids = ["\(match.1).\(match.2)", "\\(step).\(match.2)", "\(match.2)"]
+        #expect(ids.contains(where: quoted.contains), "\(text.path): \(match.0)")
       }
     }
   }
