@@ -11,18 +11,10 @@ struct Published: Hashable {
   /// The mutants and variants of the catalogue.
   struct Known: Hashable {
     var killed, mutants, accepted, variants: Int
-
-    fileprivate var words: String {
-      "\(killed) of \(mutants) mutants killed, \(accepted) of \(variants) variants accepted"
-    }
   }
 
   struct Generated: Hashable {
     var made, killed, stillborn, equivalent: Int
-
-    fileprivate var words: String {
-      "\(made) generated, \(killed) killed, \(stillborn) stillborn, \(equivalent) equivalent"
-    }
   }
 
   /// How many mistakes of each step its checks do not find yet, by number: those that
@@ -137,7 +129,7 @@ extension Published {
 
   /// The list of what is not found yet has a heading for each mistake: "### its-name: 4.5.rule".
   /// Without the file, there is none.
-  private static func notFound(in surroundings: Surroundings) -> [String: Int] {
+  static func notFound(in surroundings: Surroundings) -> [String: Int] {
     let list = (try? surroundings.read(notFoundPath)) ?? ""
     let headings = list.matches(of: /(?m)^### .*: (\d+\.\d+)/)
     return Dictionary(headings.map { (String($0.1), 1) }, uniquingKeysWith: +)
@@ -151,49 +143,5 @@ extension Published {
     change(&published)
     published.notFound = notFound(in: surroundings)
     try Recorded.certificates.put(published.lines, in: surroundings)
-  }
-}
-
-// MARK: - Whether it still holds
-
-extension Published {
-  /// The figures that cannot be of the present catalogues, solutions and operators, and the command
-  /// that renews them. There is no complaint about what has never been run.
-  func complaints(in surroundings: Surroundings) throws -> [String] {
-    let notFound = Self.notFound(in: surroundings)
-    let equivalents = Equivalents(try surroundings.read(Equivalents.path)).reasons.keys
-    var complaints: [String] = []
-    for chapter in Curriculum.chapters {
-      let mutants = try Catalogue(of: chapter, in: surroundings).mutants
-      let made = try GeneratedMutant.all(
-        of: chapter, solution: surroundings.read(chapter.solutionPath))
-      for step in chapter.steps {
-        func compare(_ said: String, with now: String, option: String = "") {
-          guard said != now else { return }
-          complaints.append(
-            "\(Recorded.path) says of \(step.number): \(said). It should be: \(now). Type: "
-              + Subcommand.line("certify \(chapter.number)\(option) --record"))
-        }
-        if !known.isEmpty {
-          let (old, new) = (self.notFound[step.number] ?? 0, notFound[step.number] ?? 0)
-          compare("\(old) not found yet", with: "\(new) not found yet")
-        }
-        if let known = known[step.number] {
-          let wrong = mutants.count { $0.step == step && !$0.isVariant }
-          let right = mutants.count { $0.step == step && $0.isVariant }
-          let now = Known(killed: wrong, mutants: wrong, accepted: right, variants: right)
-          compare(known.words, with: now.words)
-        }
-        if let generated = generated[step.number] {
-          let now = Generated(
-            made: made.count { $0.step == step },
-            killed: generated.made - generated.stillborn - generated.equivalent,
-            stillborn: generated.stillborn,
-            equivalent: equivalents.count { $0.hasPrefix("\(step.number)-") })
-          compare(generated.words, with: now.words, option: " --generate")
-        }
-      }
-    }
-    return complaints
   }
 }
