@@ -47,7 +47,7 @@ struct Hinting {
     }
     let hints = try hints(for: step)
     guard hints.count == Self.titles.count else {
-      throw Trouble("\(chapter.hintsPath) has no three hints for \(step.heading).")
+      throw Trouble("\(chapter.hintsPath) needs three hints for \(step.heading).")
     }
     var shown = remembered
     let before = shown[step.number, default: 0]

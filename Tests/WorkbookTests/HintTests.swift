@@ -134,7 +134,7 @@ import Testing
     defer { folder.remove() }
     #expect(await folder.type("hint 1.2") == 1)
     #expect(
-      folder.errors.text == "Chapters/01-Tasks/Hints.md has no three hints for 1.2 At once.\n")
+      folder.errors.text == "Chapters/01-Tasks/Hints.md needs three hints for 1.2 At once.\n")
   }
 
   @Test func `a missing file is named with its remedy`() async throws {
