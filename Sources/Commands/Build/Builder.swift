@@ -61,6 +61,19 @@ package struct Builder: Sendable {
     try checkThatFolderIsWritable()
     let progress = Progress("\(what) …", on: screen)
     defer { progress.end() }
+    var log = try await attempt(product) { progress.update("\(what) … \($0)") }
+    // The Swift Build of Swift 6.3.1 sometimes says that the compiler failed, and not what it said.
+    for _ in 1...3 where log?.lacksErrors == true {
+      log = try await attempt(product) { progress.update("\(what) … \($0)") }
+    }
+    if let log { return .failure(log) }
+    return .success(try await findProducts().appendingPathComponent(product))
+  }
+
+  /// One `swift build`: what it printed if it failed, else nil.
+  private func attempt(
+    _ product: String, onProgress: @escaping @Sendable (String) -> Void
+  ) async throws -> BuildLog? {
     let lines = Mutex<[String]>([])
     let end = try await swiftBuild(["--product", product]).run { _ in
     } onPart: { [screen] part in
@@ -70,12 +83,9 @@ package struct Builder: Sendable {
       }
     } onLine: { line in
       lines.withLock { $0.append(line) }
-      if line.hasPrefix("[") { progress.update("\(what) … \(line)") }
+      if line.hasPrefix("[") { onProgress(line) }
     }
-    if end == .exited(0) {
-      return .success(try await findProducts().appendingPathComponent(product))
-    }
-    return .failure(BuildLog(lines: lines.withLock { $0 }, root: root))
+    return end == .exited(0) ? nil : BuildLog(lines: lines.withLock { $0 }, root: root)
   }
 
   /// The folder in which the programs are that were built.

@@ -30,6 +30,9 @@ package struct BuildLog: Error, Hashable {
 
   package var errors: [Diagnostic] { diagnostics.filter { $0.kind == .error } }
 
+  /// Whether the compiler has failed, and none of its errors is here.
+  var lacksErrors: Bool { errors.isEmpty && lines.contains("Failed frontend command:") }
+
   /// - Parameter root: paths below it are shortened.
   init(lines: [String], root: URL) {
     self.lines = lines
