@@ -1,3 +1,4 @@
+import Curriculum
 import Foundation
 import Lab
 import Platform
@@ -18,8 +19,7 @@ import Testing
         .init(
           title: "graders",
           figures: [
-            Figure(
-              "explorer", .init(number: 3.354, unit: "M jobs/s", digits: 2), wanted: .atLeast(1.4)),
+            Figure("watch", .ratio(3.354), .seconds(.milliseconds(500)), wanted: .atMost(3.5)),
             Figure("memory", .megabytes(123_400_000), wanted: .under(100)),
           ]),
         .init(
@@ -30,14 +30,14 @@ import Testing
       ])
   }
 
-  @Test func `the table names the machine, and judges what is wanted`() {
+  @Test func `the table names the machine and marks each target`() {
     #expect(
       report.lines(style: .plain) == [
         "Abacus 7, 2 cores, 25 GB, Debian 12. Swift 6.3.1, debug build.",
         "",
         "graders",
-        "  ✓ explorer           3.35 M jobs/s   wanted: at least 1.40 M jobs/s",
-        "  ✗ memory                    123 MB   wanted: under 100 MB",
+        "  ✓ watch               3.4×, 0.50 s   target: at most 3.5×",
+        "  ✗ memory                    123 MB   target: under 100 MB",
         "",
         "servers",
         "  · one write   0.7 ms, 99 %: 1.2 ms",
@@ -49,10 +49,10 @@ import Testing
       report.markdown() == [
         "Abacus 7, 2 cores, 25 GB, Debian 12. Swift 6.3.1, debug build.",
         "",
-        "| figure | measured | wanted |",
+        "| figure | measured | target |",
         "| --- | ---: | --- |",
         "| **graders** |  |  |",
-        "| explorer | 3.35 M jobs/s | ✓ at least 1.40 M jobs/s |",
+        "| watch | 3.4×, 0.50 s | ✓ at most 3.5× |",
         "| memory | 123 MB | ✗ under 100 MB |",
         "| **servers** |  |  |",
         "| one write | 0.7 ms, 99 %: 1.2 ms |  |",
@@ -60,7 +60,7 @@ import Testing
   }
 
   @Test func `the record keeps the parts that were not measured now`() {
-    let old = report.markdown().map { $0.replacingOccurrences(of: "3.35", with: "2.99") }
+    let old = report.markdown().map { $0.replacingOccurrences(of: "3.4", with: "2.9") }
     let builds = BenchReport(
       machine: machine, toolchain: "Swift 6.3.1", build: "debug",
       parts: [.init(title: "builds", figures: [Figure("edit", .milliseconds(3_060))])])
@@ -76,12 +76,61 @@ import Testing
     #expect(release.markdown(keeping: report.markdown()) == release.markdown())
   }
 
+  @Test func `the record drops a table with different columns`() {
+    let old = [report.markdown()[0], "| figure | measured | wanted |", "| **builds** |  |  |"]
+    #expect(report.markdown(keeping: old) == report.markdown())
+  }
+
+  @Test func `strict mode names only the rows that missed their targets`() throws {
+    let error = #expect(throws: Trouble.self) { try report.requireTargets() }
+    #expect(error?.description == "1 target was missed:\n  memory: 123 MB (target: under 100 MB)")
+    let withoutTargets = BenchReport(
+      machine: machine, toolchain: "Swift 6.3.1", build: "debug", parts: [report.parts[1]])
+    try withoutTargets.requireTargets()
+  }
+
+  @Test(arguments: [(1, "1.1"), (4, "4.4")])
+  func `every edit adds one new line to the solution`(_ number: Int, _ step: String) throws {
+    let path = try #require(Curriculum.chapter(number)).solutionPath
+    let solution = try String(
+      contentsOf: Examiner.root().appendingPathComponent(path), encoding: .utf8)
+    let edited = try FeedbackLoop.editing(step: step, in: solution)
+    let original = try MarkedSource(solution).stripped
+    let changes = edited.split(separator: "\n").difference(from: original.split(separator: "\n"))
+    #expect(changes.insertions.count == 1 && changes.removals.isEmpty)
+    #expect(try FeedbackLoop.editing(step: step, in: solution) != edited)
+  }
+
+  @Test func `an edit fails if its step is missing`() {
+    #expect(throws: Trouble.self) { try FeedbackLoop.editing(step: "1.1", in: "let a = 1\n") }
+  }
+
+  @Test func `the grader that the benchmark edits exists`() {
+    let grader = Examiner.root().appendingPathComponent(FeedbackLoop.graderPath)
+    #expect(FileManager.default.fileExists(atPath: grader.path))
+  }
+
+  @Test(arguments: [
+    (["  ✓ 1.1  In turn", "", "Watching State.swift."], true),
+    (["  ✗ 1.1  In turn", "", "Watching State.swift."], false),
+    (["State.swift:3: error: oops", "Watching State.swift.", "  ✓ 1.1  In turn"], false),
+    (["  ✓ 1.1  In turn"], false),
+  ])
+  func `only a complete pass counts as a result of watch`(_ lines: [String], _ counts: Bool) async {
+    var output = AsyncStream<String> { continuation in
+      for line in lines { continuation.yield(line) }
+      continuation.finish()
+    }.makeAsyncIterator()
+    let passed = (try? await FeedbackLoop.waitUntilPassed("1.1", in: &output)) != nil
+    #expect(passed == counts)
+  }
+
   @Test func `a program reads numbers, units and verdicts`() throws {
     let machine =
       #""machine":{"cores":2,"memory":25276502016,"processor":"Abacus 7","system":"Debian 12"}"#
-    let explorer =
-      #"{"isMet":true,"name":"explorer","values":[{"unit":"M jobs/s","value":3.354}],"#
-      + #""wanted":"at least 1.40 M jobs/s"}"#
+    let watch =
+      #"{"isMet":true,"name":"watch","values":[{"unit":"×","value":3.354},"#
+      + #"{"unit":"s","value":0.5}],"wanted":"at most 3.5×"}"#
     let memory =
       #"{"isMet":false,"name":"memory","values":[{"unit":"MB","value":123.4}],"#
       + #""wanted":"under 100 MB"}"#
@@ -90,14 +139,14 @@ import Testing
       + #"{"label":"99 %","unit":"ms","value":1.25}]}"#
     #expect(
       try report.json
-        == #"{"build":"debug",\#(machine),"parts":[{"figures":[\#(explorer),\#(memory)],"#
+        == #"{"build":"debug",\#(machine),"parts":[{"figures":[\#(watch),\#(memory)],"#
         + #""title":"graders"},{"figures":[\#(write)],"title":"servers"}],"#
         + #""toolchain":"Swift 6.3.1"}"#)
   }
 
   @Test(arguments: [
     (Figure.Limit.under(2), 1.99, true), (.under(2), 2, false), (.atMost(2), 2, true),
-    (.atMost(2), 2.01, false), (.atLeast(2), 2, true), (.atLeast(2), 1.99, false),
+    (.atMost(2), 2.01, false),
   ])
   func `a limit is met or not`(_ limit: Figure.Limit, _ number: Double, _ isMet: Bool) {
     #expect(Figure("x", .init(number: number, unit: "s"), wanted: limit).isMet == isMet)
@@ -110,11 +159,12 @@ import Testing
     #expect(Speed(["Could not connect"]) == nil && Speed([head]) == nil)
   }
 
-  @Test func `options that contradict each other are refused`() async throws {
+  @Test(arguments: ["--all --cluster", "--all --feedback", "--cluster --feedback"])
+  func `conflicting options are rejected`(_ options: String) async throws {
     let folder = try Folder()
     defer { folder.remove() }
-    #expect(await folder.type("bench --all --cluster") == 2)
-    #expect(folder.errors.text.hasPrefix("--all measures what --cluster does as well.\n"))
+    #expect(await folder.type("bench \(options)") == 2)
+    #expect(folder.errors.text.hasPrefix("Choose only one of --cluster, --feedback and --all.\n"))
   }
 
   @Test func `this machine has a name, a core and memory`() {

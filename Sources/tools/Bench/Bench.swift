@@ -3,27 +3,53 @@ internal import Curriculum
 internal import Foundation
 internal import Lab
 internal import Platform
+internal import Synchronization
 
 /// The measurements behind `bench`.
-struct Bench {
+final class Bench: Sendable {
   let surroundings: Surroundings
+  /// The runners built so far, by chapter number.
+  private let runners = Mutex<[Int: URL]>([:])
 
-  /// The program that does the chapter's work which is measured, built beforehand.
+  init(surroundings: Surroundings) { self.surroundings = surroundings }
+
+  /// Returns the chapter's runner, building it on first use.
   func runner(of chapter: Chapter) async throws -> URL {
-    try await Grader(surroundings).runner(for: chapter).get()
+    if let runner = runners.withLock({ $0[chapter.number] }) { return runner }
+    let runner = try await Grader(surroundings).runner(for: chapter).get()
+    runners.withLock { $0[chapter.number] = runner }
+    return runner
   }
 
-  /// The chapter whose reference is measured as processes.
+  /// Chapter 4, whose reference solution most measurements use.
   static var replication: Chapter { Curriculum.chapters[3] }
 
-  /// What needs no more than the build that is there.
-  func ownParts() async throws -> [BenchReport.Part] {
+  /// Measures what `bench` shows without any options.
+  func defaultParts() async throws -> [BenchReport.Part] {
     [
       .init(title: "graders", figures: try await graders()),
-      .init(title: "clusters in the simulator", figures: try await clusters()),
-      .init(title: "pictures", figures: try await pictures()),
-      .init(title: "how it grows", figures: try await growth()),
+      .init(title: "simulator", figures: try await clusters()),
+      .init(title: "trace viewer", figures: try await pictures()),
+      .init(title: "scaling", figures: try await growth()),
     ]
+  }
+
+  /// Measures servers that run as real processes.
+  func clusterParts(includingSnapshots: Bool) async throws -> [BenchReport.Part] {
+    var parts = [BenchReport.Part(title: "real servers", figures: try await nodes())]
+    guard canWrite else {
+      surroundings.screen.complain(
+        "redis-benchmark isn't installed, so the rows that need it are skipped.")
+      return parts
+    }
+    parts.append(
+      .init(
+        title: "throughput with `redis-benchmark -c 1000 -d 3 -n 100000`",
+        figures: try await writeThroughput() + readThroughput()))
+    if includingSnapshots {
+      parts.append(.init(title: "snapshots", figures: try await snapshots()))
+    }
+    return parts
   }
 
   /// The compiler that builds here, such as "Swift 6.3.1".
@@ -44,24 +70,30 @@ struct Bench {
     return (ContinuousClock.now - start, lines)
   }
 
-  /// Runs a program of the PATH to its end, and hands back what it printed.
+  /// Runs a program to completion and returns its output.
   ///
-  /// - Throws: `Trouble`, with the lines that say why, where it fails.
+  /// - Throws: `Trouble` with the relevant lines of output if the program fails.
   @discardableResult
   func run(
     _ program: String, _ words: [String], in folder: URL? = nil
   ) async throws -> [String] {
-    let name = URL(fileURLWithPath: program).lastPathComponent
-    let progress = Progress("\(name) \(words.joined(separator: " ")) …", on: surroundings.screen)
+    let command = ([URL(fileURLWithPath: program).lastPathComponent] + words).joined(separator: " ")
+    let progress = Progress("\(command) …", on: surroundings.screen)
     defer { progress.end() }
-    var child = surroundings.program(program, words, in: folder)
-    child.environment["CHAPTER"] = nil
+    let child = child(program, words, in: folder)
     let (lines, end) = try await child.output()
     guard end == .exited(0) else {
-      throw Trouble(
-        "\(name) \(words[0]) failed:\n" + Self.telling(lines).joined(separator: "\n"))
+      throw Trouble("`\(command)` failed:\n" + Self.telling(lines).joined(separator: "\n"))
     }
     return lines
+  }
+
+  /// Prepares a program to run in the environment that a learner would have.
+  func child(_ program: String, _ words: [String], in folder: URL?) -> ChildProcess {
+    var child = surroundings.program(program, words, in: folder)
+    // SwiftPM's build plan depends on the environment, so these would change what's measured.
+    for name in ["CHAPTER", "OWN_TESTS", "NO_COLOR"] { child.environment[name] = nil }
+    return child
   }
 
   /// The lines of a program that failed which tell why: the errors and the tests that failed, or
@@ -85,31 +117,20 @@ extension Tools {
   static func bench(
     _ arguments: Arguments, _ surroundings: Surroundings
   ) async throws -> Int32 {
-    let isAll = arguments.has("--all")
-    let isCluster = arguments.has("--cluster")
-    guard !isAll || !isCluster else {
-      throw UsageError("--all measures what --cluster does as well.")
+    let selection = ["--cluster", "--feedback", "--all"].filter(arguments.has)
+    guard selection.count <= 1 else {
+      throw UsageError("Choose only one of --cluster, --feedback and --all.")
     }
+    let isAll = arguments.has("--all")
     let bench = Bench(surroundings: surroundings)
     var parts: [BenchReport.Part] = []
-    if !isCluster { parts += try await bench.ownParts() }
-    if isCluster || isAll {
-      parts.append(.init(title: "servers as processes", figures: try await bench.nodes()))
-      if bench.canWrite {
-        parts.append(
-          .init(
-            title: "`redis-benchmark -c 1000 -d 3`",
-            figures: try await bench.besideRedis() + bench.reads()))
-        // A million writes take minutes.
-        if isAll {
-          parts.append(.init(title: "snapshots", figures: try await bench.snapshots()))
-        }
-      } else {
-        surroundings.screen.complain(
-          "There is no redis-benchmark here: how many writes a second servers take is left out.")
-      }
+    if isAll || arguments.has("--feedback") {
+      parts.append(.init(title: "feedback loop", figures: try await bench.feedbackLoop()))
     }
-    if isAll { parts.append(.init(title: "builds", figures: try await bench.builds())) }
+    if isAll || selection.isEmpty { parts += try await bench.defaultParts() }
+    if isAll || arguments.has("--cluster") {
+      parts += try await bench.clusterParts(includingSnapshots: isAll)
+    }
     let report = BenchReport(
       machine: .current, toolchain: try await bench.toolchain(), build: BenchReport.ownBuild,
       parts: parts)
@@ -123,6 +144,7 @@ extension Tools {
       let old = try Recorded.figures.lines(in: surroundings)
       try Recorded.figures.put(report.markdown(keeping: old), in: surroundings)
     }
+    if arguments.has("--strict") { try report.requireTargets() }
     return 0
   }
 }

@@ -27,6 +27,20 @@ struct BenchReport: Encodable {
 
   private var head: String { "\(machine). \(toolchain), \(build) build." }
 
+  /// Checks that no figure missed its target.
+  ///
+  /// - Throws: `Trouble` that lists the figures that did.
+  func requireTargets() throws(Trouble) {
+    let misses = parts.flatMap(\.figures).compactMap { figure -> String? in
+      guard figure.isMet == false, let target = figure.wanted else { return nil }
+      return "  \(figure.name): \(figure.measured) (target: \(target))"
+    }
+    guard !misses.isEmpty else { return }
+    let summary =
+      misses.count == 1 ? "1 target was missed:" : "\(misses.count) targets were missed:"
+    throw Trouble(([summary] + misses).joined(separator: "\n"))
+  }
+
   /// As a table for a terminal.
   func lines(style: Style) -> [String] {
     let figures = parts.flatMap(\.figures)
@@ -36,19 +50,20 @@ struct BenchReport: Encodable {
       let mark = figure.isMet.map { $0 ? style.good("✓") : style.bad("✗") } ?? "·"
       return "  \(mark) \(figure.name.padded(to: name))   "
         + figure.measured.rightAligned(to: measured)
-        + (figure.wanted.map { "   wanted: \($0)" } ?? "")
+        + (figure.wanted.map { "   target: \($0)" } ?? "")
     }
     return style.wrapped(head, indent: 0)
       + parts.flatMap { part in ["", style.strong(part.title)] + part.figures.map(line) }
   }
 
-  /// As a table in Markdown.
+  /// Formats the report as a Markdown table.
   ///
-  /// - Parameter old: the table that stands there: what was not measured now stays, unless it is of
-  ///   another machine or build, which would then stand under the name of this one.
+  /// - Parameter old: The table recorded earlier. Parts that weren't measured this time are kept,
+  ///   unless that table comes from another machine or build, or has different columns.
   func markdown(keeping old: [String] = []) -> [String] {
     let head = Style(width: 100, isColoured: false).wrapped(head, indent: 0)
-    var blocks = old.starts(with: head) ? Self.blocks(of: old) : []
+    let columns = Recorded.row(["figure", "measured", "target"])
+    var blocks = old.starts(with: head) && old.contains(columns) ? Self.blocks(of: old) : []
     for part in parts {
       let rows =
         [Recorded.row(["**\(part.title)**", "", ""])]
@@ -59,10 +74,7 @@ struct BenchReport: Encodable {
         blocks.append(rows)
       }
     }
-    return head + [
-      "", Recorded.row(["figure", "measured", "wanted"]), Recorded.row(["---", "---:", "---"]),
-    ]
-      + blocks.joined()
+    return head + ["", columns, Recorded.row(["---", "---:", "---"])] + blocks.joined()
   }
 
   /// The rows of such a table, part by part: each begins with its title.

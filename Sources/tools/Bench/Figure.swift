@@ -1,6 +1,6 @@
 internal import Foundation
 
-/// What was measured, how it came out, and what is wanted.
+/// One row of the report: a measurement and its target, if it has one.
 struct Figure: Encodable {
   /// A number, with its unit.
   struct Value: Encodable {
@@ -18,16 +18,17 @@ struct Figure: Encodable {
     }
   }
 
-  /// What the first value is to keep to, in its unit.
+  /// A target for the first value, in that value's unit.
+  ///
+  /// Only sizes and ratios get targets, because times and rates depend on the machine.
   enum Limit: Hashable {
     case under(Double)
     case atMost(Double)
-    case atLeast(Double)
   }
 
   let name: String
   let values: [Value]
-  /// What is wanted, in words, and whether it is so; nil where a figure is shown and not judged.
+  /// The target in words, and whether it was met. Both are nil if there is no target.
   private(set) var wanted: String?
   private(set) var isMet: Bool?
 
@@ -39,7 +40,6 @@ struct Figure: Encodable {
       switch limit {
       case .under(let most): ("under", most, first.number < most)
       case .atMost(let most): ("at most", most, first.number <= most)
-      case .atLeast(let least): ("at least", least, first.number >= least)
       }
     wanted = "\(words) \(Value(number: number, unit: first.unit, digits: first.digits))"
     self.isMet = isMet
@@ -50,8 +50,16 @@ struct Figure: Encodable {
 
 extension Figure.Value: CustomStringConvertible {
   var description: String {
-    (label.map { "\($0): " } ?? "") + String(format: "%.\(digits)f", number) + " \(unit)"
+    (label.map { "\($0): " } ?? "") + String(format: "%.\(digits)f", number)
+      + (unit.hasPrefix("×") ? unit : " \(unit)")
   }
+
+  /// Returns a ratio such as "4.5×", or "0.4× Redis" if the `reference` is named.
+  static func ratio(_ number: Double, to reference: String? = nil, digits: Int = 1) -> Self {
+    Self(number: number, unit: reference.map { "× \($0)" } ?? "×", digits: digits)
+  }
+
+  static func rate(_ perSecond: Double) -> Self { Self(number: perSecond, unit: "per second") }
 
   static func seconds(_ time: Duration) -> Self {
     Self(number: time.inSeconds, unit: "s", digits: 2)

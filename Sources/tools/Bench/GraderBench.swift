@@ -4,13 +4,13 @@ internal import Foundation
 internal import Lab
 internal import Simulator
 
-/// What checks are made of: the explorer, and the children that grade.
+/// Measures the explorer and the grading processes.
 extension Bench {
   func graders() async throws -> [Figure] {
-    [try explorerPace(), try allSchedules(), try await gradingMemory(), try await judging()]
+    [try explorerPace(), try await gradingMemory(), try await linearizabilityCheck()]
   }
 
-  /// The explorer, with nothing but scheduling to do: the median of five runs.
+  /// Measures the explorer on jobs that do no work, as the median of five runs.
   private func explorerPace() throws -> Figure {
     let paces = try (0..<5).map { _ -> Double in
       var jobs = 0
@@ -18,23 +18,11 @@ extension Bench {
       return Double(jobs) / time.inSeconds
     }
     return Figure(
-      "explorer", .init(number: paces.sorted()[2] / 1_000_000, unit: "M jobs/s", digits: 2),
-      wanted: .atLeast(1.4))
+      "explorer throughput",
+      .init(number: paces.sorted()[2] / 1_000_000, unit: "M jobs/s", digits: 2))
   }
 
-  private func allSchedules() throws -> Figure {
-    let (coverage, time) = try schedules(of: 3)
-    return Figure("three increments, \(coverage)", .seconds(time), wanted: .under(0.5))
-  }
-
-  /// How long it takes to try every order of so many tasks.
-  func schedules(of tasks: Int) throws -> (Coverage, Duration) {
-    var coverage = Coverage(schedules: 0, isComplete: false)
-    let time = try ContinuousClock().measure { coverage = try Pace.schedules(tasks: tasks) }
-    return (coverage, time)
-  }
-
-  /// The most memory that grading any step of the references takes.
+  /// Finds the step whose grading process uses the most memory on the reference solution.
   private func gradingMemory() async throws -> Figure {
     var most = (bytes: 0, step: "")
     for chapter in Curriculum.chapters {
@@ -46,19 +34,22 @@ extension Bench {
         most = (verdict.peakMemory ?? 0, verdict.step.number)
       }
     }
+    guard most.bytes > 0 else { throw Trouble("No grading process reported its memory use.") }
+    // The target is in whole megabytes, so a few extra pages shouldn't count as a miss.
+    let megabytes = Figure.Value.megabytes(most.bytes).number.rounded()
     return Figure(
-      "memory of a grading child, the largest: \(most.step)", .megabytes(most.bytes),
-      wanted: .under(100))
+      "peak memory of a grading process (step \(most.step))", .init(number: megabytes, unit: "MB"),
+      wanted: .atMost(67))
   }
 
-  /// What the reference of chapter 6 needs to judge a history, in a build without optimization.
-  private func judging() async throws -> Figure {
+  /// Times chapter 6's linearizability checker in an unoptimized build.
+  private func linearizabilityCheck() async throws -> Figure {
     let (_, lines) = try await pace(chapter: 6, ["--operations", "1000"])
     guard let milliseconds = lines.last.flatMap({ Double($0) }) else {
-      throw Trouble("The child did not say how long it judged.")
+      throw Trouble("The runner didn't report how long the linearizability check took.")
     }
     return Figure(
-      "1,000 operations of ten clients, judged", .init(number: milliseconds, unit: "ms"),
-      wanted: .under(100))
+      "linearizability check, 1,000 operations by 10 clients",
+      .init(number: milliseconds, unit: "ms"))
   }
 }

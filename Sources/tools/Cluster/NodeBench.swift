@@ -11,7 +11,7 @@ extension Bench {
     for servers in [3, 5] {
       figures += try await withFleet(of: servers, Self.replication) { fleet in
         var figures: [Figure] = []
-        for clients in [1, 10, 100, 1_000] where canWrite {
+        for clients in servers == 3 ? [1, 10, 100, 1_000] : [1, 1_000] where canWrite {
           figures += try await writes(to: fleet, by: clients)
         }
         guard servers == 3 else { return figures }
@@ -32,7 +32,7 @@ extension Bench {
       chapter: chapter, subject: .solution, servers: servers,
       folder: surroundings.url(".workbook/bench"), root: surroundings.root,
       isLastAbsent: isLastAbsent)
-    let fleet = try await Fleet(plan, in: surroundings)
+    let fleet = try Fleet(plan, runner: try await runner(of: chapter))
     return try await fleet.run { try await body(fleet) }
   }
 
@@ -45,21 +45,17 @@ extension Bench {
     let after = storage(of: fleet)
     let fsyncs = max(1, after.fsyncs - before.fsyncs)
     let time = (after.milliseconds - before.milliseconds) / Double(fsyncs)
-    let isJudged = fleet.plan.servers == 3 && clients == 1_000
     let label = clients == 1 ? "client" : "clients"
     return [
+      Figure("writes, \(fleet.plan.servers) servers, \(clients) \(label)", .rate(writes.perSecond)),
       Figure(
-        "\(fleet.plan.servers) servers, \(clients) \(label): writes",
-        .init(number: writes.perSecond, unit: "a second"),
-        wanted: isJudged ? .atLeast(5_000) : nil),
-      Figure(
-        "  how long one takes", .milliseconds(writes.half),
-        .milliseconds(writes.most, label: "99 %")),
+        "  latency", .milliseconds(writes.half, label: "median"),
+        .milliseconds(writes.most, label: "p99")),
       Figure(
         "  the leader's disk", .init(number: Double(fsyncs), unit: "fsyncs"),
         .milliseconds(time, label: "each"),
         .init(
-          number: Double(line.count) / Double(fsyncs), unit: "writes", label: "of", digits: 1)),
+          number: Double(line.count) / Double(fsyncs), unit: "writes", label: "batch", digits: 1)),
     ]
   }
 
@@ -98,8 +94,7 @@ extension Bench {
       times.append(ContinuousClock.now - start)
       try await fleet.restart(leader)
     }
-    return Figure(
-      "leader killed, writes again: median", .seconds(times.sorted()[2]), wanted: .under(1))
+    return Figure("failover after the leader is killed, median", .seconds(times.sorted()[2]))
   }
 
   /// A server that starts again with the long log that all the writes have left: how soon it has
@@ -119,11 +114,12 @@ extension Bench {
       try await Task.sleep(for: .milliseconds(5))
     }
     let time = ContinuousClock.now - start
+    guard time < .seconds(30) else { throw Trouble("S\(server) didn't catch up within 30 s.") }
     let memory = fleet.statuses.compactMap(\.memory).max() ?? 0
     guard memory > 0 else { throw Trouble("No server says how much memory it takes.") }
     return [
-      Figure("restart with \(last) entries, all applied", .seconds(time), wanted: .under(2)),
-      Figure("memory of a server with so many", .megabytes(memory), wanted: .under(150)),
+      Figure("restart and apply \(last) entries", .seconds(time)),
+      Figure("memory of a server with that log", .megabytes(memory), wanted: .under(150)),
     ]
   }
 }

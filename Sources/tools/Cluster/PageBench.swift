@@ -27,8 +27,8 @@ extension Bench {
     }
     times.sort()
     return Figure(
-      "event to page, 90 % of 20", .milliseconds(times[17]),
-      .milliseconds(times[10], label: "half"), wanted: .under(100))
+      "delay until the live page shows a write", .milliseconds(times[17], label: "p90"),
+      .milliseconds(times[10], label: "median"))
   }
 
   /// A connection on which the states of a page arrive.

@@ -74,59 +74,49 @@ extension Bench {
     }
   }
 
-  /// Three servers whose host saves for them, three that save by themselves, and one single Redis
-  /// that syncs each write, where there is one: all with the same line.
-  func besideRedis() async throws -> [Figure] {
-    let lines = [
-      Line(clients: 1_000, count: 100_000), Line(clients: 1_000, depth: 16, count: 500_000),
-    ]
-    let alone = try await redis(lines)
-    var figures =
-      alone.map { speeds in
-        zip(lines, speeds).map { figure("one Redis, appendfsync always", $0, $1) }
-      } ?? []
-    for (chapter, title) in [
-      (Self.replication, "3 servers"),
-      (Curriculum.withDisks[0], "3 servers with files of their own"),
-      (Curriculum.withSnapshots[0], "3 servers with snapshots"),
+  /// Measures the write throughput of three kinds of cluster, with one Redis server for scale.
+  ///
+  /// There's no target, because Redis doesn't replicate anything here.
+  func writeThroughput() async throws -> [Figure] {
+    let line = Line(clients: 1_000, count: 100_000)
+    let redis = try await redisThroughput(line)
+    var figures = redis.map { [Figure("writes, 1 Redis with appendfsync always", .rate($0))] } ?? []
+    for (chapter, name) in [
+      (Self.replication, "writes, 3 servers"),
+      (Curriculum.withDisks[0], "writes, 3 servers with their own write-ahead logs"),
+      (Curriculum.withSnapshots[0], "writes, 3 servers with snapshots"),
     ] {
-      figures += try await withFleet(of: 3, chapter) { fleet in
-        var figures: [Figure] = []
-        for (index, line) in lines.enumerated() {
-          let speed = try await speed(line, of: fleet).perSecond
-          figures.append(figure(title, line, speed, wanted: alone.map { $0[index] / 1.5 }))
-        }
-        return figures
-      }
+      let rate = try await throughput(line, of: chapter)
+      figures.append(
+        redis.map { Figure(name, .rate(rate), .ratio(rate / $0, to: "Redis", digits: 2)) }
+          ?? Figure(name, .rate(rate)))
     }
     return figures
   }
 
-  /// What a read costs that has an entry in the log, and one that has none (chapter 8).
-  func reads() async throws -> [Figure] {
+  /// Compares reads that go through the log with reads that use ReadIndex (chapter 8).
+  ///
+  /// There's no target, because the difference is small enough for noise to reverse it.
+  func readThroughput() async throws -> [Figure] {
     let line = Line(test: "get", clients: 1_000, count: 100_000)
-    var speeds: [Double] = []
-    for chapter in [Self.replication, Curriculum.withReads[0]] {
-      speeds.append(try await withFleet(of: 3, chapter) { try await speed(line, of: $0).perSecond })
-    }
+    let log = try await throughput(line, of: Self.replication)
+    let readIndex = try await throughput(line, of: Curriculum.withReads[0])
     return [
-      figure("3 servers, each read an entry in the log", line, speeds[0]),
-      figure("3 servers, reads with the read index", line, speeds[1], wanted: speeds[0]),
+      Figure("reads through the log, 3 servers", .rate(log)),
+      Figure(
+        "reads with ReadIndex, 3 servers", .rate(readIndex),
+        .ratio(readIndex / log, to: "log reads", digits: 2)),
     ]
   }
 
-  private func figure(
-    _ title: String, _ line: Line, _ speed: Double, wanted: Double? = nil
-  ) -> Figure {
-    Figure(
-      "\(title), -t \(line.test) -P \(line.depth) -n \(line.count)",
-      .init(number: speed, unit: "a second"), wanted: wanted.map { .atLeast($0.rounded()) })
+  private func throughput(_ line: Line, of chapter: Chapter) async throws -> Double {
+    try await withFleet(of: 3, chapter) { try await speed(line, of: $0).perSecond }
   }
 
-  /// What one Redis does with each line; nil where there is none.
-  private func redis(_ lines: [Line]) async throws -> [Double]? {
+  /// Returns the commands per second of a single Redis server, or nil if Redis isn't installed.
+  private func redisThroughput(_ line: Line) async throws -> Double? {
     guard let server = program("redis-server") else {
-      surroundings.screen.complain("There is no redis-server here to compare with.")
+      surroundings.screen.complain("redis-server isn't installed, so the comparison is skipped.")
       return nil
     }
     var chance = SystemRandomNumberGenerator()
@@ -143,15 +133,13 @@ extension Bench {
           "--appendfsync", "always",
         ], environment: surroundings.environment)
       let life = Task { _ = try await child.run { _ in } }
-      let speeds = await Result {
+      let rate = await Result {
         try await waitForAnswer(port: port)
-        var speeds: [Double] = []
-        for line in lines { speeds.append(try await speed(line, port: port).perSecond) }
-        return speeds
+        return try await speed(line, port: port).perSecond
       }
       life.cancel()
       _ = try? await life.value
-      return try speeds.get()
+      return try rate.get()
     }
   }
 
