@@ -4,17 +4,18 @@ import Testing
 
 @testable import Lab
 
-/// What the texts tell people to type is tried by the scripts in `.ci`.
+/// Checks the documentation against the code, the CI scripts and the mutant catalog.
 @Suite struct TextTests {
   @Test func `every command in a text is one that CI runs`() throws {
-    let folder = House.root.appendingPathComponent(".ci")
-    let script = try FileManager.default.contentsOfDirectory(atPath: folder.path)
-      .map { try String(contentsOf: folder.appendingPathComponent($0), encoding: .utf8) }
-      .joined(separator: "\n")
-    let tried = Set(
-      script.matches(of: /(?m)^ *(?:expect \d+|interrupt '[^']*') '([^']+)'/)
-        .map { shape(String($0.1)) })
-    #expect(tried.count > 10)
+    let scripted = try contents(under: ".ci")
+      .matches(of: /(?m)^ *(?:expect \d+|interrupt '[^']*'|start|open_cluster) '([^']+)'/)
+      .map { String($0.1) }
+    // `certify` runs these commands on the mutants.
+    let cataloged = try contents(under: "Tests/Mutants")
+      .matches(of: /(?m)^- run: (.+)$/)
+      .map { "swift run workbook \($0.1)" }
+    #expect(scripted.count > 10)
+    let tried = Set((scripted + cataloged).map(shape))
     for text in try texts() {
       for command in commands(in: text.text) {
         #expect(tried.contains(shape(command)), "\(text.path): \(command)")
@@ -86,6 +87,17 @@ import Testing
     }
   }
 
+  /// Returns the text of every file in a directory and its subdirectories, except hidden files.
+  private func contents(under directory: String) throws -> String {
+    let base = House.root.appendingPathComponent(directory)
+    return try FileManager.default.subpathsOfDirectory(atPath: base.path)
+      .map { base.appendingPathComponent($0) }
+      .filter { !$0.lastPathComponent.hasPrefix(".") }
+      .filter { try $0.resourceValues(forKeys: [.isRegularFileKey]).isRegularFile == true }
+      .map { try String(contentsOf: $0, encoding: .utf8) }
+      .joined(separator: "\n")
+  }
+
   private func texts() throws -> [(path: String, text: String)] {
     let chapters = Curriculum.chapters.flatMap {
       ["Chapters/\($0.folder)/README.md", $0.hintsPath]
@@ -113,8 +125,10 @@ import Testing
     return spans + lines
   }
 
-  /// A command with every number replaced: which chapter or port it is does not matter.
+  /// Returns the command with placeholders for its numbers and for the name of a mutant.
   private func shape(_ command: String) -> String {
-    command.replacing(/\d+\.\d+/, with: "N.k").replacing(/\d+|\$PORT|\bPORT\b/, with: "N")
+    command.replacing(/--only \S+/, with: "--only NAME")
+      .replacing(/\d+\.\d+/, with: "N.k")
+      .replacing(/\d+|\b(?:PORT|SEED)\b/, with: "N")
   }
 }
