@@ -86,7 +86,9 @@ let runners = chapters.map { chapter in
     name: module("Runner", chapter),
     dependencies: ["Running", "Contracts"] + (hosted.contains(chapter) ? ["Live"] : [])
       + ["Chapter", "Curriculum", "Solution"].flatMap { dependencies(on: $0, of: [chapter]) },
-    path: "Sources/Curriculum/\(chapter)", exclude: ["Graders", "Outline"])
+    path: "Sources/Curriculum/\(chapter)", exclude: ["Graders", "Outline"],
+    // A submission that the runner loads takes `Raft` and `Contracts` from the runner itself.
+    linkerSettings: [.unsafeFlags(["-Xlinker", "--export-dynamic"], .when(platforms: [.linux]))])
 }
 
 let chapterTests = Target.testTarget(
@@ -157,13 +159,9 @@ for target in house {
 }
 
 // What every check and every message runs through is optimized even in a debug build: a grader has
-// to be fast, and so has a server. So are the checks themselves where `workbook certify` judges
-// hundreds of servers.
-let isOptimized = Context.environment["OPTIMIZED"] != nil
-for target in support + curriculum
-where ["Raft", "Contracts", "Simulator", "RaftLab", "Live"].contains(target.name)
-  || isOptimized && (target.name == "Lab" || target.name.hasPrefix("Curriculum"))
-{
+// to be fast, and so has a server.
+let optimized = ["Raft", "Contracts", "Simulator", "RaftLab", "Live"]
+for target in support + curriculum where optimized.contains(target.name) {
   target.swiftSettings?.append(.unsafeFlags(["-O"]))
 }
 
@@ -208,17 +206,3 @@ let package = Package(
   targets: onlyChapter == nil ? all : needed(by: ["ChapterTests", "workbook"], among: all),
   swiftLanguageModes: [.v6]
 )
-
-// What `workbook certify` has written there: a chapter's known mistakes and right answers as one
-// module, in which the runner finds each by the name of its type.
-if let entries = Context.environment["ENTRIES"] {
-  package.targets.append(
-    .target(
-      name: entries, dependencies: ["Contracts", "Raft"], path: ".build/entries/\(entries)",
-      swiftSettings: [.unsafeFlags(["-continue-building-after-errors", "-gline-tables-only"])]))
-  // "Known4" has those of chapter 4.
-  let number = entries.drop { !$0.isNumber }
-  for runner in runners where Int(runner.name.suffix(2)) == Int(number) {
-    package.products.append(.executable(name: "entries", targets: [runner.name, entries]))
-  }
-}

@@ -24,8 +24,8 @@ extension Subcommand {
       .init("130", "ended with Ctrl-C"),
     ],
     notes: [
-      "Their folders are only read. What they wrote is graded in a copy of this workbook, so by "
-        + "these graders and not by what may have become of theirs.",
+      "Their folders are only read. Their code is graded by this workbook's graders, not by the "
+        + "ones in their own copies.",
       "On a wall there are the chapters 1 to \(Chapter.usual), if you do not say which. It tells "
         + "no mistakes: `check --of DIR` does. Make the letters as large as you can.",
     ],
@@ -42,7 +42,7 @@ extension Subcommand {
     var folders: [String] = []
     for folder in named {
       do {
-        _ = try surroundings.workbook(at: folder)
+        _ = try surroundings.visiting(folder)
         folders.append(folder)
       } catch { screen.complain("\(error)") }
     }

@@ -33,7 +33,7 @@ package struct CommandLineReader {
   /// Runs the command that `words` name; without any, the board.
   ///
   /// - Returns: the exit code.
-  func run(
+  package func run(
     _ words: [String], in surroundings: @Sendable () throws -> Surroundings
   ) async -> Int32 {
     // The command whose help says more, once it is known.
@@ -46,10 +46,8 @@ package struct CommandLineReader {
         Array(words.dropFirst(command.name.isEmpty ? 0 : 1)), for: command)
       let surroundings = try surroundings()
       do {
-        guard let learner = arguments.values[Subcommand.Line.learner.name] else {
-          return try await command.run(arguments, surroundings)
-        }
-        return try await surroundings.visiting(learner) { try await command.run(arguments, $0) }
+        let learner = arguments.values[Subcommand.Line.learner.name]
+        return try await command.run(arguments, learner.map(surroundings.visiting) ?? surroundings)
       } catch is NeedsTools {
         try ThisProcess.become(try await Grader(surroundings).tools(), words)
       }

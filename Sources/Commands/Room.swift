@@ -1,4 +1,3 @@
-internal import Foundation
 internal import Lab
 internal import Synchronization
 
@@ -6,7 +5,7 @@ internal import Synchronization
 final class Room: Sendable {
   /// What a learner had written in a chapter when it was graded, and what came of it.
   private struct Look {
-    var files: [String: Data]?
+    var submission: Submission?
     var result: ChapterResult
   }
 
@@ -15,7 +14,6 @@ final class Room: Sendable {
   private let surroundings: Surroundings
   /// By folder, and by the chapter's number.
   private let looks = Mutex<[String: [Int: Look]]>([:])
-  private let copies = Mutex<[ScratchCopy]>([])
 
   /// - Parameter folders: each learner's copy of the workbook, as the mentor typed it.
   init(_ folders: [String], chapters: [Chapter], _ surroundings: Surroundings) {
@@ -37,60 +35,39 @@ final class Room: Sendable {
     }
   }
 
-  /// Grades what has changed since the last look, several learners at a time.
+  /// Grades what has changed since the last look, one learner at a time.
   ///
   /// - Parameter tell: called whenever more is known.
   func look(_ tell: @escaping @Sendable () -> Void = {}) async throws {
-    let changed = folders.compactMap { folder -> (name: String, files: LearnersFiles)? in
-      guard let files = try? LearnersFiles(in: folder, of: chapters, from: surroundings) else {
-        return nil
-      }
+    for folder in folders {
+      guard let theirs = try? surroundings.visiting(folder) else { continue }
+      let submissions = chapters.map { Submission(of: $0, in: theirs) }
       let before = looks.withLock { $0[folder] }
-      let isNew = chapters.contains { before?[$0.number]?.files != files[$0] }
-      return isNew ? (folder, files) : nil
-    }
-    var free = try copies(for: changed.count)
-    try await withThrowingTaskGroup(of: ScratchCopy.self) { group in
-      for (folder, files) in changed {
-        if free.isEmpty, let copy = try await group.next() { free.append(copy) }
-        let copy = free.removeLast()
-        group.addTask {
-          try await self.grade(files, of: folder, in: copy, tell)
-          return copy
-        }
+      if submissions.contains(where: { before?[$0.chapter.number]?.submission != $0 }) {
+        try await grade(submissions, of: folder, tell)
       }
-      for try await _ in group {}
-    }
-  }
-
-  /// The copies to grade in. A build keeps about four processors busy, and each copy needs a first
-  /// build of its own.
-  private func copies(for learners: Int) throws -> [ScratchCopy] {
-    let most = min(learners, max(1, min(3, ProcessInfo.processInfo.activeProcessorCount / 4)))
-    return try copies.withLock { copies in
-      while copies.count < most { copies.append(try ScratchCopy(of: surroundings.root)) }
-      return Array(copies.prefix(most))
     }
   }
 
   private func grade(
-    _ files: LearnersFiles, of folder: String, in copy: ScratchCopy,
-    _ tell: @escaping @Sendable () -> Void
+    _ submissions: [Submission], of folder: String, _ tell: @escaping @Sendable () -> Void
   ) async throws {
     let progress = Progress("grading \(folder) …", on: surroundings.screen)
     defer { progress.end() }
-    try copy.put(files)
-    let grader = Grader(surroundings.at(copy.folder), draws: false) { chapter, verdict in
-      self.note(verdict, on: chapter, of: folder)
-      tell()
-    }
-    try await grader.gradeAll(chapters) { chapter in
-      self.known(files[chapter], in: chapter)
-    } _: { chapter, result in
-      looks.withLock {
-        $0[folder, default: [:]][chapter.number] = Look(files: files[chapter], result: result)
+    let byChapter = Dictionary(uniqueKeysWithValues: submissions.map { ($0.chapter, $0) })
+    // The learner may save meanwhile, so grade the snapshot and not their folder.
+    try await surroundings.substituting(submissions) { snapshot in
+      let grader = Grader(snapshot, draws: false) { chapter, verdict in
+        self.note(verdict, on: chapter, of: folder)
+        tell()
       }
-      tell()
+      try await grader.gradeAll(chapters) { chapter in
+        byChapter[chapter].flatMap(knownResult)
+      } _: { chapter, result in
+        let look = Look(submission: byChapter[chapter], result: result)
+        looks.withLock { $0[folder, default: [:]][chapter.number] = look }
+        tell()
+      }
     }
   }
 
@@ -104,9 +81,10 @@ final class Room: Sendable {
   }
 
   /// The result that the same code had before, in the folder of any learner.
-  private func known(_ files: [String: Data], in chapter: Chapter) -> ChapterResult? {
+  private func knownResult(of submission: Submission) -> ChapterResult? {
     looks.withLock { looks in
-      looks.values.lazy.compactMap { $0[chapter.number] }.first { $0.files == files }?.result
+      looks.values.lazy.compactMap { $0[submission.chapter.number] }
+        .first { $0.submission == submission }?.result
     }
   }
 }

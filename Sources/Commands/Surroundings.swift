@@ -6,37 +6,52 @@ package import Platform
 package struct Surroundings: Sendable {
   /// The workbook's folder.
   package let root: URL
-  package let screen: Screen
+  package var screen: Screen
   package var clock = WallClock.system
   package var environment: [String: String] = [:]
   /// The program that runs, where the products of its build are found beside it.
   package var executable: URL?
+  /// Another folder to read the learner's Swift files from, as with `--of DIR`.
+  var learnerRoot: URL?
+  /// Another folder to keep `.workbook` in.
+  var outputRoot: URL?
+
+  /// Whether every submission should be built by `swift build`, without the fast path.
+  var wantsFullBuild: Bool { !["", "0"].contains(environment["WORKBOOK_FULL_BUILD", default: ""]) }
 
   /// The same, in another workbook, where its programs are built anew.
-  func at(_ root: URL, on screen: Screen? = nil) -> Surroundings {
-    Surroundings(
-      root: root, screen: screen ?? self.screen, clock: clock, environment: environment)
+  func at(_ root: URL) -> Surroundings {
+    Surroundings(root: root, screen: screen, clock: clock, environment: environment)
   }
 
-  /// The same, in another's copy of the workbook.
+  /// Returns this workbook with the Swift files of the learner in `folder`, which is only read.
   ///
   /// - Throws: `Trouble` where `folder` is no workbook.
-  func workbook(at folder: String) throws -> Surroundings {
+  func visiting(_ folder: String) throws -> Surroundings {
     let root = URL(fileURLWithPath: folder).withoutLinks
     guard Self.isRoot(root) else {
       throw Trouble("\(folder) is no workbook: it has no Package.swift, Chapters and Solutions.")
     }
-    return at(root)
+    var visiting = self
+    visiting.learnerRoot = root
+    visiting.screen = screen.showing(folder)
+    return visiting
   }
 
-  package func url(_ path: String) -> URL { root.appendingPathComponent(path) }
+  /// Returns the location of a path that is relative to the workbook's root.
+  package func url(_ path: String) -> URL {
+    let isLearners = path.hasPrefix("Chapters/") && !path.hasSuffix(".md")
+    let other = isLearners ? learnerRoot : path.hasPrefix(".workbook/") ? outputRoot : nil
+    return (other ?? root).appendingPathComponent(path)
+  }
 
   func has(_ path: String) -> Bool { FileManager.default.fileExists(atPath: url(path).path) }
 
   /// The Swift files of a folder of the workbook, by their paths, in order.
   func files(in folder: String) -> [String] {
     let names = (try? FileManager.default.contentsOfDirectory(atPath: url(folder).path)) ?? []
-    return names.filter { $0.hasSuffix(".swift") }.sorted().map { "\(folder)/\($0)" }
+    return names.filter { $0.hasSuffix(".swift") && !$0.hasPrefix(".") }.sorted()
+      .map { "\(folder)/\($0)" }
   }
 
   /// A text file of the workbook.

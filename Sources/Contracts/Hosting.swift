@@ -104,8 +104,10 @@ extension Saving where Server: SnapshotsChapter {
   }
 }
 
-/// A class that hands out a `State`: the runner finds classes by their names, and not every `State`
-/// is one. `workbook certify` writes such a class for each mistake and each variant.
+/// Exposes the `State` of a dynamically loaded chapter to the runner.
+///
+/// The runtime can look up only classes by name, and not every `State` is one. The workbook
+/// generates the conforming class; you never write one.
 public protocol StateHolder: AnyObject {
   static var state: Any { get }
 }

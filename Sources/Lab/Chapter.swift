@@ -18,6 +18,8 @@ public struct Chapter: Hashable, Sendable {
   public var hintsPath: String { "Chapters/\(folder)/Hints.md" }
   /// The program that links the chapter, and judges and runs what is written there.
   public var runner: String { "Runner\(folder.prefix(2))" }
+  /// The protocol in `Contracts` that the chapter's `State` conforms to.
+  public var contract: String { "\(folder.dropFirst(3))Chapter" }
   /// All of the learner's files of this chapter; the one to write in comes first.
   public var paths: [String] { [statePath] + inherited.map(path(of:)) }
   /// The reference for each of them.

@@ -28,7 +28,14 @@ extension ChapterRunner {
 
   package static func main() {
     ProcessGuard.writeLineByLine()
-    let words = Array(CommandLine.arguments.dropFirst())
+    var words = Array(CommandLine.arguments.dropFirst())
+    if words.count >= 2, words[0] == "--load" {
+      chapter.load(library: words[1])
+      words.removeFirst(2)
+      // With nothing else to do, this was a test of whether the library can be loaded.
+      if words.isEmpty { exit(0) }
+    }
+    GraderCache.enable(besideExecutable: Bundle.main.executablePath)
     host(words)
     ProcessGuard.endWithParent()
     ProcessGuard.limit(memory: 2 << 30, fileSize: Examiner.outputLimit)
@@ -113,33 +120,7 @@ extension ChapterRunner {
 
   /// What judges and shows the code in question.
   private static func grader(for request: RunnerRequest) -> any ChapterGrader.Type {
-    guard let grader = chapter.grader(request.subject) else {
-      fail("there is no \(request.subject.rawValue) in this build", code: 69)
-    }
-    return grader
-  }
-}
-
-/// A chapter's code, and what judges it.
-package struct LinkedChapter: Sendable {
-  /// The type that holds the code: the learner's, the reference, or another that is linked.
-  package let state: @Sendable (Subject) -> Any?
-  /// What judges that code and shows it.
-  let grader: @Sendable (Subject) -> (any ChapterGrader.Type)?
-
-  package init<State: Sendable>(
-    _ learner: State, _ solution: State,
-    judgedBy grader: @escaping @Sendable (State) -> any ChapterGrader.Type
-  ) {
-    @Sendable func state(of subject: Subject) -> State? {
-      switch subject {
-      case .learner: learner
-      case .solution: solution
-      default: (NSClassFromString(subject.rawValue) as? any StateHolder.Type)?.state as? State
-      }
-    }
-    self.state = state
-    self.grader = { state(of: $0).map(grader) }
+    chapter.grader(request.subject)
   }
 }
 
@@ -154,7 +135,7 @@ struct RunnerRequest {
   enum Verb: String { case check, explore, simulate, search, pace, judge, rules }
 
   static let usage = """
-    usage: runner check STEP --subject learner|solution|MODULE.TYPE --report FILE
+    usage: runner check STEP --subject learner|solution --report FILE
                   [--pictures FOLDER]
                   [--runs N]
            runner explore STEP --subject … --seed S --tasks N --width W
@@ -172,6 +153,7 @@ struct RunnerRequest {
            runner records CHAPTER --subject … --in FOLDER
            runner judge CHAPTER --subject … --history FILE --width W
            runner rules STEP|CHAPTER --subject … --width W
+    Put `--load LIBRARY` first to use a compiled submission as the learner's code.
     """
 
   let verb: Verb
@@ -192,8 +174,10 @@ struct RunnerRequest {
       values[String(words[index].dropFirst(2))] = words[index + 1]
     }
     options = RunOptions(values)
-    subject = Subject(rawValue: values["subject", default: "learner"])
-    guard let number = Int(words[1].prefix { $0 != "." }) else { return nil }
+    guard let subject = Subject(rawValue: values["subject", default: "learner"]),
+      let number = Int(words[1].prefix { $0 != "." })
+    else { return nil }
+    self.subject = subject
     chapter = number
     step = words[1].contains(".") ? words[1] : nil
   }

@@ -65,7 +65,7 @@ package struct Arguments: Hashable {
   }
 
   /// The chapter or step that the first word names.
-  func target(among chapters: [Chapter] = Curriculum.chapters) throws -> Target {
+  package func target(among chapters: [Chapter] = Curriculum.chapters) throws -> Target {
     guard let word = words.first else {
       throw UsageError("'\(command)' needs a chapter, such as 1, or a step, such as 1.3.")
     }
@@ -93,9 +93,9 @@ package struct Arguments: Hashable {
 }
 
 /// A chapter, or one step of it.
-struct Target: Hashable {
-  let chapter: Chapter
-  let step: Step?
+package struct Target: Hashable {
+  package let chapter: Chapter
+  package let step: Step?
 
   /// As it is typed: "1" or "1.3".
   var number: String { step?.number ?? "\(chapter.number)" }

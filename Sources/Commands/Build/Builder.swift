@@ -21,11 +21,7 @@ package struct Builder: Sendable {
   /// - Parameters:
   ///   - executable: this program. The others are built in the same way and, if it stands below
   ///     `root`, in the same folder, so that one build folder serves all.
-  ///   - place: where they are built otherwise, from the workbook's folder on.
-  package init(
-    root: URL, screen: Screen, environment: [String: String], executable: URL?,
-    place: String = ".build"
-  ) {
+  package init(root: URL, screen: Screen, environment: [String: String], executable: URL?) {
     self.root = root
     self.screen = screen
     self.environment = environment
@@ -35,7 +31,7 @@ package struct Builder: Sendable {
     let configuration = folder?.lastPathComponent.lowercased().prefix { $0 != "-" } ?? ""
     guard let folder, let above, ["debug", "release"].contains(configuration) else {
       products = nil
-      options = ["--scratch-path", root.appendingPathComponent(place).path]
+      options = ["--scratch-path", root.appendingPathComponent(".build").path]
       return
     }
     let isSwiftBuild = above.lastPathComponent == "Products"
@@ -45,7 +41,7 @@ package struct Builder: Sendable {
     products = isBelowRoot ? folder : nil
     options = [
       "--build-system", isSwiftBuild ? "swiftbuild" : "native",
-      "--scratch-path", isBelowRoot ? scratch.path : root.appendingPathComponent(place).path,
+      "--scratch-path", isBelowRoot ? scratch.path : root.appendingPathComponent(".build").path,
       "--configuration", String(configuration),
     ]
   }
@@ -61,10 +57,11 @@ package struct Builder: Sendable {
     try checkThatFolderIsWritable()
     let progress = Progress("\(what) …", on: screen)
     defer { progress.end() }
-    var log = try await attempt(product) { progress.update("\(what) … \($0)") }
-    // The Swift Build of Swift 6.3.1 sometimes says that the compiler failed, and not what it said.
-    for _ in 1...3 where log?.lacksErrors == true {
+    var log: BuildLog?
+    // In Swift 6.3.1, Swift Build sometimes reports that the compiler failed but loses its errors.
+    for _ in 1...4 {
       log = try await attempt(product) { progress.update("\(what) … \($0)") }
+      guard log?.lacksErrors == true else { break }
     }
     if let log { return .failure(log) }
     return .success(try await findProducts().appendingPathComponent(product))
@@ -81,7 +78,8 @@ package struct Builder: Sendable {
       if part.hasPrefix("Another instance of SwiftPM"), part.hasSuffix("...") {
         screen.complain(part)
       }
-    } onLine: { line in
+    } onLine: { colored in
+      let line = colored.withoutColorCodes
       lines.withLock { $0.append(line) }
       if line.hasPrefix("[") { onProgress(line) }
     }
@@ -111,9 +109,10 @@ package struct Builder: Sendable {
   /// `swift build`, by the `swift` that a shell would find.
   private func swiftBuild(_ arguments: [String]) throws -> ChildProcess {
     var environment = environment
-    // It would leave out what may be needed here.
+    // SwiftPM plans the build again whenever the environment differs from the last build's, such as
+    // that of the `swift run` that started this program. So change nothing else. `CHAPTER` has to
+    // go, because it removes the other chapters from the package.
     environment["CHAPTER"] = nil
-    environment["NO_COLOR"] = "1"
     for folder in environment["PATH", default: ""].split(separator: ":") {
       let file = URL(fileURLWithPath: String(folder)).appendingPathComponent("swift")
       guard FileManager.default.isExecutableFile(atPath: file.path) else { continue }
@@ -122,5 +121,13 @@ package struct Builder: Sendable {
         directory: root)
     }
     throw Trouble("There is no swift on your PATH. swift.org/install shows how to get it.")
+  }
+}
+
+extension String {
+  /// The string without ANSI color codes and terminal hyperlinks, which compilers may emit.
+  var withoutColorCodes: String {
+    guard utf8.contains(0x1B) else { return self }
+    return replacing(/\e\[[0-9;]*[A-Za-z]|\e\][^\e]*\e\\/, with: "")
   }
 }

@@ -81,7 +81,7 @@ package struct BuildLog: Error, Hashable {
       let line = Int(match.2), let column = Int(match.3),
       let kind = Diagnostic.Kind(rawValue: String(match.4)),
       // A note may be about the standard library, of which there is no file.
-      kind == .note || match.1.hasPrefix("/")
+      kind == .note || match.1.hasPrefix("/") || match.1.hasPrefix("Chapters/")
     else { return nil }
     let file = match.1.hasPrefix(prefix) ? match.1.dropFirst(prefix.count) : match.1
     return Diagnostic(

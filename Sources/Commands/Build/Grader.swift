@@ -1,5 +1,5 @@
 internal import Curriculum
-package import Foundation
+internal import Foundation
 package import Lab
 internal import Synchronization
 
@@ -20,7 +20,7 @@ extension Verdict {
 /// Builds and grades chapters, so that a mistake in one never hides another.
 package struct Grader: Sendable {
   let surroundings: Surroundings
-  private let builder: Builder
+  private let builder: ChapterBuilder
   private let draws: Bool
   private let hear: @Sendable (Chapter, Verdict) -> Void
 
@@ -34,9 +34,7 @@ package struct Grader: Sendable {
     self.surroundings = surroundings
     self.draws = draws
     self.hear = hear
-    builder = Builder(
-      root: surroundings.root, screen: surroundings.screen, environment: surroundings.environment,
-      executable: surroundings.executable)
+    builder = ChapterBuilder(surroundings)
   }
 
   /// Grades the chapter, or one step of it.
@@ -45,9 +43,14 @@ package struct Grader: Sendable {
   func grade(
     _ chapter: Chapter, step: Step? = nil, subject: Subject = .learner, runs: Int = 0
   ) async throws -> ChapterResult {
-    switch try await build(chapter) {
-    case .success(let runner):
-      return .graded(try await verdicts(chapter, step, subject, runner, runs))
+    let submission = Submission(of: chapter, in: surroundings)
+    switch try await build(submission, subject: subject) {
+    case .success(let program):
+      let files = subject == .solution ? try referenceTexts(of: chapter) : submission.texts
+      let examiner = Examiner(
+        program: program, root: surroundings.outputRoot ?? surroundings.root, draws: draws,
+        runs: runs, files: files)
+      return .graded(try await verdicts(of: examiner, on: chapter, step: step, subject: subject))
     case .failure(let problem): return .problem(problem)
     }
   }
@@ -79,25 +82,32 @@ package struct Grader: Sendable {
     }
   }
 
-  /// The program that has the chapter in it, or what is wrong with the chapter.
-  package func runner(for chapter: Chapter) async throws -> Result<URL, Trouble> {
-    try await build(chapter).mapError { Trouble($0.sentence(for: chapter)) }
+  /// Returns the program that runs the subject's code, or what's wrong with the chapter.
+  package func runner(
+    for chapter: Chapter, subject: Subject
+  ) async throws -> Result<ChapterProgram, Trouble> {
+    try await build(Submission(of: chapter, in: surroundings), subject: subject)
+      .mapError { Trouble($0.sentence(for: chapter)) }
   }
 
   /// The program with the commands that `workbook` leaves to it.
   func tools() async throws -> URL {
-    switch try await builder.build("tools", saying: "building what this command needs") {
-    case .success(let program): return program
-    case .failure(let log): throw Self.broken(log)
-    }
+    try await builder.buildTools().mapError(Self.broken).get()
   }
 
-  private func build(_ chapter: Chapter) async throws -> Result<URL, ChapterProblem> {
+  private func build(
+    _ submission: Submission, subject: Subject
+  ) async throws -> Result<ChapterProgram, ChapterProblem> {
+    let chapter = submission.chapter
     if let problem = try ChapterProblem.find(in: chapter, of: surroundings) {
       return .failure(problem)
     }
-    switch try await builder.build(chapter.runner, saying: "building chapter \(chapter.number)") {
-    case .success(let runner): return .success(runner)
+    // Every runner has the reference linked in.
+    if subject == .solution, let runner = builder.upToDateRunner(for: chapter) {
+      return .success(ChapterProgram(executable: runner))
+    }
+    switch try await builder.build(submission) {
+    case .success(let program): return .success(program)
     case .failure(let log):
       let errors = CompileErrors(log: log, chapter: chapter, surroundings: surroundings).all
       guard !errors.isEmpty else { throw Self.broken(log) }
@@ -105,10 +115,14 @@ package struct Grader: Sendable {
     }
   }
 
+  private func referenceTexts(of chapter: Chapter) throws -> [String: String] {
+    Dictionary(
+      uniqueKeysWithValues: try chapter.solutionPaths.map { ($0, try surroundings.read($0)) })
+  }
+
   private func verdicts(
-    _ chapter: Chapter, _ step: Step?, _ subject: Subject, _ runner: URL, _ runs: Int
+    of examiner: Examiner, on chapter: Chapter, step: Step?, subject: Subject
   ) async throws -> [Verdict] {
-    let examiner = Examiner(runner: runner, root: surroundings.root, draws: draws, runs: runs)
     let progress = Progress("grading chapter \(chapter.number) …", on: surroundings.screen)
     defer { progress.end() }
     if let step { return [try await examiner.verdict(on: step, of: chapter, subject: subject)] }
@@ -125,7 +139,7 @@ package struct Grader: Sendable {
   }
 
   /// The build failed, and the reason lies in no chapter.
-  private static func broken(_ log: BuildLog) -> Trouble {
+  package static func broken(_ log: BuildLog) -> Trouble {
     let errors = log.errors.map { "  \($0.head)" }
     let shown = errors.isEmpty ? log.lines.suffix(20).map { "  \($0)" } : errors
     return Trouble(

@@ -2,25 +2,33 @@ internal import Curriculum
 internal import Foundation
 internal import Lab
 internal import Platform
+internal import Synchronization
 
-/// A copy of the workbook, kept between runs, in which learners' code is built and run.
+/// A copy of the workbook in which `swift build` can link someone else's code into a runner.
 ///
-/// The learner's own folder is only read. What has not changed is not written again, so that the
-/// builds here stay incremental.
+/// It's kept between runs, and unchanged files aren't rewritten, so its builds stay incremental.
 struct ScratchCopy: Sendable {
   let folder: URL
-  private let root: URL
 
-  /// How many there are at most: each has builds of its own, and they need room on the disk.
-  private static let most = 6
+  /// Each copy has its own build folder, which takes disk space.
+  private static let maxCount = 6
+  private static let claimed = Mutex<[URL: ScratchCopy]>([:])
 
-  /// Takes a copy that no other process uses, and brings it up to date. No other process gets it
-  /// before this one has ended.
+  /// Returns this process's copy of the workbook at `root`, brought up to date.
+  static func shared(of root: URL) throws -> ScratchCopy {
+    try claimed.withLock { claimed in
+      let copy = try claimed[root] ?? ScratchCopy(claimingIn: root)
+      claimed[root] = copy
+      try copy.synchronize(with: root)
+      return copy
+    }
+  }
+
+  /// Claims a copy until this process ends.
   ///
-  /// - Throws: `Trouble` where all are in use.
-  init(of root: URL) throws {
-    self.root = root
-    let folders = (1...Self.most).map { number in
+  /// - Throws: `Trouble` if all copies are in use.
+  init(claimingIn root: URL) throws {
+    let folders = (1...Self.maxCount).map { number in
       root.appendingPathComponent(".build/copy" + (number == 1 ? "" : "-\(number)"))
     }
     let free = try folders.first { folder in
@@ -29,128 +37,50 @@ struct ScratchCopy: Sendable {
     }
     guard let free else {
       throw Trouble(
-        "\(Self.most) other commands look into learners' folders in this workbook. End one first.")
+        "\(Self.maxCount) other commands are already building learners' code in this workbook. "
+          + "Stop one of them first.")
     }
     folder = free
-    try synchronize()
   }
 
-  /// Brings everything but the learners' files up to date.
-  private func synchronize() throws {
-    let manager = FileManager.default
-    var wanted: Set<String> = ["Package.swift"]
-    for name in ["Sources", "Solutions", "Chapters", "Tests"] {
-      for path in manager.enumerator(atPath: root.appendingPathComponent(name).path) ?? .init() {
-        if let path = path as? String { wanted.insert("\(name)/\(path)") }
-      }
-    }
-    for path in wanted.sorted() where !Self.isLearners(path) {
-      var isFolder: ObjCBool = false
-      let from = root.appendingPathComponent(path)
-      guard manager.fileExists(atPath: from.path, isDirectory: &isFolder), !isFolder.boolValue
-      else { continue }
-      try write(try Data(contentsOf: from), to: path)
-    }
-    for name in ["Sources", "Solutions", "Chapters", "Tests"] {
-      let place = folder.appendingPathComponent(name)
-      let found = manager.enumerator(atPath: place.path)?.compactMap { $0 as? String } ?? []
-      for path in found.map({ "\(name)/\($0)" })
-      where !wanted.contains(path) && !Self.isLearners(path) {
-        try? manager.removeItem(at: folder.appendingPathComponent(path))
-      }
-    }
-  }
-
-  /// Makes `files` what the learner has written here, and takes away what is not among them.
-  func put(_ files: LearnersFiles) throws {
-    for path in files.paths(in: folder) where files.data[path] == nil {
+  /// Replaces the Swift files of the submission's chapter.
+  func put(_ submission: Submission) throws {
+    for path in Self.files(in: "Chapters/\(submission.chapter.folder)", below: folder)
+    where Self.isLearnersFile(path) && submission.files[path] == nil {
       try FileManager.default.removeItem(at: folder.appendingPathComponent(path))
     }
-    for (path, data) in files.data { try write(data, to: path) }
+    try submission.write(below: folder)
   }
 
-  /// Leaves pictures and logs where the workbook itself has them, so that what a command says of
-  /// their places is right.
-  func shareOutput() throws {
-    let manager = FileManager.default
-    let (shared, link) = (".workbook", folder.appendingPathComponent(".workbook").path)
-    let place = root.appendingPathComponent(shared)
-    try manager.createDirectory(at: place, withIntermediateDirectories: true)
-    guard (try? manager.destinationOfSymbolicLink(atPath: link)) != place.path else { return }
-    try? manager.removeItem(atPath: link)
-    try manager.createSymbolicLink(atPath: link, withDestinationPath: place.path)
+  /// Copies everything but the learner's files.
+  private func synchronize(with root: URL) throws {
+    func files(below root: URL) -> [String] {
+      ["Sources", "Solutions", "Chapters", "Tests"].flatMap { Self.files(in: $0, below: root) }
+        .filter { !Self.isLearnersFile($0) }
+    }
+    let wanted = Set(files(below: root) + ["Package.swift"])
+    for path in wanted {
+      try Data(contentsOf: root.appendingPathComponent(path))
+        .writeIfChanged(to: folder.appendingPathComponent(path))
+    }
+    for path in files(below: folder) where !wanted.contains(path) {
+      try FileManager.default.removeItem(at: folder.appendingPathComponent(path))
+    }
+    // SwiftPM rejects a package in which any target has no source file.
+    for chapter in Curriculum.chapters {
+      let paths = Self.files(in: "Chapters/\(chapter.folder)", below: folder)
+      guard !paths.contains(where: Self.isLearnersFile) else { continue }
+      try Data().writeIfChanged(to: folder.appendingPathComponent(chapter.statePath))
+    }
   }
 
-  private func write(_ data: Data, to path: String) throws {
-    let url = folder.appendingPathComponent(path)
-    guard (try? Data(contentsOf: url)) != data else { return }
-    try FileManager.default.createDirectory(
-      at: url.deletingLastPathComponent(), withIntermediateDirectories: true)
-    try data.write(to: url, options: .atomic)
+  private static func files(in name: String, below root: URL) -> [String] {
+    let paths = try? FileManager.default.subpathsOfDirectory(atPath: "\(root.path)/\(name)")
+    return (paths ?? []).map { "\(name)/\($0)" }
+      .filter { FileStamp.of("\(root.path)/\($0)") != nil }
   }
 
-  private static func isLearners(_ path: String) -> Bool {
+  private static func isLearnersFile(_ path: String) -> Bool {
     path.hasPrefix("Chapters/") && path.hasSuffix(".swift")
-  }
-}
-
-/// What a learner has written, byte for byte: all code in the folders of some chapters, also in
-/// files that they have added.
-struct LearnersFiles: Hashable, Sendable {
-  let chapters: [Chapter]
-  /// By path, from the workbook's folder on.
-  private(set) var data: [String: Data] = [:]
-
-  /// - Throws: `Trouble` where `folder` is no workbook.
-  init(in folder: String, of chapters: [Chapter], from surroundings: Surroundings) throws {
-    self.chapters = chapters
-    let theirs = try surroundings.workbook(at: folder)
-    for path in paths(in: theirs.root) { data[path] = try? Data(contentsOf: theirs.url(path)) }
-  }
-
-  /// Texts that stand nowhere yet, by path.
-  init(_ texts: [String: String], of chapters: [Chapter]) {
-    self.chapters = chapters
-    data = texts.mapValues { Data($0.utf8) }
-  }
-
-  /// Those of one chapter.
-  subscript(chapter: Chapter) -> [String: Data] {
-    data.filter { $0.key.hasPrefix("Chapters/\(chapter.folder)/") }
-  }
-
-  /// The paths of all code that stands below `root` in the folders of these chapters.
-  fileprivate func paths(in root: URL) -> [String] {
-    chapters.flatMap { chapter -> [String] in
-      let place = "Chapters/\(chapter.folder)"
-      let names = FileManager.default.enumerator(atPath: root.appendingPathComponent(place).path)
-      return (names?.compactMap { $0 as? String } ?? [])
-        // A Mac leaves files such as "._State.swift" on a stick.
-        .filter { $0.hasSuffix(".swift") && !"/\($0)".contains("/.") }
-        .map { "\(place)/\($0)" }
-    }
-  }
-}
-
-extension Surroundings {
-  /// Does something with a learner's code in place of one's own, and follows the learner's files
-  /// meanwhile: what is saved there is saved here.
-  ///
-  /// - Throws: `Trouble` where `folder` is no workbook.
-  func visiting<Result>(
-    _ folder: String, _ body: (Surroundings) async throws -> Result
-  ) async throws -> Result {
-    let files = try LearnersFiles(in: folder, of: Curriculum.chapters, from: self)
-    let copy = try ScratchCopy(of: root)
-    try copy.shareOutput()
-    try copy.put(files)
-    let following = Task {
-      while true {
-        try await Task.sleep(for: .milliseconds(500))
-        try? copy.put(LearnersFiles(in: folder, of: Curriculum.chapters, from: self))
-      }
-    }
-    defer { following.cancel() }
-    return try await body(at(copy.folder, on: screen.showing(folder)))
   }
 }

@@ -18,7 +18,7 @@ package struct Storyteller: Sendable {
   func tell(
     _ words: [String], of chapter: Chapter, subject: Subject, again: String? = nil
   ) async throws -> Int32 {
-    let runner = try await Grader(surroundings).runner(for: chapter).get()
+    let runner = try await Grader(surroundings).runner(for: chapter, subject: subject).get()
     let said = try await run(words, by: runner, subject: subject)
     show(said, again: again ?? "check \(chapter.number)")
     return said.end == .exited(0) ? 0 : 1
@@ -31,7 +31,7 @@ package struct Storyteller: Sendable {
   package func record(
     _ words: [String], of chapter: Chapter, subject: Subject
   ) async throws -> (story: [String], trace: Data) {
-    let runner = try await Grader(surroundings).runner(for: chapter).get()
+    let runner = try await Grader(surroundings).runner(for: chapter, subject: subject).get()
     let file = FileManager.default.temporaryDirectory
       .appendingPathComponent("workbook-\(UUID().uuidString).jsonl")
     defer { try? FileManager.default.removeItem(at: file) }
@@ -48,7 +48,7 @@ package struct Storyteller: Sendable {
   /// Shows each part that the chapter has, in a child of its own: if one is not written yet, or
   /// crashes, the others are still shown.
   func tellParts(of chapter: Chapter, subject: Subject) async throws -> Int32 {
-    let runner = try await Grader(surroundings).runner(for: chapter).get()
+    let runner = try await Grader(surroundings).runner(for: chapter, subject: subject).get()
     let words = ["simulate", "\(chapter.number)"]
     let list = try await run(words, by: runner, subject: subject)
     guard list.end == .exited(0) else {
@@ -75,7 +75,7 @@ package struct Storyteller: Sendable {
   }
 
   private func run(
-    _ words: [String], by runner: URL, subject: Subject
+    _ words: [String], by runner: ChapterProgram, subject: Subject
   ) async throws -> (lines: [String], end: ChildEnd) {
     let screen = surroundings.screen
     var environment = surroundings.environment
@@ -84,8 +84,7 @@ package struct Storyteller: Sendable {
     let progress = Progress("running …", on: screen)
     defer { progress.end() }
     let options = ["--subject", subject.rawValue, "--width", "\(screen.style.width)"]
-    let child = ChildProcess(
-      executable: runner, arguments: words + options, environment: environment)
+    let child = runner.process(words + options, environment: environment)
     return try await child.output(limit: Examiner.limit)
   }
 
@@ -98,12 +97,19 @@ package struct Storyteller: Sendable {
     case .exited(0), .exited(1), .exited(74): return lines
     case .exited(3):
       // The contract's `todo` writes its place last, and ends the process.
-      let place = (lines.last ?? "").replacingOccurrences(of: root.path + "/", with: "")
+      let place = (lines.last ?? "").shorteningPaths(below: root)
       return lines.dropLast() + style.wrapped(place, indent: 0)
     case .exited, .signalled, .timedOut:
       let reason = end == .timedOut ? "came to no end" : "crashed"
       return lines.prefix { !$0.contains("Fatal error") && !$0.hasPrefix("***") }
         + style.advice("Your code \(reason) in this run.", then: [(again, "says why, and where")])
     }
+  }
+}
+
+extension String {
+  /// Returns the string with paths made relative to the workbook, or to a scratch copy of it.
+  package func shorteningPaths(below root: URL) -> String {
+    replacing(root.path + "/", with: "").replacing(/\.build\/copy(?:-\d+)?\//, with: "")
   }
 }

@@ -3,23 +3,11 @@ internal import Foundation
 internal import Lab
 internal import Platform
 
-/// Tries what a learner will do, in a copy of the workbook: grade what is right, and what is wrong.
+/// Tries what a learner will do, without touching their files: grades correct and incorrect code.
 struct Rehearsal {
-  /// The copy, as if it were the workbook.
   private let surroundings: Surroundings
-  private let copy: ScratchCopy
-  private let grader: Grader
-  /// What a learner begins with, by path.
-  private let skeletons: [String: String]
 
-  /// - Throws: `Trouble` where all copies are in use.
-  init(_ surroundings: Surroundings) throws {
-    copy = try ScratchCopy(of: surroundings.root)
-    self.surroundings = surroundings.at(copy.folder)
-    grader = Grader(self.surroundings, draws: false)
-    skeletons = Dictionary(
-      uniqueKeysWithValues: try Curriculum.chapters.flatMap(surroundings.firstFiles))
-  }
+  init(_ surroundings: Surroundings) { self.surroundings = surroundings }
 
   func play(everything: Bool, tell: (Diagnosis) -> Void) async throws {
     guard let first = Curriculum.chapters.first else { return }
@@ -30,11 +18,11 @@ struct Rehearsal {
     tell(try await finale())
   }
 
-  /// Has a learner write `text` in a chapter's file, and nothing anywhere else.
-  private func put(_ text: String, in chapter: Chapter) throws {
-    var texts = skeletons
-    texts[chapter.statePath] = text
-    try copy.put(LearnersFiles(texts, of: Curriculum.chapters))
+  /// Returns the chapter as a learner begins it, or with `state` as its `State.swift`.
+  private func submission(of chapter: Chapter, state: String? = nil) throws -> Submission {
+    var texts = Dictionary(uniqueKeysWithValues: try surroundings.firstFiles(of: chapter))
+    if let state { texts[chapter.statePath] = state }
+    return Submission(texts, of: chapter)
   }
 
   // MARK: - What is right
@@ -70,10 +58,12 @@ struct Rehearsal {
   }
 
   private func graded(
-    _ chapter: Chapter, step: Step? = nil, subject: Subject = .learner
+    _ chapter: Chapter, step: Step? = nil, subject: Subject = .learner, state: String? = nil
   ) async throws -> Result<ChapterResult, Trouble> {
     do {
-      return .success(try await grader.grade(chapter, step: step, subject: subject))
+      return try await surroundings.substituting([submission(of: chapter, state: state)]) {
+        .success(try await Grader($0, draws: false).grade(chapter, step: step, subject: subject))
+      }
     } catch let trouble as Trouble {
       return .failure(trouble)
     } catch let failure as RunnerFailed {
@@ -94,7 +84,7 @@ struct Rehearsal {
   /// each system.
   private func playMistakes(in chapter: Chapter, tell: (Diagnosis) -> Void) async throws {
     let path = chapter.statePath
-    let skeleton = skeletons[path, default: ""]
+    let skeleton = try surroundings.solution(of: chapter).skeleton
     let steps = chapter.steps.prefix(2)
     // Both fit in any function, whatever it returns. An empty loop has no line of its own.
     let mistakes = [
@@ -108,16 +98,18 @@ struct Rehearsal {
     for (step, mistake) in zip(steps, mistakes) {
       text.replace("todo(\"\(step.heading)\")", with: mistake.code)
     }
-    try put(text, in: chapter)
     let right = try await reference(of: chapter)
     tell(right)
     guard right.state == .good else { return }
     for (step, mistake) in zip(steps, mistakes) {
       let place = Place(file: path, line: Self.line(of: mistake.code, in: text))
-      guard case .success(.graded(let verdicts)) = try await graded(chapter, step: step),
-        let verdict = verdicts.first
-      else { continue }
-      tell(Self.judge(mistake.subject, verdict, wanted: mistake.status, at: place))
+      switch try await graded(chapter, step: step, state: text) {
+      case .success(.graded(let verdicts)):
+        tell(Self.judge(mistake.subject, verdicts[0], wanted: mistake.status, at: place))
+      case .success(.problem(let problem)):
+        tell(Self.broken(mistake.subject, Trouble(problem.sentence(for: chapter))))
+      case .failure(let trouble): tell(Self.broken(mistake.subject, trouble))
+      }
     }
     tell(try await compileError(in: chapter, skeleton))
   }
@@ -148,10 +140,7 @@ struct Rehearsal {
     let code = "nonsense(3)"
     let text = skeleton.replacing("todo(\"\(chapter.steps[0].heading)\")", with: code)
     let place = Place(file: chapter.statePath, line: Self.line(of: code, in: text))
-    try put(text, in: chapter)
-    let result = try await graded(chapter, step: chapter.steps[0])
-    try put(skeleton, in: chapter)
-    switch result {
+    switch try await graded(chapter, step: chapter.steps[0], state: text) {
     case .success(.problem(.doesNotCompile(let errors))) where errors.first?.place == place:
       return Diagnosis(subject, .good, "is told at its line.")
     case .success(.problem(let problem)):
@@ -170,38 +159,36 @@ struct Rehearsal {
 
 extension Rehearsal {
   private func tests(of chapter: Chapter) async throws -> Diagnosis {
-    let text = try MarkedSource(try surroundings.read(chapter.solutionPath)).stripped
-    try put(text, in: chapter)
-    defer { try? put(skeletons[chapter.statePath, default: ""], in: chapter) }
+    let copy = try ScratchCopy.shared(of: surroundings.root)
+    try copy.put(Submission(chapter.solved(in: surroundings), of: chapter))
     var environment = surroundings.environment
     environment["CHAPTER"] = "\(chapter.number)"
     environment["OWN_TESTS"] = nil
     return try await run(
       "tests", URL(fileURLWithPath: "/usr/bin/env"),
-      ["swift", "test", "--filter", "Chapter\(chapter.number)"], environment,
+      ["swift", "test", "--filter", "Chapter\(chapter.number)"], environment, in: copy.folder,
       good: "`swift test` works.",
       next: "`swift run workbook check` does the same. On macOS, tests may need Xcode.")
   }
 
   private func finale() async throws -> Diagnosis {
     let tools: URL
-    do { tools = try await grader.tools() } catch let trouble as Trouble {
+    do { tools = try await Grader(surroundings).tools() } catch let trouble as Trouble {
       return Self.broken("finale", trouble)
     }
     return try await run(
-      "finale", tools, ["finale", "--solution"], surroundings.environment,
+      "finale", tools, ["finale", "--solution"], surroundings.environment, in: surroundings.root,
       good: "Five servers keep their promises.", next: "Please send the report.")
   }
 
   private func run(
     _ subject: String, _ program: URL, _ arguments: [String], _ environment: [String: String],
-    good: String, next: String
+    in folder: URL, good: String, next: String
   ) async throws -> Diagnosis {
     let progress = Progress("trying: \(subject) …", on: surroundings.screen)
     defer { progress.end() }
     let child = ChildProcess(
-      executable: program, arguments: arguments, environment: environment,
-      directory: surroundings.root)
+      executable: program, arguments: arguments, environment: environment, directory: folder)
     let (lines, end) = try await child.output(limit: .seconds(1_800))
     guard end != .exited(0) else { return Diagnosis(subject, .good, good) }
     return Diagnosis(subject, .bad, "fails.", next: next, details: ["\(end)"] + lines)

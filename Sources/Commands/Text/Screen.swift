@@ -36,6 +36,11 @@ package final class Screen: Sendable {
     self.errors = errors
   }
 
+  /// Returns a plain screen that passes all results and complaints to `sink`.
+  package static func capturing(_ sink: @escaping @Sendable (String) -> Void) -> Screen {
+    Screen(style: .plain, output: sink, errors: sink)
+  }
+
   /// The same screen, on which the code of a learner in another folder is shown.
   func showing(_ learner: String) -> Screen {
     var style = style

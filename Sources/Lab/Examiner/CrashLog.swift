@@ -19,14 +19,13 @@ public struct CrashLog: Sendable {
 
   /// - Parameter paths: the files that an error may name by their module: `Chapter01/State.swift`.
   public init(_ text: String, signal: Int32?, paths: [String] = []) {
-    // The code that `certify` judges is in a folder called "entries".
     place =
-      Self.firstPlace(in: text, of: /(?:Chapters|Solutions|entries)\/[^\n:]*\.swift/)
+      Self.firstPlace(in: text, of: /(?:Chapters|Solutions)\/[^\n:]*\.swift/)
       ?? Self.namedPlace(in: text, among: paths)
     // A crash in Raft's types or in the contracts is the mistake of the code that called them.
     let first = Self.firstPlace(
       in: text,
-      of: /(?:Chapters|Solutions|entries|Sources\/(?!Raft\/|Contracts\/))[^\n:]*\.swift/)
+      of: /(?:Chapters|Solutions|Sources\/(?!Raft\/|Contracts\/))[^\n:]*\.swift/)
     ownPlace = first.flatMap { $0.file.hasPrefix("Sources/") ? $0 : nil }
     silence = Self.silence(in: text)
     reason = Self.reason(in: text, signal: signal)
@@ -76,7 +75,8 @@ public struct CrashLog: Sendable {
   /// The first frame of the backtrace whose file, from the workbook's folder on, is one of `files`.
   private static func firstPlace(in text: String, of files: Regex<Substring>) -> Place? {
     let frame = Regex {
-      /(?:at | in )\/[^\n:]*\//
+      // The files of a loaded submission have relative paths.
+      /(?:at | in )(?:\/[^\n:]*\/)?/
       Capture { files }
       ":"
       Capture { /\d+/ }
@@ -90,17 +90,20 @@ public struct CrashLog: Sendable {
     let errors = text.matches(
       of: /(\w+\/[^\n:\/]+\.swift):(\d+): (?:Fatal error|Precondition failed|Assertion failed)/)
     return errors.lazy.compactMap { error -> Place? in
-      guard let path = paths.first(where: { named($0) == error.1 }), let line = Int(error.2)
+      guard let path = paths.first(where: { fileIDs(of: $0).contains(String(error.1)) }),
+        let line = Int(error.2)
       else { return nil }
       return Place(file: path, line: line)
     }.first
   }
 
-  /// A chapter's or solution's file by its module: `Chapter01/State.swift`.
-  private static func named(_ path: String) -> String {
+  /// Returns the names that `#fileID` may give a file, such as `Chapter01/State.swift`.
+  private static func fileIDs(of path: String) -> [String] {
     let parts = path.split(separator: "/")
-    guard parts.count == 3 else { return path }
-    return "\(parts[0].dropLast())\(parts[1].prefix(2))/\(parts[2])"
+    guard parts.count == 3 else { return [path] }
+    let linked = "\(parts[0].dropLast())\(parts[1].prefix(2))/\(parts[2])"
+    let loaded = "\(ChapterProgram.libraryModule)/\(parts[2])"
+    return parts[0] == "Chapters" ? [linked, loaded] : [linked]
   }
 
   /// At most twelve lines, and none of the runtime's own.

@@ -16,8 +16,12 @@ extension Examiner {
     #else
       let products = Bundle.main.bundleURL
     #endif
-    return Examiner(runner: products.appendingPathComponent(chapter.runner), root: root(file: file))
+    let program = ChapterProgram(executable: products.appendingPathComponent(chapter.runner))
+    return Examiner(program: program, root: root(file: file))
   }
+
+  /// The runner's executable.
+  public var runner: URL { program.executable }
 
   /// What the runner prints when asked for `words`, in a process of its own.
   public func told(_ words: [String]) async throws -> String {
@@ -25,8 +29,7 @@ extension Examiner {
       .appendingPathComponent("workbook-\(UUID().uuidString)")
     _ = FileManager.default.createFile(atPath: file.path, contents: nil)
     defer { try? FileManager.default.removeItem(at: file) }
-    let child = ChildProcess(
-      executable: runner, arguments: words, environment: Self.environment)
+    let child = program.process(words, environment: Self.environment)
     let end = try await child.run(output: FileHandle(forWritingTo: file), limit: Self.limit)
     let text = try String(contentsOf: file, encoding: .utf8)
     guard end == .exited(0) else { throw RunnerFailed(output: text) }

@@ -7,130 +7,186 @@ public struct Token: Hashable, Sendable {
   public let column: Int
 }
 
-/// Cuts Swift source into tokens, as far as finding calls and bodies needs.
+/// Splits Swift source into tokens, precisely enough to find calls and function bodies.
+///
+/// It scans UTF-8 with `while` loops, because iterating over `Character`s is many times slower in a
+/// debug build, and every `check` lexes the learner's files.
 struct Lexer {
-  private let characters: [Character]
+  private let bytes: [UInt8]
+  private let count: Int
   private var position = 0
   private var line = 1
-  private var column = 0
+  private var lineStart = 0
+  private var isLineASCII = true
   private var tokens: [Token] = []
 
   static func tokens(of source: String) -> [Token] {
-    var lexer = Lexer(characters: Array(source))
+    var lexer = Lexer(bytes: Array(source.utf8))
     lexer.run()
     return lexer.tokens
   }
 
-  private init(characters: [Character]) { self.characters = characters }
-
-  private func peek(_ offset: Int = 0) -> Character? {
-    position + offset < characters.count ? characters[position + offset] : nil
+  private init(bytes: [UInt8]) {
+    self.bytes = bytes
+    count = bytes.count
   }
 
-  private mutating func advance() {
-    if peek()?.isNewline == true {
-      line += 1
-      column = 0
-    } else {
-      column += 1
+  private static let quote = UInt8(ascii: "\"")
+  private static let hash = UInt8(ascii: "#")
+  private static let slash = UInt8(ascii: "/")
+  private static let star = UInt8(ascii: "*")
+  private static let backslash = UInt8(ascii: "\\")
+  private static let open = UInt8(ascii: "(")
+  private static let close = UInt8(ascii: ")")
+
+  /// A character's role in a token.
+  private enum Kind { case letter, digit, underscore, sigil, space, newline, other }
+
+  /// Returns 0 past the end.
+  private func peek(_ offset: Int = 0) -> UInt8 {
+    position + offset < count ? bytes[position + offset] : 0
+  }
+
+  /// The kind of the next character, and its length in bytes.
+  private var next: (kind: Kind, length: Int) {
+    let byte = peek()
+    guard byte < 0x80 else { return nextNonASCII }
+    if byte == 0x20 || byte == 0x09 { return (.space, 1) }
+    if byte | 0x20 >= 0x61 && byte | 0x20 <= 0x7A {
+      // An accent can follow an ASCII letter and be part of the same character.
+      return peek(1) < 0x80 ? (.letter, 1) : nextNonASCII
     }
-    position += 1
+    if byte >= 0x0A && byte <= 0x0D { return (.newline, byte == 0x0D && peek(1) == 0x0A ? 2 : 1) }
+    if byte >= 0x30 && byte <= 0x39 { return (.digit, 1) }
+    return (byte == 0x5F ? .underscore : byte == 0x40 || byte == 0x23 ? .sigil : .other, 1)
   }
 
-  private func isAt(_ text: String) -> Bool {
-    var offset = 0
-    for character in text {
-      if peek(offset) != character { return false }
-      offset += 1
+  private var nextNonASCII: (kind: Kind, length: Int) {
+    let character = text(from: position, to: min(count, position + 64)).first ?? " "
+    let kind: Kind =
+      character.isNewline
+      ? .newline
+      : character.isWhitespace
+        ? .space : character.isLetter ? .letter : character.isNumber ? .digit : .other
+    return (kind, character.utf8.count)
+  }
+
+  private func text(from start: Int, to end: Int) -> String {
+    String(decoding: bytes[start..<end], as: UTF8.self)
+  }
+
+  /// The number of characters before `position` on its line.
+  private var column: Int {
+    isLineASCII ? position - lineStart : text(from: lineStart, to: position).count
+  }
+
+  private mutating func advance(by characters: Int = 1) {
+    var left = characters
+    while left > 0, position < count {
+      advance(over: next)
+      left -= 1
     }
-    return true
   }
 
-  private mutating func run(untilClosing closing: Character? = nil) {
+  private mutating func advance(over character: (kind: Kind, length: Int)) {
+    position = min(count, position + character.length)
+    if case .newline = character.kind {
+      (line, lineStart, isLineASCII) = (line + 1, position, true)
+    } else if character.length > 1 {
+      isLineASCII = false
+    }
+  }
+
+  /// Returns how many times `byte` occurs in a row, starting at an offset from `position`.
+  private func runLength(of byte: UInt8, at offset: Int = 0) -> Int {
+    var length = 0
+    while peek(offset + length) == byte { length += 1 }
+    return length
+  }
+
+  private mutating func run(inInterpolation: Bool = false) {
     var depth = 0
-    while let next = peek() {
-      if next == closing, depth == 0 { return }
-      if closing != nil, next == "(" { depth += 1 }
-      if closing != nil, next == ")" { depth -= 1 }
-      if isAt("//") {
-        while peek()?.isNewline == false { advance() }
-      } else if isAt("/*") {
-        skipBlockComment()
-      } else if next == "\"" || isRawString() {
+    while position < count {
+      let (byte, character) = (peek(), next)
+      switch character.kind {
+      case .space, .newline: advance(over: character)
+      case .sigil where byte == Self.hash && peek(runLength(of: Self.hash)) == Self.quote:
         readString()
-      } else if next.isLetter || next == "_" || next == "@" || next == "#" {
-        readToken { $0.isLetter || $0.isNumber || $0 == "_" || $0 == "@" || $0 == "#" }
-      } else if next.isWhitespace {
-        advance()
-      } else if next.isNumber {
-        readToken { $0.isNumber || $0.isLetter || $0 == "_" }
-      } else {
-        tokens.append(Token(text: String(next), line: line, column: column))
-        advance()
+      case .letter, .underscore, .sigil: readWord(allowingSigils: true)
+      case .digit: readWord(allowingSigils: false)
+      case .other where byte == Self.quote: readString()
+      case .other where byte == Self.slash && peek(1) == Self.slash: skipLine()
+      case .other where byte == Self.slash && peek(1) == Self.star: skipBlockComment()
+      case .other:
+        if inInterpolation, byte == Self.close, depth == 0 { return }
+        depth += byte == Self.open ? 1 : byte == Self.close ? -1 : 0
+        let (start, column) = (position, column)
+        advance(over: character)
+        tokens.append(Token(text: text(from: start, to: position), line: line, column: column))
       }
     }
   }
 
-  private func isRawString() -> Bool {
-    guard peek() == "#" else { return false }
-    var offset = 0
-    while peek(offset) == "#" { offset += 1 }
-    return peek(offset) == "\""
+  private mutating func skipLine() {
+    while position < count {
+      let byte = bytes[position]
+      if byte >= 0x20, byte < 0x80 {
+        position += 1
+      } else if case .newline = next.kind {
+        return
+      } else {
+        advance()
+      }
+    }
   }
 
   private mutating func skipBlockComment() {
     var depth = 0
     repeat {
-      if isAt("/*") {
+      if peek() == Self.slash, peek(1) == Self.star {
         depth += 1
         advance()
-      } else if isAt("*/") {
+      } else if peek() == Self.star, peek(1) == Self.slash {
         depth -= 1
         advance()
       }
       advance()
-    } while depth > 0 && peek() != nil
+    } while depth > 0 && position < count
   }
 
-  /// Reads a word or a number, as far as its characters belong to it.
-  private mutating func readToken(while belongs: (Character) -> Bool) {
-    let start = (line: line, column: column)
-    var text = ""
-    while let character = peek(), belongs(character) {
-      text.append(character)
-      advance()
+  /// Reads an identifier, a keyword, an attribute or a number.
+  private mutating func readWord(allowingSigils: Bool) {
+    let (start, column) = (position, column)
+    scanning: while position < count {
+      let character = next
+      switch character.kind {
+      case .letter, .digit, .underscore: advance(over: character)
+      case .sigil where allowingSigils: advance(over: character)
+      default: break scanning
+      }
     }
-    tokens.append(Token(text: text, line: start.line, column: start.column))
+    tokens.append(Token(text: text(from: start, to: position), line: line, column: column))
   }
 
-  /// Skips a string, but reads what stands in its interpolations.
+  /// Skips a string literal, but reads the tokens in its interpolations.
   private mutating func readString() {
-    let start = (line: line, column: column)
-    var hashes = ""
-    while peek() == "#" {
-      hashes.append("#")
+    tokens.append(Token(text: "\"\"", line: line, column: column))
+    let hashes = runLength(of: Self.hash)
+    let quotes = runLength(of: Self.quote, at: hashes) >= 3 ? 3 : 1
+    advance(by: hashes + quotes)
+    while position < count {
+      if runLength(of: Self.quote) >= quotes, runLength(of: Self.hash, at: quotes) >= hashes {
+        return advance(by: quotes + hashes)
+      }
+      if peek() == Self.backslash, runLength(of: Self.hash, at: 1) >= hashes {
+        let isInterpolation = peek(hashes + 1) == Self.open
+        advance(by: hashes + 2)
+        guard isInterpolation else { continue }
+        run(inInterpolation: true)
+      } else if quotes == 1, case .newline = next.kind {
+        return
+      }
       advance()
-    }
-    let quotes = isAt("\"\"\"") ? "\"\"\"" : "\""
-    for _ in quotes { advance() }
-    tokens.append(Token(text: "\"\"", line: start.line, column: start.column))
-    while peek() != nil {
-      if isAt(quotes + hashes) {
-        for _ in quotes + hashes { advance() }
-        return
-      }
-      if isAt("\\" + hashes + "(") {
-        for _ in 0..<hashes.count + 2 { advance() }
-        run(untilClosing: ")")
-        advance()
-      } else if isAt("\\" + hashes) {
-        for _ in 0...hashes.count { advance() }
-        advance()
-      } else if quotes.count == 1, peek()?.isNewline == true {
-        return
-      } else {
-        advance()
-      }
     }
   }
 }

@@ -14,14 +14,8 @@ public struct Place: Hashable, Codable, Sendable, CustomStringConvertible {
 }
 
 /// Whose code is judged.
-public struct Subject: RawRepresentable, Hashable, Codable, Sendable {
-  public static let learner = Subject(rawValue: "learner")
-  public static let solution = Subject(rawValue: "solution")
-
-  /// For any other code that is linked: the name of its type, with its module's.
-  public let rawValue: String
-
-  public init(rawValue: String) { self.rawValue = rawValue }
+public enum Subject: String, Hashable, Codable, Sendable {
+  case learner, solution
 }
 
 /// What came of grading one step.

@@ -34,7 +34,7 @@ extension ClusterRunner {
       let settings = try NodeSettings(arguments: rest)
       if let warning = settings.warning { say(warning) }
       let loop = try EventLoop()
-      guard let node = try node(chapter.state(subject).map(server), of: number, settings, loop)
+      guard let node = try node(server(of: chapter.state(subject)), of: number, settings, loop)
       else {
         fail(
           "Chapter \(number) has no server that could run here, or not in this build.", code: 69)
@@ -57,8 +57,7 @@ extension ClusterRunner {
     }
     rest.removeFirst()
     guard let place = rest.firstIndex(of: "--subject") else { return (chapter, .learner, rest) }
-    let subject = Subject(rawValue: rest.dropFirst(place + 1).first ?? "")
-    guard [.learner, .solution].contains(subject) else {
+    guard let subject = Subject(rawValue: rest.dropFirst(place + 1).first ?? "") else {
       throw Trouble("--subject is learner or solution.")
     }
     rest.removeSubrange(place...place + 1)
@@ -66,7 +65,7 @@ extension ClusterRunner {
   }
 
   private static func node(
-    _ server: Any?, of chapter: Int, _ settings: NodeSettings, _ loop: EventLoop
+    _ server: Any, of chapter: Int, _ settings: NodeSettings, _ loop: EventLoop
   ) throws -> RaftNode? {
     func node<Server: RaftServer>(
       _: Server.Type, _ commands: Commands<Server>?, _ saving: Saving<Server>?

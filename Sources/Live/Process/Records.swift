@@ -14,10 +14,9 @@ extension ClusterRunner {
     func value(_ option: String) -> String? {
       words.firstIndex(of: option).flatMap { words.dropFirst($0 + 1).first }
     }
-    guard let folder = value("--in") else {
-      fail("usage: runner records N --in FOLDER", code: 64)
-    }
-    let subject = Subject(rawValue: value("--subject") ?? "learner")
+    guard let folder = value("--in"),
+      let subject = Subject(rawValue: value("--subject") ?? "learner")
+    else { fail("usage: runner records N --in FOLDER [--subject learner|solution]", code: 64) }
     guard let server = chapter.state(subject) as? any DisksChapter.Type else {
       fail("The host saves for the servers of chapter \(words.first ?? "?").", code: 69)
     }

@@ -161,7 +161,7 @@ extension ModelCluster {
 ///
 /// A server has the number of its place: 1 is the learner's, and 2, 3, … are the others in order.
 /// So the same past serves every server of a cluster.
-package enum PastTerm: Hashable, Sendable {
+package enum PastTerm: Hashable, Codable, Sendable {
   /// The leader won the term, took that many commands, and brought its log to others, so far.
   case reign(Term, of: Int, commands: Int, reaching: [Int: LogIndex])
   /// The learner's server voted for the candidate, maybe itself, and more is not known.
@@ -171,7 +171,7 @@ package enum PastTerm: Hashable, Sendable {
 }
 
 /// How a server is started, in which cluster.
-package struct Start: Hashable, Sendable {
+package struct Start: Hashable, Codable, Sendable {
   package var servers: Int
   /// What came to pass before. A server has the number of its place: 1 is the learner's.
   package var past: [PastTerm] = []

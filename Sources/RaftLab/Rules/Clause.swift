@@ -220,7 +220,9 @@ struct Breach: Sendable {
 extension Array {
   /// The first clause up to that step that applies and does not hold.
   func breach<Got>(by turn: Turn<Got>, upTo step: Int) -> Breach? where Element == Clause<Got> {
-    for clause in self where clause.step <= step && clause.applies(turn) {
+    // Most clauses don't apply, and copying each one out of the array took longer than asking it.
+    for index in indices where self[index].step <= step && self[index].applies(turn) {
+      let clause = self[index]
       if let speaks = clause.speaksOfOutcome, !speaks(turn) { continue }
       // An allowance has no name.
       if clause.rule.id.isEmpty { return nil }

@@ -5,7 +5,7 @@ package import Raft
 /// It is described by what happens in the cluster, and not as a finished call. So it also fits a
 /// server that rightly differs from most: one that appends an entry of its own when it wins, or
 /// that sends smaller messages. A peer has the number of its place among the others, from 0.
-package enum Event: Hashable, Sendable {
+package enum Event: Hashable, Codable, Sendable {
   case observe(Term)
   /// The election timer elapses.
   case stand
@@ -30,16 +30,16 @@ package enum Event: Hashable, Sendable {
   /// The leader is asked to commit what it can.
   case advance
 
-  package enum Ballot: Hashable, Sendable {
+  package enum Ballot: Hashable, Codable, Sendable {
     case granted
     /// Refused, in this term.
     case refused(Term)
   }
 
   /// What the leader takes for committed as it sends.
-  package enum Commit: Hashable, Sendable { case nothing, known, all }
+  package enum Commit: Hashable, Codable, Sendable { case nothing, known, all }
 
-  package enum Manner: Hashable, Sendable { case plain, hinted, ofLaterTerm }
+  package enum Manner: Hashable, Codable, Sendable { case plain, hinted, ofLaterTerm }
 }
 
 /// What is known of a cluster from the calls that the learner's server has had, and so what can

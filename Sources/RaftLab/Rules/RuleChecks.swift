@@ -25,7 +25,7 @@ package protocol RuleChapter: Sendable {
 
 /// The checks of the rules of one step.
 package final class RuleChecks<Chapter: RuleChapter>: Sendable {
-  private typealias Case = Situations<Chapter.Server>.Case
+  private typealias Case = RuleCase
 
   /// How many cases a check tries, spread over all that there are for it.
   private static var most: Int { 120 }
@@ -142,7 +142,11 @@ package final class RuleChecks<Chapter: RuleChapter>: Sendable {
   /// To be called outside a simulation, whose watchdog would take the search for an endless loop.
   private func cases(_ rule: Rule, _ needed: Int) -> [Case] {
     known.withLock { known in
-      if known == nil { known = search() }
+      if known == nil {
+        // The search takes most of a step's time, and it uses the model, not the learner's code.
+        let name = "cases-\(lockstep.specification.chapter).\(step).json"
+        known = GraderCache.value(named: name) { RuleCaseTable(search()) }.cases
+      }
       return known?[rule]?[needed] ?? []
     }
   }

@@ -16,7 +16,7 @@ package struct Specification<Server: RaftServer>: Sendable {
     let make: @Sendable (Got, isolated Server) -> Got.Said
   }
 
-  private let chapter: Int
+  let chapter: Int
   private var parts: [ObjectIdentifier: any Sendable] = [:]
   /// What the clauses of each step demand, in the order in which they are checked.
   private(set) var rules: [Int: [Rule]] = [:]
@@ -82,7 +82,10 @@ final class JudgedTurn: Sendable {
       if breach?.step == 0 { breach?.step = own }
       return breach
     }
-    rules = { step in part.clauses.filter { $0.step == step && $0.applies(turn) }.map(\.rule) }
+    rules = { [clauses = part.clauses] step in
+      clauses.indices.filter { clauses[$0].step == step && clauses[$0].applies(turn) }
+        .map { clauses[$0].rule }
+    }
   }
 
   /// What the rule returned, in words.
@@ -92,19 +95,11 @@ final class JudgedTurn: Sendable {
 /// What can happen to a server, found with a model: so mistakes in a learner's code cannot disturb
 /// the search.
 package struct Situations<Server: RaftServer>: Sendable {
-  /// A way into a situation, with the event that is judged there at its end.
-  struct Case: Sendable {
-    var path: Path
-    /// The steps of the rules on the way, and of the one at its end.
-    let steps: [Int]
-    /// The rules that apply at its end.
-    fileprivate let rules: [Rule]
-  }
-
   let specification: Specification<Server>
   /// The step whose rules the cases are for.
   package let step: Int
-  var found: [Case] = []
+  /// Each case, with the rules that apply to its last event.
+  var found: [(case: RuleCase, rules: [Rule])] = []
 
   /// What comes of `event`, or nil where no cluster could lead to it.
   package func go(_ event: Event, from place: Played) -> Played? {
@@ -119,7 +114,7 @@ package struct Situations<Server: RaftServer>: Sendable {
   package mutating func judge(_ event: Event, at place: Played) -> Played? {
     guard let next = go(event, from: place) else { return nil }
     if let rules = next.turns.last?.rules(step), !rules.isEmpty {
-      found.append(Case(path: next.path, steps: next.turns.map { $0.step }, rules: rules))
+      found.append((RuleCase(path: next.path, steps: next.turns.map { $0.step }), rules))
     }
     return next
   }
@@ -138,11 +133,11 @@ package struct Situations<Server: RaftServer>: Sendable {
 
   /// The cases that were found, shortest paths first. Each is tried for one of the rules that
   /// apply: the one that fewest cases are about.
-  var cases: [Rule: [Case]] {
+  var cases: [Rule: [RuleCase]] {
     var counts: [String: Int] = [:]
     for one in found { for id in Set(one.rules.map(\.id)) { counts[id, default: 0] += 1 } }
-    return Dictionary(grouping: found.sorted { $0.steps.count < $1.steps.count }) { one in
+    return Dictionary(grouping: found.sorted { $0.case.steps.count < $1.case.steps.count }) { one in
       one.rules.min { counts[$0.id] ?? 0 < counts[$1.id] ?? 0 } ?? one.rules[0]
-    }
+    }.mapValues { $0.map { $0.case } }
   }
 }

@@ -16,7 +16,8 @@ final class Bench: Sendable {
   /// Returns the chapter's runner, building it on first use.
   func runner(of chapter: Chapter) async throws -> URL {
     if let runner = runners.withLock({ $0[chapter.number] }) { return runner }
-    let runner = try await Grader(surroundings).runner(for: chapter).get()
+    let runner = try await Grader(surroundings).runner(for: chapter, subject: .solution).get()
+      .executable
     runners.withLock { $0[chapter.number] = runner }
     return runner
   }

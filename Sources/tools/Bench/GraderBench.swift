@@ -26,7 +26,8 @@ extension Bench {
   private func gradingMemory() async throws -> Figure {
     var most = (bytes: 0, step: "")
     for chapter in Curriculum.chapters {
-      let examiner = Examiner(runner: try await runner(of: chapter), root: surroundings.root)
+      let examiner = Examiner(
+        program: ChapterProgram(executable: try await runner(of: chapter)), root: surroundings.root)
       let progress = Progress("grading chapter \(chapter.number) …", on: surroundings.screen)
       defer { progress.end() }
       for verdict in try await examiner.verdicts(on: chapter, subject: .solution)

@@ -7,40 +7,74 @@ extension Catalogue {
   /// any of them.
   private static let seam = "\n// The next file\n"
 
-  /// What is to be certified, read and checked before anything is built.
+  /// Returns the entries of whole chapters, and each chapter's reference.
   ///
-  /// - Parameter only: the name of one entry; nil for all.
-  /// - Throws: `Trouble`, with every mistake in the catalogues, each with its file and line.
+  /// - Parameters:
+  ///   - only: the name of the one entry to return instead.
+  ///   - sample: selects the entries to return instead.
+  /// - Throws: `Trouble` with every mistake in the catalogs, each with its file and line.
   static func entries(
-    of chapters: [Chapter], only: String? = nil, in surroundings: Surroundings
+    of chapters: [Chapter], only: String? = nil, sample: EntrySample? = nil,
+    in surroundings: Surroundings
   ) throws -> [(mutant: Mutant, entry: Entry)] {
+    try entries(of: chapters, in: surroundings) { all in
+      if let sample { return sample.drawn(from: all) }
+      guard let only else { return all + chapters.map(Mutant.reference(of:)) }
+      let chosen = all.filter { $0.name == only }
+      guard chosen.isEmpty else { return chosen }
+      let hint = only.hint(among: all.map(\.name))
+      throw UsageError("There is no mutant or variant '\(only)'.\(hint)")
+    }
+  }
+
+  /// Returns a step's mutants, all of its chapter's variants and the reference, each to be graded
+  /// on that step alone.
+  static func entries(
+    for step: Step, of chapter: Chapter, in surroundings: Surroundings
+  ) throws -> [(mutant: Mutant, entry: Entry)] {
+    try entries(of: [chapter], in: surroundings) { all in
+      all.filter { $0.step == step || $0.isVariant } + [.reference(of: chapter)]
+    }.map { item in
+      var item = item
+      item.entry.steps = item.mutant.kind == .experiment ? [] : [step]
+      if item.mutant.step != step { item.mutant.experiments = [] }
+      return item
+    }
+  }
+
+  private static func entries(
+    of chapters: [Chapter], in surroundings: Surroundings,
+    choosing choose: ([Mutant]) throws -> [Mutant]
+  ) throws -> [(mutant: Mutant, entry: Entry)] {
+    let catalogs = try chapters.map { try Catalogue(of: $0, in: surroundings) }
+    let chosen = try choose(catalogs.flatMap(\.mutants))
     var entries: [(mutant: Mutant, entry: Entry)] = []
     var errors: [CatalogueError] = []
-    for chapter in chapters {
-      let catalogue = try Catalogue(of: chapter, in: surroundings)
-      errors += catalogue.errors
+    for (chapter, catalog) in zip(chapters, catalogs) {
+      errors += catalog.errors
+      let own = chosen.filter { [path(of: chapter), chapter.solutionPath].contains($0.place.file) }
+      guard !own.isEmpty else { continue }
       let solved = try chapter.solved(in: surroundings)
       let paths = solved.keys.sorted()
       let solution = SourceFile(paths.compactMap { solved[$0] }.joined(separator: seam))
       var names = [key(solved): "the solution"]
-      for mutant in catalogue.mutants {
+      for mutant in own {
         do {
-          guard let index = chapter.steps.firstIndex(of: mutant.step) else {
-            throw CatalogueError(
-              place: mutant.place, problem: "step \(mutant.step.number) is of another chapter")
-          }
           let files =
             try mutant.whole.map { try whole($0, of: chapter, mutant, solved, in: surroundings) }
             ?? Dictionary(
               uniqueKeysWithValues: zip(
                 paths, mutant.applied(to: solution).components(separatedBy: seam)))
-          if let twin = names.updateValue(mutant.name, forKey: key(files)) {
+          let steps = try mutant.steps(of: chapter)
+          if mutant.kind != .reference,
+            let twin = names.updateValue(mutant.name, forKey: key(files))
+          {
             throw CatalogueError(
               place: mutant.place, problem: "\(mutant.name) is the same code as \(twin)")
           }
-          let steps = mutant.isVariant ? chapter.steps : Array(chapter.steps[...index])
           let entry = Entry(
-            name: mutant.name, files: files, chapter: chapter, steps: steps, runs: mutant.runs)
+            name: mutant.name, files: files, chapter: chapter, steps: steps, runs: mutant.runs,
+            expectedRule: mutant.breaks)
           entries.append((mutant, entry))
         } catch let error as CatalogueError {
           errors.append(error)
@@ -48,11 +82,7 @@ extension Catalogue {
       }
     }
     guard errors.isEmpty else { throw Trouble(errors.map(\.description).joined(separator: "\n")) }
-    guard let only else { return entries }
-    let chosen = entries.filter { $0.mutant.name == only }
-    guard chosen.isEmpty else { return chosen }
-    let hint = only.hint(among: entries.map(\.mutant.name))
-    throw UsageError("There is no mutant or variant '\(only)'.\(hint)")
+    return entries
   }
 
   /// The chapter's files as they are in a folder; those that are not there are solved.
@@ -81,16 +111,5 @@ extension Catalogue {
       let lines = text.split(separator: "\n").map(\.trimmed)
       return path + "\n" + lines.filter { !$0.isEmpty }.joined(separator: "\n")
     }.joined(separator: "\n")
-  }
-}
-
-extension Chapter {
-  /// The learner's files, by path, each as the solution has it.
-  func solved(in surroundings: Surroundings) throws -> [String: String] {
-    var files = [statePath: try MarkedSource(surroundings.read(solutionPath)).stripped]
-    for inheritance in inherited {
-      files[path(of: inheritance)] = try surroundings.read(solutionPath(of: inheritance))
-    }
-    return files
   }
 }

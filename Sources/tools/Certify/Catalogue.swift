@@ -13,20 +13,29 @@ internal import Lab
 ///     - votedFor = nil
 ///     ```
 ///
-/// After the name stands the rule that is broken, or, for a right answer, the step.
+/// A mutant's name is followed by the rule that it breaks, and any other entry's by its step.
+/// Solutions/CHANGING.md describes the whole format.
 struct Catalogue: Sendable {
   private(set) var mutants: [Mutant] = []
   /// What is wrong with the file, each with its line.
   private(set) var errors: [CatalogueError] = []
 
+  private enum Section: String {
+    case mutants = "Mutants"
+    case variants = "Variants"
+    case experiments = "Experiments"
+  }
+
+  static func path(of chapter: Chapter) -> String { "Tests/Mutants/\(chapter.folder).md" }
+
   init(of chapter: Chapter, in surroundings: Surroundings) throws {
-    let path = "Tests/Mutants/\(chapter.folder).md"
+    let path = Self.path(of: chapter)
     self.init(try surroundings.read(path), file: path)
   }
 
   init(_ text: String, file: String) {
     var lines = text.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)[...]
-    var readsVariants: Bool?
+    var section: Section?
     // Whether the lines that follow belong to the last of `mutants`.
     var isInEntry = false
     while let line = lines.popFirst() {
@@ -40,14 +49,14 @@ struct Catalogue: Sendable {
           readDiff(Array(fenced), info: line.dropFirst(3).trimmed, at: place)
         }
       } else if line.hasPrefix("### ") {
-        isInEntry = begin(line.dropFirst(4).trimmed, isVariant: readsVariants, at: place)
+        isInEntry = begin(line.dropFirst(4).trimmed, in: section, at: place)
       } else if line.hasPrefix("## ") {
         isInEntry = false
-        switch line.dropFirst(3).trimmed {
-        case "Mutants": readsVariants = false
-        case "Variants": readsVariants = true
-        case let other:
-          complain("there is no section '\(other)': only Mutants and Variants", at: place)
+        let title = line.dropFirst(3).trimmed
+        section = Section(rawValue: title) ?? section
+        if section?.rawValue != title {
+          complain(
+            "there is no section '\(title)': only Mutants, Variants and Experiments", at: place)
         }
       } else if line.hasPrefix("- "), isInEntry {
         readFact(line.dropFirst(2), at: place)
@@ -61,6 +70,13 @@ struct Catalogue: Sendable {
         complain("\(name): it is whole in \(folder), and has a ```diff as well", at: place)
       default: break
       }
+      if mutant.kind == .experiment, mutant.experiments.isEmpty {
+        complain("\(name): an experiment needs a 'run' line", at: place)
+      }
+      for experiment in mutant.experiments
+      where experiment.phrases.isEmpty && experiment.transcripts.isEmpty {
+        complain("a 'run' line needs a 'says' or 'shows' line after it", at: experiment.place)
+      }
     }
     errors.sort { $0.place.line < $1.place.line }
   }
@@ -72,19 +88,19 @@ struct Catalogue: Sendable {
   /// Begins an entry: "name: 3.1.rule", or "name: 3.1 rule" if the rule is not one of the step's.
   /// A variant is only "name: 3.1".
   ///
-  /// - Parameter isVariant: what the section says; nil before the first one.
   /// - Returns: whether the heading is one of an entry.
-  private mutating func begin(_ heading: String, isVariant: Bool?, at place: Place) -> Bool {
+  private mutating func begin(_ heading: String, in section: Section?, at place: Place) -> Bool {
     func refuse(_ problem: String) -> Bool {
       complain(problem, at: place)
       return false
     }
-    guard let isVariant else {
+    guard let section else {
       return refuse("'\(heading)' stands before ## Mutants and ## Variants")
     }
     let parts = heading.split(separator: ":", maxSplits: 1).map(\.trimmed)
     let words = parts.count == 2 ? parts[1].split(separator: " ").map(String.init) : []
     let number = words.first?.split(separator: ".").prefix(2).joined(separator: ".") ?? ""
+    let isVariant = section != .mutants
     guard (1...2).contains(words.count), (words == [number]) == isVariant else {
       return refuse(isVariant ? "a variant is '### NAME: STEP'" : "a mutant is '### NAME: RULE'")
     }
@@ -94,8 +110,13 @@ struct Catalogue: Sendable {
     if mutants.contains(where: { $0.name == parts[0] }) {
       complain("there are two entries called '\(parts[0])'", at: place)
     }
-    mutants.append(
-      Mutant(name: parts[0], place: place, step: step, breaks: isVariant ? nil : words.last))
+    let kind: Mutant.Kind =
+      switch section {
+      case .mutants: .mutant(rule: words[words.count - 1])
+      case .variants: .variant
+      case .experiments: .experiment
+      }
+    mutants.append(Mutant(name: parts[0], place: place, step: step, kind: kind))
     return true
   }
 
@@ -109,7 +130,39 @@ struct Catalogue: Sendable {
         return complain("'\(parts[1])' is no number of runs", at: place)
       }
       mutants[mutants.count - 1].runs = runs
+    case "skips":
+      guard parts[1] == "earlier steps" else {
+        return complain("expected '- skips: earlier steps'", at: place)
+      }
+      mutants[mutants.count - 1].skipsEarlierSteps = true
+    case "run":
+      mutants[mutants.count - 1].experiments.append(Experiment(command: parts[1], place: place))
+    case "exit", "input", "says", "shows": readExpectation(parts[0], parts[1], at: place)
+    case let key where !key.contains(" "):
+      // A misspelled expectation would never be checked.
+      complain("unknown key '\(key)'", at: place)
     default: break
+    }
+  }
+
+  /// Reads a line that belongs to the `run` line above it.
+  private mutating func readExpectation(_ key: String, _ value: String, at place: Place) {
+    guard var experiment = mutants[mutants.count - 1].experiments.popLast() else {
+      return complain("'\(key)' needs a 'run' line before it", at: place)
+    }
+    defer { mutants[mutants.count - 1].experiments.append(experiment) }
+    switch key {
+    case "exit":
+      guard let code = Int32(value) else {
+        return complain("'\(value)' isn't an exit code", at: place)
+      }
+      experiment.exitCode = code
+    case "input": experiment.input.append(value)
+    case "says": experiment.phrases.append(value)
+    default:
+      let parts = value.split(separator: ":", maxSplits: 1).map(\.trimmed)
+      guard parts.count == 2 else { return complain("expected '- shows: PATH: LINE'", at: place) }
+      experiment.transcripts.append(.init(path: parts[0], firstLine: parts[1]))
     }
   }
 

@@ -1,3 +1,4 @@
+internal import Foundation
 internal import Lab
 
 /// What came of grading one mutant.
@@ -18,8 +19,10 @@ struct Certificate: Sendable {
   let status: Status
   /// The steps that were judged, by number, and whether they passed.
   let marks: [String: Bool]
+  /// How one of its experiments failed.
+  var experimentFailure: String?
 
-  var isGood: Bool { status == .killed || status == .accepted }
+  var isGood: Bool { complaint == nil }
 
   /// Judges the verdicts on the steps up to the mutant's own, or on all of them for a variant.
   init(of mutant: Mutant, graded grade: Certifier.Grade) {
@@ -54,7 +57,7 @@ struct Certificate: Sendable {
   var complaint: String? {
     let own = "\(mutant.step.number), \(mutant.breaks ?? "")"
     switch status {
-    case .killed, .accepted: return nil
+    case .killed, .accepted: return experimentFailure.map { "failed an experiment: \($0)" }
     case .survived: return "survived: nothing found that it breaks \(mutant.breaks ?? "")."
     case .blamed(let step, let rule): return "blamed on \(step), \(rule); it is of \(own)."
     case .doesNotCompile(let error): return "does not compile: \(error)"
@@ -68,16 +71,21 @@ extension [Certificate] {
   /// The kill matrix of a chapter's certificates, and what went wrong.
   func matrix(of chapter: Chapter, style: Style) -> [String] {
     var lines = [style.strong("\(chapter.folder.prefix(2)) \(chapter.title)")]
-    for (title, isVariant) in [("mutants", false), ("variants", true)] {
-      let rows = filter { $0.mutant.isVariant == isVariant }
+    for (title, isBug) in [("mutants", true), ("variants", false)] {
+      let rows = filter { ($0.mutant.breaks != nil) == isBug && $0.mutant.kind != .experiment }
       if !rows.isEmpty { lines += rows.table(title, of: chapter, style: style) }
     }
-    for certificate in self {
-      guard let complaint = certificate.complaint else { continue }
+    return lines + complaints(style: style)
+  }
+
+  /// Returns a paragraph for each certificate that isn't good.
+  func complaints(style: Style) -> [String] {
+    flatMap { certificate -> [String] in
+      guard let lines = certificate.complaint?.components(separatedBy: "\n") else { return [] }
       let mutant = certificate.mutant
-      lines += style.wrapped("\(mutant.place): \(mutant.name) \(complaint)", indent: 2, hanging: 4)
+      return style.wrapped("\(mutant.place): \(mutant.name) \(lines[0])", indent: 2, hanging: 4)
+        + lines.dropFirst().map { "      " + $0 }
     }
-    return lines
   }
 
   private func table(_ title: String, of chapter: Chapter, style: Style) -> [String] {
@@ -100,8 +108,10 @@ extension [Certificate] {
 
   /// How many there are of each status.
   var summary: String {
-    let (statuses, mutants) = (map(\.status), count { !$0.mutant.isVariant })
-    let (killed, accepted) = (statuses.count { $0 == .killed }, statuses.count { $0 == .accepted })
+    let (statuses, mutants) = (map(\.status), count { $0.mutant.breaks != nil })
+    let variants = filter(\.mutant.isVariant)
+    let killed = statuses.count { $0 == .killed }
+    let accepted = variants.count { $0.status == .accepted }
     let parts: [(Int, String)] = [
       (statuses.count { $0 == .survived }, "survived"),
       (
@@ -110,9 +120,10 @@ extension [Certificate] {
       ),
       (statuses.count { if case .doesNotCompile = $0 { true } else { false } }, "do not compile"),
       (statuses.count { if case .refused = $0 { true } else { false } }, "refused although right"),
+      (count { $0.experimentFailure != nil }, "failed an experiment"),
     ]
     return "\(killed) of \(mutants) mutants killed at their step by their rule, "
-      + "\(accepted) of \(statuses.count - mutants) variants accepted"
+      + "\(accepted) of \(variants.count) variants accepted"
       + parts.filter { $0.0 > 0 }.map { "; \($0.0) \($0.1)" }.joined() + "."
   }
 }

@@ -3,77 +3,112 @@ internal import Foundation
 internal import Lab
 internal import Platform
 
-/// Grades mistakes and variants as if each were a learner's file.
-struct Certifier: Sendable {
+/// Grades mutants and variants as if each were a learner's code, on all cores.
+final class Certifier {
   enum Grade: Sendable {
     case verdicts([Verdict])
     case doesNotCompile(String)
   }
 
-  let surroundings: Surroundings
+  /// Holds the lock, the cached results and a copy of each runner.
+  static let folder = ".build/certify"
 
-  /// Grades all `entries`; the grades stand in the same order.
-  ///
-  /// - Parameters:
-  ///   - name: of the module that they are compiled to, one for each chapter. Other entries take
-  ///     another, so that only what has changed is compiled again.
-  ///   - found: called with each grade as it comes, and the entry's place in the list.
-  func grade(
-    _ entries: [Entry], as name: String, found: (Int, Grade) -> Void = { _, _ in }
-  ) async throws -> [Grade] {
-    try EntryModule.reserveAll(in: surroundings)
-    var grades: [Int: Grade] = [:]
-    let start = surroundings.clock.now
-    func note(_ index: Int, _ grade: Grade) {
-      grades[index] = grade
-      found(index, grade)
-      let seconds = surroundings.clock.now.timeIntervalSince(start)
-      let left = seconds / Double(grades.count) * Double(entries.count - grades.count)
-      surroundings.screen.progress(
-        "certifying … \(grades.count) of \(entries.count), about \(Int(left.rounded(.up))) s left",
-        isNews: grades.count % 10 == 0)
+  private let surroundings: Surroundings
+  private let toolchain: String
+  /// When to stop; nil to grade everything.
+  private let deadline: ContinuousClock.Instant?
+  private var chapters: [Chapter: ChapterCertifier] = [:]
+  private var experiments: ExperimentRunner?
+
+  /// - Throws: `Trouble` if another `certify` is running in this workbook.
+  init(_ surroundings: Surroundings, timeLimit: Duration? = nil) async throws {
+    self.surroundings = surroundings
+    deadline = timeLimit.map { .now + $0 }
+    let folder = surroundings.url(Self.folder)
+    try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
+    guard FileLock.take(folder.appendingPathComponent("lock")) else {
+      throw Trouble("Another 'certify' is running in this workbook. Wait for it, or stop it.")
     }
-    defer { surroundings.screen.endProgress() }
-    for (chapter, own) in Dictionary(grouping: entries.indices, by: { entries[$0].chapter })
-      .sorted(by: { $0.key.number < $1.key.number })
-    {
-      let module = EntryModule(name: "\(name)\(chapter.number)", surroundings: surroundings)
-      // Rules of Raft are judged in thousands of situations. With so many servers, that takes
-      // longer than an optimized build.
-      let built = try await module.build(
-        own.map { entries[$0] }, isOptimized: own.count > 60 && !chapter.faults.isEmpty)
-      for index in own {
-        guard let error = built.errors[entries[index].name] else { continue }
-        note(index, .doesNotCompile(error))
-      }
-      try await withThrowingTaskGroup(of: (Int, [Verdict]).self) { group in
-        for (begun, index) in own.filter({ grades[$0] == nil }).enumerated() {
-          if begun >= ProcessInfo.processInfo.activeProcessorCount,
-            let (index, verdicts) = try await group.next()
-          {
-            note(index, .verdicts(verdicts))
-          }
-          group.addTask {
-            (index, try await verdicts(on: entries[index], in: module, by: built.runner))
-          }
-        }
-        for try await (index, verdicts) in group { note(index, .verdicts(verdicts)) }
-      }
-    }
-    return entries.indices.compactMap { grades[$0] }
+    toolchain = try await surroundings.program("swiftc", ["--version"]).output().lines.joined()
   }
 
-  private func verdicts(
-    on entry: Entry, in module: EntryModule, by runner: URL
-  ) async throws -> [Verdict] {
-    let examiner = Examiner(
-      runner: runner, root: surroundings.root, draws: false, runs: entry.runs, files: entry.files)
-    let subject = Subject(rawValue: "\(module.name).\(entry.holderName)")
-    var verdicts: [Verdict] = []
-    for step in entry.steps {
-      verdicts.append(try await examiner.verdict(on: step, of: entry.chapter, subject: subject))
-      if verdicts.last?.isSettled == false { break }
+  var isOutOfTime: Bool { deadline.map { $0 <= .now } ?? false }
+
+  /// Grades catalog entries and runs their experiments. Leaves out those that time didn't allow.
+  func certify(_ items: [(mutant: Mutant, entry: Entry)]) async throws -> [Certificate] {
+    var certificates: [Certificate] = []
+    for (item, grade) in zip(items, try await grade(items.map(\.entry))) {
+      guard let grade else { continue }
+      var certificate = Certificate(of: item.mutant, graded: grade)
+      // Some experiments start real servers, so they run one at a time on an idle machine.
+      if certificate.isGood, !item.mutant.experiments.isEmpty {
+        guard !isOutOfTime else { continue }
+        let runner = try experiments ?? ExperimentRunner(toolchain: toolchain, in: surroundings)
+        experiments = runner
+        certificate.experimentFailure = try await runner.firstFailure(
+          of: item.mutant.experiments, with: item.entry)
+      }
+      certificates.append(certificate)
     }
-    return verdicts
+    return certificates
+  }
+
+  /// Returns the entries' grades in the same order, with nil for those that time didn't allow.
+  ///
+  /// - Parameter onGrade: called with each entry's index and grade as it arrives.
+  func grade(
+    _ entries: [Entry], onGrade: (Int, Grade) -> Void = { _, _ in }
+  ) async throws -> [Grade?] {
+    var grades = [Grade?](repeating: nil, count: entries.count)
+    var count = 0
+    defer { surroundings.screen.endProgress() }
+    let byChapter = Dictionary(grouping: entries.indices) { entries[$0].chapter }
+    for (chapter, indices) in byChapter.sorted(by: { $0.key.number < $1.key.number }) {
+      guard !isOutOfTime else { break }
+      if chapters[chapter] == nil {
+        chapters[chapter] = try await ChapterCertifier(
+          chapter, toolchain: toolchain, in: surroundings)
+      }
+      guard let certifier = chapters[chapter] else { continue }
+      try await grade(indices.map { entries[$0] }, with: certifier) { offset, grade in
+        grades[indices[offset]] = grade
+        onGrade(indices[offset], grade)
+        count += 1
+        surroundings.screen.progress(
+          "certifying chapter \(chapter.number) … \(count) of \(entries.count)",
+          isNews: count == 1 || count % 100 == 0)
+      }
+    }
+    return grades
+  }
+
+  private func grade(
+    _ entries: [Entry], with certifier: ChapterCertifier, onGrade: (Int, Grade) -> Void
+  ) async throws {
+    let stubs = certifier.sharedStubs(of: entries)
+    // The few entries with extra cluster runs take minutes, so they mustn't start last.
+    var waiting =
+      (entries.indices.filter { entries[$0].runs > 0 }
+      + entries.indices.filter { entries[$0].runs == 0 })[...]
+    // A nil result means that the time is up.
+    try await withThrowingTaskGroup(of: (index: Int, grade: Grade)?.self) { group in
+      defer { group.cancelAll() }
+      if let deadline {
+        group.addTask {
+          try await Task.sleep(until: deadline)
+          return nil
+        }
+      }
+      var running = 0
+      while running > 0 || !waiting.isEmpty {
+        while running < certifier.width, let index = waiting.popFirst() {
+          group.addTask { (index, try await certifier.grade(entries[index], stub: stubs[index])) }
+          running += 1
+        }
+        guard let result = try await group.next() ?? nil else { return }
+        running -= 1
+        onGrade(result.index, result.grade)
+      }
+    }
   }
 }

@@ -7,51 +7,110 @@ extension Tools {
   static func certify(
     _ arguments: Arguments, _ surroundings: Surroundings
   ) async throws -> Int32 {
-    let chapters = arguments.words.isEmpty ? Curriculum.chapters : [try arguments.chapter()]
+    let target = arguments.words.isEmpty ? nil : try arguments.target()
+    let chapters = target.map { [$0.chapter] } ?? Curriculum.chapters
+    try arguments.rejectConflictingCertifyOptions(isOneStep: target?.step != nil)
     if arguments.has("--generate") {
       return try await certifyGenerated(of: chapters, arguments, surroundings)
     }
-    guard !arguments.has("--list") else {
-      throw UsageError("--list goes with --generate.")
-    }
     let (only, sample) = (arguments.values["--only"], try arguments.sample())
-    guard !arguments.has("--record") || only == nil else {
-      throw UsageError("--record is for whole chapters, without --only.")
+    let timeLimit = try arguments.number("--seconds", in: 1...86_400).map(Duration.seconds)
+    if arguments.has("--changed") {
+      return try await certifyChanges(
+        in: chapters, sample: sample, timeLimit: timeLimit, surroundings)
     }
-    var entries = try Catalogue.entries(of: chapters, only: only, in: surroundings)
+    let items =
+      if let step = target?.step {
+        try Catalogue.entries(for: step, of: chapters[0], in: surroundings)
+      } else {
+        try Catalogue.entries(of: chapters, only: only, sample: sample, in: surroundings)
+      }
+    // Read before the run, because the results say nothing about edits made during it.
+    let isFullRun = arguments.has("--record") && target == nil
+    let revision = isFullRun ? try await Published.Revision(of: surroundings) : nil
+    let certificates = try await Certifier(surroundings).certify(items)
     let screen = surroundings.screen
-    // The chapters of which every entry is judged.
-    var whole = chapters
-    if let sample {
-      let published = try Published(Recorded.certificates.lines(in: surroundings))
-      whole = try chapters.filter {
-        try published.fingerprints[$0.number] != $0.fingerprint(in: surroundings)
-      }
-      entries = chapters.flatMap { chapter in
-        let own = entries.filter { $0.entry.chapter == chapter }
-        guard !whole.contains(chapter) else { return own }
-        screen.tell("\(chapter.title) is as it was recorded: a sample will do.", indent: 0)
-        return sample.drawn(from: own)
-      }
-    }
-    let grades = try await Certifier(surroundings: surroundings)
-      .grade(entries.map(\.entry), as: only == nil ? "Known" : "Some")
-    let certificates = zip(entries, grades).map { Certificate(of: $0.mutant, graded: $1) }
     for chapter in chapters {
       let own = certificates.filter { chapter.steps.contains($0.mutant.step) }
-      guard !own.isEmpty else { continue }
-      screen.say(own.matrix(of: chapter, style: screen.style))
+      if !own.isEmpty { screen.say(own.matrix(of: chapter, style: screen.style)) }
     }
     screen.tell(certificates.summary, indent: 0)
-    if arguments.has("--record") {
-      let fingerprints = try Dictionary(
-        uniqueKeysWithValues: whole.map { ($0, try $0.fingerprint(in: surroundings)) })
-      try Published.update(in: surroundings) { $0.record(certificates, of: fingerprints) }
+    if arguments.has("--record"), sample != nil {
+      screen.complain("A sample isn't recorded.")
+    } else if arguments.has("--record") {
+      try Published.update(in: surroundings) { published in
+        published.record(certificates, of: chapters)
+        if let revision, certificates.allSatisfy(\.isGood) { published.lastFullRun = revision }
+      }
     }
     return conclude(certificates.map(\.isGood), on: screen)
   }
 
-  /// Says how many entries are as they should be, and returns the exit code.
+  /// Certifies a sample, then the steps that have changed since the last full run.
+  private static func certifyChanges(
+    in chapters: [Chapter], sample: EntrySample?, timeLimit: Duration?,
+    _ surroundings: Surroundings
+  ) async throws -> Int32 {
+    let screen = surroundings.screen
+    let steps = try await changedSteps(in: chapters, seed: sample?.seed ?? 1, surroundings)
+    let certifier = try await Certifier(surroundings, timeLimit: timeLimit)
+    var certificates: [Certificate] = []
+    /// Returns whether there was time for all entries.
+    func certify(_ title: String, _ items: [(mutant: Mutant, entry: Entry)]) async throws -> Bool {
+      let results = try await certifier.certify(items)
+      certificates += results
+      screen.tell("\(title): \(results.summary)", indent: 0)
+      screen.say(results.complaints(style: screen.style))
+      return results.count == items.count
+    }
+    if let sample {
+      _ = try await certify(
+        "Sample", Catalogue.entries(of: chapters, sample: sample, in: surroundings))
+    }
+    var unfinished = steps[...]
+    while let (chapter, step) = unfinished.first, !certifier.isOutOfTime,
+      try await certify(step.number, Catalogue.entries(for: step, of: chapter, in: surroundings))
+    {
+      unfinished.removeFirst()
+    }
+    if !unfinished.isEmpty {
+      let numbers = unfinished.map(\.step.number).joined(separator: ", ")
+      screen.tell("Time ran out before these steps were certified: \(numbers).", indent: 0)
+    }
+    guard !certificates.isEmpty || !certifier.isOutOfTime else {
+      throw Trouble("Time ran out before anything was certified.")
+    }
+    return conclude(certificates.map(\.isGood), on: screen)
+  }
+
+  /// Returns the changed steps, those with a change of their own first. The seed orders the rest,
+  /// so that runs with a time limit reach different ones.
+  private static func changedSteps(
+    in chapters: [Chapter], seed: UInt64, _ surroundings: Surroundings
+  ) async throws -> [(chapter: Chapter, step: Step)] {
+    var generator = SeededGenerator(seed: seed)
+    let all = chapters.flatMap { chapter in chapter.steps.map { (chapter: chapter, step: $0) } }
+      .shuffled(using: &generator)
+    guard
+      let commit = try Published(Recorded.certificates.lines(in: surroundings)).lastFullRun?.commit,
+      let changes = try await Repository(surroundings: surroundings).changes(since: commit)
+    else {
+      surroundings.screen.tell(
+        "Can't find the commit of the last full run, so every step counts as changed.", indent: 0)
+      return all
+    }
+    let sources = GraderSources(surroundings: surroundings)
+    let roots = Dictionary(
+      uniqueKeysWithValues: try chapters.map { ($0, try sources.roots(of: $0)) })
+    let changed = ChangedSteps(changes, graderRoots: roots)
+    surroundings.screen.tell(
+      "Steps changed since \(commit): \(changed.direct.count) directly, "
+        + "\(changed.indirect.count) through shared code.", indent: 0)
+    return all.filter { changed.direct.contains($0.step) }
+      + all.filter { changed.indirect.contains($0.step) }
+  }
+
+  /// Prints the closing line, and returns the exit code.
   static func conclude(_ areGood: [Bool], on screen: Screen) -> Int32 {
     let failed = areGood.count { !$0 }
     screen.say("\(areGood.count - failed) passed, \(failed) failed")
@@ -59,12 +118,12 @@ extension Tools {
   }
 }
 
-/// How many entries are judged, and the seed that decides which.
+/// A random selection of entries that a seed determines.
 struct EntrySample: Hashable {
   let count: Int
   let seed: UInt64
 
-  /// `count` of them, or all where there are fewer, in the order that they had.
+  /// Returns `count` of the elements, or all if there are fewer, in their original order.
   func drawn<Element>(from all: [Element]) -> [Element] {
     var generator = SeededGenerator(seed: seed)
     let drawn = Set(all.indices.shuffled(using: &generator).prefix(count))
@@ -73,7 +132,7 @@ struct EntrySample: Hashable {
 }
 
 extension Arguments {
-  /// What `--sample` and `--seed` ask for; nil where it is all, or the one that `--only` names.
+  /// Returns what `--sample` and `--seed` ask for, or nil without them.
   func sample() throws -> EntrySample? {
     let count = try number("--sample", in: 1...Int.max)
     let seed = try seed()
@@ -85,5 +144,23 @@ extension Arguments {
       throw UsageError("--only and --sample do not go together.")
     }
     return EntrySample(count: count, seed: seed ?? 1)
+  }
+
+  fileprivate func rejectConflictingCertifyOptions(isOneStep: Bool) throws {
+    func reject(_ options: [String], with other: String) throws {
+      guard let option = options.first(where: has) else { return }
+      throw UsageError("\(option) can't be used with \(other).")
+    }
+    if isOneStep {
+      try reject(
+        ["--generate", "--changed", "--only", "--sample", "--record"], with: "a single step")
+    }
+    if has("--changed") { try reject(["--generate", "--only", "--record"], with: "--changed") }
+    if has("--seconds"), !has("--changed") { throw UsageError("--seconds goes with --changed.") }
+    guard !has("--generate") else { return }
+    if has("--list") { throw UsageError("--list goes with --generate.") }
+    if has("--record"), has("--only") {
+      throw UsageError("--record is for whole chapters, without --only.")
+    }
   }
 }

@@ -1,21 +1,54 @@
 internal import Lab
 
-/// A wrong implementation that must be refused, or a right one that must be accepted.
+/// An entry of the catalog: a change to the solution, and what the graders must make of it.
 struct Mutant: Hashable, Sendable {
+  enum Kind: Hashable, Sendable {
+    /// A bug that its step must reject, by the given rule.
+    case mutant(rule: String)
+    /// A correct solution that every step must accept.
+    case variant
+    /// Code that isn't graded. Only its experiments are run.
+    case experiment
+    /// The unchanged solution.
+    case reference
+  }
+
   let name: String
-  /// Where it stands in the Markdown.
+  /// Its heading in the catalog.
   let place: Place
   let step: Step
-  /// The id of the rule that it breaks; nil for a variant, which breaks none.
-  let breaks: String?
+  let kind: Kind
   var edits: [Edit] = []
-  /// The folder, from `Tests/Mutants` on, of whole files that take the place of the chapter's: for
-  /// what was written apart from the solution.
+  /// A folder below `Tests/Mutants` whose files replace the chapter's, for a solution that was
+  /// written independently.
   var whole: String?
-  /// How many more clusters its last step plays than it always does.
+  /// How many extra clusters the chapter's cluster step runs.
   var runs = 0
+  /// Whether it's graded on its own step alone, because an earlier step would catch it first.
+  var skipsEarlierSteps = false
+  var experiments: [Experiment] = []
 
-  var isVariant: Bool { breaks == nil }
+  /// The ID of the rule that it breaks, if it's a bug.
+  var breaks: String? { if case .mutant(let rule) = kind { rule } else { nil } }
+  var isVariant: Bool { kind == .variant }
+
+  static func reference(of chapter: Chapter) -> Mutant {
+    Mutant(
+      name: "the reference", place: Place(file: chapter.solutionPath, line: 1),
+      step: chapter.steps[0], kind: .reference)
+  }
+
+  /// Returns the steps that it's graded on. A bug must pass all steps before its own.
+  func steps(of chapter: Chapter) throws(CatalogueError) -> [Step] {
+    guard let index = chapter.steps.firstIndex(of: step) else {
+      throw CatalogueError(place: place, problem: "step \(step.number) is of another chapter")
+    }
+    return switch kind {
+    case .mutant: skipsEarlierSteps ? [step] : Array(chapter.steps[...index])
+    case .variant, .reference: chapter.steps
+    case .experiment: []
+    }
+  }
 
   /// The solution with this mutant's changes, as it is put in the learner's place.
   func applied(to solution: SourceFile) throws -> String {

@@ -25,17 +25,21 @@ struct Published: Hashable {
   var known: [String: Known] = [:]
   /// Of each step whose generated mutants have all been graded, by number.
   var generated: [String: Generated] = [:]
-  /// The fingerprint with which all of a chapter's mutants and variants were as they should be, by
-  /// the chapter's number. It stands in a comment, since a reader has no use for it.
-  var fingerprints: [Int: String] = [:]
+  /// The code with which all chapters last passed in one run.
+  var lastFullRun: Revision?
+
+  struct Revision: Hashable {
+    let commit: String
+    var hasUncommittedChanges = false
+  }
 
   init() {}
 
   /// Reads what `lines` writes; other lines are for people.
   init(_ lines: [String]) {
     for line in lines {
-      if let match = line.wholeMatch(of: /<!-- chapter (\d+): (\w+) -->/) {
-        fingerprints[Int(match.1) ?? 0] = String(match.2)
+      if let match = line.wholeMatch(of: /Last full run: commit `([0-9a-f]+)`(.*)\./) {
+        lastFullRun = Revision(commit: String(match.1), hasUncommittedChanges: !match.2.isEmpty)
       }
       let cells = line.split(separator: "|").map(\.trimmed)
       guard cells.count == Self.head.count, Curriculum.step(cells[0]) != nil else { continue }
@@ -83,7 +87,7 @@ struct Published: Hashable {
       Recorded.row(["---"] + Array(repeating: "---:", count: Self.head.count - 1)),
     ]
       + rows
-      + fingerprints.sorted { $0.key < $1.key }.map { "<!-- chapter \($0.key): \($0.value) -->" }
+      + (lastFullRun.map { ["", $0.sentence] } ?? [])
   }
 
   /// Nil where a part is missing.
@@ -99,19 +103,29 @@ struct Published: Hashable {
 
 // MARK: - What has just been seen
 
+extension Published.Revision {
+  /// Describes the working tree. Returns nil outside a git repository.
+  init?(of surroundings: Surroundings) async throws {
+    let repository = Repository(surroundings: surroundings)
+    guard let commit = try await repository.head() else { return nil }
+    let changes = try await repository.changes(since: commit)
+    self.init(commit: commit, hasUncommittedChanges: changes?.isEmpty == false)
+  }
+
+  fileprivate var sentence: String {
+    "Last full run: commit `\(commit)`\(hasUncommittedChanges ? ", with uncommitted changes" : "")."
+  }
+}
+
 extension Published {
-  /// Puts what came of whole chapters, each with its fingerprint, in the place of what is there.
-  mutating func record(_ certificates: [Certificate], of chapters: [Chapter: String]) {
-    for (chapter, fingerprint) in chapters {
-      let isGood = certificates.allSatisfy { $0.isGood || !chapter.steps.contains($0.mutant.step) }
-      fingerprints[chapter.number] = isGood ? fingerprint : nil
-    }
-    for step in chapters.keys.flatMap(\.steps) {
+  /// Replaces the rows of whole chapters.
+  mutating func record(_ certificates: [Certificate], of chapters: [Chapter]) {
+    for step in chapters.flatMap(\.steps) {
       let own = certificates.filter { $0.mutant.step == step }
-      let mutants = own.count { !$0.mutant.isVariant }
+      let variants = own.filter(\.mutant.isVariant)
       known[step.number] = Known(
-        killed: own.count { $0.status == .killed }, mutants: mutants,
-        accepted: own.count { $0.status == .accepted }, variants: own.count - mutants)
+        killed: own.count { $0.status == .killed }, mutants: own.count { $0.mutant.breaks != nil },
+        accepted: variants.count { $0.status == .accepted }, variants: variants.count)
     }
   }
 

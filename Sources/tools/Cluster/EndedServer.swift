@@ -1,3 +1,4 @@
+internal import Commands
 internal import Curriculum
 internal import Foundation
 internal import Lab
@@ -10,8 +11,8 @@ struct EndedServer: Hashable, Sendable {
   let isUnwritten: Bool
 
   /// - Parameter lines: what the process wrote, the last of it.
-  init(_ server: Int, end: ChildEnd, lines: [String], root: URL) {
-    let last = (lines.last { !$0.isEmpty } ?? "").replacing(root.path + "/", with: "")
+  init(_ server: Int, end: ChildEnd, lines: [String], root: URL, chapter: Chapter? = nil) {
+    let last = (lines.last { !$0.isEmpty } ?? "").shorteningPaths(below: root)
     isUnwritten = end == .exited(3)
     switch end {
     case .exited(3): sentence = "S\(server) ended: \(last)."
@@ -24,7 +25,8 @@ struct EndedServer: Hashable, Sendable {
       if case .signalled(let number) = end { signal = number }
       let log = CrashLog(
         lines.joined(separator: "\n"), signal: signal,
-        paths: Curriculum.chapters.flatMap { $0.paths + $0.solutionPaths })
+        paths: (chapter.map { [$0] } ?? Curriculum.chapters).flatMap { $0.paths + $0.solutionPaths }
+      )
       let place = log.place.map { " (\($0))" } ?? ""
       sentence = "S\(server) crashed: \(log.reason)\(place)."
     }

@@ -55,7 +55,7 @@ final class Fleet: Sendable {
   }
 
   let plan: Plan
-  private let runner: URL
+  private let program: ChapterProgram
   let processes: Mutex<[ServerProcess]>
   /// What is wrong with the network.
   struct Ways {
@@ -89,11 +89,11 @@ final class Fleet: Sendable {
   ///   - tell: called with a server that ends by itself.
   /// - Throws: `Trouble`, where another fleet uses the folder, or there are no free ports.
   init(
-    _ plan: Plan, runner: URL, keeps: Bool = false,
+    _ plan: Plan, runner: URL, library: URL? = nil, keeps: Bool = false,
     tell: @escaping @Sendable (EndedServer) -> Void = { _ in }
   ) throws {
     self.plan = plan
-    self.runner = runner
+    program = ChapterProgram(executable: runner, library: library)
     self.tell = tell
     lock = Mutex(try Self.prepare(plan, keeps: keeps))
     trace =
@@ -158,9 +158,7 @@ final class Fleet: Sendable {
   // MARK: - A process
 
   func launch(_ server: Int) {
-    let child = ChildProcess(
-      executable: runner, arguments: arguments(for: server),
-      environment: Self.environment)
+    let child = program.process(arguments(for: server), environment: Self.environment)
     processes.withLock { processes in
       processes[server - 1].condition = .starting
       processes[server - 1].lines = []
@@ -218,7 +216,8 @@ final class Fleet: Sendable {
       processes[server - 1].child = nil
       guard processes[server - 1].condition != .killed else { return nil }
       let ended = EndedServer(
-        server, end: end, lines: processes[server - 1].lines, root: plan.root)
+        server, end: end, lines: processes[server - 1].lines, root: plan.root,
+        chapter: plan.chapter)
       processes[server - 1].condition = .ended(ended)
       return ended
     }

@@ -31,8 +31,10 @@ extension Fleet {
     _ plan: Plan, in surroundings: Surroundings, keeps: Bool = false,
     tell: @escaping @Sendable (EndedServer) -> Void = { _ in }
   ) async throws {
-    let runner = try await Grader(surroundings).runner(for: plan.chapter).get()
-    try self.init(plan, runner: runner, keeps: keeps, tell: tell)
+    let program = try await Grader(surroundings).runner(for: plan.chapter, subject: plan.subject)
+      .get()
+    try self.init(
+      plan, runner: program.executable, library: program.library, keeps: keeps, tell: tell)
   }
 
   /// Starts the servers, does something with them, and ends them, whatever came of it.

@@ -55,7 +55,7 @@ struct GeneratedMutant: Sendable {
         }
         guard texts.insert(text).inserted else { continue }
         let code = ([region.function ?? ""] + old + ["→"] + new).map(\.trimmed)
-        let digits = [code.joined(separator: "\n")].fingerprint(digits: 4)
+        let digits = idSuffix(for: code.joined(separator: "\n"))
         let id = "\(step.number)-\(change.kind ?? name)-\(digits)"
         ids[id, default: 0] += 1
         let count = ids[id] ?? 1
@@ -67,6 +67,14 @@ struct GeneratedMutant: Sendable {
       }
     }
     return mutants
+  }
+
+  /// Returns four hexadecimal digits of the code's 64-bit FNV-1a hash. Changing this would rename
+  /// every entry of `equivalent.md`.
+  private static func idSuffix(for code: String) -> String {
+    var hash: UInt64 = 0xcbf2_9ce4_8422_2325
+    for byte in code.utf8 { hash = (hash ^ UInt64(byte)) &* 0x100_0000_01b3 }
+    return String(("000" + String(hash ^ (hash >> 32), radix: 16)).suffix(4))
   }
 
   private static func changes(in body: CodeBody) -> [(name: String, change: CodeBody.Change)] {

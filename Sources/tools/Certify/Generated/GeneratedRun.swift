@@ -44,12 +44,13 @@ extension Tools {
     func outcome(of mutant: GeneratedMutant, _ grade: Certifier.Grade) -> GeneratedOutcome {
       GeneratedOutcome(grade, reason: equivalents.reasons[mutant.id])
     }
-    let certifier = Certifier(surroundings: surroundings)
-    let grades = try await certifier.grade(entries, as: isPart ? "Some" : "Generated") {
+    let grades = try await Certifier(surroundings).grade(entries) {
       guard let complaint = outcome(of: mutants[$0], $1).complaint else { return }
       screen.say(mutants[$0].lines(complaint, style: screen.style))
     }
-    let results = zip(mutants, grades).map { (mutant: $0, outcome: outcome(of: $0, $1)) }
+    let results = zip(mutants, grades).compactMap { mutant, grade in
+      grade.map { (mutant: mutant, outcome: outcome(of: mutant, $0)) }
+    }
     screen.say(GeneratedOutcome.table(of: results, in: chapters, style: screen.style))
     if arguments.has("--record") {
       try Published.update(in: surroundings) { $0.record(results, of: chapters) }

@@ -1,0 +1,51 @@
+internal import Foundation
+internal import Platform
+
+/// The commands that turn Swift files into a library whose imports the runner resolves.
+struct Toolchain: Sendable {
+  #if os(Linux)
+    private let compiler: String
+    private let linker: String
+    /// The object file that registers a library's types with the runtime.
+    private let registration: String
+
+    /// Finds the toolchain that built this program, from its runtime in `usr/lib/swift/linux`.
+    init?() {
+      guard let runtime = DynamicLibrary.swiftRuntimePath else { return nil }
+      let libraries = URL(fileURLWithPath: runtime).deletingLastPathComponent()
+      let tools = libraries.appendingPathComponent("../../../bin").standardized.path
+      #if arch(arm64)
+        let architecture = "aarch64"
+      #else
+        let architecture = "x86_64"
+      #endif
+      compiler = "\(tools)/swiftc"
+      linker = "\(tools)/ld.lld"
+      registration = "\(libraries.path)/\(architecture)/swiftrt.o"
+      guard [compiler, linker, registration].allSatisfy(FileManager.default.fileExists(atPath:))
+      else { return nil }
+    }
+
+    /// Calls the linker directly: going through `swiftc` and `clang` takes about as long again as
+    /// compiling a short chapter.
+    func commands(compiling arguments: [String], into library: URL) -> [[String]] {
+      let object = library.path + ".o"
+      return [
+        [compiler, "-c", "-o", object] + arguments,
+        [linker, "-shared", "--eh-frame-hdr", "--build-id", "-o", library.path]
+          + [registration, object],
+      ]
+    }
+  #else
+    init?() {}
+
+    /// Untested: this has never run on macOS.
+    func commands(compiling arguments: [String], into library: URL) -> [[String]] {
+      // Backtraces need the object file's debug information, which `-g` collects in a dSYM bundle.
+      let linking = ["-g", "-Xlinker", "-undefined", "-Xlinker", "dynamic_lookup"]
+      return [
+        ["/usr/bin/env", "swiftc", "-emit-library", "-o", library.path] + arguments + linking
+      ]
+    }
+  #endif
+}

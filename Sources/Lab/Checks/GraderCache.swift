@@ -1,0 +1,41 @@
+internal import Foundation
+internal import Platform
+internal import Synchronization
+
+/// Keeps expensive values that depend only on the graders, such as generated test cases, on disk.
+///
+/// Each step is graded in a new process, which would otherwise compute them again. The values are
+/// stored beside the runner and expire when it's rebuilt. A cache that can't be read or written
+/// only costs time.
+package enum GraderCache {
+  private static let executable = Mutex<String?>(nil)
+
+  /// Turns the cache on. Until then, as in unit tests, every value is computed.
+  package static func enable(besideExecutable path: String?) { executable.withLock { $0 = path } }
+
+  /// Returns the cached value called `name`, computing and storing it if necessary.
+  ///
+  /// `compute` must be deterministic and must not call the code under test.
+  package static func value<Value: Codable>(named name: String, _ compute: () -> Value) -> Value {
+    guard let path = executable.withLock({ $0 }) else { return compute() }
+    return value(named: name, besideExecutable: path, compute)
+  }
+
+  static func value<Value: Codable>(
+    named name: String, besideExecutable path: String, _ compute: () -> Value
+  ) -> Value {
+    guard let stamp = FileStamp.of(path) else { return compute() }
+    let header = Data("\(stamp)\n".utf8)
+    let file = URL(fileURLWithPath: "\(path).cache/\(name)")
+    if let data = try? Data(contentsOf: file), data.starts(with: header),
+      let value = try? JSONDecoder().decode(Value.self, from: Data(data.dropFirst(header.count)))
+    {
+      return value
+    }
+    let value = compute()
+    try? FileManager.default.createDirectory(
+      at: file.deletingLastPathComponent(), withIntermediateDirectories: true)
+    try? (header + JSONEncoder().encode(value)).write(to: file, options: .atomic)
+    return value
+  }
+}

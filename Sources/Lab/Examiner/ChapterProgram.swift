@@ -1,0 +1,26 @@
+public import Foundation
+public import Platform
+
+/// A chapter's runner, together with the submission that it should run as the learner's code.
+public struct ChapterProgram: Hashable, Sendable {
+  /// The module name of a submission that is compiled into a library.
+  public static let libraryModule = "LoadedChapter"
+  /// The class by which the runner finds that library's `State`.
+  public static let holderClass = "LoadedStateHolder"
+
+  public let executable: URL
+  /// The library to load; nil to use the chapter that is linked into the runner.
+  public let library: URL?
+
+  public init(executable: URL, library: URL? = nil) {
+    self.executable = executable
+    self.library = library
+  }
+
+  /// Returns the child process that runs this program with the given arguments.
+  public func process(_ arguments: [String], environment: [String: String]) -> ChildProcess {
+    ChildProcess(
+      executable: executable, arguments: (library.map { ["--load", $0.path] } ?? []) + arguments,
+      environment: environment)
+  }
+}
