@@ -95,12 +95,14 @@ let chapterTests = Target.testTarget(
   name: "ChapterTests",
   dependencies: ["Curriculum", "Lab"] + dependencies(on: "Runner", of: chapters),
   exclude: allChapters.filter { !chapters.contains($0) }
-    .compactMap { Int($0.prefix(2)) }.map { "Chapter\($0).swift" })
+    .compactMap { Int($0.prefix(2)) }.map { "Chapter\($0).swift" }
+    + (onlyChapter == nil ? [] : ["Summary.swift"]))
 
-// The tests of the workbook itself. `swift test` builds every test that there is, whatever it is to
-// run, and these take minutes: so they are there when OWN_TESTS=1 asks for them, or one target of
-// them by its name, as OWN_TESTS=NodeTests does.
+// The workbook's own tests. `swift test` builds every test target, even those it won't run, so
+// these exist only with OWN_TESTS=1, and then they replace ChapterTests. To build a single target,
+// name it: OWN_TESTS=NodeTests.
 let ownTests: [Target] = [
+  .target(name: "TestSupport", path: "Tests/TestSupport"),
   // Servers that are right or wrong in their own way, for the tests of two modules.
   .target(
     name: "Habits", dependencies: ["RaftLab", "Lab", "Simulator", "Contracts", "Raft"],
@@ -139,6 +141,7 @@ let ownTests: [Target] = [
     ] + dependencies(on: "Runner", of: hosted)),
   .testTarget(name: "HouseTests", dependencies: ["Curriculum", "Lab"]),
 ]
+for target in ownTests where target.type == .test { target.dependencies.append("TestSupport") }
 let wanted = onlyChapter == nil ? Context.environment["OWN_TESTS"] : nil
 let isOneWanted = ownTests.contains { $0.name == wanted }
 let wantedTests = ownTests.filter {
@@ -149,7 +152,7 @@ let wantedTests = ownTests.filter {
 let index = SwiftSetting.unsafeFlags(["-index-ignore-system-modules"])
 
 let house =
-  support + curriculum + runners + [chapterTests] + wantedTests
+  support + curriculum + runners + (wanted == nil ? [chapterTests] : wantedTests)
 for target in house {
   target.swiftSettings = [
     .enableUpcomingFeature("ExistentialAny"),

@@ -5,10 +5,9 @@ import Testing
 
 /// Whether a verdict on a chapter is wanted.
 ///
-/// `swift test` alone checks the whole package. There, a step that is not written yet is no
-/// failure: its test is cancelled with one line. Who names a chapter, as with `CHAPTER=1 swift test`
-/// or `--filter Chapter1`, asks about their own work, and gets red until that is done; an extra
-/// step may stay unwritten.
+/// A plain `swift test` grades every chapter. An unwritten step doesn't fail it: its test is
+/// canceled, and `Summary` reports the totals. When a chapter is named, as in `CHAPTER=1 swift test`
+/// or `--filter Chapter1`, the run fails until all of that chapter's required steps pass.
 private let isVerdictAskedFor =
   CommandLine.arguments.contains("--filter") || isOnlyChapter
 
@@ -41,7 +40,7 @@ private final class Anchor {}
 /// Verdicts that are being made: while a test waits for its own, the next step's is begun.
 ///
 /// So two steps are judged at a time, and their tests still report in the chapter's order.
-private actor Verdicts {
+actor Verdicts {
   private var begun: [String: Task<Verdict, any Error>] = [:]
 
   func verdict(on step: Step, of chapter: Chapter) async throws -> Verdict {
@@ -60,7 +59,7 @@ private actor Verdicts {
   }
 }
 
-private let verdicts = Verdicts()
+let verdicts = Verdicts()
 
 /// Grades the learner's code for one step, and fails the test where it does not pass.
 func grade(_ number: String) async throws {

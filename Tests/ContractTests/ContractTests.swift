@@ -68,7 +68,7 @@ private func makeServer<Server: RaftServer>(
 }
 
 /// Servers that keep the contracts behave as these promise.
-@Suite struct ContractTests {
+@Suite(.concurrent) struct ContractTests {
   @Test(arguments: 1...5)
   func `one timeout elects a leader in a cluster of any size`(_ count: Int) async {
     let cluster = Cluster(ModelNode.self, count)

@@ -65,7 +65,7 @@ private struct Counting: StateMachine {
   }
 }
 
-@Suite struct KeyValueTests {
+@Suite(.concurrent) struct KeyValueTests {
   @Test func `any operation comes out of its command as it went in`() {
     for seed in UInt64(0)..<20_000 {
       var chance = Chance(state: seed)

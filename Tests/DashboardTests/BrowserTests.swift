@@ -4,7 +4,7 @@ import Raft
 import Testing
 
 /// The page in a real browser, driven by its keys.
-@Suite(Browser.isThere, .serialized) struct BrowserTests {
+@Suite(.concurrent, Browser.isThere) struct BrowserTests {
   /// S2 votes for S1 and then for S3, in one term.
   private var twoVotes: Trace {
     var events: [Trace.Event] = []

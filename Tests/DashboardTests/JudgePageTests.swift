@@ -5,7 +5,7 @@ import Live
 import Testing
 
 /// The page on which the ends of operations can be moved, in a real browser.
-@Suite(Browser.isThere, .serialized) struct JudgePageTests {
+@Suite(.concurrent, Browser.isThere) struct JudgePageTests {
   @Test func `an answer is possible again when its operation overlaps the put`() async throws {
     let history = [ClientOperation]().then([.put(1, "x", 1), .get(2, "x", 0)])
     let noted = try await Browser.walk(

@@ -8,12 +8,7 @@ import Testing
 @testable import tools
 
 /// The live page in a real browser, on real processes of the reference.
-@Suite(
-  Browser.isThere, .serialized,
-  .enabled(
-    if: FileManager.default.isExecutableFile(atPath: Anchor.runner.path),
-    "There is no runner beside these tests. `swift build --build-tests` builds it."))
-struct LiveBrowserTests {
+@Suite(.exclusive, Browser.isThere) struct LiveBrowserTests {
   private static let script = """
     const leader = () => drawn("leader").length === 1 ? drawn("leader")[0] : 0;
     const follows = () => document.querySelectorAll("#ring .follows").length;
@@ -60,24 +55,10 @@ struct LiveBrowserTests {
       && seen.servers[stands - 1].view.term > term);
     """
 
-  /// Waits until a task that sleeps is woken when it asked to be, twenty times in a row.
-  ///
-  /// Hundreds of tests begin at once and share a thread for each core. The servers and the browser
-  /// are other processes: they would have to wait too long for this one.
-  private func crowdHasGone() async throws {
-    var times = 0
-    while times < 20 {
-      let asked = ContinuousClock.now
-      try await Task.sleep(for: .milliseconds(20))
-      times = ContinuousClock.now - asked < .milliseconds(60) ? times + 1 : 0
-    }
-  }
-
   @Test func `the page breaks a cluster, and shows it come back`() async throws {
     let folder = FileManager.default.temporaryDirectory
       .appendingPathComponent("workbook-page-\(UUID().uuidString)")
     defer { try? FileManager.default.removeItem(at: folder) }
-    try await crowdHasGone()
     let plan = Fleet.Plan(
       chapter: try #require(Curriculum.chapter(4)), subject: .solution,
       servers: 5, folder: folder, root: Examiner.root(), startLimit: .seconds(600))

@@ -6,7 +6,7 @@ import Testing
 @testable import Live
 
 /// Who may look at the live page, and who may do something with it.
-@Suite struct LivePageTests {
+@Suite(.concurrent) struct LivePageTests {
   private func withPage(
     _ scene: LivePage.Scene = .cluster, _ body: (LivePage, Int) async throws -> Void
   ) async throws {

@@ -33,7 +33,7 @@ private func page(of trace: Trace) -> String {
   String(decoding: Picture(of: trace).html, as: UTF8.self)
 }
 
-@Suite struct PictureTests {
+@Suite(.concurrent) struct PictureTests {
   @Test func `a page fetches nothing`() throws {
     let page = try page(of: trace())
     for word in [

@@ -8,7 +8,7 @@ import Testing
 @testable import RaftLab
 
 /// The pages of a simulated run, and of messages on their way, in a real browser.
-@Suite(Browser.isThere, .serialized) struct SimulationBrowserTests {
+@Suite(.concurrent, Browser.isThere) struct SimulationBrowserTests {
   private static let walk = """
     const clock = () => at("clock").textContent;
     const messages = () => document.querySelectorAll("#messages .message");

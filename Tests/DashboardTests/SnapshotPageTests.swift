@@ -5,7 +5,7 @@ import Testing
 @testable import Live
 
 /// How pages show logs whose first entries are in a snapshot.
-@Suite(Browser.isThere, .serialized) struct SnapshotPageTests {
+@Suite(.concurrent, Browser.isThere) struct SnapshotPageTests {
   /// S1 leads with three entries, puts two of them into a snapshot, and S2 installs that.
   private var trace: Trace {
     func state(_ role: Role, last: LogIndex, commit: LogIndex, base: LogIndex? = nil) -> Trace.State

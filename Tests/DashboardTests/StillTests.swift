@@ -5,7 +5,7 @@ import Raft
 import Testing
 
 /// The pictures in the chapters' texts.
-@Suite struct StillTests {
+@Suite(.concurrent) struct StillTests {
   /// A picture in a text is what the reference gives today.
   ///
   /// The command that makes it anew is `swift run workbook`, the words, `--svg` and the file.

@@ -9,7 +9,7 @@ import Testing
 
 /// The conversations of chapter 4, on a server that was written apart from the reference: where it
 /// differs rightly it passes, and where it leaves something out the verdict names that.
-@Suite struct ConversationTests {
+@Suite(.concurrent) struct ConversationTests {
   private typealias Checks = ReplicationChecks<ModelNode>
 
   private static let groups: [String: [Check]] = [

@@ -7,7 +7,7 @@ import Testing
 @testable import Lab
 
 /// The racy counter, and the orders that chapter 2's predictions are derived from.
-@Suite struct CounterTests {
+@Suite(.concurrent) struct CounterTests {
   @Test(arguments: [(0, 1), (1, 1), (2, 6), (3, 90)])
   func `every order of reads and writes is tried`(tasks: Int, count: Int) {
     let orders = ReadWaitWrite.orders(tasks: tasks)

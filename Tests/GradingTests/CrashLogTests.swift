@@ -3,7 +3,7 @@ import Testing
 @testable import Lab
 
 /// What is read from the output of a child that crashed.
-@Suite struct CrashLogTests {
+@Suite(.concurrent) struct CrashLogTests {
   @Test func `a continuation that is resumed twice is named in plain words`() {
     let text = """
       _Concurrency/CheckedContinuation.swift:169: Fatal error: SWIFT TASK CONTINUATION MISUSE: \

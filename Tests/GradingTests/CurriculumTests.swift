@@ -5,7 +5,7 @@ import Testing
 @testable import Lab
 
 /// Steps, rules and checks fit each other.
-@Suite struct CurriculumTests {
+@Suite(.concurrent) struct CurriculumTests {
   @Test func `steps are numbered through, chapter by chapter`() {
     for chapter in Curriculum.chapters {
       #expect(

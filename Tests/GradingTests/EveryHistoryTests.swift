@@ -4,7 +4,7 @@ import Simulator
 import Testing
 
 /// What chapter 6 takes for the truth, beside programs that try every order.
-@Suite struct EveryHistoryTests {
+@Suite(.concurrent) struct EveryHistoryTests {
   private typealias History = [ClientOperation]
 
   @Test func `every small history is linearizable or not, by three programs`() {

@@ -7,7 +7,7 @@ import Simulator
 import Testing
 
 /// The run that chapter 5 opens with: a client is told that its write is done, and then it is gone.
-@Suite struct ForgottenWriteTests {
+@Suite(.concurrent) struct ForgottenWriteTests {
   /// Three servers as chapter 4 asks for them. One of the two that have the write loses its power.
   private func story(saving: Bool) throws -> [String] {
     var options = ClusterOptions()

@@ -9,7 +9,7 @@ import Testing
 @testable import RaftLab
 
 /// What a person does to a simulated cluster by hand.
-@Suite struct HandMadeFaultsTests {
+@Suite(.concurrent) struct HandMadeFaultsTests {
   @Test(arguments: [
     "179.5 kill 3", "0 restart 1,2", "400 pause 3; 500.000001 resume 3", "1 cut 1; 2 heal",
     "1 slow 3 100; 2 slow 1,2 0", "1 elect 2",

@@ -3,7 +3,7 @@ import Testing
 
 @testable import Lab
 
-@Suite struct HandedInTests {
+@Suite(.concurrent) struct HandedInTests {
   @Test(arguments: [
     ("1.4", "usleep(1)", "sleep on the clock you were given"),
     ("1.4", "_ = NSLock()", "threads.run"),

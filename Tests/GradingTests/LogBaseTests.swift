@@ -12,7 +12,7 @@ import Testing
 @testable import RaftLab
 
 /// The scenarios of earlier chapters accuse no right server whose log begins after a snapshot.
-@Suite struct LogBaseTests {
+@Suite(.concurrent) struct LogBaseTests {
   private func play<Plain: ClusterScenario>(
     _ scenario: Plain, on member: any RaftServer.Type, seeds: ClosedRange<UInt64>
   ) throws {

@@ -4,7 +4,7 @@ import Simulator
 import Testing
 
 /// The words and the layout of every kind of verdict, to the letter.
-@Suite struct MessageTests {
+@Suite(.concurrent) struct MessageTests {
   private let step = Curriculum.chapters[0].steps[1]
   private let place = Place(file: "Chapters/01-Tasks/State.swift", line: 38)
   private let rule = Rule(
@@ -124,7 +124,7 @@ import Testing
 }
 
 /// Traces as tables.
-@Suite struct TraceTableTests {
+@Suite(.concurrent) struct TraceTableTests {
   private let events = (0..<30).map {
     TaskNote(
       time: .milliseconds($0), lane: $0.isMultiple(of: 2) ? "task 1" : "task 2",

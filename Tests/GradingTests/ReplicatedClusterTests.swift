@@ -12,7 +12,7 @@ import Testing
 
 /// The scenarios of chapter 4, on servers that differ from the reference: they send at heartbeats
 /// alone, and step back one entry at a time.
-@Suite struct ReplicatedClusterTests {
+@Suite(.concurrent) struct ReplicatedClusterTests {
   private func run(
     _ scenario: ReplicationScenario, servers: Int, seed: UInt64
   ) -> ScenarioRun<ReplicationScenario> {

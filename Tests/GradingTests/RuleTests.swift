@@ -10,7 +10,7 @@ import Testing
 @testable import RaftLab
 
 /// A server's rules beside the specification: what is found, at which rule, and what is accepted.
-@Suite struct RuleTests {
+@Suite(.concurrent) struct RuleTests {
   private func finding(_ checks: [Check]) -> Finding? {
     for check in checks {
       do { try check.run() } catch { return error as? Finding ?? Finding(check.rule, "\(error)") }
@@ -98,7 +98,7 @@ import Testing
 }
 
 /// What can happen to a server, and what no cluster could do to it.
-@Suite struct HistoryTests {
+@Suite(.concurrent) struct HistoryTests {
   /// Whether `event` can happen after those before it.
   private func happens(
     _ event: Event, servers: Int, after events: [Event] = []

@@ -11,7 +11,7 @@ import Testing
 @testable import RaftLab
 
 /// A search tries everything near a start, without knowing what to look for.
-@Suite struct SearchTests {
+@Suite(.concurrent) struct SearchTests {
   private static let situations = 3_000
 
   private func elections<Own: Habit>(

@@ -10,7 +10,7 @@ import Testing
 @testable import RaftLab
 
 /// The report of a failing run has as few faults and messages as can be found.
-@Suite struct ShrinkingTests {
+@Suite(.concurrent) struct ShrinkingTests {
   private var run: ScenarioRun<Fragile> {
     let members = Array(repeating: ModelNode.self, count: 3)
     return ScenarioRun(Fragile.random, members: members, seed: 9)

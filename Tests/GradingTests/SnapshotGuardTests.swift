@@ -9,7 +9,7 @@ import Testing
 @testable import RaftLab
 
 /// What no mistake in a learner's file reaches: given code, and runs in which nothing is tried.
-@Suite struct SnapshotGuardTests {
+@Suite(.concurrent) struct SnapshotGuardTests {
   @Test(arguments: [nil, "", " ", "two words", "\u{301}e", "\u{200D}"])
   func `an answer comes back from its text`(_ value: String?) {
     #expect(KeyValue.Answer(text: KeyValue.Answer.value(value).text) == .value(value))

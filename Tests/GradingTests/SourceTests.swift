@@ -3,7 +3,7 @@ import Testing
 @testable import Lab
 
 /// A learner's file, read without a compiler.
-@Suite struct SourceTests {
+@Suite(.concurrent) struct SourceTests {
   private let source = """
     import Foundation
     // usleep(1) in a comment does not count

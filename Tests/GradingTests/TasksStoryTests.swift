@@ -5,7 +5,7 @@ import Testing
 @testable import Lab
 
 /// The pictures of a `State` reading files.
-@Suite struct TasksStoryTests {
+@Suite(.concurrent) struct TasksStoryTests {
   private typealias Story = TasksChecks<Reader>
 
   @Test func `readings one after another are stairs`() throws {

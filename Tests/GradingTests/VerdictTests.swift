@@ -6,7 +6,7 @@ import Testing
 @testable import Lab
 
 /// What a child left behind, made into a verdict.
-@Suite struct VerdictTests {
+@Suite(.concurrent) struct VerdictTests {
   private let step = Step("9.1", "A step", ["first"])
   private let source = SourceFile("actor State {\n  func first() async {\n    await x()\n  }\n}")
   private let rule = Rule("9.1.rule", "A rule.", section: "§5.2")

@@ -1,16 +1,10 @@
 import Foundation
 import Lab
-import Testing
 
 /// The workbook's folder and the files in it, as the tests of its order see them.
 enum House {
   /// The folder, which holds this file as Tests/HouseTests/House.swift.
   static let root = Examiner.root()
-
-  /// For what holds before a learner has begun: in a learner's copy these files are the learner's.
-  static let untouched = ConditionTrait.enabled(
-    if: ProcessInfo.processInfo.environment["CI"] != nil,
-    "Chapters are a learner's to change; set CI=1 to hold them to their first state.")
 
   /// A file's path from the root, and its text.
   struct File {

@@ -5,8 +5,9 @@ import Testing
 @testable import Lab
 
 /// The rules of the project's layout. Where a text differs from the floors here, these count.
-@Suite struct HouseTests {
-  @Test(House.untouched) func `the top level holds six names, dot files besides`() throws {
+@Suite(.concurrent) struct HouseTests {
+  @Test(.requiresUntouchedChapters) func `the top level holds six names, dot files besides`() throws
+  {
     let names = try FileManager.default.contentsOfDirectory(atPath: House.root.path)
       .filter { !$0.hasPrefix(".") && $0 != "Package.resolved" }
     #expect(
@@ -131,7 +132,7 @@ import Testing
     }
   }
 
-  @Test(House.untouched) func `a skeleton has at most 150 lines`() {
+  @Test(.requiresUntouchedChapters) func `a skeleton has at most 150 lines`() {
     // What an earlier chapter has solved stands in files of its own, which is not written in.
     for file in House.swiftFiles(in: "Chapters") where file.path.hasSuffix("/State.swift") {
       #expect(file.lines.count <= 151, "\(file.path)")
@@ -173,7 +174,7 @@ import Testing
     }
   }
 
-  @Test(House.untouched)
+  @Test(.requiresUntouchedChapters)
   func `every chapter has its text, its hints, its skeleton and its reference`() {
     for chapter in Curriculum.chapters {
       for path in [

@@ -5,7 +5,7 @@ import Testing
 @testable import Lab
 
 /// Checks the documentation against the code, the CI scripts and the mutant catalog.
-@Suite struct TextTests {
+@Suite(.concurrent) struct TextTests {
   @Test func `every command in a text is one that CI runs`() throws {
     let scripted = try contents(under: ".ci")
       .matches(of: /(?m)^ *(?:expect \d+|interrupt '[^']*'|start|open_cluster) '([^']+)'/)

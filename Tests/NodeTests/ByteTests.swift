@@ -4,7 +4,7 @@ import Testing
 @testable import Live
 
 /// Numbers and texts come out as they went in, and nothing else does.
-@Suite struct ByteTests {
+@Suite(.concurrent) struct ByteTests {
   @Test func `the checksum is CRC-32C`() {
     // The check value of the catalogue of parametrised CRC algorithms, and those of RFC 3720, B.4.
     #expect(Checksum.of(Array("123456789".utf8)[...]) == 0xE306_9283)

@@ -5,7 +5,7 @@ import Testing
 @testable import Live
 
 /// What stands in a log's file.
-@Suite struct FuzzTests {
+@Suite(.concurrent) struct FuzzTests {
   /// A log of a few frames, so that all kinds of changes stand in it.
   private static let log: [UInt8] = {
     var bytes = LogReading.header(of: 1)

@@ -3,7 +3,7 @@ import Raft
 import Testing
 
 /// A log that begins after a snapshot answers as the whole log does, as far as it goes back.
-@Suite struct LogBaseTests {
+@Suite(.concurrent) struct LogBaseTests {
   private let terms = [1, 1, 2, 4, 4, 4]
   private var whole: Log { Log(entries(from: 1)) }
 

@@ -3,7 +3,7 @@ import Raft
 import Testing
 
 /// The log is a value, whatever its copies share.
-@Suite struct LogTests {
+@Suite(.concurrent) struct LogTests {
   private let log: Log = [
     LogEntry(term: 1, command: "a"), LogEntry(term: 1, command: "b"),
     LogEntry(term: 3, command: "c"),

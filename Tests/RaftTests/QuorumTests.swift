@@ -1,7 +1,7 @@
 import Raft
 import Testing
 
-@Suite struct QuorumTests {
+@Suite(.concurrent) struct QuorumTests {
   @Test(arguments: zip(1...7, [1, 2, 2, 3, 3, 4, 4]))
   func `a majority is more than half`(_ servers: Int, _ size: Int) {
     let quorum = Quorum(of: servers)

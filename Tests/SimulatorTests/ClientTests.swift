@@ -6,7 +6,7 @@ import Synchronization
 import Testing
 
 /// Clients of a simulated cluster: what they do, and what they say of it.
-@Suite struct ClientTests {
+@Suite(.concurrent) struct ClientTests {
   private func history(
     _ count: Int, seed: UInt64, plan: FaultPlan = .none, load: ClientLoad = ClientLoad(),
     seconds: Int = 4

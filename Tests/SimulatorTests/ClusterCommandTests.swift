@@ -16,7 +16,7 @@ func isEverywhere(_ index: LogIndex) -> @Sendable (Cluster) -> Bool {
 }
 
 /// Commands reach a cluster of chapter 4, and its consumers get what is committed.
-@Suite struct ClusterCommandTests {
+@Suite(.concurrent) struct ClusterCommandTests {
   private func run(
     _ count: Int, seed: UInt64 = 3, _ options: ClusterOptions = ClusterOptions(),
     disks: [PersistentState] = [],

@@ -6,7 +6,7 @@ import Simulator
 import Testing
 
 /// Faults do what they say, and a cluster gets over them.
-@Suite struct ClusterFaultTests {
+@Suite(.concurrent) struct ClusterFaultTests {
   private static let long = ClusterOptions().longestTimeout * 10
 
   private func run<Value: Sendable>(

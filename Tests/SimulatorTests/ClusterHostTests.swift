@@ -6,7 +6,7 @@ import Simulator
 import Testing
 
 /// Hosts do what the contract promises, as the trace of many runs shows.
-@Suite struct ClusterHostTests {
+@Suite(.concurrent) struct ClusterHostTests {
   private static func outcome(_ seed: UInt64, _ count: Int = 5) throws -> ClusterOutcome {
     var options = ClusterOptions()
     options.conditions = .rough

@@ -24,7 +24,7 @@ private func found(
 }
 
 /// Each invariant falls to a server that breaks it, and to no server that keeps the contract.
-@Suite struct ClusterInvariantTests {
+@Suite(.concurrent) struct ClusterInvariantTests {
   @Test(arguments: 1...5)
   func `nothing is found where nothing is wrong`(_ count: Int) throws {
     #expect(try found(by: ModelNode.self, count, seeds: 0..<60) == [])

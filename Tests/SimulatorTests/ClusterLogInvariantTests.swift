@@ -55,7 +55,7 @@ private var rough: ClusterOptions {
 }
 
 /// Servers that are right: they commit, every consumer reads that, and no invariant is broken.
-@Suite struct ClusterRightLogTests {
+@Suite(.concurrent) struct ClusterRightLogTests {
   private func findsNothing(
     _ kind: (some RaftServer).Type, _ count: Int, seeds: Range<UInt64> = 0..<6
   ) throws {
@@ -98,7 +98,7 @@ private var rough: ClusterOptions {
 }
 
 /// Servers that are wrong, and the invariants that they break.
-@Suite struct ClusterLogInvariantTests {
+@Suite(.concurrent) struct ClusterLogInvariantTests {
   private func broken(
     by kind: (some RaftServer).Type, saving: Bool = true, seeds: Range<UInt64> = 0..<6
   ) throws -> [InvariantBroken] {

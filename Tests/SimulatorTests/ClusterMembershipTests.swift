@@ -7,7 +7,7 @@ import Testing
 @testable import Habits
 
 /// Clusters whose servers change, by entries in their logs.
-@Suite struct ClusterMembershipTests {
+@Suite(.concurrent) struct ClusterMembershipTests {
   /// Proposes until a leader takes it and a majority holds it.
   private func change(_ cluster: Cluster, to servers: [ServerID]) async {
     for number in 0..<200 where !cluster.hasFindings {

@@ -7,7 +7,7 @@ import Testing
 @testable import Habits
 
 /// What a server must not do to its host becomes a finding, and the run comes to its end.
-@Suite struct ClusterMisuseTests {
+@Suite(.concurrent) struct ClusterMisuseTests {
   private func misuses(_ kind: (some RaftServer).Type, count: Int = 3) throws -> [Misuse] {
     try ClusterRun(
       Array(repeating: kind, count: count), seed: 5, duration: .seconds(5)

@@ -7,7 +7,7 @@ import Testing
 @testable import Simulator
 
 /// The same seed gives the same run, and a run costs no more than what it keeps.
-@Suite struct ClusterReplayTests {
+@Suite(.concurrent) struct ClusterReplayTests {
   private func run(
     _ members: [any RaftServer.Type] = sketches(5), seed: UInt64, isTraced: Bool = true,
     seconds: Int = 5

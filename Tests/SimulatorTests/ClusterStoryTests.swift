@@ -6,7 +6,7 @@ import Simulator
 import Testing
 
 /// What happened in a run, told in short lines.
-@Suite struct ClusterStoryTests {
+@Suite(.concurrent) struct ClusterStoryTests {
   private func story(
     _ count: Int, seed: UInt64, _ script: [(Duration, Fault)], _ duration: Duration
   ) throws

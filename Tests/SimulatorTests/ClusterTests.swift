@@ -10,7 +10,7 @@ func sketches(_ count: Int) -> [any RaftServer.Type] {
 }
 
 /// Clusters of servers that keep the contract: they elect, and nothing is found.
-@Suite struct ClusterTests {
+@Suite(.concurrent) struct ClusterTests {
   @Test(arguments: 1...5)
   func `a cluster of any size elects a leader, and keeps it`(_ count: Int) throws {
     var options = ClusterOptions()

@@ -3,7 +3,7 @@ import Simulator
 import Testing
 
 /// Systematic search: it sees every outcome, and says whether it saw every schedule.
-@Suite struct ExplorationTests {
+@Suite(.concurrent) struct ExplorationTests {
   /// The final values over every schedule, and how many schedules there were.
   private func outcomes(
     most: Int = .max, delays: Int? = nil, _ body: @escaping @Sendable (Simulation) async -> Int

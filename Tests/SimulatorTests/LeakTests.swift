@@ -4,7 +4,7 @@ import Simulator
 import Testing
 
 /// What leaves the simulation is held in virtual time where it can be, and always reported.
-@Suite struct LeakTests {
+@Suite(.concurrent) struct LeakTests {
   private func leaks(_ body: @escaping @Sendable (Simulation) async throws -> Void) throws -> [Leak]
   {
     let simulation = Simulation(schedule: .inOrder)

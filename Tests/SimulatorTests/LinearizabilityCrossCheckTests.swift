@@ -3,7 +3,7 @@ import RaftLab
 import Testing
 
 /// The search beside one that simply tries every order, and under load.
-@Suite struct LinearizabilityCrossCheckTests {
+@Suite(.concurrent) struct LinearizabilityCrossCheckTests {
   @Test func `small histories by chance are judged as by trying every order`() {
     var verdicts = [true: 0, false: 0]
     for seed in 0..<20_000 as Range<UInt64> {

@@ -35,7 +35,7 @@ func read(_ client: Int, _ value: String?, _ time: ClosedRange<Int64>) -> Client
 }
 
 /// Histories whose verdict is known.
-@Suite struct LinearizabilityTests {
+@Suite(.concurrent) struct LinearizabilityTests {
   private func isLinearizable(_ operations: ClientOperation...) -> Bool {
     Linearizability.verdict(on: ClientHistory(operations)) == .linearizable
   }
@@ -182,7 +182,7 @@ func read(_ client: Int, _ value: String?, _ time: ClosedRange<Int64>) -> Client
 }
 
 /// Histories with operations whose outcome is unknown.
-@Suite struct UnknownOutcomeTests {
+@Suite(.concurrent) struct UnknownOutcomeTests {
   private func isLinearizable(_ operations: ClientOperation...) -> Bool {
     Linearizability.verdict(on: ClientHistory(operations)) == .linearizable
   }

@@ -8,7 +8,7 @@ import Testing
 @testable import Habits
 
 /// What happened to commands and logs, told in short lines and drawn as a table.
-@Suite struct LogStoryTests {
+@Suite(.concurrent) struct LogStoryTests {
   private func outcome(
     _ count: Int, seed: UInt64, _ body: @escaping @Sendable (Cluster) async throws -> Void
   ) throws -> ClusterOutcome {

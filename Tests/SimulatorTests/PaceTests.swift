@@ -2,7 +2,7 @@ import Simulator
 import Testing
 
 /// What `bench` measures is the work that it says it is.
-@Suite struct PaceTests {
+@Suite(.concurrent) struct PaceTests {
   @Test func `a call of an actor is at least one job`() throws {
     #expect(try Pace.jobs(calls: 1000) > 1000)
   }

@@ -3,7 +3,7 @@ import Simulator
 import Testing
 
 /// The same schedule gives the same run; another seed gives another.
-@Suite struct ReplayTests {
+@Suite(.concurrent) struct ReplayTests {
   @Test func `one seed gives one trace, however often`() throws {
     var traces: Set<[TaskNote]> = []
     for _ in 0..<200 {

@@ -4,7 +4,7 @@ import Testing
 @testable import Simulator
 
 /// Code that does not come to its end: either all its tasks wait, or it goes on for ever.
-@Suite struct StuckTests {
+@Suite(.concurrent) struct StuckTests {
   @Test func `a continuation that is never resumed is a deadlock`() throws {
     let simulation = Simulation(schedule: .inOrder)
     let error = #expect(throws: SimulationError.self) {

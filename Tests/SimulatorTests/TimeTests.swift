@@ -3,7 +3,7 @@ import Synchronization
 import Testing
 
 /// Virtual time: it jumps, in order, and never waits for real time.
-@Suite struct TimeTests {
+@Suite(.concurrent) struct TimeTests {
   @Test func `an hour of sleep is exact, and moves the virtual clock only`() throws {
     let simulation = Simulation(schedule: .inOrder)
     let slept = try simulation.run { simulation in

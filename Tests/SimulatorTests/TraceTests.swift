@@ -39,7 +39,7 @@ private struct NotFound: Error {
   let name: String
 }
 
-@Suite struct TraceTests {
+@Suite(.concurrent) struct TraceTests {
   @Test func `a trace is read as it was written`() throws {
     let trace = try run(ModelNode.self, 5, seed: 3).trace
     #expect(trace.events.count > 500)
@@ -140,7 +140,7 @@ private struct NotFound: Error {
 }
 
 /// A breach names a server, and the message with which it happened.
-@Suite struct TraceBreachTests {
+@Suite(.concurrent) struct TraceBreachTests {
   @Test func `a server votes twice`() throws {
     let (trace, event, broken) = try breach(
       NodeWith<VotesTwice>.self, 5, "a vote granted was a vote to grant")

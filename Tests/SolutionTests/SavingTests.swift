@@ -5,7 +5,7 @@ import Testing
 @testable import Solution09
 
 /// What a server of chapter 9 knows while its disk is busy.
-@Suite struct SavingTests {
+@Suite(.concurrent) struct SavingTests {
   /// Two logs are compared at once if one is a beginning of the other, and else entry by entry. A
   /// leader compares its log with what the disk has at every command: entry by entry, this took so
   /// long that its heartbeats came too late.

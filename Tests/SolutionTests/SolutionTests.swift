@@ -10,7 +10,7 @@ extension Chapter {
 }
 
 /// The reference, graded exactly as a learner's file is.
-@Suite(.serialized) struct Reference {
+@Suite(.concurrent) struct Reference {
   @Test("passes", arguments: Curriculum.chapters.flatMap { chapter in chapter.steps.map(\.number) })
   func passes(_ number: String) async throws {
     let (chapter, step) = try #require(Curriculum.step(number))
@@ -20,7 +20,7 @@ extension Chapter {
 }
 
 /// The same seed gives the same story, in every process.
-@Suite struct Stories {
+@Suite(.concurrent) struct Stories {
   @Test(
     "are told alike by three processes",
     arguments: Curriculum.chapters.filter { ![nil, .parts].contains($0.simulation?.kind) }, [3, 8])
@@ -44,7 +44,7 @@ extension Chapter {
 }
 
 /// What `rules` shows.
-@Suite struct RuleLists {
+@Suite(.concurrent) struct RuleLists {
   @Test("have something for every step", arguments: Curriculum.chapters.map(\.number))
   func areComplete(_ number: Int) async throws {
     let chapter = try #require(Curriculum.chapter(number))
@@ -65,15 +65,8 @@ extension Chapter {
   }
 }
 
-/// The skeletons are what the solutions say they are.
-///
-/// In a learner's copy they are the learner's, so this holds where CI is set: there, a chapter is
-/// what is committed.
-@Suite(
-  .enabled(
-    if: ProcessInfo.processInfo.environment["CI"] != nil,
-    "Chapters are a learner's to change; set CI=1 to compare the skeletons with the solutions."))
-struct Skeletons {
+/// The skeletons match the solutions they were cut from.
+@Suite(.concurrent, .requiresUntouchedChapters) struct Skeletons {
   private func text(_ path: String) throws -> String {
     try String(contentsOf: Examiner.root().appendingPathComponent(path), encoding: .utf8)
   }

@@ -2,7 +2,7 @@ import Lab
 import Raft
 import Testing
 
-@Suite struct DiagramTests {
+@Suite(.concurrent) struct DiagramTests {
   private func state(_ term: Term, _ role: Role, last: LogIndex = 0) -> Trace.State {
     Trace.State(
       term: term, votedFor: nil, role: role, commitIndex: 0, lastApplied: 0, lastIndex: last,

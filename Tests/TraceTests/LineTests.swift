@@ -4,7 +4,7 @@ import Raft
 import Testing
 
 /// Traces as files, and the ends of them.
-@Suite struct LineTests {
+@Suite(.concurrent) struct LineTests {
   private let header = Trace.Header(chapter: 4, servers: 2, seed: nil, scenario: "none")
 
   private func state(_ term: Int, last: Int) -> Trace.State {

@@ -1,7 +1,7 @@
 import Lab
 import Testing
 
-@Suite struct TimelineTests {
+@Suite(.concurrent) struct TimelineTests {
   private func lines(_ operations: (String, String, Int64, Int64?)...) -> [String] {
     Timeline(operations.map { .init(client: $0, $1, called: $2, returned: $3) }).lines
   }

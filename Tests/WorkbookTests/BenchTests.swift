@@ -8,7 +8,7 @@ import Testing
 @testable import tools
 
 /// How figures are shown, judged and written. The figures themselves come from `bench`.
-@Suite struct BenchTests {
+@Suite(.concurrent) struct BenchTests {
   private let machine = Machine(
     processor: "Abacus 7", cores: 2, memory: 25_276_502_016, system: "Debian 12")
 

@@ -7,7 +7,7 @@ import Testing
 @testable import tools
 
 /// What a mentor sees of a room. `.ci/run` grades six real learners.
-@Suite struct BoardTests {
+@Suite(.concurrent) struct BoardTests {
   private func graded(
     _ chapter: Chapter, passing count: Int, then verdict: (Step) -> Verdict? = { _ in nil }
   ) -> (chapter: Chapter, result: ChapterResult) {
@@ -109,7 +109,7 @@ import Testing
 }
 
 /// The board that a whole room sees.
-@Suite struct WallBoardTests {
+@Suite(.concurrent) struct WallBoardTests {
   private func verdicts(_ chapter: Chapter, _ statuses: String) -> ChapterResult {
     let marks: [Character: Verdict.Status] = ["✓": .passed, "✗": .crashed, "○": .todo]
     return .graded(
@@ -161,7 +161,7 @@ import Testing
 }
 
 /// A learner's code in a mentor's workbook. `.ci/room` builds and runs it.
-@Suite struct VisitingTests {
+@Suite(.concurrent) struct VisitingTests {
   private let path = "Chapters/01-Tasks/State.swift"
 
   @Test func `a learner's folder is only read, and what is saved there is seen`() async throws {

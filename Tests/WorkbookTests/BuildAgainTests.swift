@@ -4,7 +4,7 @@ import Testing
 @testable import Commands
 
 /// A build that fails without the compiler's message is made again, up to three times.
-@Suite struct BuildAgainTests {
+@Suite(.concurrent) struct BuildAgainTests {
   @Test(arguments: [(0, 1, 1), (2, 3, 1), (9, 4, 0)])
   func `a build that loses its error is made again`(lost: Int, builds: Int, errors: Int)
     async throws

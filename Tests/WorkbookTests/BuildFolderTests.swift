@@ -4,7 +4,7 @@ import Testing
 @testable import Commands
 
 /// Others are built where a program was built, and in the same way.
-@Suite struct BuildFolderTests {
+@Suite(.concurrent) struct BuildFolderTests {
   private let root = URL(fileURLWithPath: "/home/me/workbook")
 
   private func folder(of program: String?) -> Builder {

@@ -5,7 +5,7 @@ import Testing
 @testable import Commands
 
 /// What `carry` leaves, and what other commands make of it.
-@Suite struct CarryLeftTests {
+@Suite(.concurrent) struct CarryLeftTests {
   private let elections = Carried.elections
   private let path = Carried.path
   private let backup = Carried.backup

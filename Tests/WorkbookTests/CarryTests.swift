@@ -5,7 +5,7 @@ import Testing
 
 @testable import Commands
 
-@Suite struct CarryTests {
+@Suite(.concurrent) struct CarryTests {
   private let elections = Carried.elections
   private let replication = Curriculum.chapters[3]
   private let path = Carried.path

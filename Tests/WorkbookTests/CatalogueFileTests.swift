@@ -6,7 +6,7 @@ import Testing
 @testable import tools
 
 /// Entries that change several of a chapter's files, or are written apart from the solution.
-@Suite struct CatalogueFileTests {
+@Suite(.concurrent) struct CatalogueFileTests {
   @Test func `a diff finds its function in whichever file it stands`() async throws {
     let folder = try Folder()
     defer { folder.remove() }

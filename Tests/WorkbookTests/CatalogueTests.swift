@@ -6,7 +6,7 @@ import Testing
 @testable import Commands
 @testable import tools
 
-@Suite struct CatalogueTests {
+@Suite(.concurrent) struct CatalogueTests {
   private static let text = """
     # Chapter 1, Tasks: mistakes and variants
 
@@ -219,7 +219,7 @@ import Testing
   }
 }
 
-@Suite struct CertificateTests {
+@Suite(.concurrent) struct CertificateTests {
   private let tasks = Curriculum.chapters[0]
 
   private func mutant(_ name: String, breaks: String?) -> Mutant {

@@ -5,7 +5,7 @@ import Testing
 
 @testable import Commands
 
-@Suite struct ChapterBoardTests {
+@Suite(.concurrent) struct ChapterBoardTests {
   private let tasks = Curriculum.chapters[0]
 
   private func verdicts(_ statuses: [Verdict.Status]) -> [Verdict] {

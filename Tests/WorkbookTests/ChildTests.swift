@@ -3,7 +3,7 @@ import Platform
 import Synchronization
 import Testing
 
-@Suite struct ChildTests {
+@Suite(.concurrent) struct ChildTests {
   private func run(
     _ script: String, limit: Duration? = nil
   ) async throws -> (end: ChildEnd, lines: [String]) {

@@ -5,7 +5,7 @@ import Testing
 
 @testable import Commands
 
-@Suite struct CommandLineTests {
+@Suite(.concurrent) struct CommandLineTests {
   /// What stands on the error side after a command line that is not understood.
   @Test(arguments: [
     ("chekc 1", "There is no command 'chekc'. Did you mean 'check'?\n  swift run workbook help\n"),
@@ -168,7 +168,7 @@ import Testing
   }
 }
 
-@Suite struct RootTests {
+@Suite(.concurrent) struct RootTests {
   @Test func `the root is found from below it`() throws {
     let folder = try Folder()
     defer { folder.remove() }

@@ -6,7 +6,7 @@ import Testing
 @testable import Commands
 
 /// A brace that is missing, or one too many, is named where it is, and nothing else is blamed.
-@Suite struct CompileBraceTests {
+@Suite(.concurrent) struct CompileBraceTests {
   private func solution(_ path: String) throws -> String {
     try MarkedSource(
       String(contentsOf: Folder.real.appendingPathComponent(path), encoding: .utf8)

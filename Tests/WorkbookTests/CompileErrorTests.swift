@@ -5,7 +5,7 @@ import Testing
 
 @testable import Commands
 
-@Suite struct CompileErrorTests {
+@Suite(.concurrent) struct CompileErrorTests {
   private let tasks = Curriculum.chapters[0]
 
   /// A workbook in which some text of a chapter's files is another.

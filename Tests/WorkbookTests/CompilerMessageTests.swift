@@ -6,7 +6,7 @@ import Testing
 @testable import Commands
 
 /// What the workbook says of the compiler's messages.
-@Suite struct CompilerMessageTests {
+@Suite(.concurrent) struct CompilerMessageTests {
   /// What somebody wrote into a function, and how the error is explained.
   struct Mistake {
     /// The function's name, and behind it a number where several have it.

@@ -5,7 +5,7 @@ import Testing
 
 @testable import Commands
 
-@Suite struct DiffTests {
+@Suite(.concurrent) struct DiffTests {
   private let tasks = Curriculum.chapters[0]
 
   private func changed(_ changes: [(String, String)]) throws -> String {

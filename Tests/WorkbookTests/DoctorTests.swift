@@ -6,7 +6,7 @@ import Testing
 @testable import Commands
 
 /// What `doctor` says of machines that are not at hand.
-@Suite struct DoctorTests {
+@Suite(.concurrent) struct DoctorTests {
   private let home = URL(fileURLWithPath: "/Users/ada")
 
   private func facts(_ change: (inout MachineFacts) -> Void = { _ in }) -> MachineFacts {

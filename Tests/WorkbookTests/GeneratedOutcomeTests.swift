@@ -5,7 +5,7 @@ import Testing
 @testable import Commands
 @testable import tools
 
-@Suite struct GeneratedOutcomeTests {
+@Suite(.concurrent) struct GeneratedOutcomeTests {
   private let tasks = Curriculum.chapters[0]
 
   private func verdicts(_ statuses: [Verdict.Status]) -> Certifier.Grade {

@@ -6,7 +6,7 @@ import Testing
 @testable import Commands
 @testable import tools
 
-@Suite struct GeneratedTests {
+@Suite(.concurrent) struct GeneratedTests {
   private let tasks = Curriculum.chapters[0]
 
   /// What is made of one body, as the operator's name and the lines that take the old ones' place.

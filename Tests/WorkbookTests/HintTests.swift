@@ -4,7 +4,7 @@ import Testing
 
 @testable import Commands
 
-@Suite struct HintTests {
+@Suite(.concurrent) struct HintTests {
   private static let book = """
     # Hints
 

@@ -8,7 +8,7 @@ import Testing
 
 /// Windows ends lines with two characters, and some editors there begin a file with a mark. All
 /// that the workbook reads may be saved like that, and means the same.
-@Suite struct LineEndTests {
+@Suite(.concurrent) struct LineEndTests {
   /// A workbook with all its texts.
   private func folder() throws -> Folder {
     let folder = try Folder()

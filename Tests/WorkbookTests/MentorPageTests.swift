@@ -7,7 +7,7 @@ import Testing
 @testable import tools
 
 /// What mentors read in `Solutions`.
-@Suite struct MentorPageTests {
+@Suite(.concurrent) struct MentorPageTests {
   private func page(_ name: String) throws -> [String] {
     let text = try String(savedIn: Folder.real.appendingPathComponent("Solutions/\(name)"))
     return text.split(separator: "\n").map(String.init)

@@ -7,7 +7,7 @@ import Testing
 @testable import tools
 
 /// What Solutions/FIGURES.md says of the graders.
-@Suite struct PublishedTests {
+@Suite(.concurrent) struct PublishedTests {
   private let counter = Curriculum.chapters[1]
 
   private var some: Published {

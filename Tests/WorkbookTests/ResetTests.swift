@@ -5,7 +5,7 @@ import Testing
 
 @testable import Commands
 
-@Suite struct ResetTests {
+@Suite(.concurrent) struct ResetTests {
   private let tasks = Curriculum.chapters[0]
   private let backups = ".workbook/backups/01-Tasks"
 
@@ -124,7 +124,7 @@ import Testing
   }
 }
 
-@Suite struct SkeletonTests {
+@Suite(.concurrent) struct SkeletonTests {
   private let solution = """
     func one() -> Int {
       // BEGIN 1.1 In turn

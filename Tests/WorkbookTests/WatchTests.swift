@@ -5,7 +5,7 @@ import Testing
 
 @testable import Commands
 
-@Suite struct WatchTests {
+@Suite(.concurrent) struct WatchTests {
   private let tasks = Curriculum.chapters[0]
 
   private func lines(_ verdicts: [Verdict], rows: Int) throws -> [String] {

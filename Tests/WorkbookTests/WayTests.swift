@@ -6,7 +6,7 @@ import Testing
 @testable import Commands
 
 /// The short way to Raft, and chapters in a learner's own design.
-@Suite struct WayTests {
+@Suite(.concurrent) struct WayTests {
   private func board(_ chapter: Chapter, passing numbers: Set<String>) -> ChapterBoard {
     let verdicts = chapter.steps.map { step in
       numbers.contains(step.number)

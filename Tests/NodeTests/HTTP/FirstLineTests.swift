@@ -3,7 +3,7 @@ import Testing
 @testable import Live
 
 /// The first line of a connection tells what it speaks.
-@Suite struct FirstLineTests {
+@Suite(.concurrent) struct FirstLineTests {
   private static let lines: [(String, FirstLine.Language?)] = [
     ("GET /status HTTP/1.1\r\n", .http), ("\r\n\nGET / HTTP/1.0\n", .http),
     // Pages may choose the method, and name what they ask for as they like.

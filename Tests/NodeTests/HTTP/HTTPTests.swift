@@ -3,7 +3,7 @@ import Testing
 @testable import Live
 
 /// As much of HTTP/1.1 as `curl` speaks, and a sentence for everything else.
-@Suite struct HTTPTests {
+@Suite(.concurrent) struct HTTPTests {
   private func all(_ text: String, pieces: Int = .max) throws -> [HTTPRequest] {
     var parser = HTTPParser()
     var requests: [HTTPRequest] = []

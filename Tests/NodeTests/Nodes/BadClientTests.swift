@@ -5,7 +5,7 @@ import Testing
 @testable import Live
 
 /// Whatever clients send, they get an answer or are cut off, and other clients notice nothing.
-@Suite struct BadClientTests {
+@Suite(.concurrent) struct BadClientTests {
   private func alone(_ limits: NodeLimits = .patient) async throws -> TestCluster {
     let cluster = try TestCluster.replication(1, limits)
     try cluster.start()

@@ -7,7 +7,7 @@ import Testing
 
 /// A program that connects to the servers' port is let in, refused with the reason, or cut off; and
 /// the other servers notice nothing.
-@Suite struct BadPeerTests {
+@Suite(.concurrent) struct BadPeerTests {
   /// A cluster of two of which only S1 runs, and a connection to its port for peers.
   private func door(_ limits: NodeLimits = .patient) async throws -> (TestCluster, RawClient) {
     let cluster = try TestCluster.replication(2, limits)

@@ -7,7 +7,7 @@ import Testing
 
 /// Clients of others go on when the leader is gone. They follow MOVED, and repeat a command after
 /// CLUSTERDOWN.
-@Suite struct FailoverTests {
+@Suite(.concurrent) struct FailoverTests {
   /// A leader notices soon that it is cut off, and never waits for an answer by itself.
   private static let watchful: NodeLimits = {
     var limits = NodeLimits.patient

@@ -5,7 +5,7 @@ import Testing
 @testable import Live
 
 /// What a cluster promises holds while connections are cut and servers fall.
-@Suite struct FaultTests {
+@Suite(.concurrent) struct FaultTests {
   @Test func `the majority goes on without a leader that is cut off`() async throws {
     var limits = NodeLimits.patient
     limits.patience = 300_000_000

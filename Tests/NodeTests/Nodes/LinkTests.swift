@@ -6,7 +6,7 @@ import Testing
 @testable import Live
 
 /// What leaves for a peer that is slow to answer.
-@Suite struct LinkTests {
+@Suite(.concurrent) struct LinkTests {
   @Test func `a peer that has a snapshot to install gets heartbeats, and no copy`() async throws {
     let scratch = try Scratch()
     let loop = try EventLoop()

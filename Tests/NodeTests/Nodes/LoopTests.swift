@@ -4,7 +4,7 @@ import Synchronization
 import Testing
 
 /// One thread, one thing at a time, in order.
-@Suite struct LoopTests {
+@Suite(.concurrent) struct LoopTests {
   /// Runs `body` on a loop, and waits until it says that it is done.
   private func run(
     _ body: @escaping @Sendable (EventLoop, @escaping @Sendable () -> Void) -> Void
@@ -17,7 +17,8 @@ import Testing
     loop.stop()
   }
 
-  @Test func `timers elapse in the order of their times, and then of the asking`() async throws {
+  @Test(.exclusive)
+  func `timers elapse in the order of their times, and then of the asking`() async throws {
     let order = Mutex<[Int]>([])
     try await run { loop, done in
       for (number, delay) in [40, 10, 30, 10, 20, 0, 40].enumerated() {

@@ -4,7 +4,7 @@ import Testing
 
 @testable import Platform
 
-@Suite struct NameSearchTests {
+@Suite(.concurrent) struct NameSearchTests {
   @Test func `a name that takes long holds up no other, and is looked up once`() async throws {
     let (slow, quick) = (SocketAddress("slow:1")!, SocketAddress("quick:1")!)
     let gate = DispatchSemaphore(value: 0)

@@ -5,7 +5,7 @@ import Testing
 @testable import Live
 
 /// What ran in the simulator runs on sockets, a clock and a disk.
-@Suite struct NodeTests {
+@Suite(.concurrent) struct NodeTests {
   @Test func `servers of chapter 3 elect one leader, and keep no store`() async throws {
     let cluster = try TestCluster.elections(3)
     try cluster.start()

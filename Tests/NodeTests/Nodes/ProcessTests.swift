@@ -6,7 +6,7 @@ import Testing
 @testable import Live
 
 /// Servers as processes, which can be killed.
-@Suite struct ProcessTests {
+@Suite(.exclusive) struct ProcessTests {
   /// Servers whose host saves for them; servers that save by themselves; and the same, where each
   /// `kill -9` is a power cut.
   @Test(arguments: [(4, []), (5, []), (5, ["--power-cuts"])])

@@ -7,7 +7,7 @@ import Testing
 @testable import Live
 
 /// The words that a node is started with.
-@Suite struct SettingsTests {
+@Suite(.concurrent) struct SettingsTests {
   private static let peers = "1=127.0.0.1:7101/127.0.0.1:8101,2=127.0.0.1:7102"
   private static let all = [
     "--id", "1", "--data", "/tmp/x", "--peers", peers, "--client", "127.0.0.1:0",

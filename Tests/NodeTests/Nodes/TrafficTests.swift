@@ -7,7 +7,7 @@ import Testing
 @testable import Live
 
 /// What a node reports of its messages and of its election timer, for pages that show them.
-@Suite struct TrafficTests {
+@Suite(.concurrent) struct TrafficTests {
   private static let vote = AnyMessage(RequestVote(term: 3, candidateID: 1))
 
   @Test(arguments: [0, 123_456_789, 86_400_000_000_000])

@@ -4,7 +4,7 @@ import Testing
 @testable import Live
 
 /// Commands of clients arrive as they were meant, whatever way they are written.
-@Suite struct CommandReaderTests {
+@Suite(.concurrent) struct CommandReaderTests {
   /// What came of some bytes: the commands, and the error that ended the connection.
   private struct Outcome: Hashable {
     var commands: [[[UInt8]]] = []

@@ -4,7 +4,7 @@ import Testing
 @testable import Live
 
 /// What clients of Redis ask when they connect, and what people type.
-@Suite struct ConnectingClientTests {
+@Suite(.concurrent) struct ConnectingClientTests {
   private func alone() async throws -> TestCluster {
     let cluster = try TestCluster.replication(1)
     try cluster.start()

@@ -5,7 +5,7 @@ import Testing
 @testable import Live
 
 /// What clients bring at once is bounded, so that a leader has time for its heartbeats.
-@Suite struct GateTests {
+@Suite(.concurrent) struct GateTests {
   @Test func `while a large value is under way, other clients wait`() async throws {
     let loop = try EventLoop()
     let listener = try Listener(at: #require(SocketAddress("127.0.0.1:0")), on: loop)

@@ -6,7 +6,7 @@ import Testing
 @testable import Live
 
 /// The programs and libraries that others use with Redis, where this machine has them.
-@Suite struct RealClientTests {
+@Suite(.exclusive) struct RealClientTests {
   private static func find(_ name: String) -> URL? {
     (ProcessInfo.processInfo.environment["PATH"] ?? "").split(separator: ":").lazy
       .map { URL(fileURLWithPath: String($0)).appendingPathComponent(name) }

@@ -6,7 +6,7 @@ import Testing
 @testable import Live
 
 /// Servers answer clients of Redis as a server of a Redis cluster would.
-@Suite struct RedisPortTests {
+@Suite(.concurrent) struct RedisPortTests {
   private func alone(_ limits: NodeLimits = .patient) async throws -> TestCluster {
     let cluster = try TestCluster.replication(1, limits)
     try cluster.start()

@@ -4,7 +4,7 @@ import Testing
 @testable import Live
 
 /// A value in the protocol of Redis arrives as it was sent, and what is none is refused.
-@Suite struct RedisReaderTests {
+@Suite(.concurrent) struct RedisReaderTests {
   private static let values: [RedisValue] = [
     .command([Array("SET".utf8), [], [0, 13, 10, 255]]), .ok, .error("ERR it is so"), .number(-7),
     .bytes(Array("*1\r\n".utf8)), .null, .list([]),
@@ -108,7 +108,7 @@ import Testing
 }
 
 /// Keys and values are bytes to clients, and texts to the store.
-@Suite struct StoredTextTests {
+@Suite(.concurrent) struct StoredTextTests {
   /// Each of these is another key to a client.
   private static let all: [[UInt8]] = [
     [], Array("colour".utf8), Array("zwölf 日本語 🎈".utf8), [0], [13, 10], [255], [254],

@@ -6,7 +6,7 @@ import Testing
 @testable import Live
 
 /// A crash may cut the last write short; nothing else may be wrong with a log file.
-@Suite struct DamageTests {
+@Suite(.concurrent) struct DamageTests {
   private let scratch: Scratch
   private let bytes: [UInt8]
   /// How long the file was after each save.

@@ -7,7 +7,7 @@ import Testing
 @testable import Live
 
 /// The folder of a server that saves by itself.
-@Suite struct DiskFolderTests {
+@Suite(.concurrent) struct DiskFolderTests {
   private let scratch: Scratch
   private let losses = Shared<[String]>([])
   private let failures = Shared<[String]>([])

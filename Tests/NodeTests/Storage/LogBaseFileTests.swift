@@ -5,7 +5,7 @@ import Testing
 @testable import Live
 
 /// The host's own files keep a log that begins after a snapshot.
-@Suite struct LogBaseFileTests {
+@Suite(.concurrent) struct LogBaseFileTests {
   private let scratch: Scratch
 
   init() throws { scratch = try Scratch() }

@@ -5,7 +5,7 @@ import Testing
 @testable import Live
 
 /// What a server has saved, it finds again.
-@Suite struct LogFileTests {
+@Suite(.concurrent) struct LogFileTests {
   private let scratch: Scratch
 
   init() throws { scratch = try Scratch() }

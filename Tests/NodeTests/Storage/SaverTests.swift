@@ -6,7 +6,7 @@ import Testing
 @testable import Live
 
 /// Many saves share one fsync, and none is reported as done that is not on the disk.
-@Suite struct SaverTests {
+@Suite(.concurrent) struct SaverTests {
   private let scratch: Scratch
 
   init() throws { scratch = try Scratch() }

@@ -4,7 +4,7 @@ import Testing
 @testable import Live
 
 /// What a person reads who follows along: `docker logs`, for example.
-@Suite struct RoleTellerTests {
+@Suite(.concurrent) struct RoleTellerTests {
   @Test func `each change is told once, when it happens`() {
     let said = Shared<[String]>([])
     let teller = RoleTeller(of: 1) { sentence in said.withLock { $0.append(sentence) } }

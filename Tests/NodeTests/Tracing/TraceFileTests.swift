@@ -6,7 +6,7 @@ import Testing
 @testable import Live
 
 /// A trace that is written while a node runs.
-@Suite struct TraceFileTests {
+@Suite(.concurrent) struct TraceFileTests {
   private let header = Trace.Header(chapter: 4, servers: 3, seed: nil, scenario: "S2")
 
   private let scratch: Scratch

@@ -6,7 +6,7 @@ import Testing
 @testable import Live
 
 /// A message arrives as it was sent, and bytes that are no message are refused.
-@Suite struct WireTests {
+@Suite(.concurrent) struct WireTests {
   static let messages: [PeerMessage] = [
     .hello(Hello(from: 1, to: 2, servers: 3)), .welcome, .refusal("S2 is not S3."),
     .raft(

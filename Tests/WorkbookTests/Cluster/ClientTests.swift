@@ -7,7 +7,7 @@ import Testing
 
 @testable import tools
 
-@Suite struct ClientTests {
+@Suite(.concurrent) struct ClientTests {
   @Test(arguments: [
     (KeyValue.Operation.get(key: "a b"), ["GET", "a b"]),
     (.put(key: "größe", value: ""), ["SET", "größe", ""]), (.delete(key: "a"), ["DEL", "a"]),

@@ -6,7 +6,7 @@ import Testing
 @testable import Commands
 @testable import tools
 
-@Suite struct ClusterCommandTests {
+@Suite(.concurrent) struct ClusterCommandTests {
   @Test(arguments: [
     ("kill 3", ClusterCommand.kill(.servers([3]))),
     ("  kill  S3, 4 ", .kill(.servers([3, 4]))),

@@ -8,7 +8,7 @@ import Testing
 
 @testable import Commands
 
-@Suite struct ComposeTests {
+@Suite(.concurrent) struct ComposeTests {
   @Test func `there is a service, a port, a name and a volume for each server`() async throws {
     let folder = try Folder()
     defer { folder.remove() }

@@ -9,7 +9,7 @@ import Testing
 @testable import tools
 
 /// The sentences about a run that did not come to its end.
-@Suite struct EndingTests {
+@Suite(.concurrent) struct EndingTests {
   private let root = URL(fileURLWithPath: "/raft")
 
   @Test func `a server that ended says its last word`() {

@@ -9,12 +9,7 @@ import Testing
 @testable import tools
 
 /// Real processes of the reference, on this machine.
-@Suite(
-  .serialized,
-  .enabled(
-    if: FileManager.default.isExecutableFile(atPath: Anchor.runner.path),
-    "There is no runner beside these tests. `swift build --build-tests` builds it."))
-struct FleetTests {
+@Suite(.exclusive) struct FleetTests {
   static let patience = Duration.seconds(600)
 
   let folder = FileManager.default.temporaryDirectory

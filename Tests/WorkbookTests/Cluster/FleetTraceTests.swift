@@ -10,7 +10,7 @@ import Testing
 @testable import tools
 
 /// What several processes have written, as one trace.
-@Suite struct FleetTraceTests {
+@Suite(.concurrent) struct FleetTraceTests {
   private let folder = FileManager.default.temporaryDirectory
     .appendingPathComponent("workbook-trace-\(UUID().uuidString)")
   private let header = Trace.Header(chapter: 4, servers: 3, seed: nil, scenario: "test")

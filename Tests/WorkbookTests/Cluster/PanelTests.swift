@@ -4,7 +4,7 @@ import Testing
 @testable import Commands
 
 /// The table at the top of a terminal, while commands are typed below.
-@Suite struct PanelTests {
+@Suite(.concurrent) struct PanelTests {
   private let output = Recorder()
 
   private func screen(height: Int?, isInteractive: Bool = true) -> Screen {

@@ -5,7 +5,7 @@ import Testing
 
 @testable import tools
 
-@Suite struct SoakTests {
+@Suite(.concurrent) struct SoakTests {
   @Test(arguments: [
     (
       ClientOperation(

@@ -1,0 +1,47 @@
+import Curriculum
+import Foundation
+import Lab
+import Synchronization
+import Testing
+
+/// Reports overall progress in a plain `swift test`.
+///
+/// The test of an unwritten step is canceled, and Swift Testing counts canceled tests as passed.
+@Suite struct Summary {
+  @Test func `at least one step is written`() async throws {
+    var statuses: [Verdict.Status] = []
+    for chapter in Curriculum.chapters {
+      for step in chapter.steps {
+        statuses.append(try await verdicts.verdict(on: step, of: chapter).status)
+      }
+    }
+    let passed = statuses.count { $0 == .passed }
+    let unwritten = statuses.count { $0 == .todo }
+    if unwritten == statuses.count, try Curriculum.chapters.allSatisfy(hasEveryTodo) {
+      throw NotPassed(
+        description: "Nothing has been written yet. To get started, read "
+          + "Chapters/01-Tasks/README.md and run `swift run workbook check 1.1`.")
+    }
+    printAtExit(
+      "\(passed) of \(statuses.count) steps passed, \(statuses.count - passed - unwritten) failed, "
+        + "and \(unwritten) \(unwritten == 1 ? "is" : "are") not written yet.")
+  }
+
+  /// Whether no `todo` has been replaced. Verdicts alone don't tell, because a step that is written
+  /// still counts as unwritten while it depends on one that isn't.
+  private func hasEveryTodo(_ chapter: Chapter) throws -> Bool {
+    func text(_ path: String) throws -> String {
+      try String(contentsOf: Examiner.root().appendingPathComponent(path), encoding: .utf8)
+    }
+    let todos = try text(chapter.statePath).components(separatedBy: "todo(\"").count - 1
+    return try todos >= MarkedSource(text(chapter.solutionPath)).regions.count
+  }
+}
+
+private let lastLine = Mutex("")
+
+/// Prints a line below Swift Testing's own summary, where people look for the result.
+private func printAtExit(_ line: String) {
+  lastLine.withLock { $0 = line }
+  atexit { print(lastLine.withLock { $0 }) }
+}

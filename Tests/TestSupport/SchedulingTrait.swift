@@ -1,0 +1,58 @@
+import Foundation
+public import Testing
+
+/// Controls which other tests may run at the same time as a test.
+///
+/// Swift Testing starts all tests at once, on a pool with one thread per core. CPU-bound tests then
+/// occupy every thread, and a test with real servers misses its timeouts. To prevent that, every
+/// suite has either `.concurrent` or `.exclusive`. A single test in a `.concurrent` suite may be
+/// marked `.exclusive`.
+///
+/// The durations that Swift Testing reports include the wait for a turn, and so would a
+/// `.timeLimit`, so don't use that trait. `SHOW_TIMES=1` prints each duration without the wait.
+public struct SchedulingTrait: SuiteTrait, TestTrait, TestScoping {
+  fileprivate let access: Scheduler.Access
+
+  private static let scheduler = Scheduler(slots: ProcessInfo.processInfo.activeProcessorCount)
+  private static let showsTimes = ProcessInfo.processInfo.environment["SHOW_TIMES"] != nil
+
+  /// Whether the current test case already has its turn. A test can have this trait twice, from its
+  /// suite and of its own, and would deadlock if it waited a second time.
+  @TaskLocal private static var isScheduled = false
+
+  public var isRecursive: Bool { true }
+
+  /// Scopes test cases only, because a suite that held a slot would block its own tests.
+  public func scopeProvider(for test: Test, testCase: Test.Case?) -> Self? {
+    testCase == nil ? nil : self
+  }
+
+  public func provideScope(
+    for test: Test, testCase: Test.Case?, performing function: @Sendable () async throws -> Void
+  ) async throws {
+    guard !Self.isScheduled else { return try await function() }
+    let isExclusive = test.traits.contains { ($0 as? Self)?.access == .exclusive }
+    let access: Scheduler.Access = isExclusive ? .exclusive : .shared
+    await withCheckedContinuation { turn in Self.scheduler.acquire(access) { turn.resume() } }
+    let start = ContinuousClock.now
+    defer {
+      if Self.showsTimes { Self.report(test, access, took: .now - start) }
+      Self.scheduler.release(access)
+    }
+    try await Self.$isScheduled.withValue(true) { try await function() }
+  }
+
+  private static func report(_ test: Test, _ access: Scheduler.Access, took duration: Duration) {
+    let milliseconds = Int(duration / .milliseconds(1))
+    let name = "\(test.sourceLocation.fileID): \(test.displayName ?? test.name)"
+    FileHandle.standardError.write(Data("time: \(milliseconds) ms \(access) \(name)\n".utf8))
+  }
+}
+
+extension Trait where Self == SchedulingTrait {
+  /// Runs a test alongside others, at most one per core.
+  public static var concurrent: Self { Self(access: .shared) }
+
+  /// Runs a test while no other test is running. Use it only if the test depends on real time.
+  public static var exclusive: Self { Self(access: .exclusive) }
+}
