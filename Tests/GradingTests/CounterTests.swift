@@ -54,6 +54,7 @@ import Testing
   @Test func `a table has the width that it was given`() throws {
     for width in [60, 80, 100] {
       let lines = try RacyCounter.lines(seed: 7, tasks: 10, width: width)
+      #expect(!lines.isEmpty)
       // A command stays in one piece, to be copied.
       #expect(lines.allSatisfy { $0.count <= width || $0.contains("swift run workbook") })
     }

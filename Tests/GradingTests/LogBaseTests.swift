@@ -40,6 +40,7 @@ import Testing
       [Checks.longLogs, Checks.fullMessage], Checks.sendingEntries, Checks.appendReplies,
       Checks.counting, Checks.commitStream, Checks.tellingClients,
     ]
+    #expect(lists.allSatisfy { !$0.isEmpty })
     for check in lists.joined() {
       #expect(throws: Never.self) { try check.run() }
     }

@@ -12,6 +12,7 @@ import Testing
 /// A server's rules beside the specification: what is found, at which rule, and what is accepted.
 @Suite(.concurrent) struct RuleTests {
   private func finding(_ checks: [Check]) -> Finding? {
+    #expect(!checks.isEmpty)
     for check in checks {
       do { try check.run() } catch { return error as? Finding ?? Finding(check.rule, "\(error)") }
     }
@@ -22,12 +23,15 @@ import Testing
     finding(steps.flatMap { ElectionsChecks<NodeWith<Own>>.checks(on: "3.\($0)") })
   }
 
-  @Test func `a right server passes`() {
+  @Test func `a correct server passes the election rules`() {
     #expect(finding((1...5).flatMap { ElectionsChecks<ModelNode>.checks(on: "3.\($0)") }) == nil)
-    #expect(
-      finding(
-        (1...7).flatMap { RuleChecks<ReplicationRules<ModelNode>>.rules(of: $0, calling: "") })
-        == nil)
+  }
+
+  @Test func `a correct server passes the replication rules`() {
+    let checks = (1...7).flatMap {
+      RuleChecks<ReplicationRules<ModelNode>>.rules(of: $0, calling: "")
+    }
+    #expect(finding(checks) == nil)
   }
 
   @Test func `what is right although it differs is accepted`() {

@@ -21,6 +21,7 @@ import Testing
   }
 
   @Test func `every part fits the width, and says how it ended`() throws {
+    #expect(!Story.parts.isEmpty)
     for part in Story.parts {
       let lines = try Story.lines(part: part, width: 80)
       #expect(lines.allSatisfy { $0.count <= 80 })

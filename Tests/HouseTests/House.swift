@@ -1,5 +1,6 @@
 import Foundation
 import Lab
+import Testing
 
 /// The workbook's folder and the files in it, as the tests of its order see them.
 enum House {
@@ -25,16 +26,20 @@ enum House {
     var lines: [Substring] { text.split(separator: "\n", omittingEmptySubsequences: false) }
   }
 
-  /// Every Swift file below `folders`.
+  /// Every Swift file below `folders`. A folder without any, or an unreadable file, fails the test.
   static func swiftFiles(in folders: String...) -> [File] {
     folders.flatMap { folder -> [File] in
       let base = root.appendingPathComponent(folder)
       let paths = FileManager.default.enumerator(atPath: base.path)?.compactMap { $0 as? String }
-      return (paths ?? []).filter { $0.hasSuffix(".swift") && !$0.contains("/.") }.sorted()
-        .compactMap { path in
-          (try? String(contentsOf: base.appendingPathComponent(path), encoding: .utf8))
-            .map { File(path: "\(folder)/\(path)", text: $0) }
-        }
+      let names = (paths ?? []).filter { $0.hasSuffix(".swift") && !$0.contains("/.") }.sorted()
+      let files = names.compactMap { path in
+        (try? String(contentsOf: base.appendingPathComponent(path), encoding: .utf8))
+          .map { File(path: "\(folder)/\(path)", text: $0) }
+      }
+      if files.isEmpty || files.count < names.count {
+        Issue.record("Read \(files.count) of \(names.count) Swift files in \(folder).")
+      }
+      return files
     }
   }
 }

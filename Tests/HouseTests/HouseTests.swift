@@ -113,7 +113,7 @@ import Testing
   }
 
   @Test func `functions have at most 70 lines`() {
-    for file in House.swiftFiles(in: "Sources", "Solutions", "Tests") {
+    for file in House.swiftFiles(in: "Sources", "Solutions", "Tests") where file.lines.count > 70 {
       for function in SourceFile(file.text).functions {
         let lines = (function.tokens.last?.line ?? function.line) - function.line + 1
         #expect(lines <= 70, "\(file.path):\(function.line) \(function.name)")
@@ -122,14 +122,17 @@ import Testing
   }
 
   /// A list of checks may be longer than a function: each check in it stands by itself.
-  @Test func `checks have at most 70 lines`() {
+  @Test func `checks have at most 70 lines`() throws {
+    var checks = 0
     for file in House.swiftFiles(in: "Sources") {
       let lines = file.lines
       for start in lines.indices where lines[start].hasPrefix("    Check(") {
-        let end = lines[start...].firstIndex { ["    }", "      })", "  }"].contains($0) } ?? start
-        #expect(end - start < 70, "\(file.path):\(start + 1)")
+        let end = lines[start...].firstIndex { ["    }", "      })", "  }"].contains($0) }
+        #expect(try #require(end) - start < 70, "\(file.path):\(start + 1)")
+        checks += 1
       }
     }
+    #expect(checks > 50)
   }
 
   @Test(.requiresUntouchedChapters) func `a skeleton has at most 150 lines`() {
@@ -160,9 +163,12 @@ import Testing
     ]
     let files = House.swiftFiles(in: "Sources", "Solutions")
       .filter { !Self.outside.contains($0.module) && !$0.path.contains("/Live/Process/") }
-    let declared = Set(files.flatMap { SourceFile($0.text).functions.map(\.name) })
-    for file in files {
-      for call in Forbidden.calls(in: SourceFile(file.text).tokens, declared: declared) {
+    let sources = files.map { SourceFile($0.text) }
+    let declared = Set(sources.flatMap { $0.functions.map(\.name) })
+    var calls = 0
+    for (file, source) in zip(files, sources) {
+      for call in Forbidden.calls(in: source.tokens, declared: declared) {
+        calls += 1
         // One thread alone touches what is unchecked there: the simulation's, or an event loop's.
         let isConfined =
           call.rule.id == "isolation.walls"
@@ -172,6 +178,7 @@ import Testing
           "\(file.path):\(call.line) \(call.text)")
       }
     }
+    #expect(calls > 0, "The search should at least find the exceptions.")
   }
 
   @Test(.requiresUntouchedChapters)
@@ -199,10 +206,11 @@ import Testing
     #expect(try folders("Tests/Mutants") == Set(names.map { "\($0).md" }))
     let manifest = try String(
       contentsOf: House.root.appendingPathComponent("Package.swift"), encoding: .utf8)
+    let contracts = House.swiftFiles(in: "Sources/Contracts").map(\.path)
     for chapter in chapters {
       #expect(manifest.contains("\"\(chapter.folder)\""))
       let contract = "Sources/Contracts/\(chapter.folder.dropFirst(3))Chapter.swift"
-      #expect(House.swiftFiles(in: "Sources/Contracts").contains { $0.path == contract })
+      #expect(contracts.contains(contract))
       let graders = House.swiftFiles(in: "Sources/Curriculum/\(chapter.folder)/Graders").map(\.text)
       for other in chapters
       where graders.contains(where: { $0.contains("import Curriculum\(other.digits)\n") }) {

@@ -55,6 +55,7 @@ import Testing
     #expect(history.operations.allSatisfy { $0.ending == .failed })
     for client in 1...3 {
       let own = history.operations.filter { $0.client == client }
+      #expect(own.count > 1)
       #expect(zip(own, own.dropFirst()).allSatisfy { $0.returned <= $1.called })
     }
   }

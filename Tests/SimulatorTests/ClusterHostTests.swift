@@ -31,6 +31,7 @@ import Testing
   }
 
   @Test func `what a message promises is saved before it leaves`() throws {
+    var votes = 0
     for seed in 0..<10 as Range<UInt64> {
       var disks: [ServerID?: Trace.State] = [:]
       for event in try Self.events(seed) {
@@ -40,9 +41,11 @@ import Testing
         #expect(disk.term >= message.term)
         if (message.base as? RequestVote.Reply)?.voteGranted == true, disk.term == message.term {
           #expect(disk.votedFor == event.peer)
+          votes += 1
         }
       }
     }
+    #expect(votes > 0)
   }
 
   @Test func `a server starts again from what was saved`() throws {
@@ -62,6 +65,7 @@ import Testing
   }
 
   @Test func `nothing is delivered to a server that is down or stands still`() throws {
+    var eventsDuringOutage = 0
     for seed in 0..<10 as Range<UInt64> {
       var absent: Set<ServerID?> = []
       for event in try Self.events(seed) {
@@ -70,10 +74,12 @@ import Testing
         case .started, .resumed: absent.remove(event.server)
         case .delivered, .timerElapsed, .called, .unreachable:
           #expect(!absent.contains(event.server))
+          if !absent.isEmpty { eventsDuringOutage += 1 }
         default: break
         }
       }
     }
+    #expect(eventsDuringOutage > 0)
   }
 
   @Test func `a reply to a life that is over is dropped`() throws {
@@ -94,6 +100,7 @@ import Testing
   }
 
   @Test func `a timer elapses only when it is due, and no more once it is stopped`() throws {
+    var timeouts = 0
     for seed in 0..<10 as Range<UInt64> {
       var due: [ServerID?: [TimerKind?: Int64]] = [:]
       for event in try Self.events(seed) {
@@ -104,10 +111,12 @@ import Testing
         case .timerElapsed:
           let time = due[event.server]?.removeValue(forKey: event.timer) ?? .max
           #expect(time <= event.time)
+          timeouts += 1
         default: break
         }
       }
     }
+    #expect(timeouts > 0)
   }
 
   @Test func `votes of an election long over still arrive`() throws {

@@ -25,6 +25,7 @@ import Testing
       }
       await cluster.run(for: .milliseconds(50))
     }
+    #expect(cluster.hasFindings, "The change to \(servers) was never committed.")
   }
 
   @Test(arguments: 0..<10 as Range<UInt64>)

@@ -44,7 +44,10 @@ import Testing
     let last = history.operations.map(\.returned).max() ?? 0
     let put = try #require(
       history.operations.first { $0.operation.key == "x" && $0.ending == .ok(.done) })
-    guard case .put(_, let old) = put.operation else { return }
+    guard case .put(_, let old) = put.operation else {
+      Issue.record("Expected a put, found \(put.operation).")
+      return
+    }
     let read = KeyValue.Operation.get(key: "x")
     history.operations += [
       ClientOperation(

@@ -107,6 +107,7 @@ private struct NotFound: Error {
 
   @Test func `logs that begin after a snapshot can be followed`() throws {
     var ends: [ServerID: Int] = [:]
+    var compacted = 0
     for event in try run(NodeWith<TakesSnapshots>.self, 3, seed: 3).trace.events {
       guard [.started, .called, .changed].contains(event.kind), let id = event.server,
         let after = event.after ?? event.before
@@ -116,7 +117,9 @@ private struct NotFound: Error {
       ends[id] =
         event.log.map { $0.kept.number + $0.appended.count } ?? max(ends[id, default: 0], base)
       #expect(ends[id] == after.lastIndex.number)
+      if base > 0 { compacted += 1 }
     }
+    #expect(compacted > 0)
   }
 
   @Test func `what a run fails of comes last, and is laid to what broke`() throws {

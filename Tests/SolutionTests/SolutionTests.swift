@@ -84,7 +84,9 @@ extension Chapter {
   @Test("leave every step to be written", arguments: Curriculum.chapters.map(\.number))
   func areUnsolved(_ number: Int) async throws {
     let chapter = try #require(Curriculum.chapter(number))
-    for verdict in try await chapter.examiner.verdicts(on: chapter, subject: .learner) {
+    let verdicts = try await chapter.examiner.verdicts(on: chapter, subject: .learner)
+    #expect(verdicts.map(\.step) == chapter.steps)
+    for verdict in verdicts {
       #expect(verdict.status == .todo, "\(verdict.step.heading)")
       let unwritten = try #require(verdict.unwritten)
       let headings = chapter.steps.map(\.heading)

@@ -31,6 +31,7 @@ public struct SchedulingTrait: SuiteTrait, TestTrait, TestScoping {
     for test: Test, testCase: Test.Case?, performing function: @Sendable () async throws -> Void
   ) async throws {
     guard !Self.isScheduled else { return try await function() }
+    ErrorBacktraces.disable()
     let isExclusive = test.traits.contains { ($0 as? Self)?.access == .exclusive }
     let access: Scheduler.Access = isExclusive ? .exclusive : .shared
     await withCheckedContinuation { turn in Self.scheduler.acquire(access) { turn.resume() } }

@@ -16,6 +16,7 @@ import Testing
   @Test(arguments: Curriculum.chapters.map(\.number))
   func `each brace that is left out is missed in its function`(_ number: Int) throws {
     let chapter = try #require(Curriculum.chapter(number))
+    var removed = 0
     for path in chapter.solutionPaths {
       let text = try solution(path)
       #expect(Braces(in: text, like: text) == nil)
@@ -32,8 +33,10 @@ import Testing
           braces.sentence.contains(", in `\(name)`")
             || braces.sentence.contains("ends `\(name)`"))
         #expect(braces.line >= index)
+        removed += 1
       }
     }
+    #expect(removed > 0)
   }
 
   /// What is wrong with chapter 1 or 3, as the screen says it, with `code` in place of a `todo`.

@@ -72,7 +72,7 @@ import Testing
       open[path] = mistake
     }
     // Some errors are found only where there are no others.
-    for _ in 1...2 {
+    for _ in 1...2 where !open.isEmpty {
       let lines = try await Compiler().complaints(
         about: (chapter.paths + open.keys.sorted()).map { folder.url.appendingPathComponent($0) },
         module: "Chapter")

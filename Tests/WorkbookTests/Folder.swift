@@ -22,14 +22,19 @@ struct Folder {
       FileManager.default.temporaryDirectory
       .appendingPathComponent("workbook-test-\(UUID().uuidString)")
       .withoutLinks
-    try write("// the manifest", to: "Package.swift")
-    for (path, text) in try Self.chapters.get() { try write(text, to: path) }
+    let files = try Self.chapters.get()
+    for folder in Set(files.keys.map { url.appendingPathComponent($0).deletingLastPathComponent() })
+    {
+      try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
+    }
+    // Nobody reads these files yet, so they don't need the atomic write and its fsync.
+    for (path, text) in files { try Data(text.utf8).write(to: url.appendingPathComponent(path)) }
   }
 
   /// What every new workbook has of all chapters, by path. Cutting the skeletons takes a while, so
   /// it is done once.
   private static let chapters = Result {
-    var files: [String: String] = [:]
+    var files = ["Package.swift": "// the manifest"]
     for chapter in Curriculum.chapters {
       let solution = try solution(of: chapter)
       files[chapter.solutionPath] = solution

@@ -37,7 +37,7 @@ import Testing
     try await eventually("a server that knows that it is alone") {
       try await state(cluster, by: 1) == "cluster_state:fail" ? true : nil
     }
-    let last = try await cluster.status(1)["lastIndex"] as? Int
+    let last = try #require(try await cluster.status(1)["lastIndex"] as? Int)
     let others = cluster.ids.dropFirst().map { cluster.address($0) }
     for words in [["SET", "colour", "lost"], ["GET", "colour"]] {
       let client = try await RawClient(cluster.address(1))

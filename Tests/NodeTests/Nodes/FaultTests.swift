@@ -30,7 +30,10 @@ import Testing
       var logs: Set<String> = []
       for id in cluster.ids {
         let status = try await cluster.status(id)
-        logs.insert("\(status["log"] ?? "") \(status["commitIndex"] ?? "")")
+        let log = try #require(status["log"] as? [[String: Any]])
+        let entries = try JSONSerialization.data(withJSONObject: log, options: .sortedKeys)
+        let commitIndex = try #require(status["commitIndex"] as? Int)
+        logs.insert("\(String(decoding: entries, as: UTF8.self)) \(commitIndex)")
       }
       return logs.count == 1 ? true : nil
     }
@@ -45,21 +48,21 @@ import Testing
     try await cluster.cut(old, from: others)
     // No majority confirms it. When the old leader hears of the later term, it answers that the
     // outcome is unknown.
+    let last = try #require(try await cluster.status(old)["lastIndex"] as? Int)
     let waiting = Task { [address = cluster.address(old)] in
       try await RawClient(address).type("SET", "x", "1")
+    }
+    try await eventually("the write in the old leader's log") {
+      try await cluster.status(old)["lastIndex"] as? Int == last + 1 ? true : nil
     }
     #expect(try await cluster.elect(others[0]).status == 200)
     try await cluster.put("y", "2", among: others)
     try await cluster.cut(old, from: [])
-    let answer = try await waiting.value
-    // It may have been taken in hand only after the cut was healed.
-    if answer.code != "MOVED" {
-      #expect(
-        answer
-          == .error(
-            "UNKNOWN Leadership was lost before the commit was seen: the command may still be "
-              + "carried out, or never be."))
-    }
+    #expect(
+      try await waiting.value
+        == .error(
+          "UNKNOWN Leadership was lost before the commit was seen: the command may still be "
+            + "carried out, or never be."))
     #expect(try await cluster.get("y") == "2")
   }
 
@@ -96,7 +99,8 @@ import Testing
     try await cluster.put("x", "1")
   }
 
-  @Test func `what a slow server sends comes late, in its order, and none is lost`() async throws {
+  @Test(.exclusive)
+  func `what a slow server sends comes late, in its order, and none is lost`() async throws {
     let cluster = try await TestCluster.led(2)
     let leader = try await cluster.leader()
     func slow(_ milliseconds: Int) async throws {
@@ -107,19 +111,16 @@ import Testing
     let follower = cluster.ids.first { $0 != leader }!
     // Longer than the test may take: nothing arrives before `heal` lets it go.
     try await slow(10_000)
-    let begin = ContinuousClock.now
     let waiting = Task { [address = cluster.address(leader)] in
       try await RawClient(address).type("SET", "x", "late")
     }
     try await eventually("a write that waits") {
       try await cluster.status(leader)["lastIndex"] as? Int == 1 ? true : nil
     }
-    if ContinuousClock.now - begin < .seconds(5) {
-      #expect(try await cluster.status(follower)["lastIndex"] as? Int == 0)
-    }
+    #expect(try await cluster.status(follower)["lastIndex"] as? Int == 0)
     let answer = try await cluster.ask(leader, "POST /faults/heal\r\nX-Workbook: cut")
     #expect(answer.status == 200)
-    _ = try await waiting.value
+    #expect(try await waiting.value == .ok)
     try await cluster.put("x", "1")
     #expect(try await cluster.get("x") == "1")
   }

@@ -9,16 +9,15 @@ import Testing
   @Test func `servers of chapter 3 elect one leader, and keep no store`() async throws {
     let cluster = try TestCluster.elections(3)
     try cluster.start()
-    let roles = try await eventually("one leader, and two who follow") {
+    try await eventually("one leader, and two who follow") {
       var roles: [String] = []
       for id in cluster.ids {
         let status = try await cluster.status(id)
         #expect(status["chapter"] as? Int == 3 && status["log"] == nil)
         roles.append(status["role"] as? String ?? "")
       }
-      return roles.filter { $0 == "leader" }.count == 1 ? roles : nil
+      return roles.sorted() == ["follower", "follower", "leader"] ? true : nil
     }
-    #expect(roles.count == 3)
     #expect(
       try await cluster.type(1, "GET", "x")
         == .error(

@@ -72,7 +72,7 @@ import Testing
     try await eventually("a snapshot for S3") { try await cluster.status(3)["snapshot"] }
     try await slow(by: 0)
     try await eventually("all entries at S3") {
-      let last = try await cluster.status(1)["lastIndex"] as? Int
+      let last = try #require(try await cluster.status(1)["lastIndex"] as? Int)
       return try await cluster.status(3)["lastApplied"] as? Int == last ? true : nil
     }
     // A leader answers from its own store.

@@ -74,7 +74,9 @@ import Testing
       for id in cluster.ids {
         let status = try await cluster.status(id)
         let timer = status["timer"] as? [String: Int]
-        if let timer, let due = timer["due"], let period = timer["period"] {
+        if let timer {
+          let due = try #require(timer["due"])
+          let period = try #require(timer["period"])
           #expect((300_000_000...600_000_000).contains(period))
           #expect(due <= MonotonicClock.nanoseconds + Int64(period))
         }
