@@ -121,8 +121,7 @@ let ownTests: [Target] = [
     name: "GradingTests",
     dependencies: [
       "Habits", "Curriculum", "RaftLab", "Lab", "Simulator", "Contracts", "Raft", "Platform",
-      "Solution10",
-    ] + dependencies(on: "Curriculum", of: allChapters)),
+    ] + ["Curriculum", "Solution"].flatMap { dependencies(on: $0, of: allChapters) }),
   .testTarget(
     name: "NodeTests",
     dependencies: ["Live", "RaftLab", "Lab", "Simulator", "Platform", "Contracts", "Raft"]
@@ -138,7 +137,7 @@ let ownTests: [Target] = [
     dependencies: [
       "tools", "Commands", "Live", "Curriculum", "Lab", "Simulator", "RaftLab", "Platform",
       "Contracts", "Raft",
-    ] + dependencies(on: "Runner", of: hosted)),
+    ] + dependencies(on: "Runner", of: allChapters)),
   .testTarget(name: "HouseTests", dependencies: ["Curriculum", "Lab"]),
 ]
 for target in ownTests where target.type == .test { target.dependencies.append("TestSupport") }

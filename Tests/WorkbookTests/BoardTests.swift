@@ -6,7 +6,7 @@ import Testing
 @testable import Commands
 @testable import tools
 
-/// What a mentor sees of a room. `.ci/run` grades six real learners.
+/// What a mentor sees of a room. `.ci/release board` grades six real learners.
 @Suite(.concurrent) struct BoardTests {
   private func graded(
     _ chapter: Chapter, passing count: Int, then verdict: (Step) -> Verdict? = { _ in nil }
@@ -160,11 +160,11 @@ import Testing
   }
 }
 
-/// A learner's code in a mentor's workbook. `.ci/room` builds and runs it.
+/// A learner's code in a mentor's workbook. `.ci/release room` builds and runs it.
 @Suite(.concurrent) struct VisitingTests {
   private let path = "Chapters/01-Tasks/State.swift"
 
-  @Test func `a learner's folder is only read, and what is saved there is seen`() async throws {
+  @Test func `a learner's folder is only read, and what is saved there is seen`() throws {
     let (folder, other) = (try Folder(), try Folder())
     defer { folder.remove() }
     defer { other.remove() }
@@ -172,16 +172,19 @@ import Testing
     try other.write("// a second file", to: "Chapters/01-Tasks/Helper.swift")
     try other.write("// a Mac's leaving", to: "Chapters/01-Tasks/._Helper.swift")
     let before = other.list("")
-    try await folder.surroundings.visiting(other.url.path) { there in
-      #expect(try there.read(path) == other.read(path))
-      #expect(try there.read("Chapters/01-Tasks/Helper.swift") == "// a second file")
-      for name in ["Mine", "._Helper"] {
-        #expect((try? there.read("Chapters/01-Tasks/\(name).swift")) == nil)
-      }
-      try other.write("// changed", to: path)
-      while try there.read(path) != "// changed" { try await Task.sleep(for: .milliseconds(10)) }
-      try there.write("a log", to: ".workbook/finale/log")
-    }
+    let there = try folder.surroundings.visiting(other.url.path)
+    try other.write("// changed", to: path)
+    let submission = Submission(of: Curriculum.chapters[0], in: there)
+    #expect(
+      submission.texts == [
+        path: "// changed", "Chapters/01-Tasks/Helper.swift": "// a second file",
+      ])
+    try there.write("a log", to: ".workbook/finale/log")
+    // The fallback links the same files into a copy of the mentor's workbook.
+    let copy = try ScratchCopy.shared(of: folder.url)
+    try copy.put(Submission(of: submission.chapter, in: folder.surroundings))
+    try copy.put(submission)
+    #expect(Submission(of: submission.chapter, in: there.at(copy.folder)) == submission)
     #expect(other.list("") == before)
     #expect(try folder.read(".workbook/finale/log") == "a log")
     #expect(try folder.read("Chapters/01-Tasks/Mine.swift") == "// the mentor's own")
@@ -190,9 +193,9 @@ import Testing
   @Test func `several commands look into learners' folders at the same time`() throws {
     let folder = try Folder()
     defer { folder.remove() }
-    let copies = try (1...6).map { _ in try ScratchCopy(of: folder.url).folder }
+    let copies = try (1...6).map { _ in try ScratchCopy(claimingIn: folder.url).folder }
     #expect(Set(copies).count == 6)
-    #expect(throws: Trouble.self) { try ScratchCopy(of: folder.url) }
+    #expect(throws: Trouble.self) { try ScratchCopy(claimingIn: folder.url) }
   }
 
   @Test(arguments: ["0", "3-2", "99", "1-2-3", "one", "-2", ""])

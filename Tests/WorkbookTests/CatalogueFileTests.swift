@@ -7,6 +7,14 @@ import Testing
 
 /// Entries that change several of a chapter's files, or are written apart from the solution.
 @Suite(.concurrent) struct CatalogueFileTests {
+  /// A sample applies only its own entries, so this is what notices a diff that no longer fits.
+  @Test(arguments: Curriculum.chapters.map(\.number))
+  func `every entry applies to today's solution`(_ number: Int) throws {
+    let chapter = try #require(Curriculum.chapter(number))
+    let surroundings = Surroundings(root: Folder.real, screen: .silent)
+    #expect(try Catalogue.entries(of: [chapter], in: surroundings).count > 100)
+  }
+
   @Test func `a diff finds its function in whichever file it stands`() async throws {
     let folder = try Folder()
     defer { folder.remove() }
@@ -64,7 +72,8 @@ import Testing
         + "Tests/Mutants/Different/Nowhere")
     try folder.write("// no elections", to: "Tests/Mutants/Different/Nowhere/Elections.swift")
     let entries = try Catalogue.entries(of: [chapter], in: folder.surroundings)
-    #expect(entries.map(\.entry.runs) == [1_000, 0])
+    #expect(entries.map(\.entry.runs) == [1_000, 0, 0])
+    #expect(entries.map(\.mutant.kind) == [.variant, .variant, .reference])
     let (other, nowhere) = (entries[0].entry.files, entries[1].entry.files)
     #expect(other[chapter.statePath] == "actor State {}")
     #expect(other["Chapters/04-Replication/Elections.swift"]?.contains("observe") == true)

@@ -111,7 +111,7 @@ import Testing
       "### a: 1.1.r\n```diff x\n- y\n```\n```diff x\n  y\n```",
       "M.md:7: this diff changes nothing"
     ),
-    ("## Others", "M.md:2: there is no section 'Others': only Mutants and Variants"),
+    ("## Others", "M.md:2: there is no section 'Others': only Mutants, Variants and Experiments"),
     (
       "### a: 1.1.r\n```diff x\n+ y\n```\n## Variants\n### a: 1.1\n```diff x\n+ z\n```",
       "M.md:7: there are two entries called 'a'"
@@ -225,7 +225,7 @@ import Testing
   private func mutant(_ name: String, breaks: String?) -> Mutant {
     Mutant(
       name: name, place: Place(file: "M.md", line: 7), step: tasks.steps[1],
-      breaks: breaks)
+      kind: breaks.map { .mutant(rule: $0) } ?? .variant)
   }
 
   private func verdicts(_ rules: [String?]) -> Certifier.Grade {

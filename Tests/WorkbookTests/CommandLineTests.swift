@@ -54,8 +54,8 @@ import Testing
         + "  swift run workbook help hint\n"
     ),
     (
-      "certify 1.2",
-      "'certify' takes a whole chapter: 1, not 1.2.\n  swift run workbook help certify\n"
+      "certify 1.2 --record",
+      "--record can't be used with a single step.\n  swift run workbook help certify\n"
     ),
     (
       "simulate 2 --live",

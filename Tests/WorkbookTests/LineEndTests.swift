@@ -81,8 +81,8 @@ import Testing
       let path = "Tests/Mutants/\(chapter.folder).md"
       let mutants = Catalogue(try here.read(path), file: path).mutants
       #expect(Catalogue(try there.surroundings.read(path), file: path).mutants == mutants)
-      let fingerprint = try chapter.fingerprint(in: here.surroundings)
-      #expect(try chapter.fingerprint(in: there.surroundings) == fingerprint)
+      let digest = try chapter.solved(in: here.surroundings).codeDigest
+      #expect(try chapter.solved(in: there.surroundings).codeDigest == digest)
     }
     let script = try ClusterScript(file: there.url.appendingPathComponent("play").path)
     #expect(script.lines == ["put colour blue", "", "  get colour", ""])

@@ -27,7 +27,7 @@ extension Published {
           compare("\(old) not found yet", with: "\(new) not found yet")
         }
         if let known = known[step.number] {
-          let wrong = mutants.count { $0.step == step && !$0.isVariant }
+          let wrong = mutants.count { $0.step == step && $0.breaks != nil }
           let right = mutants.count { $0.step == step && $0.isVariant }
           let now = Known(killed: wrong, mutants: wrong, accepted: right, variants: right)
           compare(known.words, with: now.words)

@@ -16,7 +16,7 @@ import Testing
     published.generated["2.1"] = .init(made: 17, killed: 12, stillborn: 3, equivalent: 2)
     published.known["2.2"] = .init(killed: 9, mutants: 9, accepted: 0, variants: 0)
     published.notFound["2.1"] = 3
-    published.fingerprints[2] = "0123abcd"
+    published.lastFullRun = .init(commit: "0123abc", hasUncommittedChanges: true)
     return published
   }
 
@@ -33,8 +33,8 @@ import Testing
     #expect(lines.contains("| 2.3 | not run | 0 | not run | \(notRun) |"))
     let sums = "| **2 Counter** | **not run** | **3** | **not run** |"
     #expect(lines.contains { $0.hasPrefix(sums) })
-    #expect(lines.last == "<!-- chapter 2: 0123abcd -->")
-    #expect(lines.count == 3 + Curriculum.chapters.reduce(0) { $0 + 1 + $1.steps.count })
+    #expect(lines.last == "Last full run: commit `0123abc`, with uncommitted changes.")
+    #expect(lines.count == 4 + Curriculum.chapters.reduce(0) { $0 + 1 + $1.steps.count })
   }
 
   @Test func `a chapter that was run has its sums`() {
@@ -68,20 +68,10 @@ import Testing
       published.generated["2.1"] == .init(made: 5, killed: 2, stillborn: 1, equivalent: 1))
     #expect(
       published.generated["2.2"] == .init(made: 0, killed: 0, stillborn: 0, equivalent: 0))
-    published.record([], of: [counter: "00c0ffee"])
+    published.record([Certificate](), of: [counter])
     #expect(published.known["2.1"] == .init(killed: 0, mutants: 0, accepted: 0, variants: 0))
     #expect(published.known["1.1"] == .init(killed: 1, mutants: 1, accepted: 1, variants: 1))
-    #expect(published.fingerprints == [2: "00c0ffee"])
-  }
-
-  @Test func `a chapter in which something is wrong is judged in full again`() {
-    var published = some
-    let mutant = Mutant(
-      name: "m", place: Place(file: "M.md", line: 1), step: counter.steps[0], breaks: "2.1.a")
-    published.record(
-      [Certificate(of: mutant, graded: .verdicts([]))],
-      of: [counter: "00c0ffee", Curriculum.chapters[0]: "0badcafe"])
-    #expect(published.fingerprints == [1: "0badcafe"])
+    #expect(published.lastFullRun == some.lastFullRun)
   }
 
   @Test func `only the lines between the marks are replaced`() throws {

@@ -90,7 +90,7 @@ package struct SubmissionCompiler: Sendable {
       "-swift-version", "6", "-parse-as-library", "-whole-module-optimization", "-Onone",
       "-gline-tables-only", "-file-compilation-dir", surroundings.root.path, "-DSWIFT_PACKAGE",
       "-DDEBUG", "-Xcc", "-fPIC", "-Xcc", "-g", "-Xcc", "-fno-omit-frame-pointer",
-      "-module-cache-path", products.appendingPathComponent("ModuleCache").path,
+      "-module-cache-path", products.appendingPathComponent("ModuleCache").withoutLinks.path,
     ] + Self.moduleFolders(in: products.path).flatMap { ["-I", $0] }
       + submission.files.keys.sorted() + [Self.holderFile]
   }

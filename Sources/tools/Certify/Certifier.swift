@@ -14,6 +14,7 @@ final class Certifier {
   static let folder = ".build/certify"
 
   private let surroundings: Surroundings
+  private let lock: FileLock
   private let toolchain: String
   /// When to stop; nil to grade everything.
   private let deadline: ContinuousClock.Instant?
@@ -26,9 +27,10 @@ final class Certifier {
     deadline = timeLimit.map { .now + $0 }
     let folder = surroundings.url(Self.folder)
     try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
-    guard FileLock.take(folder.appendingPathComponent("lock")) else {
+    guard let lock = try FileLock(folder.appendingPathComponent("lock")) else {
       throw Trouble("Another 'certify' is running in this workbook. Wait for it, or stop it.")
     }
+    self.lock = lock
     toolchain = try await surroundings.program("swiftc", ["--version"]).output().lines.joined()
   }
 

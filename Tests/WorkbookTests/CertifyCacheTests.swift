@@ -1,0 +1,98 @@
+import Curriculum
+import Foundation
+import Lab
+import Testing
+
+@testable import Commands
+@testable import tools
+
+/// What lets `certify` skip work without missing anything.
+@Suite(.concurrent) struct CertifyCacheTests {
+  @Test func `only whole comment lines outside strings are ignored`() {
+    let code = "let a = 1  // one\nlet b = \"\"\"\n  // text\n\n  \"\"\""
+    #expect("/// Doc.\n\(code)\n\n  // \"\"\"\n// The end.\n".withoutCommentLines == code)
+  }
+
+  @Test func `a chapter's graders include what they import, and no other chapter`() throws {
+    let sources = GraderSources(surroundings: Surroundings(root: Folder.real, screen: .silent))
+    let (tasks, replication) = (Curriculum.chapters[0], Curriculum.chapters[3])
+    let roots = try sources.roots(of: replication)
+    #expect(roots.contains("Sources/RaftLab") && roots.contains("Sources/Curriculum/03-Elections"))
+    #expect(!roots.contains("Sources/Curriculum/05-Disks"))
+    #expect(try !sources.roots(of: tasks).contains("Sources/RaftLab"))
+  }
+
+  @Test func `results survive a torn write, and belong to one version`() throws {
+    let folder = try Folder()
+    defer { folder.remove() }
+    let place = folder.url.appendingPathComponent("cache")
+    try ResultCache<Int>(in: place, version: "a").store(1, for: "one")
+    try folder.write(folder.read("cache/a.jsonl") + "\n{\"key\":\"tw", to: "cache/a.jsonl")
+    try ResultCache<Int>(in: place, version: "a").store(3, for: "three")
+    let cache = try ResultCache<Int>(in: place, version: "a")
+    #expect(cache["one"] == 1 && cache["two"] == nil && cache["three"] == 3)
+    #expect(try ResultCache<Int>(in: place, version: "b")["one"] == nil)
+    for version in 1...20 { _ = try ResultCache<Int>(in: place, version: "\(version)") }
+    #expect(folder.list("cache").count == 8)
+  }
+
+  @Test func `a stub keeps everything but the bodies that changed`() {
+    func stub(_ text: String) -> String? {
+      SourceFile(text).stubbingChanges(from: SourceFile("func a() { 1 }\nfunc b() {\n  2\n}"))
+    }
+    #expect(
+      stub("var x = 0\nfunc a() { 1 }\nfunc b() {\n  func c() { 3 }\n  c()\n}  // b")
+        == "var x = 0\nfunc a() { 1 }\nfunc b() { todo(\"stub\") }  // b")
+    #expect(stub("func a() { 2 }\nfunc b() {\n  2\n}")?.hasPrefix("func a() { todo(") == true)
+    // An earlier step could reject this without calling it.
+    #expect(stub("func a() { Int.random(in: 1...2) }") == nil)
+  }
+
+  private func changed(_ path: String, _ old: String, _ new: String) -> [[String]] {
+    let tasks = Curriculum.chapters[0]
+    let steps = ChangedSteps(
+      [.init(path: path, old: old, new: new)], graderRoots: [tasks: ["Sources/Lab"]])
+    return [steps.direct, steps.indirect].map { tasks.steps.filter($0.contains).map(\.number) }
+  }
+
+  @Test func `a change is attributed to its step where that's possible`() throws {
+    let tasks = Curriculum.chapters[0]
+    let (all, solution) = (tasks.steps.map(\.number), try Folder.solution(of: tasks))
+    let grader = "Sources/Curriculum/01-Tasks/Graders/A.swift"
+    #expect(changed(grader, "Check(\"1.10.a\") {}", "Check(\"1.10.a\") { b }") == [["1.10"], []])
+    #expect(changed(grader, "Check(\"1.3.a\")", "// Why.\nCheck(\"1.3.a\")") == [[], []])
+    #expect(changed(grader, "", "func helper() {}") == [[], all])
+    #expect(changed("Sources/Lab/A.swift", "a", "b") == [[], all])
+    #expect(changed("Sources/Laboratory/A.swift", "a", "b") == [[], []])
+    let edited = solution.replacing("// END 1.3", with: "_ = 1\n// END 1.3")
+    #expect(changed(tasks.solutionPath, solution, edited) == [["1.3"], []])
+    #expect(changed(tasks.solutionPath, solution, solution + "let a = 1") == [[], all])
+    let (catalog, entry) = (Catalogue.path(of: tasks), "### a: 1.2.r\n```diff f\n+ x\n```\n")
+    #expect(changed(catalog, "## Mutants\n", "## Mutants\n" + entry) == [["1.2"], []])
+    #expect(changed(catalog, "## Mutants\n" + entry, "Text.\n## Mutants\n" + entry) == [[], []])
+  }
+
+  @Test(arguments: [
+    ("- says: x", "M.md:3: 'says' needs a 'run' line before it"),
+    ("- run: check 1", "M.md:3: a 'run' line needs a 'says' or 'shows' line after it"),
+    ("- run: check 1\n- says: x\n- sasy: y", "M.md:5: unknown key 'sasy'"),
+    ("- run: check 1\n- says: x\n- exit: one", "M.md:5: 'one' isn't an exit code"),
+    ("- skips: all", "M.md:3: expected '- skips: earlier steps'"),
+  ])
+  func `an experiment that wouldn't check anything is an error`(_ facts: String, _ error: String) {
+    let catalog = Catalogue("## Mutants\n### a: 1.1.r\n\(facts)\n```diff f\n+ x\n```", file: "M.md")
+    #expect(catalog.errors.map(\.description) == [error])
+  }
+
+  @Test func `an experiment compares the exit code, phrases and quoted lines`() {
+    var experiment = Experiment(command: "check 1", place: Place(file: "M.md", line: 1))
+    experiment.phrases = ["two words"]
+    func passes(_ code: Int32, _ output: String) -> Bool {
+      experiment.mismatch(exitCode: code, output: output, quotedLines: ["  a line"]) == nil
+    }
+    #expect(passes(0, "two\n   words\n  a line"))
+    #expect(!passes(1, "two words\n  a line"))
+    #expect(!passes(0, "two\n  a line"))
+    #expect(!passes(0, "two words\n  a line and more"))
+  }
+}

@@ -1,0 +1,157 @@
+import Curriculum
+import Foundation
+import Lab
+import Platform
+import Testing
+
+@testable import Commands
+
+/// Compiling only a chapter's files and loading them, and falling back to `swift build`.
+@Suite(.concurrent) struct FastPathTests {
+  private let tasks = Curriculum.chapters[0]
+  private let todo = "todo(\"1.1 In turn\")"
+
+  /// Runs `body` in a workbook whose first build is done.
+  private func withBuiltWorkbook(
+    omitting omitted: [String] = [], _ body: (Folder, Surroundings) async throws -> Void
+  ) async throws {
+    let folder = try Folder()
+    defer { folder.remove() }
+    let surroundings = try folder.withProducts(omitting: omitted)
+    _ = try await ChapterBuilder(surroundings).runner(for: tasks).get()
+    try #require(folder.builds.count == 1)
+    try await body(folder, surroundings)
+  }
+
+  /// Answers step 1.1, and returns the answer's place.
+  @discardableResult private func answer(_ code: String, in folder: Folder) throws -> Place {
+    let skeleton = try folder.surroundings.solution(of: tasks).skeleton
+    let index = try #require(
+      skeleton.components(separatedBy: "\n").firstIndex { $0.contains(todo) })
+    try folder.write(skeleton.replacing(todo, with: code), to: tasks.statePath)
+    return Place(file: tasks.statePath, line: index + 1)
+  }
+
+  private func grade(_ surroundings: Surroundings) async throws -> ChapterResult {
+    try await Grader(surroundings).grade(tasks, step: tasks.steps[0])
+  }
+
+  private func build(_ surroundings: Surroundings) async throws -> ChapterProgram {
+    try await ChapterBuilder(surroundings).build(Submission(of: tasks, in: surroundings)).get()
+  }
+
+  @Test func `the full build gets the caller's environment, so it isn't planned again`()
+    async throws
+  {
+    try await withBuiltWorkbook { folder, _ in #expect(folder.builds == ["[]"]) }
+    #expect("\u{1B}[1;31merror: \u{1B}[0mno".withoutColorCodes == "error: no")
+    #expect("[#\u{1B}]8;;a\u{1B}\\Name\u{1B}]8;;\u{1B}\\]".withoutColorCodes == "[#Name]")
+  }
+
+  @Test(arguments: ["Sources/Lab/New.swift", "Package.swift", "Solutions/01-Tasks/State.swift"])
+  func `a change to the workbook itself needs a full build`(_ path: String) async throws {
+    try await withBuiltWorkbook { folder, surroundings in
+      _ = try await ChapterBuilder(surroundings).runner(for: tasks)
+      #expect(folder.builds.count == 1)
+      try folder.write("// changed", to: path)
+      let program = try await build(surroundings)
+      #expect(program.library == nil)
+      #expect(folder.builds.count == 2)
+    }
+  }
+
+  @Test func `if the fast path is broken, the learner isn't blamed`() async throws {
+    try await withBuiltWorkbook(omitting: ["Modules", ".swiftmodule"]) { folder, surroundings in
+      let program = try await build(surroundings)
+      #expect(program.library == nil)
+      #expect(folder.builds.count == 2)
+    }
+  }
+
+  @Test func `an environment variable turns the fast path off`() async throws {
+    try await withBuiltWorkbook { folder, surroundings in
+      var surroundings = surroundings
+      surroundings.environment["WORKBOOK_FULL_BUILD"] = "1"
+      let program = try await build(surroundings)
+      #expect(program.library == nil)
+      #expect(folder.builds.count == 2)
+    }
+  }
+
+  @Test func `a State that the linked runner couldn't see is left to the full build`() async throws
+  {
+    try await withBuiltWorkbook { folder, surroundings in
+      let text = try folder.read(tasks.statePath).replacing("public actor", with: "actor")
+      try folder.write(text, to: tasks.statePath)
+      let program = try await build(surroundings)
+      #expect(program.library == nil)
+    }
+  }
+
+  @Test(.fastPath) func `each edit is graded without a full build, and compiled once`() async throws
+  {
+    try await withBuiltWorkbook { folder, surroundings in
+      try answer("return []", in: folder)
+      let wrong = try #require(try await build(surroundings).library)
+      let stamp = FileStamp.of(wrong.path)
+      #expect(try await grade(surroundings).verdicts.map(\.status) == [.failed])
+      try answer("try await inTurn(names)", in: folder)
+      try folder.write(
+        """
+        extension State {
+          func inTurn(_ names: [String]) async throws -> [String] {
+            var all: [String] = []
+            for name in names { all.append(try await files.read(name)) }
+            return all
+          }
+        }
+        """, to: "Chapters/01-Tasks/My helpers/In turn.swift")
+      try folder.write("not Swift", to: "Chapters/01-Tasks/._State.swift")
+      #expect(try await grade(surroundings).verdicts.map(\.status) == [.passed])
+      #expect(stamp != nil && FileStamp.of(wrong.path) == stamp)
+      #expect(folder.builds.count == 1)
+    }
+  }
+
+  @Test(
+    .fastPath,
+    arguments: [
+      ("return [names[99]]", Verdict.Status.crashed), ("fatalError(\"no\")", .crashed),
+      ("var x = 1; while x != 0 { x |= 1 }; return []", .timeout), ("todo(\"1.1 In turn\")", .todo),
+    ])
+  func `a loaded chapter's trouble is reported at its line`(
+    _ code: String, _ status: Verdict.Status
+  ) async throws {
+    try await withBuiltWorkbook { folder, surroundings in
+      let place = try answer(code, in: folder)
+      let verdict = try #require(try await grade(surroundings).verdicts.first)
+      #expect(verdict.status == status && verdict.place == place)
+      #expect(folder.builds.count == 1)
+    }
+  }
+
+  @Test(.fastPath) func `another learner's compile error needs no copy of the workbook`()
+    async throws
+  {
+    try await withBuiltWorkbook { folder, surroundings in
+      let other = try Folder()
+      defer { other.remove() }
+      let place = try answer("return nonsense(3)", in: other)
+      let before = other.list("")
+      #expect(await folder.type("check 1.1 --of \(other.url.path)", in: surroundings) == 1)
+      #expect(folder.output.text.contains("\(place): error: cannot find 'nonsense' in scope"))
+      #expect(folder.builds.count == 1 && !folder.exists(".build/copy"))
+      #expect(other.list("") == before)
+    }
+  }
+
+  @Test(.fastPath) func `the cache of libraries is bounded`() async throws {
+    try await withBuiltWorkbook { folder, surroundings in
+      let cache = ".build/platform/debug/Submissions/learner/Runner01"
+      for number in 1...60 { try folder.write("", to: "\(cache)/\(number)/chapter.so") }
+      let library = try #require(try await build(surroundings).library)
+      #expect(FileManager.default.fileExists(atPath: library.path))
+      #expect(folder.list(cache).count { $0.hasSuffix("/chapter.so") } <= 50)
+    }
+  }
+}
