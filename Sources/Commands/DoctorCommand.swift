@@ -17,7 +17,7 @@ extension Subcommand {
       .init("1", "not ready: what is marked with ✗ says what to do"), .notUnderstood, .stopped,
     ],
     notes: [
-      "It builds and grades in a copy of the workbook, and never touches your files: the "
+      "It grades sample code and never touches your files: the "
         + "reference has to pass, and three mistakes have to be told at their lines.",
       "What it says also goes to .workbook/doctor.txt, with what failed programs printed. If you "
         + "ask somebody for help, send that file, and read it before: it has versions, the names "
