@@ -1,0 +1,116 @@
+import Contracts
+import Curriculum
+import Curriculum01
+import Curriculum02
+import Curriculum03
+import Curriculum04
+import Curriculum05
+import Curriculum06
+import Curriculum07
+import Curriculum08
+import Curriculum09
+import Curriculum10
+import Foundation
+import Solution01
+import Solution02
+import Solution03
+import Solution04
+import Solution05
+import Solution06
+import Solution07
+import Solution08
+import Solution09
+import Solution10
+import Testing
+
+@testable import Lab
+
+/// Every rule that a grader can report has a mutant, which proves that the rule can fail.
+@Suite(.concurrent) struct RuleCoverageTests {
+  /// The rules that no submission can break, each with the reason.
+  private static let unreachable = [
+    "grader.crashed": "It reports a crash in the grader itself.",
+    "7.6.safe": "The servers in chapter 7 are the workbook's, so a submission can't touch a log.",
+    "7.6.manners": "The servers in chapter 7 are the workbook's, and only servers can break it.",
+  ]
+
+  /// The rule IDs that the graders can report.
+  ///
+  /// Neither source is complete by itself. A check can report a rule other than its own, such as a
+  /// cluster invariant, and shared checks build their IDs from the step number.
+  private let rules: Set<String>
+  /// The entries under `## Mutants` in all catalogs.
+  private let mutants: [(place: String, rule: String)]
+
+  init() throws {
+    rules = try Self.rulesOfChecks().union(Self.rulesInSources())
+    mutants = try Curriculum.chapters.flatMap(Self.mutants(of:))
+  }
+
+  @Test func `every rule has a mutant`() {
+    let expected = rules.subtracting(Self.unreachable.keys)
+    for rule in expected.subtracting(mutants.map(\.rule)).sorted() {
+      Issue.record("Rule \(rule) has no mutant. Add one to its chapter's catalog in Tests/Mutants.")
+    }
+  }
+
+  @Test func `every mutant names a rule that exists`() {
+    for mutant in mutants where !rules.contains(mutant.rule) {
+      Issue.record("\(mutant.place): No grader reports a rule named \(mutant.rule).")
+    }
+  }
+
+  @Test func `every exempt rule exists and has no mutant`() {
+    for (rule, reason) in Self.unreachable
+    where !rules.contains(rule) || mutants.contains(where: { $0.rule == rule }) {
+      Issue.record("Remove the outdated exemption for \(rule): \(reason)")
+    }
+  }
+
+  /// Returns the ID of every check of every step, without running the checks.
+  private static func rulesOfChecks() throws -> Set<String> {
+    let graders = [
+      Solution01.State.grader, Solution02.State.grader, Solution03.State.grader,
+      Solution04.State.grader, Solution05.State.grader, Solution06.State.grader,
+      Solution07.State.grader, Solution08.State.grader, Solution09.State.grader,
+      Solution10.State.grader,
+    ]
+    try #require(graders.count == Curriculum.chapters.count, "Add the new chapter's grader here.")
+    let checks = zip(Curriculum.chapters, graders).flatMap { chapter, grader in
+      chapter.steps.flatMap { grader.checks(on: $0.number, runs: 1) }
+    }
+    return Set(checks.map(\.rule.id))
+  }
+
+  /// Returns the IDs that the grading modules spell out: any string literal that looks like a
+  /// step's rule, and any literal passed to `Rule` as its ID.
+  private static func rulesInSources() throws -> Set<String> {
+    let pattern = #/"(\d+\.\d+\.[a-z][a-z0-9-]*)"|\bRule\(\s*"([^"\\]+)"/#
+    var rules: Set<String> = []
+    for module in ["Curriculum", "Lab", "RaftLab"] {
+      let folder = Examiner.root().appending(path: "Sources/\(module)")
+      for path in try FileManager.default.subpathsOfDirectory(atPath: folder.path)
+      where path.hasSuffix(".swift") {
+        let source = try String(contentsOf: folder.appending(path: path), encoding: .utf8)
+        let code = source.split(separator: "\n")
+          .filter { !$0.drop(while: \.isWhitespace).hasPrefix("//") }.joined(separator: "\n")
+        rules.formUnion(code.matches(of: pattern).compactMap { $0.1 ?? $0.2 }.map(String.init))
+      }
+    }
+    return rules
+  }
+
+  /// Reads the headings of a chapter's mutants: `### name: RULE` or `### name: STEP RULE`.
+  private static func mutants(of chapter: Chapter) throws -> [(place: String, rule: String)] {
+    let path = "Tests/Mutants/\(chapter.folder).md"
+    let catalog = try String(contentsOf: Examiner.root().appending(path: path), encoding: .utf8)
+    var section = ""
+    var mutants: [(place: String, rule: String)] = []
+    for (index, line) in catalog.components(separatedBy: "\n").enumerated() {
+      if line.hasPrefix("## ") { section = line }
+      guard section == "## Mutants", line.hasPrefix("### ") else { continue }
+      mutants.append(("\(path):\(index + 1)", String(line.split(separator: " ").last ?? "")))
+    }
+    return mutants
+  }
+}
