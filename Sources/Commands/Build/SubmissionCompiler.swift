@@ -63,7 +63,8 @@ package struct SubmissionCompiler: Sendable {
       .write(to: work.appendingPathComponent(Self.holderFile))
     let built = work.appendingPathComponent(library.lastPathComponent)
     let commands = toolchain.commands(compiling: arguments(for: submission), into: built)
-    let environment = surroundings.environment
+    // The compiler driver leaves a temporary directory behind each time.
+    let environment = surroundings.environment.merging(["TMPDIR": work.path]) { $1 }
     let children = commands.map {
       ChildProcess(
         executable: URL(fileURLWithPath: $0[0]), arguments: Array($0.dropFirst()),
