@@ -93,9 +93,15 @@ final class Fleet: Sendable {
     tell: @escaping @Sendable (EndedServer) -> Void = { _ in }
   ) throws {
     self.plan = plan
-    program = ChapterProgram(executable: runner, library: library)
     self.tell = tell
     lock = Mutex(try Self.prepare(plan, keeps: keeps))
+    // A server may restart hours from now, when the cache has long evicted the library.
+    let copy = try library.map { library in
+      let copy = plan.folder.appendingPathComponent(".chapter.so")
+      try Data(contentsOf: library).write(to: copy, options: .atomic)
+      return copy
+    }
+    program = ChapterProgram(executable: runner, library: copy)
     trace =
       plan.isTraced ? try FleetTrace(plan.folder.appendingPathComponent("traces")) : nil
     var chance = SystemRandomNumberGenerator()
