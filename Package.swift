@@ -81,14 +81,17 @@ let curriculum = allChapters.map { chapter in
 let onlyChapter = Context.environment["CHAPTER"].flatMap(Int.init)
 let chapters = allChapters.filter { onlyChapter == nil || Int($0.prefix(2)) == onlyChapter }
 
+// A submission that a runner loads takes `Raft` and `Contracts` from the runner itself. These are
+// the modules' names in mangled symbols. Exporting everything would cost each process a megabyte.
+let exports = ["4Raft", "9Contracts"].flatMap { ["-Xlinker", "--export-dynamic-symbol=*\($0)*"] }
+
 let runners = chapters.map { chapter in
   Target.executableTarget(
     name: module("Runner", chapter),
     dependencies: ["Running", "Contracts"] + (hosted.contains(chapter) ? ["Live"] : [])
       + ["Chapter", "Curriculum", "Solution"].flatMap { dependencies(on: $0, of: [chapter]) },
     path: "Sources/Curriculum/\(chapter)", exclude: ["Graders", "Outline"],
-    // A submission that the runner loads takes `Raft` and `Contracts` from the runner itself.
-    linkerSettings: [.unsafeFlags(["-Xlinker", "--export-dynamic"], .when(platforms: [.linux]))])
+    linkerSettings: [.unsafeFlags(exports, .when(platforms: [.linux]))])
 }
 
 let chapterTests = Target.testTarget(

@@ -35,7 +35,7 @@ extension ChapterRunner {
       // With nothing else to do, this was a test of whether the library can be loaded.
       if words.isEmpty { exit(0) }
     }
-    GraderCache.enable(besideExecutable: Bundle.main.executablePath)
+    GraderCache.enable(besideExecutable: CommandLine.arguments.first)
     host(words)
     ProcessGuard.endWithParent()
     ProcessGuard.limit(memory: 2 << 30, fileSize: Examiner.outputLimit)

@@ -59,6 +59,7 @@ extension Simulation {
       guard try judge(simulation, result) else {
         return Coverage(schedules: schedules, isComplete: false)
       }
+      simulation.discardRecords()
       guard let next = following(decisions, delays: delays ?? .max) else {
         return Coverage(schedules: schedules, isComplete: delays == nil)
       }

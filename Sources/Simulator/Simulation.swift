@@ -74,6 +74,9 @@ public final class Simulation: @unchecked Sendable {
   /// Begins the events of servers anew: one run may play several scenes.
   public func forgetEvents() { attachments = [] }
 
+  /// Frees the records of a finished run. A task that never ends keeps its simulation alive.
+  func discardRecords() { (decisions, trace, attachments) = ([], [], []) }
+
   /// Adds an event of servers, for a picture.
   public func attach(_ event: any Sendable) {
     guard !isOver else { return }
