@@ -30,6 +30,7 @@ struct FeedbackLoop {
   let folder: URL
 
   private var clone: URL { folder.appendingPathComponent("workbook") }
+  private var workbook: URL { clone.appendingPathComponent(".build/debug/workbook") }
 
   func figures() async throws -> [Figure] {
     try write(Self.baselineProgram, to: folder.appendingPathComponent("main.swift"))
@@ -49,7 +50,6 @@ struct FeedbackLoop {
       try await watch(step: "4.4", of: replication, target: 8),
       try await compare("`.build/debug/workbook check 4`", rounds: 3, target: 25) {
         try edit(step: "4.4", of: replication)
-        let workbook = clone.appendingPathComponent(".build/debug/workbook")
         return try await time(workbook.path, ["check", "4"], in: clone)
       },
       try await certify(),
@@ -84,11 +84,12 @@ struct FeedbackLoop {
 
   /// Measures the time from a save until a running `watch` reports that the step passed.
   private func watch(step: String, of chapter: Chapter, target: Double) async throws -> Figure {
-    let progress = Progress("swift run workbook watch \(step) …", on: bench.surroundings.screen)
+    let progress = Progress("workbook watch \(step) …", on: bench.surroundings.screen)
     defer { progress.end() }
     try edit(step: step, of: chapter)
     let (output, continuation) = AsyncStream<String>.makeStream()
-    let child = bench.child("swift", ["run", "workbook", "watch", step], in: clone)
+    // Not through `swift run`: while that child ran, the baseline never returned on Linux.
+    let child = bench.child(workbook.path, ["watch", step], in: clone)
     let watcher = Task {
       defer { continuation.finish() }
       // Without a limit, a save that `watch` misses would hang the benchmark.
