@@ -82,7 +82,7 @@ let onlyChapter = Context.environment["CHAPTER"].flatMap(Int.init)
 let chapters = allChapters.filter { onlyChapter == nil || Int($0.prefix(2)) == onlyChapter }
 
 // A submission that a runner loads takes `Raft` and `Contracts` from the runner itself. These are
-// the modules' names in mangled symbols. Exporting everything would cost each process a megabyte.
+// the modules' names in mangled symbols.
 let exports = ["4Raft", "9Contracts"].flatMap { ["-Xlinker", "--export-dynamic-symbol=*\($0)*"] }
 
 let runners = chapters.map { chapter in

@@ -220,7 +220,7 @@ struct Breach: Sendable {
 extension Array {
   /// The first clause up to that step that applies and does not hold.
   func breach<Got>(by turn: Turn<Got>, upTo step: Int) -> Breach? where Element == Clause<Got> {
-    // Most clauses don't apply, and copying each one out of the array took longer than asking it.
+    // Most clauses don't apply, so copy one out of the array only if it does.
     for index in indices where self[index].step <= step && self[index].applies(turn) {
       let clause = self[index]
       if let speaks = clause.speaksOfOutcome, !speaks(turn) { continue }

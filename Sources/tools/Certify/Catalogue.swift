@@ -14,7 +14,7 @@ internal import Lab
 ///     ```
 ///
 /// A mutant's name is followed by the rule that it breaks, and any other entry's by its step.
-/// Solutions/CHANGING.md describes the whole format.
+/// Solutions/TESTING.md describes the whole format.
 struct Catalogue: Sendable {
   private(set) var mutants: [Mutant] = []
   /// What is wrong with the file, each with its line.
