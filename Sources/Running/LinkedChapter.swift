@@ -31,7 +31,7 @@ package struct LinkedChapter: Sendable {
   /// Uses a compiled submission instead of the linked chapter, or exits if it can't be loaded.
   func load(library path: String) {
     do { try DynamicLibrary.load(path) } catch { fail("\(error)", code: 69) }
-    let name = "\(ChapterProgram.libraryModule).\(ChapterProgram.holderClass)"
+    let name = "\(ChapterProgram.pluginModule).\(ChapterProgram.holderClass)"
     guard let holder = NSClassFromString(name) as? any StateHolder.Type,
       replaceLearner(holder.state)
     else { fail("\(path) has no State for this chapter", code: 69) }

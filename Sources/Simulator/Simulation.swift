@@ -65,6 +65,9 @@ public final class Simulation: @unchecked Sendable {
   /// How many tasks sleep on the virtual clock right now.
   public var sleepingTasks: Int { sleepers.count }
 
+  /// The earliest virtual time at which another task can run: now, if one is ready.
+  package var nextActivity: Duration { ready.isEmpty ? .nanoseconds(sleepers.nextDue) : now }
+
   /// Adds an event to the trace; `lane` is whose event it is, such as "task 1" or "S2".
   public func record(_ lane: String, _ text: String) {
     guard !isOver else { return }

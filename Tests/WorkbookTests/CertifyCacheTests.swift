@@ -77,7 +77,6 @@ import Testing
     ("- run: check 1", "M.md:3: a 'run' line needs a 'says' or 'shows' line after it"),
     ("- run: check 1\n- says: x\n- sasy: y", "M.md:5: unknown key 'sasy'"),
     ("- run: check 1\n- says: x\n- exit: one", "M.md:5: 'one' isn't an exit code"),
-    ("- skips: all", "M.md:3: expected '- skips: earlier steps'"),
   ])
   func `an experiment that wouldn't check anything is an error`(_ facts: String, _ error: String) {
     let catalog = Catalogue("## Mutants\n### a: 1.1.r\n\(facts)\n```diff f\n+ x\n```", file: "M.md")

@@ -55,7 +55,7 @@ import Testing
       #expect(folder.builds.count == 1)
       try folder.write("// changed", to: path)
       let program = try await build(surroundings)
-      #expect(program.library == nil)
+      #expect(program.plugin == nil)
       #expect(folder.builds.count == 2)
     }
   }
@@ -63,7 +63,7 @@ import Testing
   @Test func `if the fast path is broken, the learner isn't blamed`() async throws {
     try await withBuiltWorkbook(omitting: ["Modules", ".swiftmodule"]) { folder, surroundings in
       let program = try await build(surroundings)
-      #expect(program.library == nil)
+      #expect(program.plugin == nil)
       #expect(folder.builds.count == 2)
     }
   }
@@ -73,7 +73,7 @@ import Testing
       var surroundings = surroundings
       surroundings.environment["WORKBOOK_FULL_BUILD"] = "1"
       let program = try await build(surroundings)
-      #expect(program.library == nil)
+      #expect(program.plugin == nil)
       #expect(folder.builds.count == 2)
     }
   }
@@ -84,7 +84,7 @@ import Testing
       let text = try folder.read(tasks.statePath).replacing("public actor", with: "actor")
       try folder.write(text, to: tasks.statePath)
       let program = try await build(surroundings)
-      #expect(program.library == nil)
+      #expect(program.plugin == nil)
     }
   }
 
@@ -92,7 +92,7 @@ import Testing
   {
     try await withBuiltWorkbook { folder, surroundings in
       try answer("return []", in: folder)
-      let wrong = try #require(try await build(surroundings).library)
+      let wrong = try #require(try await build(surroundings).plugin)
       let stamp = FileStamp.of(wrong.path)
       #expect(try await grade(surroundings).verdicts.map(\.status) == [.failed])
       try answer("try await inTurn(names)", in: folder)
@@ -149,7 +149,7 @@ import Testing
     try await withBuiltWorkbook { folder, surroundings in
       let cache = ".build/platform/debug/Submissions/learner/Runner01"
       for number in 1...60 { try folder.write("", to: "\(cache)/\(number)/chapter.so") }
-      let library = try #require(try await build(surroundings).library)
+      let library = try #require(try await build(surroundings).plugin)
       #expect(FileManager.default.fileExists(atPath: library.path))
       #expect(folder.list(cache).count { $0.hasSuffix("/chapter.so") } <= 50)
     }

@@ -51,7 +51,8 @@ package struct ChapterBuilder: Sendable {
 
   /// Builds the program with the commands that `workbook` hands over to.
   func buildTools() async throws -> Result<URL, BuildLog> {
-    try await build("tools", saying: "building what this command needs", reusing: true)
+    if let tools = upToDate("tools") { return .success(tools) }
+    return try await build("tools", saying: "building what this command needs")
   }
 
   /// Takes the fast path. Returns nil if it doesn't give a result that can be trusted.
@@ -63,11 +64,11 @@ package struct ChapterBuilder: Sendable {
     let progress = Progress("building chapter \(chapter.number) …", on: surroundings.screen)
     defer { progress.end() }
     switch try await compiler.compile(submission) {
-    case .compiled(let program): return .success(program)
-    case .failed(let log):
+    case .success(let program): return .success(program)
+    case .failure(let log):
       // The errors are the submission's fault only if the same commands can build the reference.
       guard log.errors.contains(where: { submission.files[$0.file] != nil }),
-        case .compiled = try await compiler.compile(
+        case .success = try await compiler.compile(
           Submission(chapter.solved(in: surroundings), of: chapter))
       else { return nil }
       return .failure(log)
@@ -75,7 +76,7 @@ package struct ChapterBuilder: Sendable {
   }
 
   private func buildRunner(for chapter: Chapter) async throws -> Result<URL, BuildLog> {
-    try await build(chapter.runner, saying: "building chapter \(chapter.number)", reusing: false)
+    try await build(chapter.runner, saying: "building chapter \(chapter.number)")
   }
 
   /// Returns the chapter's runner if it doesn't need to be built.
@@ -85,9 +86,8 @@ package struct ChapterBuilder: Sendable {
 
   /// Builds a product, and records which sources it was built from.
   private func build(
-    _ product: String, saying activity: String, reusing: Bool
+    _ product: String, saying activity: String
   ) async throws -> Result<URL, BuildLog> {
-    if reusing, let program = upToDate(product) { return .success(program) }
     // Taken first, so that an edit during the build makes the product stale.
     let stamp = sourceStamp
     let result = try await builder.build(product, saying: activity)

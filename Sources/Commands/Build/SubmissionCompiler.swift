@@ -7,12 +7,6 @@ internal import Platform
 /// Libraries are cached by content. This bypasses SwiftPM and depends on the toolchain's layout, so
 /// a library is used only after the runner has shown that it can load it.
 package struct SubmissionCompiler: Sendable {
-  package enum Outcome: Sendable {
-    case compiled(ChapterProgram)
-    /// The compiler, the linker or the loader failed. That may not be the submission's fault.
-    case failed(BuildLog)
-  }
-
   private let runner: URL
   private let toolchain: Toolchain
   private let surroundings: Surroundings
@@ -44,15 +38,17 @@ package struct SubmissionCompiler: Sendable {
   }
 
   /// Compiles a submission, or finds it in the cache.
-  package func compile(_ submission: Submission) async throws -> Outcome {
+  ///
+  /// A failure of the compiler, the linker or the loader may not be the submission's fault.
+  package func compile(_ submission: Submission) async throws -> Result<ChapterProgram, BuildLog> {
     let folder = cache.appendingPathComponent(submission.digest(context: moduleStamps))
     let library = folder.appendingPathComponent("chapter.so")
-    let program = ChapterProgram(executable: runner, library: library)
+    let program = ChapterProgram(executable: runner, plugin: library)
     let manager = FileManager.default
     if manager.fileExists(atPath: library.path) {
       try? manager.setAttributes(
         [.modificationDate: surroundings.clock.now], ofItemAtPath: folder.path)
-      return .compiled(program)
+      return .success(program)
     }
     evictLeastRecentlyUsed()
     // Other processes may be compiling the same submission, so each works in its own folder.
@@ -70,16 +66,16 @@ package struct SubmissionCompiler: Sendable {
         executable: URL(fileURLWithPath: $0[0]), arguments: Array($0.dropFirst()),
         environment: environment, directory: work)
     }
-    let loadTest = ChapterProgram(executable: runner, library: built)
+    let loadTest = ChapterProgram(executable: runner, plugin: built)
       .process([], environment: environment)
     for child in children + [loadTest] {
       let (lines, end) = try await child.output()
-      guard end == .exited(0) else { return .failed(BuildLog(lines: lines, root: work)) }
+      guard end == .exited(0) else { return .failure(BuildLog(lines: lines, root: work)) }
     }
     guard rename(built.path, library.path) == 0 else {
       throw Trouble("Can't write \(library.path).")
     }
-    return .compiled(program)
+    return .success(program)
   }
 
   /// The compiler's arguments, which match those that SwiftPM uses for a chapter in a debug build.
@@ -87,7 +83,7 @@ package struct SubmissionCompiler: Sendable {
   /// The paths are relative, so that messages and backtraces name the learner's own files.
   private func arguments(for submission: Submission) -> [String] {
     [
-      "-module-name", ChapterProgram.libraryModule, "-package-name", "submission",
+      "-module-name", ChapterProgram.pluginModule, "-package-name", "submission",
       "-swift-version", "6", "-parse-as-library", "-whole-module-optimization", "-Onone",
       "-gline-tables-only", "-file-compilation-dir", surroundings.root.path, "-DSWIFT_PACKAGE",
       "-DDEBUG", "-Xcc", "-fPIC", "-Xcc", "-g", "-Xcc", "-fno-omit-frame-pointer",

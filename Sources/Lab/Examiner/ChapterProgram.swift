@@ -4,23 +4,23 @@ public import Platform
 /// A chapter's runner, together with the submission that it should run as the learner's code.
 public struct ChapterProgram: Hashable, Sendable {
   /// The module name of a submission that is compiled into a library.
-  public static let libraryModule = "LoadedChapter"
+  public static let pluginModule = "LoadedChapter"
   /// The class by which the runner finds that library's `State`.
   public static let holderClass = "LoadedStateHolder"
 
   public let executable: URL
-  /// The library to load; nil to use the chapter that is linked into the runner.
-  public let library: URL?
+  /// The shared library to load; nil to use the chapter that is linked into the runner.
+  public let plugin: URL?
 
-  public init(executable: URL, library: URL? = nil) {
+  public init(executable: URL, plugin: URL? = nil) {
     self.executable = executable
-    self.library = library
+    self.plugin = plugin
   }
 
   /// Returns the child process that runs this program with the given arguments.
   public func process(_ arguments: [String], environment: [String: String]) -> ChildProcess {
     ChildProcess(
-      executable: executable, arguments: (library.map { ["--load", $0.path] } ?? []) + arguments,
+      executable: executable, arguments: (plugin.map { ["--load", $0.path] } ?? []) + arguments,
       environment: environment)
   }
 }

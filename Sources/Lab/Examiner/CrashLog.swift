@@ -102,7 +102,7 @@ public struct CrashLog: Sendable {
     let parts = path.split(separator: "/")
     guard parts.count == 3 else { return [path] }
     let linked = "\(parts[0].dropLast())\(parts[1].prefix(2))/\(parts[2])"
-    let loaded = "\(ChapterProgram.libraryModule)/\(parts[2])"
+    let loaded = "\(ChapterProgram.pluginModule)/\(parts[2])"
     return parts[0] == "Chapters" ? [linked, loaded] : [linked]
   }
 

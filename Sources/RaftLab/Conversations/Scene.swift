@@ -177,7 +177,10 @@ package struct Scene<State: RaftServer>: Sendable {
       case nil: break
       }
       if let due = heartbeatDue.value, due <= simulation.now { heartbeatInterval() }
-      await wait(until: min(time, simulation.now + pause))
+      // Only a running task can touch the timer, so skip the polls before the next one runs.
+      let idle = min(simulation.nextActivity, heartbeatDue.value ?? time, time) - simulation.now
+      let polls = max(1, (idle.nanoseconds + pause.nanoseconds - 1) / pause.nanoseconds)
+      await wait(until: min(time, simulation.now + pause * polls))
     }
   }
 

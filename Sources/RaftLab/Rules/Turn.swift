@@ -63,9 +63,9 @@ extension ServerReport {
     name: String, was: any Describable, is: any Describable
   )? {
     func change<Value: Equatable & Describable>(
-      _ name: String, _ part: KeyPath<Self, Value>, if counts: Bool = true
+      _ name: String, _ part: (Self) -> Value, if counts: Bool = true
     ) -> (name: String, was: any Describable, is: any Describable)? {
-      let (was, now) = (earlier[keyPath: part], self[keyPath: part])
+      let (was, now) = (part(earlier), part(self))
       return counts && was != now ? (name, was, now) : nil
     }
     return change("currentTerm", \.currentTerm) ?? change("votedFor", \.votedFor)
@@ -87,8 +87,8 @@ package struct Field<Got: Call, Value: Sendable>: Sendable {
   var before: (@Sendable (Turn<Got>) -> Value)?
 
   /// A part of the server's report.
-  package init(_ name: String, _ part: any KeyPath<ServerReport, Value> & Sendable) {
-    self.init(name) { report, _ in report[keyPath: part] }
+  package init(_ name: String, _ part: @escaping @Sendable (ServerReport) -> Value) {
+    self.init(name) { report, _ in part(report) }
   }
 
   /// Something that follows from the server's report.

@@ -130,11 +130,6 @@ struct Catalogue: Sendable {
         return complain("'\(parts[1])' is no number of runs", at: place)
       }
       mutants[mutants.count - 1].runs = runs
-    case "skips":
-      guard parts[1] == "earlier steps" else {
-        return complain("expected '- skips: earlier steps'", at: place)
-      }
-      mutants[mutants.count - 1].skipsEarlierSteps = true
     case "run":
       mutants[mutants.count - 1].experiments.append(Experiment(command: parts[1], place: place))
     case "exit", "input", "says", "shows": readExpectation(parts[0], parts[1], at: place)

@@ -37,9 +37,8 @@ final class ChapterCertifier: Sendable {
     let sources = GraderSources(surroundings: surroundings)
     let roots = try sources.roots(of: chapter)
     let graders = try sources.digest(of: roots)
-    let runner = try await ChapterBuilder(surroundings).runner(for: chapter).mapError {
-      Trouble("The workbook doesn't build: \($0.errors.first?.head ?? $0.lines.last ?? "")")
-    }.get()
+    let runner = try await ChapterBuilder(surroundings).runner(for: chapter)
+      .mapError(Grader.broken).get()
     // Use a private copy, so that edits and builds during the run can't affect its results.
     let copy = surroundings.url("\(Certifier.folder)/\(chapter.runner)")
     if !FileManager.default.contentsEqual(atPath: runner.path, andPath: copy.path) {
@@ -56,7 +55,7 @@ final class ChapterCertifier: Sendable {
     reference = solved.mapValues(SourceFile.init)
     let fast = SubmissionCompiler(
       runner: runner, copy: copy, cache: ("certify", 800), in: surroundings)
-    if case .compiled = try await fast?.compile(Submission(solved, of: chapter)) {
+    if case .success = try await fast?.compile(Submission(solved, of: chapter)) {
       // One more than the cores, because a mutant that blocks leaves its core idle for seconds.
       (compiler, width) = (fast, ProcessInfo.processInfo.activeProcessorCount + 1)
     } else {
@@ -163,13 +162,9 @@ final class ChapterCertifier: Sendable {
   }
 
   private func build(_ submission: Submission) async throws -> Result<ChapterProgram, BuildLog> {
-    switch try await compiler?.compile(submission) {
-    case .compiled(let program): .success(program)
-    case .failed(let log): .failure(log)
-    case nil:
-      try await ChapterBuilder(surroundings).buildInCopy(submission)
-        .map { ChapterProgram(executable: $0) }
-    }
+    if let compiler { return try await compiler.compile(submission) }
+    return try await ChapterBuilder(surroundings).buildInCopy(submission)
+      .map { ChapterProgram(executable: $0) }
   }
 
   /// Quotes the line as well, because the entry's files exist nowhere that a reader could open.

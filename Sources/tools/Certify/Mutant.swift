@@ -24,8 +24,6 @@ struct Mutant: Hashable, Sendable {
   var whole: String?
   /// How many extra clusters the chapter's cluster step runs.
   var runs = 0
-  /// Whether it's graded on its own step alone, because an earlier step would catch it first.
-  var skipsEarlierSteps = false
   var experiments: [Experiment] = []
 
   /// The ID of the rule that it breaks, if it's a bug.
@@ -44,7 +42,7 @@ struct Mutant: Hashable, Sendable {
       throw CatalogueError(place: place, problem: "step \(step.number) is of another chapter")
     }
     return switch kind {
-    case .mutant: skipsEarlierSteps ? [step] : Array(chapter.steps[...index])
+    case .mutant: Array(chapter.steps[...index])
     case .variant, .reference: chapter.steps
     case .experiment: []
     }

@@ -89,19 +89,19 @@ final class Fleet: Sendable {
   ///   - tell: called with a server that ends by itself.
   /// - Throws: `Trouble`, where another fleet uses the folder, or there are no free ports.
   init(
-    _ plan: Plan, runner: URL, library: URL? = nil, keeps: Bool = false,
+    _ plan: Plan, runner: URL, plugin: URL? = nil, keeps: Bool = false,
     tell: @escaping @Sendable (EndedServer) -> Void = { _ in }
   ) throws {
     self.plan = plan
     self.tell = tell
     lock = Mutex(try Self.prepare(plan, keeps: keeps))
     // A server may restart hours from now, when the cache has long evicted the library.
-    let copy = try library.map { library in
+    let copy = try plugin.map { plugin in
       let copy = plan.folder.appendingPathComponent(".chapter.so")
-      try Data(contentsOf: library).write(to: copy, options: .atomic)
+      try Data(contentsOf: plugin).write(to: copy, options: .atomic)
       return copy
     }
-    program = ChapterProgram(executable: runner, library: copy)
+    program = ChapterProgram(executable: runner, plugin: copy)
     trace =
       plan.isTraced ? try FleetTrace(plan.folder.appendingPathComponent("traces")) : nil
     var chance = SystemRandomNumberGenerator()

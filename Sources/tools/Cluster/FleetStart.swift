@@ -34,7 +34,7 @@ extension Fleet {
     let program = try await Grader(surroundings).runner(for: plan.chapter, subject: plan.subject)
       .get()
     try self.init(
-      plan, runner: program.executable, library: program.library, keeps: keeps, tell: tell)
+      plan, runner: program.executable, plugin: program.plugin, keeps: keeps, tell: tell)
   }
 
   /// Starts the servers, does something with them, and ends them, whatever came of it.
