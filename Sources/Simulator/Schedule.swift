@@ -14,6 +14,15 @@ public struct Decision: Hashable, Sendable {
   public let count: Int
 }
 
+extension [Decision] {
+  /// Estimates how much of all schedules a depth-first search has covered when it reaches this one.
+  ///
+  /// This is Knuth's estimate, which assumes that the branches of a decision are equally large.
+  package var exploredFraction: Double {
+    reversed().reduce(1) { (Double($1.pick) + $0) / Double($1.count) }
+  }
+}
+
 /// How much of what could happen a search has seen.
 public struct Coverage: Hashable, Codable, Sendable, CustomStringConvertible {
   public let schedules: Int

@@ -32,6 +32,18 @@ import Testing
     #expect(coverage.isComplete)
   }
 
+  @Test func `the explored fraction grows with each schedule and ends at one`() throws {
+    var fractions: [Double] = []
+    _ = try Simulation.explore(
+      { _ in await race(3) },
+      judge: { simulation, _ in
+        fractions.append(simulation.decisions.exploredFraction)
+        return true
+      })
+    #expect(zip([0] + fractions, fractions).allSatisfy { $0 < $1 })
+    #expect(fractions.last == 1)
+  }
+
   @Test func `no schedule is run twice`() throws {
     var seen: Set<[Int]> = []
     let coverage = try Simulation.explore(

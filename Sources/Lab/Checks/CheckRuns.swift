@@ -44,11 +44,11 @@ package struct CheckRuns: Sendable {
     if !holds { throw broken(happened(), facts(), reference: reference()) }
   }
 
-  /// Runs `body` under every schedule.
+  /// Runs `body` under every schedule, or under random ones if there are too many.
   ///
-  /// The reference needs 1,680 of them at the most. Code that suspends more often may need too
-  /// many. Then seeds take over: they vary the whole run, while the first schedules of a search
-  /// vary only its end.
+  /// The reference needs at most 1,680 schedules, but code that suspends more often can need
+  /// millions. A depth-first search that can't finish varies only the end of the run, so it's
+  /// abandoned early in favor of seeds, which vary all of it.
   package func everySchedule(
     hang: Hang = .breaksTheRule, _ body: @escaping @Sendable (Simulation) async throws -> Void
   ) throws {
@@ -56,11 +56,14 @@ package struct CheckRuns: Sendable {
     try once(hang: hang, body)
     var limits = Limits.grading
     limits.watchdog = nil
-    let coverage = try Simulation.explore(most: 5_000, limits: limits, body) {
-      try judge($0, $1, hang: hang)
-      return true
+    var explored = 0.0
+    let coverage = try Simulation.explore(most: 5_000, limits: limits, body) { run, result in
+      try judge(run, result, hang: hang)
+      explored += 1
+      // The estimate is rough, so give up only if it's a hundred times the limit.
+      return explored < 300 || explored / run.decisions.exploredFraction < 500_000
     }
-    if !coverage.isComplete { try seeds(300, hang: hang, body) }
+    if !coverage.isComplete { try seeds(400, hang: hang, body) }
   }
 
   /// Runs `body` under seeds 1 to `count`.

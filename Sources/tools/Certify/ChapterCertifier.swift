@@ -36,7 +36,8 @@ final class ChapterCertifier: Sendable {
     self.surroundings = surroundings
     let sources = GraderSources(surroundings: surroundings)
     let roots = try sources.roots(of: chapter)
-    let graders = try sources.digest(of: roots)
+    let stamps = sources.stamps(of: roots)
+    async let digest = sources.digest(of: roots)
     let runner = try await ChapterBuilder(surroundings).runner(for: chapter)
       .mapError(Grader.broken).get()
     // Use a private copy, so that edits and builds during the run can't affect its results.
@@ -45,7 +46,8 @@ final class ChapterCertifier: Sendable {
       try? FileManager.default.removeItem(at: copy)
       try FileManager.default.copyItem(at: runner, to: copy)
     }
-    guard try sources.digest(of: roots) == graders else {
+    let graders = try await digest
+    guard sources.stamps(of: roots) == stamps else {
       throw Trouble("The graders changed while they were being built. Run the command again.")
     }
     cache = try ResultCache(

@@ -57,6 +57,11 @@ struct GraderSources {
     return Dictionary(files) { first, _ in first }.codeDigest
   }
 
+  /// Returns values that change whenever one of the given folders and files is written.
+  func stamps(of roots: [String]) -> [String?] {
+    roots.flatMap(paths(below:)).map { FileStamp.of(surroundings.url($0).path) }
+  }
+
   private func paths(below root: String) -> [String] {
     let location = surroundings.url(root).path
     guard !root.hasSuffix(".swift") else { return FileStamp.of(location) == nil ? [] : [root] }
