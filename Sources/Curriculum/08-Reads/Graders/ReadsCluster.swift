@@ -124,7 +124,7 @@ extension ClusterScene {
     let leader = try await write("1")
     let term = cluster.liveness.highestTerm
     for id in others(than: leader).prefix((servers.count - 1) / 2) {
-      cluster.apply(.crash(id))
+      cluster.apply(.isolate(id))
     }
     for _ in 1...20 where !cluster.hasFindings {
       await cluster.run(for: .milliseconds(100))

@@ -1,0 +1,108 @@
+import Lab
+import Raft
+
+extension ScenarioPromise {
+  /// The promises of chapter 4 that are about crashes and the paper's figures.
+  static let replicationCrashes: [ScenarioPromise] = [
+    ScenarioPromise("follower-crashes", "A follower crashes, restarts and catches up.") { run in
+      run.crashes.contains { $0.wasFollower && $0.catchesUp }
+    },
+    ScenarioPromise(
+      "leader-crashes", "A crashed leader's last entry commits only with one of the next term.",
+      runs: [Options(), Options(seed: 2)]
+    ) { run in
+      run.crashes.contains { period in
+        guard period.replacesLeader, period.start.hasUncommittedEntries,
+          let commit = period.during.commits.first
+        else { return false }
+        let pending: Int = period.start.lastIndex(of: period.server)
+        let isInherited = period.during.writes.first?.lastIndex(of: commit.server) == pending
+        return isInherited && commit.newCommitIndex > pending
+      }
+    },
+    ScenarioPromise("all-crash", "All servers crash at once, and recover their logs.") { run in
+      run.recoversFromTotalOutage
+    },
+    ScenarioPromise(
+      "voter-crashes", "A restarted voter rejects a second candidate in the same term."
+    ) { run in
+      run.crashes.contains { period in
+        guard let choice = period.start.states[period.server]?.votedFor else { return false }
+        return period.after.at(period.server).contains { moment in
+          guard let vote = moment.vote, !vote.voteGranted, let rival = moment.event.peer else {
+            return false
+          }
+          let term: Int = period.start.term
+          return rival != choice && vote.term.number == term && moment.term(of: rival) == term
+        }
+      }
+    },
+    ScenarioPromise(
+      "crash-every-message", "Leaders and followers crash right after sending a message."
+    ) { run in
+      let crashes: [Period] = run.crashes.filter { period in
+        run.before(period.start).at(period.server).last?.event.kind == Trace.Kind.sent
+      }
+      let hasLeader = crashes.contains { $0.wasLeader }
+      let hasFollower = crashes.contains { $0.wasFollower }
+      return crashes.count >= 5 && hasLeader && hasFollower
+    },
+    ScenarioPromise(
+      "figure-7", "A new leader repairs logs with missing entries, extra entries and both."
+    ) { run in
+      guard let election = run.moments.elections.first else { return false }
+      let length: Int = election.lastIndex(of: election.server)
+      let repairs: [Moment] = run.moments.filter { !$0.isLeader && !$0.appended.isEmpty }
+      let hasMissing = repairs.contains { $0.truncated == 0 && $0.kept < length }
+      let hasExtra = repairs.contains { $0.truncated > 0 && $0.kept == length }
+      let hasBoth = repairs.contains { $0.truncated > 0 && $0.kept < length }
+      return hasMissing && hasExtra && hasBoth
+    },
+    ScenarioPromise(
+      "figure-8", "An entry of term 2 reaches a majority, stays uncommitted, and is overwritten."
+    ) { run in
+      run.crashes.contains { period in
+        guard period.wasLeader, period.start.commitIndex(of: period.server) < 2 else {
+          return false
+        }
+        let holders: [ServerID] = run.servers.filter { id in
+          guard let state = period.start.states[id] else { return false }
+          return state.lastIndex.number == 2 && state.lastTerm.number == 2
+        }
+        let overwrites: [Moment] = run.after(period.start).truncations.filter { moment in
+          moment.kept == 1 && moment.appended.first?.term.number == 3
+        }
+        return holders.count >= 3 && holders.allSatisfy { !overwrites.at($0).isEmpty }
+      }
+    },
+    ScenarioPromise(
+      "figure-8-crashes", "Leaders crash with uncommitted entries, and some are overwritten."
+    ) { run in
+      let crashes: [Period] = run.crashes.filter { $0.wasLeader && $0.start.hasUncommittedEntries }
+      return crashes.count >= 3 && !run.moments.truncations.isEmpty
+    },
+    ScenarioPromise(
+      "figure-8-unreliable", "On a lossy network, isolated leaders' entries are overwritten."
+    ) { run in
+      let faults: Set<ObservedFault> = [.lostMessage, .duplicateMessage]
+      let losers: Int = run.isolations.filter { $0.losesWrites }.count
+      return faults.isSubset(of: run.faults) && losers >= 2
+    },
+  ]
+}
+
+extension RecordedRun {
+  /// Whether all servers go down at once, restart with entries, and go on to commit more.
+  var recoversFromTotalOutage: Bool {
+    guard moments.all(.crashed).largestBurst == servers.count else { return false }
+    return crashes.allSatisfy { period in
+      let recovered: Int = period.after.first?.event.after?.lastIndex.number ?? 0
+      return recovered > 0 && !period.after.commits.isEmpty
+    }
+  }
+}
+
+extension Moment {
+  /// The index of the last entry that the event leaves in place.
+  fileprivate var kept: Int { lastIndex(of: server) - truncated }
+}

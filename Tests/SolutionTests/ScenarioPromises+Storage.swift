@@ -1,0 +1,116 @@
+import Contracts
+import Lab
+import Raft
+
+extension ScenarioPromise {
+  /// The promises of chapter 5.
+  static let disks: [ScenarioPromise] = [
+    ScenarioPromise("none", "Clients are served, and every server persists its log.") { run in
+      guard run.isCalm, !run.moments.acknowledgments.isEmpty else { return false }
+      return run.servers.allSatisfy { id in
+        run.moments.at(id).all(.saved).contains { $0.event.log?.appended.isEmpty == false }
+      }
+    },
+    ScenarioPromise(
+      "forgotten-write", "A write survives although its only reachable copy loses power."
+    ) { run in
+      guard let write = run.moments.acknowledgments.first, let cut = run.powerCuts.first,
+        let leader = run.crashes.first(where: { $0.server == write.server })
+      else { return false }
+      let holders: [ServerID] = run.servers.filter { leader.start.lastIndex(of: $0) > 0 }
+      let expected: Set<ServerID> = [leader.server, cut.server]
+      guard holders.count == 2, Set(holders) == expected, leader.after.isEmpty else { return false }
+      return cut.after.contains { $0.answers(.value("1")) }
+    },
+    // With seed 1 the power fails during startup, when there is nothing to lose.
+    ScenarioPromise(
+      "power-cut", "One server loses power while it saves an entry, and restarts without it.",
+      runs: [Options(seed: 31)], knownIssues: [Options()]
+    ) { run in
+      guard run.powerCuts.count == 1, let cut = run.powerCuts.first, cut.catchesUp,
+        let delivery = run.before(cut.start).at(cut.server).all(.delivered).last,
+        let sent = run.moments.first(where: { $0.sends(delivery.event.number) }),
+        let request = sent.event.message?.base as? AppendEntries,
+        let recovered = cut.after.first?.event.after?.lastIndex
+      else { return false }
+      let isAnswered = run.moments.contains { $0.event.answers == sent.event.number }
+      return !isAnswered && !request.entries.isEmpty && recovered == request.prevLogIndex
+    },
+    ScenarioPromise("all-lose-power", "All servers lose power, and recover their logs.") { run in
+      run.powerCuts.count == run.servers.count && run.recoversFromTotalOutage
+    },
+    ScenarioPromise("leader-loses-power", "The leader loses power with a command pending.") { run in
+      run.powerCuts.contains { $0.wasLeader && $0.start.hasUncommittedEntries }
+    },
+    ScenarioPromise(
+      "disk-fails", "A server is stopped because it can't open or write its files.",
+      runs: [Options(), Options(seed: 7)]
+    ) { run in
+      run.stopsServerWithStuckDisk
+    },
+    ScenarioPromise("random", "Clients are served despite power cuts and a new leader.") { run in
+      !run.powerCuts.isEmpty && run.servesClientsDespiteFaults
+    },
+  ]
+
+  /// The promises of chapter 9.
+  static let snapshots: [ScenarioPromise] = [
+    ScenarioPromise("none", "Clients are served, and every server compacts its log.") { run in
+      guard run.isCalm, !run.moments.acknowledgments.isEmpty else { return false }
+      return run.servers.allSatisfy { id in
+        run.moments.at(id).all(.saved).contains { $0.event.after?.baseIndex != nil }
+      }
+    },
+    ScenarioPromise(
+      "follower-away", "A returning follower installs a snapshot first, and then gets entries."
+    ) { run in
+      let absences: [Period] = run.isolations + run.crashes
+      return absences.contains { period in
+        let own: [Moment] = period.after.at(period.server)
+        guard period.wasFollower, let install = own.first(where: { $0.event.installed != nil }),
+          let append = own.first(where: { !$0.appended.isEmpty })
+        else { return false }
+        return install.position < append.position
+      }
+    },
+    ScenarioPromise(
+      "power-cut", "One server loses power while it opens or saves its files, and catches up.",
+      runs: [Options(), Options(seed: 60)]
+    ) { run in
+      guard run.powerCuts.count == 1, let cut = run.powerCuts.first, cut.catchesUp else {
+        return false
+      }
+      // A server that is still opening its files has no events yet.
+      guard let last = run.before(cut.start).at(cut.server).last else { return true }
+      return last.event.kind == .saved && cut.start.milliseconds - last.milliseconds <= 2
+    },
+    ScenarioPromise("all-lose-power", "All servers lose power, and recover snapshots.") { run in
+      guard run.powerCuts.count == run.servers.count, run.recoversFromTotalOutage else {
+        return false
+      }
+      return run.powerCuts.allSatisfy { $0.after.first?.event.after?.baseIndex != nil }
+    },
+    ScenarioPromise(
+      "disk-fails", "A server is stopped because it can't open or write its files.",
+      runs: [Options(), Options(seed: 10)]
+    ) { run in
+      run.stopsServerWithStuckDisk
+    },
+    ScenarioPromise("random", "Faults force a new leader and a snapshot transfer.") { run in
+      run.servesClientsDespiteFaults && run.moments.contains { $0.event.installed != nil }
+    },
+  ]
+}
+
+extension RecordedRun {
+  fileprivate var powerCuts: [Period] { crashes.filter { $0.start.event.word == "power" } }
+
+  /// Whether a server goes down, with its power on, before it has finished starting or saving.
+  ///
+  /// A trace has no event for a disk error, so this is all that it shows of one.
+  fileprivate var stopsServerWithStuckDisk: Bool {
+    guard powerCuts.isEmpty, crashes.count == 1, let crash = crashes.first else { return false }
+    let isStarting = crash.start.states[crash.server] == nil
+    return (isStarting || crash.start.hasUnsavedChanges) && crash.catchesUp
+  }
+}

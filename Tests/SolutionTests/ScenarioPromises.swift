@@ -1,0 +1,219 @@
+import Contracts
+import Lab
+import Raft
+
+/// A finished simulation, with the queries that scenario promises are written in.
+struct RecordedRun: Sendable {
+  let command: String
+  /// What `simulate` printed. Prefer `moments`, which don't depend on the wording.
+  let story: String
+  let servers: [ServerID]
+  /// The trace's events, except for `cut` and `healed`, which appear in `Moment.cuts` instead.
+  ///
+  /// A new partition is recorded as a heal followed by one cut per link. The states in between
+  /// never affect a message, and they would split one isolation into several.
+  let moments: [Moment]
+
+  init(command: String, trace: Trace, story: String) {
+    let servers: [ServerID] = (1...trace.header.servers).map { ServerID($0) }
+    var moments: [Moment] = []
+    var states: [ServerID: Trace.State] = [:]
+    var disks: [ServerID: Trace.State] = [:]
+    var cuts: Set<[ServerID]> = []
+    for event in trace.events {
+      let id = event.server ?? ServerID(0)
+      if event.kind == .cut, let peer = event.peer { cuts.insert([id, peer]) }
+      if event.kind == .healed { cuts = [] }
+      if event.kind == .cut || event.kind == .healed { continue }
+      moments.append(
+        Moment(
+          event: event, position: moments.count, server: id, servers: servers, states: states,
+          disks: disks, cuts: cuts))
+      if event.kind == .crashed {
+        states[id] = nil
+      } else if event.kind == .saved {
+        disks[id] = event.after
+      } else if let after = event.after {
+        states[id] = after
+      }
+    }
+    self.command = command
+    self.story = story
+    self.servers = servers
+    self.moments = moments
+  }
+
+  func before(_ moment: Moment) -> [Moment] { Array(moments[..<moment.position]) }
+  func after(_ moment: Moment) -> [Moment] { Array(moments[(moment.position + 1)...]) }
+
+  var crashes: [Period] { periods(from: .crashed, to: .started) }
+  var isolations: [Period] { periods(where: { moment, id in moment.isIsolated(id) }) }
+
+  /// The periods between an event of a server and that server's next event of another kind.
+  func periods(from first: Trace.Kind, to last: Trace.Kind) -> [Period] {
+    var found: [Period] = []
+    for start in moments.all(first) {
+      let end = after(start).at(start.server).all(last).first?.position ?? moments.count
+      found.append(Period(start.server, start.position..<end, of: moments))
+    }
+    return found
+  }
+
+  /// For each server, the maximal periods during which a condition holds.
+  func periods(where condition: (Moment, ServerID) -> Bool) -> [Period] {
+    var found: [Period] = []
+    for id in servers {
+      var start = 0
+      for end in 0...moments.count {
+        if end < moments.count, condition(moments[end], id) { continue }
+        if start < end { found.append(Period(id, start..<end, of: moments)) }
+        start = end + 1
+      }
+    }
+    return found
+  }
+}
+
+/// An event, together with the state of the cluster just before it.
+struct Moment: Sendable {
+  let event: Trace.Event
+  /// The index in `RecordedRun.moments`.
+  let position: Int
+  /// The server that the event happened to, or S0 if it concerns the whole network.
+  let server: ServerID
+  let servers: [ServerID]
+  /// The in-memory state of each server that is up.
+  let states: [ServerID: Trace.State]
+  /// The durable state of each server that has saved anything.
+  let disks: [ServerID: Trace.State]
+  /// The links that are down, each as `[sender, receiver]`.
+  let cuts: Set<[ServerID]>
+
+  var milliseconds: Int { Int(event.time / 1_000_000) }
+  var command: String { event.command ?? "" }
+  var term: Int { term(of: server) }
+  var isLeader: Bool { states[server]?.role == Role.leader }
+
+  func term(of id: ServerID) -> Int { states[id]?.term.number ?? 0 }
+  func lastIndex(of id: ServerID) -> Int { states[id]?.lastIndex.number ?? 0 }
+  func commitIndex(of id: ServerID) -> Int { states[id]?.commitIndex?.number ?? 0 }
+
+  /// The servers that `id` can exchange messages with in both directions.
+  func peers(of id: ServerID) -> [ServerID] {
+    servers.filter { $0 != id && !cuts.contains([id, $0]) && !cuts.contains([$0, id]) }
+  }
+
+  func reachesQuorum(_ id: ServerID) -> Bool {
+    Quorum(of: servers.count).isReached(by: peers(of: id).count + 1)
+  }
+
+  func isIsolated(_ id: ServerID) -> Bool {
+    servers.allSatisfy { $0 == id || (cuts.contains([id, $0]) && cuts.contains([$0, id])) }
+  }
+
+  var hasUncommittedEntries: Bool { lastIndex(of: server) > commitIndex(of: server) }
+
+  /// Whether the server's log has entries, or a snapshot, that its disk doesn't have yet.
+  var hasUnsavedChanges: Bool {
+    guard let state = states[server], let disk = disks[server] else { return false }
+    return state.lastIndex != disk.lastIndex || state.baseIndex != disk.baseIndex
+  }
+
+  /// The entries that the event adds to the server's log in memory.
+  var appended: [LogEntry] { event.before == nil ? [] : (event.log?.appended ?? []) }
+
+  /// The number of entries that the event removes from the end of the server's log.
+  var truncated: Int {
+    guard let before = event.before, let change = event.log else { return 0 }
+    return max(0, before.lastIndex.number - change.kept.number)
+  }
+
+  /// The server's commit index after the event.
+  var newCommitIndex: Int { event.after?.commitIndex?.number ?? commitIndex(of: server) }
+
+  func sends(_ number: Int?) -> Bool { event.kind == .sent && event.number == number }
+
+  /// The reply to a vote request, if the server sends one.
+  var vote: RequestVote.Reply? {
+    guard event.kind == .sent else { return nil }
+    return event.message?.base as? RequestVote.Reply
+  }
+
+  /// Whether a client gets this answer. The trace has answers only as sentences.
+  func answers(_ answer: KeyValue.Answer) -> Bool { reports(.applied(answer)) }
+
+  func reports(_ outcome: Contracts.Outcome) -> Bool {
+    guard event.kind == .answered else { return false }
+    return event.sentence == Trace.answerSentence(server, Command(command), outcome)
+  }
+}
+
+/// A stretch of a run during which something is true of one server.
+struct Period: Sendable {
+  let server: ServerID
+  let start: Moment
+  let during: [Moment]
+  /// The rest of the run, which is empty if the period never ends.
+  let after: [Moment]
+
+  init(_ server: ServerID, _ range: Range<Int>, of moments: [Moment]) {
+    self.server = server
+    self.start = moments[range.lowerBound]
+    self.during = Array(moments[range])
+    self.after = Array(moments[range.upperBound...])
+  }
+
+  var wasLeader: Bool { start.states[server]?.role == Role.leader }
+  var wasFollower: Bool { start.states[server]?.role == Role.follower }
+  var milliseconds: Int { (after.first ?? during.last ?? start).milliseconds - start.milliseconds }
+
+  /// Whether the server was the leader, and another one was elected during the period.
+  var replacesLeader: Bool { wasLeader && during.elections.contains { $0.server != server } }
+
+  /// Whether entries were committed during the period, and the server commits them afterward.
+  var catchesUp: Bool {
+    guard let missed = during.commits.last?.newCommitIndex else { return false }
+    return after.at(server).contains { $0.newCommitIndex >= missed }
+  }
+
+  /// Whether the server accepted commands during the period, and its log loses them afterward.
+  var losesWrites: Bool {
+    guard let first = during.at(server).writes.first else { return false }
+    let kept = first.lastIndex(of: server)
+    return after.at(server).truncations.contains { $0.lastIndex(of: server) - $0.truncated <= kept }
+  }
+}
+
+extension Array where Element == Moment {
+  func all(_ kind: Trace.Kind) -> [Moment] { filter { $0.event.kind == kind } }
+  func at(_ server: ServerID) -> [Moment] { filter { $0.server == server } }
+
+  /// The moments at which a server takes on a role.
+  func becoming(_ role: Role) -> [Moment] { all(.role).filter { $0.event.word == role.rawValue } }
+
+  var elections: [Moment] { becoming(.leader) }
+  var candidacies: [Moment] { becoming(.candidate) }
+  var truncations: [Moment] { filter { $0.truncated > 0 } }
+  var refusals: [Moment] { all(.answered).filter { $0.event.word == "refused" } }
+  var proposals: [Moment] { all(.called).filter { $0.event.word == "propose" } }
+
+  /// The moments at which a leader appends to its own log.
+  var writes: [Moment] { filter { $0.isLeader && !$0.appended.isEmpty } }
+
+  /// The moments at which a leader advances its commit index.
+  var commits: [Moment] {
+    filter { $0.isLeader && $0.newCommitIndex > $0.commitIndex(of: $0.server) }
+  }
+
+  /// The moments at which a client learns that its write was applied.
+  var acknowledgments: [Moment] {
+    filter { $0.answers(.done) || $0.answers(.swapped(true)) || $0.answers(.swapped(false)) }
+  }
+
+  /// The size of the largest group of moments that happen at the same instant.
+  var largestBurst: Int {
+    var counts: [Int64: Int] = [:]
+    for moment in self { counts[moment.event.time, default: 0] += 1 }
+    return counts.values.max() ?? 0
+  }
+}

@@ -1,0 +1,151 @@
+import Curriculum
+import Foundation
+import Lab
+import Testing
+
+/// What a scenario of `simulate N --faults NAME` must show when the reference solution runs it.
+struct ScenarioPromise: Sendable {
+  /// The options of one run. The defaults are those of the `simulate` command.
+  struct Options: Sendable {
+    var servers: Int? = nil
+    var seed: Int = 1
+  }
+
+  let scenario: String
+  let sentence: String
+  /// The runs that must keep the promise: the default one, and any that a chapter names.
+  let runs: [Options]
+  /// Runs that should keep the promise and don't yet. The test fails once one of them does.
+  let knownIssues: [Options]
+  let holds: @Sendable (RecordedRun) -> Bool
+
+  init(
+    _ scenario: String, _ sentence: String, runs: [Options] = [Options()],
+    knownIssues: [Options] = [], holds: @escaping @Sendable (RecordedRun) -> Bool
+  ) {
+    self.scenario = scenario
+    self.sentence = sentence
+    self.runs = runs
+    self.knownIssues = knownIssues
+    self.holds = holds
+  }
+
+  static let byChapter: [Int: [ScenarioPromise]] = [
+    3: elections, 4: replicationCommands + replicationPartitions + replicationCrashes, 5: disks,
+    7: clients, 8: reads, 9: snapshots, 10: membership,
+  ]
+}
+
+private final class Anchor {}
+
+/// Each scenario shows what its name, its doc comment and its chapter say that it shows.
+@Suite(.concurrent) struct ScenarioTests {
+  @Test(arguments: Curriculum.chapters.map(\.number))
+  func `every scenario has exactly one promise`(_ number: Int) throws {
+    let chapter = try #require(Curriculum.chapter(number))
+    let scenarios: [String] = chapter.faults.map(\.name).sorted()
+    let promised: [String] = promises(of: chapter).map(\.scenario).sorted()
+    #expect(promised == scenarios)
+  }
+
+  @Test(arguments: Curriculum.chapters.map(\.number))
+  func `every scenario keeps its promise`(_ number: Int) async throws {
+    let chapter = try #require(Curriculum.chapter(number))
+    for promise in promises(of: chapter) {
+      for options in promise.runs {
+        let run = try await simulate(chapter, promise.scenario, options)
+        check(promise, against: run, isKnownIssue: false)
+      }
+      for options in promise.knownIssues {
+        let run = try await simulate(chapter, promise.scenario, options)
+        check(promise, against: run, isKnownIssue: true)
+      }
+    }
+  }
+
+  /// A predicate that also holds without faults would say nothing about its scenario.
+  @Test(arguments: Curriculum.chapters.map(\.number))
+  func `a run without faults keeps no other scenario's promise`(_ number: Int) async throws {
+    let chapter = try #require(Curriculum.chapter(number))
+    var controls: [[Int]: RecordedRun] = [:]
+    for promise in promises(of: chapter) where promise.scenario != "none" {
+      for options in promise.runs {
+        let wanted = try options.servers ?? defaultServers(for: promise.scenario, of: chapter)
+        let servers = try min(wanted, sizes(of: "none", in: chapter).upperBound)
+        let key = [servers, options.seed]
+        if controls[key] == nil {
+          let same = ScenarioPromise.Options(servers: servers, seed: options.seed)
+          let run = try await simulate(chapter, "none", same)
+          controls[key] = run
+        }
+        guard let control = controls[key] else { continue }
+        let isKept = promise.holds(control)
+        #expect(!isKept, "The promise of \(promise.scenario) also holds for \(control.command).")
+      }
+    }
+  }
+
+  /// A single seed draws only a few faults, so this test looks at several.
+  @Test(arguments: [3, 4, 5, 7, 8, 9])
+  func `the random scenario injects every kind of fault it lists`(_ number: Int) async throws {
+    let chapter = try #require(Curriculum.chapter(number))
+    let listed: Set<ObservedFault>? = ScenarioPromise.randomFaults[number]
+    var missing: Set<ObservedFault> = try #require(listed)
+    for seed in 1...8 where !missing.isEmpty {
+      let run = try await simulate(chapter, "random", ScenarioPromise.Options(seed: seed))
+      missing.subtract(run.faults)
+    }
+    if number == 9 {
+      let cutsPower = missing.remove(.powerCut) == nil
+      expectKnownIssue(cutsPower, "Chapter 9's random scenario should cut the power.")
+    }
+    #expect(missing.isEmpty)
+  }
+
+  private func expectKnownIssue(_ condition: Bool, _ message: String) {
+    withKnownIssue { #expect(condition, Comment(rawValue: message)) }
+  }
+
+  private func check(_ promise: ScenarioPromise, against run: RecordedRun, isKnownIssue: Bool) {
+    let isKept = promise.holds(run)
+    let message = "\(run.command) should show this: \(promise.sentence)"
+    if isKnownIssue {
+      expectKnownIssue(isKept, message)
+    } else {
+      #expect(isKept, Comment(rawValue: message))
+    }
+    let failures: [String] = run.moments.all(.failed).map { $0.event.sentence ?? "" }
+    #expect(failures.isEmpty, "The reference solution fails \(run.command).")
+  }
+
+  private func promises(of chapter: Chapter) -> [ScenarioPromise] {
+    ScenarioPromise.byChapter[chapter.number] ?? []
+  }
+
+  private func sizes(of scenario: String, in chapter: Chapter) throws -> ClosedRange<Int> {
+    let found: ClusterFaults? = chapter.faults.first(where: { $0.name == scenario })
+    let faults = try #require(found)
+    return faults.servers
+  }
+
+  private func defaultServers(for scenario: String, of chapter: Chapter) throws -> Int {
+    try max(3, sizes(of: scenario, in: chapter).lowerBound)
+  }
+
+  private func simulate(
+    _ chapter: Chapter, _ scenario: String, _ options: ScenarioPromise.Options
+  ) async throws -> RecordedRun {
+    let servers = try options.servers ?? defaultServers(for: scenario, of: chapter)
+    let file = FileManager.default.temporaryDirectory
+      .appendingPathComponent("workbook-\(UUID().uuidString).jsonl")
+    defer { try? FileManager.default.removeItem(at: file) }
+    let words: [String] = [
+      "simulate", "\(chapter.number)", "--faults", scenario, "--servers", "\(servers)",
+      "--seed", "\(options.seed)",
+    ]
+    let examiner = Examiner.forTests(of: chapter, anchor: Anchor.self)
+    let story = try await examiner.told(words + ["--subject", "solution", "--trace", file.path])
+    let trace = try Trace(lines: Data(contentsOf: file))
+    return RecordedRun(command: words.joined(separator: " "), trace: trace, story: story)
+  }
+}
