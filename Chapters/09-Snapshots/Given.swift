@@ -49,65 +49,97 @@ struct Door: Network {
   let server: State
 
   func send<R: Request>(_ request: R, to peer: ServerID) async throws -> R.Reply {
-    // What a leader sends may leave while its own disk writes: it has saved its term before, and a
-    // snapshot has only what is committed.
+    // A leader's messages may leave while its own disk writes. It persisted its term when it asked
+    // these peers for their votes, and a snapshot has only committed entries.
     if request is RequestVote { try await server.save() }
     return try await server.wire.send(request, to: peer)
   }
 }
 
-/// The store of chapter 4, which also knows the clients of chapter 7: a command that comes again is
-/// not carried out again.
+/// The state machine: chapter 4's key-value store behind chapter 7's client sessions.
 public struct SessionStore: StateMachine {
-  var values: [String: String] = [:]
-  /// How many clients have registered: the next one gets the next number.
-  var clients = 0
-  /// Of each client, the number of its last command, and the answer.
-  var last: [Int: (number: Int, answer: KeyValue.Answer)] = [:]
+  typealias Session = AtMostOnce<KeyValueStore>.Session
+
+  /// The whole state. See Sessions.swift, and Store.swift for `machine.store`.
+  var machine = AtMostOnce<KeyValueStore>(most: 1_000)
+  /// Not part of the state. See the end of this file.
+  var last: [Int: SessionRow.Row] = [:]
 
   public init() {}
 
+  /// How many values and sessions a snapshot would hold.
+  var size: Int { machine.store.values.count + machine.sessions.count }
+
   public mutating func apply(_ operation: KeyValue.Operation) -> KeyValue.Answer {
-    switch operation {
-    case .put(let key, let value):
-      values[key] = value
-      return .done
-    case .get(let key):
-      return .value(values[key])
-    case .delete(let key):
-      return .deleted(values.removeValue(forKey: key) != nil)
-    case .compareAndSet(let key, let expected, let value):
-      guard values[key] == expected else { return .swapped(false) }
-      values[key] = value
-      return .swapped(true)
-    }
+    machine.store.apply(operation)
   }
 
-  /// Carries out what stands in a command. A client sends the next one when it has its answer.
+  /// Applies a committed command. One from a registered client takes effect at most once.
   public mutating func apply(_ command: Command) -> KeyValue.Answer {
-    switch ClientRequest(command) {
-    case .register?:
-      clients += 1
-      return .registered(clients)
-    case .command(let command)?:
-      if let last = last[command.client], command.number <= last.number {
-        return command.number == last.number ? last.answer : .expired
-      }
-      let answer = apply(command.operation)
-      last[command.client] = (command.number, answer)
-      return answer
-    case nil:
-      return KeyValue.Operation(command).map { apply($0) } ?? .notUnderstood
+    if let request = ClientRequest(command) {
+      importRows()
+      return machine.apply(request)
     }
+    return KeyValue.Operation(command).map { apply($0) } ?? .notUnderstood
   }
 
-  public var contents: [UInt8] { makeContents() }
+  public var contents: [UInt8] { withRows.makeContents() }
 
   struct NotAStore: Error {}
 
-  /// The number that a text stands for.
+  /// Parses a count or another number that can't be negative.
   func number(_ text: String?) throws -> Int {
-    guard let number = text.flatMap({ Int($0) }) else { throw NotAStore() }
+    guard let number = text.flatMap({ Int($0) }), number >= 0 else { throw NotAStore() }
     return number
+  }
+}
+
+// You can stop reading here. In its first edition, the store consisted of `values`, `clients` and
+// `last`. This extension keeps answers and snapshots from that edition working.
+extension SessionStore {
+  /// The first string of the reference's snapshots. The first edition's began with a number.
+  static let format = "v2"
+
+  var values: [String: String] {
+    get { machine.store.values }
+    // A setter would copy the whole dictionary for each key.
+    _modify { yield &machine.store.values }
+  }
+
+  var clients: Int {
+    get { machine.registered }
+    set { machine.registered = newValue }
+  }
+
+  mutating func readFirstFormat(_ all: ArraySlice<String>) throws {
+    var rest = all
+    clients = try number(rest.popFirst())
+    for _ in 0..<(try number(rest.popFirst())) {
+      let (id, sequence) = (try number(rest.popFirst()), try number(rest.popFirst()))
+      guard let reply = rest.popFirst().flatMap(KeyValue.Answer.init) else { throw NotAStore() }
+      last[id] = (sequence, reply)
+    }
+    guard rest.count.isMultiple(of: 2) else { throw NotAStore() }
+    while let key = rest.popFirst() { values[key] = rest.popFirst() }
+  }
+
+  private var withRows: SessionStore {
+    var copy = self
+    copy.importRows()
+    copy.last = copy.machine.sessions.mapValues {
+      SessionRow(answers: $0.answers, firstAwaited: $0.firstAwaited, lastRequest: $0.lastRequest)
+        .row
+    }
+    return copy
+  }
+
+  private mutating func importRows() {
+    guard machine.sessions.isEmpty, clients > 0 || !last.isEmpty else { return }
+    let rows = SessionRow.sessions(in: last, registered: clients, most: machine.most)
+    machine.sessions = rows.mapValues {
+      Session(answers: $0.answers, firstAwaited: $0.firstAwaited, lastRequest: $0.lastRequest)
+    }
+    machine.requests = rows.values.map(\.lastRequest).max() ?? 0
+    last = [:]
   }
 }

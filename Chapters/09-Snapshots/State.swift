@@ -3,8 +3,8 @@ import Raft
 
 /// Chapter 9: one server whose log does not grow for ever.
 ///
-/// What chapters 3, 4 and 5 had to say is in Elections.swift, Replication.swift and Disks.swift,
-/// solved; `carry 9` puts your own there. Given.swift has the new functions that are given.
+/// Given.swift has the new code that's provided for you. The other files have the solutions to
+/// chapters 3, 4, 5 and 7, until `carry 9` puts your own code there.
 public actor State: SnapshotsChapter {
   let id: ServerID
   let peers: [ServerID]

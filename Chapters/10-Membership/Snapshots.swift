@@ -7,8 +7,8 @@ extension State {
 
   /// Whether the log is so long by now that a snapshot is worth the work.
   public func isSnapshotDue() -> Bool {
-    // Then a snapshot drops more entries than it has values, and the work is never in vain.
-    lastApplied.number - log.baseIndex.number > store.values.count + 100
+    // Then a snapshot drops more entries than it writes values and sessions, so it pays for itself.
+    lastApplied.number - log.baseIndex.number > store.size + 100
   }
 
   /// The same message, without the entries that are in this server's snapshot already. It begins
@@ -26,9 +26,12 @@ extension State {
   /// Returns once the disk has everything that the server knows at the call.
   public func save() async throws {
     let earlier = saving
+    let needed = persistent
     let save = Task {
       // One after the other. If one fails, so do all that come later.
       try await earlier?.value
+      // Under steady writes there's always something new, so the queue would never drain.
+      if saved.covers(needed), !isSnapshotDue() { return }
       if isSnapshotDue() { takeSnapshot() }
       let state = persistent
       if let snapshot = state.snapshot, snapshot != saved.snapshot {
@@ -55,7 +58,10 @@ extension State {
 
   /// Goes on from what the files say. A server without files is a new one.
   public func open() async throws {
+    let logBytes = try await folder.read(file)
     if let bytes = try await folder.read(snapshotFile) {
+      // The first start creates the log. Without it, the term, the vote and entries are lost.
+      guard logBytes != nil else { throw MissingLog(file) }
       // Perhaps only the process had ended. Then the disk may not know the file's name yet.
       try await folder.syncFolder()
       let read = try snapshot(in: bytes)
@@ -63,7 +69,7 @@ extension State {
       (commitIndex, lastApplied) = (read.lastIncludedIndex, read.lastIncludedIndex)
       snapshot = read
     }
-    saved = try replay(records(in: try await folder.read(file) ?? []).changes)
+    saved = try replay(records(in: logBytes ?? []).changes)
     (currentTerm, votedFor, log) = (saved.currentTerm, saved.votedFor, saved.log)
     // What is saved next must not stand behind a torn end, or behind entries that count no more.
     try await writeLog(of: saved)
@@ -136,10 +142,16 @@ extension State {
 extension SessionStore: SnapshotMachine {
   /// Everything that a later answer may depend on: the store's `contents`.
   func makeContents() -> [UInt8] {
-    var texts = ["\(clients)", "\(last.count)"]
-    for (client, command) in last.sorted(by: { $0.key < $1.key }) {
-      texts += ["\(client)", "\(command.number)", command.answer.text]
+    var texts = [Self.format, "\(machine.registered)", "\(machine.requests)"]
+    texts.append("\(machine.sessions.count)")
+    for (client, session) in machine.sessions.sorted(by: { $0.key < $1.key }) {
+      texts += ["\(client)", "\(session.firstAwaited)", "\(session.lastRequest)"]
+      texts.append("\(session.answers.count)")
+      for (number, answer) in session.answers.sorted(by: { $0.key < $1.key }) {
+        texts += ["\(number)", answer.text]
+      }
     }
+    let values = machine.store.values
     for key in values.keys.sorted() { texts += [key, values[key, default: ""]] }
     return bytes(of: texts)
   }
@@ -147,16 +159,28 @@ extension SessionStore: SnapshotMachine {
   /// The store that had these contents.
   public init(contents: [UInt8]) throws {
     var texts = try texts(in: contents)[...]
-    clients = try number(texts.popFirst())
+    guard texts.first == Self.format else {
+      try readFirstFormat(texts)
+      return
+    }
+    texts.removeFirst()
+    machine.registered = try number(texts.popFirst())
+    machine.requests = try number(texts.popFirst())
     for _ in 0..<(try number(texts.popFirst())) {
       let client = try number(texts.popFirst())
-      let command = try number(texts.popFirst())
-      guard let answer = KeyValue.Answer(text: texts.popFirst() ?? "") else { throw NotAStore() }
-      last[client] = (command, answer)
+      var session = Session()
+      session.firstAwaited = try number(texts.popFirst())
+      session.lastRequest = try number(texts.popFirst())
+      for _ in 0..<(try number(texts.popFirst())) {
+        let command = try number(texts.popFirst())
+        guard let answer = KeyValue.Answer(text: texts.popFirst() ?? "") else { throw NotAStore() }
+        session.answers[command] = answer
+      }
+      machine.sessions[client] = session
     }
     while let key = texts.popFirst() {
       guard let value = texts.popFirst() else { throw NotAStore() }
-      values[key] = value
+      machine.store.values[key] = value
     }
   }
 }

@@ -136,9 +136,12 @@ public actor State: DisksChapter {
   public func save() async throws {
     // BEGIN 5.5 Saving
     let earlier = saving
+    let needed = persistent
     let save = Task {
       // One after the other. If one fails, so do all that come later.
       try await earlier?.value
+      // Under steady writes there's always something new, so the queue would never drain.
+      if saved.covers(needed) { return }
       let state = persistent
       let changes = changes(from: saved, to: state)
       if changes.isEmpty { return }
@@ -200,8 +203,8 @@ public actor State: DisksChapter {
     return await withCheckedContinuation { client in
       waiting[log.lastIndex.next] = client
       _ = propose(command)
-      // This server's disk gets the entry while the others do.
-      Task { try await save() }
+      // Write to this disk while the peers write to theirs. If it fails, the host stops the server.
+      Task { try? await save() }
     }
     // END 5.8
   }
@@ -228,7 +231,8 @@ struct Door: Network {
 
   func send<R: Request>(_ request: R, to peer: ServerID) async throws -> R.Reply {
     // BEGIN 5.7 Save before you speak
-    // A leader's entries may leave while its own disk writes them (5.8).
+    // A leader's entries may leave while its own disk writes them (5.8). Its term is durable, since
+    // it had to send RequestVote to win. Only a server without peers wins without that.
     if !(request is AppendEntries) { try await server.save() }
     return try await server.wire.send(request, to: peer)
     // END 5.7

@@ -77,8 +77,8 @@ extension State {
     return await withCheckedContinuation { client in
       waiting[log.lastIndex.next] = client
       _ = propose(command)
-      // This server's disk gets the entry while the others do.
-      Task { try await save() }
+      // Write to this disk while the peers write to theirs. If it fails, the host stops the server.
+      Task { try? await save() }
     }
   }
 }

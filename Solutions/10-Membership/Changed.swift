@@ -1,7 +1,9 @@
 import Contracts
 import Raft
 
-/// Functions of earlier chapters in which something is new, solved. "New" says what.
+/// Functions from earlier chapters that this chapter changes. Each one says how.
+///
+/// To make such a change in your own version, name its step: `carry 10 --adapt 3.5`.
 extension State {
   // MARK: - Chapter 3
 
@@ -12,35 +14,36 @@ extension State {
     role = .candidate
     votes = [id]
     electionTimer.restart()
-    // New: whether one vote is enough depends on the servers.
-    if isMajority(votes) { becomeLeader() }
+    // A server alone is a majority already.
+    if peers.isEmpty { becomeLeader() }
     return requestForVotes()
   }
 
-  /// Counts the reply of `peer` to `request`, which may be of an election long over (§5.2).
+  /// Takes office and sends the first heartbeat at once (§5.2).
+  ///
+  /// Change: restart the election timer instead of stopping it, set `answered` to `[id]`, and call
+  /// `beginTerm()` once `role` is `.leader`.
+  func becomeLeader() {
+    role = .leader
+    answered = [id]
+    electionTimer.restart()
+    beginTerm()
+    heartbeatTimer.fire()
+  }
+
+  /// Counts the reply of `peer` to `request`, which may belong to an earlier election (§5.2).
+  ///
+  /// Change: ask `isMajority(votes)` instead of counting the votes.
   public func receive(_ reply: RequestVote.Reply, from peer: ServerID, to request: RequestVote) {
     observe(reply.term)
     guard role == .candidate, request.term == currentTerm, reply.voteGranted else { return }
     votes.insert(peer)
-    // New, as above.
     if isMajority(votes) { becomeLeader() }
   }
 
-  /// Leads from now on, with a first heartbeat at once (§5.2).
-  func becomeLeader() {
-    role = .leader
-    // New: the timer goes on, and with it this leader looks whether a majority answers (10.8).
-    answered = [id]
-    electionTimer.restart()
-    // New: an entry of its own, as in step 8.1. With it, all entries before it are committed.
-    _ = propose("no-op")
-    heartbeatTimer.fire()
-  }
-
-  /// Stands for election, and asks every peer for its vote at once.
-  ///
-  /// New: this was `electionTimeoutElapsed`, which asks first now (10.8).
-  func stand() async {
+  /// Starts an election. This was `electionTimeoutElapsed`, which now runs a pre-vote first (10.8).
+  public func stand() async {
+    guard role != .leader else { return }
     let request = becomeCandidate()
     await withDiscardingTaskGroup { group in
       for peer in peers {
@@ -52,27 +55,133 @@ extension State {
     }
   }
 
-  // MARK: - Chapters 4 and 5
+  // MARK: - Chapters 4, 5 and 8
 
-  /// Takes a client's command into the log, if this server leads (§5.3).
+  /// Appends a client's command to the log, if this server is the leader (§5.3).
   ///
-  /// New: a change of the cluster is refused while it may not begin.
+  /// Change: after checking the role, call `proposeChange(command)`. Return its result, if any.
   public func propose(_ command: Command) -> Proposal {
-    guard role == .leader, command.servers.map(takes) ?? true,
-      command.bothLists.map({ takes($0.new, inPlaceOf: $0.old) }) ?? true
-    else {
-      return .refused(leader: role == .leader ? id : leader)
-    }
+    guard role == .leader else { return .refused(leader: leader) }
+    if let result = proposeChange(command) { return result }
     return append(command)
   }
 
-  /// Puts a command into this leader's log.
+  /// Submits a client's command and waits for the outcome (§8).
+  ///
+  /// Change: even a leader's `propose` can now refuse. Then take the client out of `waiting`, and
+  /// answer `.refused(leader: id)`.
+  public func submit(_ command: Command) async -> Outcome {
+    guard role == .leader else { return .refused(leader: leader) }
+    return await withCheckedContinuation { client in
+      let index = log.lastIndex.next
+      waiting[index] = client
+      if case .refused = propose(command) {
+        waiting.removeValue(forKey: index)?.resume(returning: .refused(leader: id))
+      }
+      Task { try? await save() }
+    }
+  }
+
+  /// Reads from this follower's store, once it has caught up with the leader's read index.
+  ///
+  /// Change: also stop waiting when `leader` becomes nil. With pre-vote, a server that's isolated
+  /// or removed stays in its term forever.
+  public func readAsFollower(_ key: String) async -> Outcome {
+    let request = ReadIndex(term: currentTerm, readerID: id)
+    guard let leader, let reply = try? await network.send(request, to: leader) else {
+      return .refused(leader: leader)
+    }
+    observe(reply.term)
+    guard let index = reply.index else { return .refused(leader: self.leader) }
+    while currentTerm == reply.term, self.leader != nil, lastApplied < index { await news() }
+    guard lastApplied >= index else { return .refused(leader: self.leader) }
+    return .applied(store.apply(.get(key: key)))
+  }
+
+  // MARK: - Chapter 9
+
+  /// Replaces the applied entries with a snapshot.
+  ///
+  /// Change: begin with `guard !hasAppliedJointConfiguration else { return }`, and take the
+  /// snapshot's servers from `servers(upTo: lastApplied)`.
+  public func takeSnapshot() {
+    guard !hasAppliedJointConfiguration else { return }
+    guard lastApplied > log.baseIndex, let term = log.term(at: lastApplied) else { return }
+    let servers = servers(upTo: lastApplied)
+    snapshot = Snapshot(
+      lastIncludedIndex: lastApplied, lastIncludedTerm: term, servers: servers,
+      contents: store.contents)
+    log = Log(log.suffix(from: lastApplied.next), after: lastApplied, of: term)
+  }
+
+  /// Sends every peer its entries or a snapshot, if this server is the leader.
+  ///
+  /// Change: call `let round = beginRound()` before the loop, `noteReply(from: peer, in: round)`
+  /// after handling each reply, and `stepDownIfRemoved()` right after the loop.
+  public func heartbeatIntervalElapsed() async {
+    guard role == .leader else { return }
+    heartbeatTimer.restart()
+    let round = beginRound()
+    await withDiscardingTaskGroup { group in
+      for peer in peers {
+        if let request = snapshot(for: peer) {
+          group.addTask {
+            guard let reply = try? await self.network.send(request, to: peer) else { return }
+            await self.receive(reply, from: peer, to: request)
+            await self.noteReply(from: peer, in: round)
+          }
+        } else {
+          let request = entries(for: peer)
+          group.addTask {
+            guard let reply = try? await self.network.send(request, to: peer) else { return }
+            await self.receive(reply, from: peer, to: request)
+            await self.noteReply(from: peer, in: round)
+          }
+        }
+      }
+      stepDownIfRemoved()
+    }
+  }
+}
+
+/// The network, with a guard that keeps a request from leaving before its term is durable.
+struct Door: Network {
+  let server: State
+
+  /// Sends a request and returns the reply.
+  ///
+  /// Change: always call `try await server.persistTerm()` first. A server that's the only voter
+  /// wins without sending RequestVote, so a leader's term may not be on disk yet.
+  func send<R: Request>(_ request: R, to peer: ServerID) async throws -> R.Reply {
+    try await server.persistTerm()
+    if request is RequestVote { try await server.save() }
+    return try await server.wire.send(request, to: peer)
+  }
+}
+
+/// The helpers that those changes call.
+extension State {
+  /// Returns once the current term is on disk.
+  func persistTerm() async throws {
+    if saved.currentTerm < currentTerm { try await save() }
+  }
+
+  /// Handles a configuration change at the leader. Returns nil for any other command.
+  ///
+  /// The leader refuses until the change may begin, and the client keeps retrying.
+  func proposeChange(_ command: Command) -> Proposal? {
+    let isAllowed =
+      command.servers.map(allows) ?? command.bothLists.map { allows($0.new, inPlaceOf: $0.old) }
+    return isAllowed.map { $0 ? append(command) : .refused(leader: id) }
+  }
+
+  /// Appends a command to this leader's log, without checking it.
   func append(_ command: Command) -> Proposal {
     let isFirst = commitIndex == log.lastIndex || log.lastTerm != currentTerm
     let known = peers
     log.append(LogEntry(term: currentTerm, command: command))
-    // New: another list may have new peers. What they had in an earlier term does not count.
     if command.servers != nil { newcomer = nil }
+    // What a new peer acknowledged in an earlier term may have been overwritten since.
     for peer in peers where !known.contains(peer) {
       (nextIndex[peer], matchIndex[peer]) = (1, 0)
     }
@@ -81,85 +190,48 @@ extension State {
     return .accepted(index: log.lastIndex, term: currentTerm)
   }
 
-  /// Whether a change may begin. A newcomer has to catch up first. Until then, the client asks
-  /// again and again.
-  private func takes(_ new: [ServerID]) -> Bool {
+  /// Whether a single-server change may begin. A new server has to catch up first.
+  private func allows(_ new: [ServerID]) -> Bool {
     guard next.isEmpty, Set(new).count == new.count, mayChange(to: new) else { return false }
     guard let newcomer = new.first(where: { !servers.contains($0) }) else { return true }
-    // A leader that was removed is about to leave. Another one may take it in again.
+    // A leader that was removed is about to step down. The next one may add it again.
     return newcomer != id && teach(newcomer)
   }
 
-  /// The same for a change of several servers at once (10.10). No server has to catch up first:
-  /// until the new servers have the log, nothing is committed.
-  private func takes(_ new: [ServerID], inPlaceOf old: [ServerID]) -> Bool {
-    // Where one more server could join, any change may begin.
+  /// Whether joint consensus may begin (10.10). The new servers don't catch up first.
+  private func allows(_ new: [ServerID], inPlaceOf old: [ServerID]) -> Bool {
+    // If one more server could join, no other change is in progress.
     let another = ServerID((servers.map(\.number).max() ?? 0) + 1)
     return next.isEmpty && Set(old) == Set(servers) && !new.isEmpty
       && Set(new).count == new.count && mayChange(to: servers + [another])
   }
 
-  /// Hands a client's command to the cluster, and waits for what becomes of it (§8).
-  public func submit(_ command: Command) async -> Outcome {
-    guard role == .leader else { return .refused(leader: leader) }
-    return await withCheckedContinuation { client in
-      let index = log.lastIndex.next
-      waiting[index] = client
-      // New: a leader may refuse a change of the cluster.
-      if case .refused = propose(command) {
-        waiting.removeValue(forKey: index)?.resume(returning: .refused(leader: id))
-      }
-      Task { try await save() }
-    }
-  }
-
-  // MARK: - Chapter 9
-
-  /// Puts everything that is applied into a snapshot, and takes these entries out of the log.
-  public func takeSnapshot() {
-    guard lastApplied > log.baseIndex, let term = log.term(at: lastApplied) else { return }
-    // New: a snapshot has one list, so it cannot end where two of them count (10.10).
+  /// Whether the last applied configuration is a joint one, which a snapshot can't record (10.10).
+  var hasAppliedJointConfiguration: Bool {
     let applied = log.entries.prefix(lastApplied.number - log.baseIndex.number).map(\.command)
-    let change = applied.last { $0.servers != nil || $0.bothLists != nil }
-    guard change?.bothLists == nil else { return }
-    // New: the servers are those of the snapshot's last entry. The log may name others already.
-    let servers = servers(upTo: lastApplied)
-    snapshot = Snapshot(
-      lastIncludedIndex: lastApplied, lastIncludedTerm: term, servers: servers,
-      contents: store.contents)
-    log = Log(log.suffix(from: lastApplied.next), after: lastApplied, of: term)
+    return applied.last { $0.servers != nil || $0.bothLists != nil }?.bothLists != nil
   }
 
-  /// Tells every peer at once that this server leads, if it does, and again an interval later.
-  public func heartbeatIntervalElapsed() async {
-    guard role == .leader else { return }
-    heartbeatTimer.restart()
-    // New: for the extra step.
+  /// Prepares a round of heartbeats and returns its number, which only reads need (10.11).
+  func beginRound() -> Int {
     if !next.isEmpty { goOnWithNewServers() }
-    await withDiscardingTaskGroup { group in
-      // New: the leader's own entries need its disk, too, and no client has them saved.
-      if log != saved.log { group.addTask { try? await self.save() } }
-      for peer in peers {
-        if let request = snapshot(for: peer) {
-          group.addTask {
-            guard let reply = try? await self.network.send(request, to: peer) else { return }
-            await self.receive(reply, from: peer, to: request)
-            await self.note(answerOf: peer)
-          }
-        } else {
-          let request = entries(for: peer)
-          group.addTask {
-            guard let reply = try? await self.network.send(request, to: peer) else { return }
-            await self.receive(reply, from: peer, to: request)
-            await self.note(answerOf: peer)
-          }
-        }
-      }
-      // New: a leader that was removed has just told the others that this is committed. Now they
-      // elect another one.
-      if !servers.contains(id), !isMember() { role = .follower }
-    }
+    // No client is waiting for the leader's own entries, so nothing else would save them.
+    if log != saved.log { Task { try? await save() } }
+    guard Self.readsAside else { return 0 }
+    round += 1
+    noteAnswer(of: id, in: round)
+    return round
   }
 
-  private func note(answerOf peer: ServerID) { answered.insert(peer) }
+  /// Records that a peer has replied to a round of heartbeats.
+  func noteReply(from peer: ServerID, in round: Int) {
+    answered.insert(peer)
+    if peer == newcomer { newcomerReplied() }
+    if Self.readsAside { noteAnswer(of: peer, in: round) }
+  }
+
+  /// Steps down if this leader's removal is committed, which the heartbeats have just announced.
+  func stepDownIfRemoved() {
+    if !servers.contains(id), !isMember() { role = .follower }
+  }
 }

@@ -3,14 +3,14 @@ import Raft
 
 /// Chapter 10: one server of a cluster whose servers come and go.
 ///
-/// What chapters 3, 4, 5 and 9 had to say is in Elections.swift, Replication.swift, Disks.swift and
-/// Snapshots.swift, solved; `carry 10` puts your own there. Changed.swift has functions in which
-/// something is new, and Given.swift what is given.
+/// Given.swift has the code that's provided for you, and Changed.swift has the earlier functions
+/// that this chapter changes. `carry 10` puts your own earlier code into the other files.
 public actor State: MembershipChapter {
   let id: ServerID
   /// The servers with which the cluster began.
   let founders: [ServerID]
-  let electionTimer, heartbeatTimer: any RestartableTimer
+  let electionTimer: StopwatchTimer, heartbeatTimer: any RestartableTimer
+  let clock: ServerClock
   let wire: any Network
   nonisolated var network: Door { Door(server: self) }
   let folder: any DataFolder
@@ -32,12 +32,15 @@ public actor State: MembershipChapter {
     didSet {
       if role == .leader, oldValue != .leader { leadershipWon() }
       if role != .leader, !waiting.isEmpty { leadershipLost() }
+      if role != .leader { newcomer = nil }
+      wake()
     }
   }
   var votes: Set<ServerID> = []
   /// The server that this one takes for the leader. New: nil again when the election timer elapses.
-  var leader: ServerID?
-  var commitIndex: LogIndex = 0, lastApplied: LogIndex = 0
+  var leader: ServerID? { didSet { if leader != oldValue { wake() } } }
+  var commitIndex: LogIndex = 0
+  var lastApplied: LogIndex = 0 { didSet { wake() } }
   var nextIndex: [ServerID: LogIndex] = [:], matchIndex: [ServerID: LogIndex] = [:]
   public nonisolated let commits: AsyncStream<Commit>
   let committed: AsyncStream<Commit>.Continuation
@@ -49,8 +52,12 @@ public actor State: MembershipChapter {
   var servers: [ServerID]
   /// The list that is to follow, while both count (10.10); else it is empty.
   var next: [ServerID] = []
-  /// A server that gets the leader's log, and is to be one of the cluster's.
+  /// The non-voting member that this leader is bringing up to date.
   var newcomer: ServerID?
+  /// The newcomer's current round: the index that ends it, and when it began (10.4).
+  var goal: LogIndex = 0, roundStart = Duration.zero
+  /// Whether its previous round took less than an election timeout (10.4).
+  var lastRoundWasFast = false
   /// The servers that have answered this leader since its election timer was restarted, and itself.
   var answered: Set<ServerID> = []
   /// All to whom this server sends: the others of the cluster, and a leader's newcomer.
@@ -60,9 +67,17 @@ public actor State: MembershipChapter {
     return others + [newcomer]
   }
 
+  // Reads, as in chapter 8. `answeredRounds` was called `answered` there.
+  var termStart: LogIndex = 0
+  var round = 0, answeredRounds: [ServerID: Int] = [:]
+  var lastAnsweredRound = 0 { didSet { if lastAnsweredRound != oldValue { wake() } } }
+  var readers: [CheckedContinuation<Void, Never>] = []
+  public static var readsAside: Bool { usesReadIndex() }
+
   public init(_ setup: ServerSetup) {
     (id, founders, wire, folder) = (setup.id, setup.founders, setup.network, setup.folder)
-    (electionTimer, heartbeatTimer) = (setup.electionTimer, setup.heartbeatTimer)
+    (clock, heartbeatTimer) = (setup.clock, setup.heartbeatTimer)
+    electionTimer = StopwatchTimer(setup.electionTimer, on: setup.clock)
     (commits, committed) = AsyncStream.makeStream()
     servers = setup.founders
   }
@@ -126,16 +141,26 @@ public actor State: MembershipChapter {
     // END 10.3
   }
 
-  /// Sends a newcomer the log from now on. Says whether it has caught up.
+  /// Starts or continues replicating to a non-voting member, and returns whether it has caught up.
   public func teach(_ newcomer: ServerID) -> Bool {
     // BEGIN 10.4 A newcomer
     if self.newcomer != newcomer {
       self.newcomer = newcomer
       (nextIndex[newcomer], matchIndex[newcomer]) = (1, 0)
+      (goal, roundStart, lastRoundWasFast) = (log.lastIndex, clock.now(), false)
     }
-    return matchIndex[newcomer] ?? 0 >= commitIndex
+    let match = matchIndex[newcomer] ?? 0
+    let isFast = clock.now() - roundStart < clock.minimumElectionTimeout
+    if match >= goal {
+      (goal, roundStart, lastRoundWasFast) = (log.lastIndex, clock.now(), isFast)
+    }
+    // A fast round is evidence only until the next one has become a slow one.
+    return match >= commitIndex || lastRoundWasFast && isFast
     // END 10.4
   }
+
+  /// Lets a round end as soon as the reply arrives, even if no client is asking.
+  func newcomerReplied() { if let newcomer { _ = teach(newcomer) } }
 
   /// Whether this server belongs to the cluster, or will until the entry that removes it is
   /// committed.
@@ -152,7 +177,7 @@ public actor State: MembershipChapter {
   /// Whether there is a leader, as far as this server knows: itself, or another one.
   public func hearsLeader() -> Bool {
     // BEGIN 10.6 Only a question
-    role == .leader || leader != nil
+    role == .leader || leader != nil && electionTimer.elapsed < clock.minimumElectionTimeout
     // END 10.6
   }
 
@@ -217,5 +242,25 @@ public actor State: MembershipChapter {
     let isUnderWay = log.suffix(from: commitIndex.next).contains { $0.command.bothLists != nil }
     if !isUnderWay { _ = append(Command(servers: next)) }
     // END 10.10
+  }
+
+  // MARK: - Extra: reads in a changing cluster
+
+  /// Whether reads use ReadIndex. If not, they go through the log.
+  static func usesReadIndex() -> Bool {
+    // BEGIN 10.11 Reads in a changing cluster
+    true
+    // END 10.11, skeleton: false
+  }
+
+  /// Records that a server has acknowledged a round of heartbeats, and updates `lastAnsweredRound`.
+  func noteAnswer(of server: ServerID, in number: Int) {
+    // BEGIN 10.11 Reads in a changing cluster
+    answeredRounds[server] = max(answeredRounds[server] ?? 0, number)
+    let confirmed = answeredRounds.values.sorted(by: >).first { round in
+      isMajority(Set(answeredRounds.filter { $0.value >= round }.keys))
+    }
+    lastAnsweredRound = max(lastAnsweredRound, confirmed ?? 0)
+    // END 10.11
   }
 }

@@ -16,7 +16,8 @@ extension Surroundings {
       + ["  cp \(backup) \(file)"]
   }
 
-  private func keep(_ file: String, of chapter: Chapter) throws -> String? {
+  /// Backs up a file and returns the path of the copy, or nil if the file is missing or empty.
+  func keep(_ file: String, of chapter: Chapter) throws -> String? {
     guard has(file) else { return nil }
     let folder = ".workbook/backups/\(chapter.folder)"
     let name = URL(fileURLWithPath: file).deletingPathExtension().lastPathComponent

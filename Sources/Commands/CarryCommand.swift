@@ -3,19 +3,23 @@ internal import Lab
 
 extension Subcommand {
   static let carry = Subcommand(
-    name: "carry", summary: "Takes your own code of an earlier chapter along into a later one.",
-    usage: ["4"],
-    arguments: [.init("4", "your functions of chapter 3, in place of the solved ones")],
-    examples: [.init("carry 4", "so that what runs at the end is your own code")],
+    name: "carry", summary: "Copies your code from earlier chapters into a later one.",
+    usage: ["N", "10 --adapt STEP"],
+    arguments: [.init("N", "the chapter that gets your functions in place of the reference's")],
+    options: [.init("--adapt STEP", "copy a function that chapter 10 changes, for you to edit")],
+    examples: [
+      .init("carry 4", "so that what runs at the end is your own code"),
+      .init("carry 10 --adapt 3.5", "your own vote counting, to adapt to configurations"),
+    ],
     exits: [
-      .init("0", "done; what had to stay behind is named"),
-      .init("1", "nothing could be carried, or something stood in the way"), .notUnderstood,
+      .init("0", "done; the summary names anything that stayed the reference's"),
+      .init("1", "nothing could be carried, or something was in the way"), .notUnderstood,
     ],
     notes: [
-      "It copies and does not grade: carry what `check 3` is content with. Functions of your own "
-        + "that these call come along; what cannot is named. It may be typed again at any time: it "
-        + "makes the whole file anew.",
-      "Backups are in .workbook/backups. `reset 4` puts the solved functions back.",
+      "It copies without grading, so carry code that passes its own chapter. Your helper functions "
+        + "come along. You can run it again at any time: it regenerates the files, except that "
+        + "Changed.swift keeps what you've adapted.",
+      "Backups are in .workbook/backups. `reset N` puts the reference's functions back.",
     ]
   ) { arguments, surroundings in
     let chapter = try arguments.chapter()
@@ -23,128 +27,77 @@ extension Subcommand {
       let others = Curriculum.chapters.filter { $0.continued != nil }.map { "\($0.number)" }
       throw UsageError(
         "Chapter \(chapter.number) takes nothing over from an earlier one. 'carry' is for "
-          + "chapters \(others.listed).")
+          + "chapters \(others.inProse).")
     }
-    var troubles: [Trouble] = []
-    let carried = chapter.inherited.filter { $0.chapter != nil }
-    for inheritance in carried {
-      guard let earlier = inheritance.chapter.flatMap(Curriculum.chapter) else { return 1 }
-      let carry = Carry(
-        chapter: chapter, inheritance: inheritance, earlier: earlier, surroundings: surroundings)
-      do { surroundings.screen.say(try carry.lines()) } catch let trouble as Trouble {
-        troubles.append(trouble)
-      }
+    let step = arguments.values["--adapt"]
+    let adaptable = chapter.inherited.flatMap(\.origins).filter(\.isChanged).map(\.step)
+    if let step, !adaptable.contains(step) {
+      throw UsageError(
+        "Chapter \(chapter.number) changes no function of step \(step)."
+          + (adaptable.isEmpty ? "" : " It changes those of \(adaptable.inProse)."))
     }
-    if troubles.count == carried.count, let trouble = troubles.last { throw trouble }
-    for trouble in troubles { surroundings.screen.complain(trouble.description) }
+    try surroundings.carry(into: chapter, adapting: step)
     return 0
   }
 }
 
-/// Carries functions from one chapter's file into another's.
-struct Carry {
-  let chapter: Chapter
-  let inheritance: Inheritance
-  let earlier: Chapter
-  let surroundings: Surroundings
-
-  private var style: Style { surroundings.screen.style }
-  private var path: String { chapter.path(of: inheritance) }
-  private var solvedPath: String { chapter.solutionPath(of: inheritance) }
-
-  /// Carries what can be carried.
-  ///
-  /// - Returns: what to tell.
-  /// - Throws: `Trouble` where nothing can, and nothing was changed.
-  func lines() throws -> [String] {
-    let learner = try readable(earlier)
-    let state = try readable(chapter)
-    let solved = try surroundings.read(solvedPath)
-    let old = try? surroundings.read(path)
-    let isThere = old.map { !$0.allSatisfy(\.isWhitespace) } ?? false
-    let carrying = Carrying(
-      from: learner, of: earlier,
-      skeleton: try surroundings.solution(of: earlier).skeleton,
-      into: solved, state: state, reference: try surroundings.read(chapter.solutionPath))
-    guard !carrying.carried.isEmpty || !isThere else { throw Trouble(nothing(carrying)) }
-    guard carrying.text != old else {
-      return style.wrapped("\(path) has them already. Nothing was changed.", indent: 0)
-        + told(carrying) + next(carrying)
+extension Surroundings {
+  /// Reads the learner's earlier chapters, and explains any that can't be read.
+  func carrySources(
+    of chapter: Chapter
+  ) throws -> (sources: [Int: CarrySource], problems: [String]) {
+    var (sources, problems) = ([Int: CarrySource](), [String]())
+    let numbers = Set(chapter.inherited.flatMap(\.sourceChapters))
+    for earlier in Curriculum.chapters where numbers.contains(earlier.number) {
+      do {
+        sources[earlier.number] = CarrySource(
+          try readableState(of: earlier), of: earlier, skeleton: try solution(of: earlier).skeleton)
+      } catch let problem as Trouble {
+        problems.append(problem.description)
+      }
     }
-    let kept = try surroundings.replace(path, of: chapter, with: carrying.text)
-    return told(carrying) + kept + next(carrying)
+    return (sources, problems)
   }
 
-  private func readable(_ chapter: Chapter) throws -> String {
-    let path = chapter.statePath
-    let command = Subcommand.line("check \(chapter.number)")
-    guard surroundings.has(path) else {
-      throw Trouble(ChapterProblem.missing(path).sentence(for: chapter) + " Nothing was changed.")
+  fileprivate func carry(into chapter: Chapter, adapting step: String?) throws {
+    var current = ["State.swift": try readableState(of: chapter)]
+    var solved = ["State.swift": try read(chapter.solutionPath)]
+    for file in chapter.inherited {
+      solved[file.file] = try read(chapter.solutionPath(of: file))
+      let text = try? read(chapter.path(of: file))
+      current[file.file] = text?.allSatisfy(\.isWhitespace) == false ? text : nil
     }
-    let text = try surroundings.read(path)
-    guard Carrying.isReadable(text) else {
+    let (sources, problems) = try carrySources(of: chapter)
+    if sources.isEmpty, let problem = problems.last {
+      throw Trouble(problem + " Nothing was changed.")
+    }
+    let carrying = Carrying(
+      into: chapter, current: current, solved: solved, from: sources, adapting: step)
+    let summary = CarrySummary(carrying, chapter: chapter, style: screen.style)
+    let changed = chapter.inherited.filter { carrying.files[$0.file] != current[$0.file] }
+    for problem in problems { screen.complain(problem) }
+    guard summary.hasOwnFunctions || !changed.isEmpty else { throw Trouble(summary.nothingCarried) }
+    var backups: [String] = []
+    for file in changed {
+      let path = chapter.path(of: file)
+      backups += try keep(path, of: chapter).map { [$0] } ?? []
+      try write(carrying.files[file.file] ?? "", to: path)
+    }
+    screen.say(
+      summary.lines(
+        adapting: step, restored: changed.map(\.file).filter { current[$0] == nil },
+        backups: backups))
+  }
+
+  private func readableState(of chapter: Chapter) throws -> String {
+    let path = chapter.statePath
+    guard has(path) else { throw Trouble(ChapterProblem.missing(path).sentence(for: chapter)) }
+    let text = try read(path)
+    guard SourceFile(text).hasBalancedBraces else {
       throw Trouble(
-        "\(path) cannot be read: its braces do not match, so the ends of its functions cannot be "
-          + "found. Nothing was changed. `\(command)` shows what the compiler says.")
+        "The braces in \(path) don't match, so its functions can't be told apart. "
+          + "`\(Subcommand.line("check \(chapter.number)"))` shows what the compiler says.")
     }
     return text
-  }
-
-  // MARK: - What to tell
-
-  private func told(_ carrying: Carrying) -> [String] {
-    let steps = carrying.carried.unique.listed
-    let state = steps.isEmpty ? "is the solved one again" : "holds your own \(steps) now"
-    var lines = style.wrapped("\(path) \(state).", indent: 0)
-    if !carrying.helpers.isEmpty {
-      lines += style.wrapped(
-        "With them came \(carrying.helpers.listed), which they use.", indent: 0)
-    }
-    if !carrying.left.isEmpty { lines += ["Solved there, and not yours:"] + reasons(carrying) }
-    return lines
-  }
-
-  private func nothing(_ carrying: Carrying) -> String {
-    (["There is nothing that could be carried into \(path), and nothing was changed."]
-      + reasons(carrying)).joined(separator: "\n")
-  }
-
-  private func reasons(_ carrying: Carrying) -> [String] {
-    carrying.left.flatMap { function, reason in
-      style.wrapped("\(function): \(sentence(reason))", indent: 2, hanging: 4)
-    }
-  }
-
-  private func sentence(_ reason: Carrying.Reason) -> String {
-    let from = earlier.statePath
-    let number = chapter.number
-    switch reason {
-    case .missing: return "\(from) has no such function with the chapter's parameters."
-    case .unwritten: return "it is not written yet in \(from)."
-    case .passesBy(let name):
-      return "yours does not call `\(name)`, in which chapter \(number) has more to say. Call it, "
-        + "as the skeleton of chapter \(earlier.number) tells, and carry again."
-    case .needs(let name, let line, let text):
-      return "it needs `\(name)`, which \(chapter.statePath) does not have. Copy it there, and "
-        + "carry again: `\(text)` (\(from):\(line))."
-    case .taken(let name, let line):
-      return
-        "it needs your `\(name)` (\(from):\(line)), and chapter \(number) has one of that name "
-        + "for something else. Give yours another name, and carry again."
-    }
-  }
-
-  private func next(_ carrying: Carrying) -> [String] {
-    let check = ("check \(chapter.number)", "grades chapter \(chapter.number) with them")
-    let again = ("carry \(chapter.number)", "again, when there is more to carry")
-    return style.advice("Next:", then: carrying.left.isEmpty ? [check] : [check, again])
-  }
-}
-
-extension [String] {
-  /// "3.1, 3.2 and 3.3".
-  fileprivate var listed: String {
-    guard let last, count > 1 else { return first ?? "" }
-    return dropLast().joined(separator: ", ") + " and \(last)"
   }
 }

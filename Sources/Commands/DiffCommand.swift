@@ -13,7 +13,8 @@ extension Subcommand {
     exits: .plain,
     notes: [
       "It reads and builds nothing, so it works on files that do not compile. To differ is no "
-        + "mistake: many right answers do."
+        + "mistake: many right answers do.",
+      "For code that `carry` brought, it lists your steps and shows any edits made since.",
     ]
   ) { arguments, surroundings in
     let target = try arguments.target()
@@ -25,11 +26,7 @@ extension Subcommand {
     let diff = ChapterDiff(
       chapter: chapter, learner: try surroundings.read(chapter.statePath),
       solution: try surroundings.solution(of: chapter),
-      inherited: try chapter.inherited.map { inheritance in
-        ChapterDiff.line(
-          about: inheritance, learner: try surroundings.read(chapter.path(of: inheritance)),
-          solved: try surroundings.read(chapter.solutionPath(of: inheritance)))
-      })
+      inherited: try inheritedFiles(of: chapter, in: surroundings))
     guard !arguments.has("--json") else {
       screen.say(try diff.report(of: target.step).json)
       return 0
@@ -43,5 +40,18 @@ extension Subcommand {
       screen.say(screen.style.advice(text, then: [("check \(target.number)", "grade it")]))
     }
     return 0
+  }
+}
+
+private func inheritedFiles(
+  of chapter: Chapter, in surroundings: Surroundings
+) throws -> [ChapterDiff.InheritedFile] {
+  let sources = try surroundings.carrySources(of: chapter).sources
+  return try chapter.inherited.filter { surroundings.has(chapter.path(of: $0)) }.map { file in
+    let reference = SourceFile(try surroundings.read(chapter.solutionPath(of: file)))
+    let (steps, rest) = SourceFile(try surroundings.read(chapter.path(of: file)))
+      .undoingCarry(from: file.sourceChapters.compactMap { sources[$0] }, to: reference, file)
+    return ChapterDiff.InheritedFile(
+      name: file.file, carriedSteps: steps, edits: LineDiff(from: rest, to: reference.lines))
   }
 }

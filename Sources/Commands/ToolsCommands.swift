@@ -93,8 +93,8 @@ extension Subcommand {
         + "`simulate` does repeat itself.",
       "Servers that save by themselves, from chapter 5 on, lose what they have not synced whenever "
         + "they are killed.",
-      "With the servers of chapters 7 and 9, three clients also count together. Their commands "
-        + "have numbers, so the counter is right to one.",
+      "In chapters 7, 9 and 10, three clients also increment a counter, which must end up exact. "
+        + "In chapter 10, servers join and leave during the faults.",
       "Times in the history are nanoseconds of a clock that only goes forward. Where the "
         + "outcome is \"unknown\", the operation may have happened or not.",
     ],
@@ -119,6 +119,7 @@ extension Subcommand {
         + "machine its port is reached from 127.0.0.1 alone.",
       "Clients belong on your machine, and not in another container: a server that does not lead "
         + "sends them on to 127.0.0.1.",
+      "For chapter 10 it also writes N spare servers, which start only when you name them.",
     ]
   )
 }

@@ -13,6 +13,8 @@ extension RaftServer {
 
   public func answer(_ request: AnyMessage) async throws -> AnyMessage? { deliver(request) }
 
+  public func route(_ request: AnyMessage) async throws -> AnyMessage? { try await answer(request) }
+
   /// Hands a reply to its rule, with the request that it answers.
   public func deliver(_ reply: AnyMessage, from peer: ServerID, to request: AnyMessage) {
     deliverOfFigure2(reply, from: peer, to: request)

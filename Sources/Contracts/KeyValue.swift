@@ -162,7 +162,7 @@ extension KeyValue.Operation {
   /// a percent sign and two digits.
   ///
   /// On bytes and in one piece: a leader sends no heartbeat while it writes a value of a megabyte.
-  private static func line(_ words: [String]) -> Command {
+  static func line(_ words: [String]) -> Command {
     var words = words
     let count = words.indices.reduce(words.count - 1) { count, place in
       words[place].withUTF8 { count + $0.count + 2 * $0.count(where: isEscaped) }
@@ -203,7 +203,7 @@ extension KeyValue.Operation {
   }
 
   /// The text again; nil where a percent sign is not followed by two digits.
-  private static func unescape(_ field: UnsafeBufferPointer<UInt8>) -> String? {
+  static func unescape(_ field: UnsafeBufferPointer<UInt8>) -> String? {
     guard field.contains(0x25) else { return String(decoding: field, as: UTF8.self) }
     var isWhole = true
     let text = String(unsafeUninitializedCapacity: field.count) { text in

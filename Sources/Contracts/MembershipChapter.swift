@@ -17,7 +17,7 @@ public protocol MembershipChapter: SnapshotsChapter {
   /// Whether this leader may begin now to change the cluster to these servers.
   func mayChange(to new: [ServerID]) -> Bool
 
-  /// Sends a newcomer the log from now on. Says whether it has caught up.
+  /// Starts or continues replicating to a non-voting member, and returns whether it has caught up.
   func teach(_ newcomer: ServerID) -> Bool
 
   /// Whether this server belongs to the cluster, or will until the entry that removes it is

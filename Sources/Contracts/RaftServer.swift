@@ -29,5 +29,8 @@ public protocol RaftServer: Actor {
   func deliver(_ request: AnyMessage) -> AnyMessage?
   /// Hands on a request whose reply may take time. For most servers it is `deliver`.
   func answer(_ request: AnyMessage) async throws -> AnyMessage?
+  /// The host's entry point for a request. It's `answer`, except in chapter 10, whose `answer`
+  /// comes from chapter 5 and doesn't know about reads.
+  func route(_ request: AnyMessage) async throws -> AnyMessage?
   func deliver(_ reply: AnyMessage, from peer: ServerID, to request: AnyMessage)
 }

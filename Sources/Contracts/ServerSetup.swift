@@ -20,12 +20,14 @@ public struct ServerSetup: Sendable {
   /// What a leader may rely on instead of asking before each read: chapter 8's last step. Nil where
   /// it always has to ask.
   public let lease: Lease?
+  /// Chapter 10 measures time with this. If the host supplies none, time stands still.
+  public let clock: ServerClock
 
   public init(
     id: ServerID, peers: [ServerID], network: any Network,
     electionTimer: any RestartableTimer, heartbeatTimer: any RestartableTimer,
     saved: PersistentState = PersistentState(), folder: (any DataFolder)? = nil,
-    lease: Lease? = nil, founders: [ServerID]? = nil
+    lease: Lease? = nil, founders: [ServerID]? = nil, clock: ServerClock = ServerClock()
   ) {
     self.id = id
     self.peers = peers
@@ -36,6 +38,7 @@ public struct ServerSetup: Sendable {
     self.saved = saved
     self.folder = folder ?? NoFolder()
     self.lease = lease
+    self.clock = clock
   }
 }
 

@@ -57,6 +57,17 @@ extension SnapshotsChapter {
   }
 }
 
+/// A server has a snapshot, but its log file is gone.
+public struct MissingLog: Error, Hashable, Sendable, CustomStringConvertible {
+  public let file: String
+
+  public init(_ file: String) { self.file = file }
+
+  public var description: String {
+    "there is a snapshot, but the file \"\(file)\" with the term, the vote and the log is missing"
+  }
+}
+
 // MARK: - Bytes, for files and snapshots
 
 extension Snapshot {

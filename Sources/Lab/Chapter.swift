@@ -77,10 +77,46 @@ public struct Inheritance: Hashable, Sendable {
   public let file: String
   /// The number of the chapter that they come from; nil where all of the file is given.
   public let chapter: Int?
+  /// Where the functions of a given file come from, if they have earlier versions.
+  public let origins: [Origin]
+  /// Names from the earlier chapter's skeleton that are missing here, or mean something else.
+  public let lacking: [String]
+  /// Whether the file was added after the chapter's first release, so older checkouts lack it.
+  public let isRecent: Bool
 
-  public init(file: String, chapter: Int?) {
+  /// The numbers of the chapters that its functions come from.
+  public var sourceChapters: [Int] { chapter.map { [$0] } ?? origins.map(\.chapter).unique }
+
+  /// The earlier version of a function.
+  public struct Origin: Hashable, Sendable {
+    public let function: String
+    /// The step in which the learner wrote it.
+    public let step: String
+    /// Its name in that step, if it has been renamed.
+    public let formerName: String?
+    /// Whether the learner's version has to be edited before it works in this chapter.
+    public let isChanged: Bool
+
+    public var chapter: Int { Int(step.prefix { $0 != "." }) ?? 0 }
+
+    public init(_ function: String, from step: String, named: String? = nil, isChanged: Bool = true)
+    {
+      self.function = function
+      self.step = step
+      formerName = named
+      self.isChanged = isChanged
+    }
+  }
+
+  public init(
+    file: String, chapter: Int?, origins: [Origin] = [], lacking: [String] = [],
+    isRecent: Bool = false
+  ) {
     self.file = file
     self.chapter = chapter
+    self.origins = origins
+    self.lacking = lacking
+    self.isRecent = isRecent
   }
 }
 

@@ -109,6 +109,11 @@ public final class DurableFile: Sendable {
     let descriptor = open(folder.path, O_RDONLY | O_CLOEXEC)
     guard descriptor >= 0 else { throw .last("opening \(folder.path)") }
     defer { close(descriptor) }
+    #if canImport(Darwin)
+      // A plain fsync stops at the drive's cache. It's the fallback, as it is for files.
+      if fcntl(descriptor, F_FULLFSYNC) == 0 { return }
+      if [EIO, ENOSPC, EDQUOT].contains(errno) { throw .last("synchronizing \(folder.path)") }
+    #endif
     // Some file systems will not synchronize a folder; then its names need no help.
     guard fsync(descriptor) == 0 || errno == EINVAL || errno == ENOTSUP else {
       throw .last("synchronizing \(folder.path)")

@@ -21,7 +21,7 @@ public enum ProcessGuard {
       FileHandle.standardError.write(Data((tookTooMuchMemory + "\n").utf8))
       thread.trap()
     }.start()
-    #if os(Linux)
+    #if canImport(Glibc)
       limit(__rlimit_resource_t(RLIMIT_CORE.rawValue), to: 0)
       limit(__rlimit_resource_t(RLIMIT_FSIZE.rawValue), to: fileSize)
     #else
@@ -31,7 +31,7 @@ public enum ProcessGuard {
     signal(SIGXFSZ, SIG_IGN)
   }
 
-  #if os(Linux)
+  #if canImport(Glibc)
     private typealias Resource = __rlimit_resource_t
   #else
     private typealias Resource = Int32
@@ -70,10 +70,14 @@ public enum ProcessGuard {
   /// Lets this process open as many files and connections as the system allows it to.
   public static func allowManyFiles() {
     var limit = rlimit()
-    #if os(Linux)
+    #if canImport(Glibc)
       getrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &limit)
       limit.rlim_cur = min(limit.rlim_max, 65_536)
       setrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &limit)
+    #elseif os(Linux)
+      getrlimit(RLIMIT_NOFILE, &limit)
+      limit.rlim_cur = min(limit.rlim_max, 65_536)
+      setrlimit(RLIMIT_NOFILE, &limit)
     #else
       getrlimit(RLIMIT_NOFILE, &limit)
       // macOS says "without limit" and means this.

@@ -193,4 +193,12 @@ public struct PersistentState: Hashable, Codable, Sendable {
     self.log = log
     self.snapshot = snapshot
   }
+
+  /// Returns whether saving this state has also saved `other`: the term and the vote are the same,
+  /// and this state has all of its entries and a snapshot that's at least as recent.
+  public func covers(_ other: PersistentState) -> Bool {
+    currentTerm == other.currentTerm && votedFor == other.votedFor
+      && snapshot?.lastIncludedIndex ?? 0 >= other.snapshot?.lastIncludedIndex ?? 0
+      && other.log.lastCommonIndex(with: log) == other.log.lastIndex
+  }
 }

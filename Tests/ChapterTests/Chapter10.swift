@@ -12,4 +12,5 @@ import Testing
   @Test func `10.8 When the timer elapses`() async throws { try await grade("10.8") }
   @Test func `10.9 The cluster`() async throws { try await grade("10.9") }
   @Test func `10.10 All at once`() async throws { try await grade("10.10") }
+  @Test func `10.11 Reads in a changing cluster`() async throws { try await grade("10.11") }
 }

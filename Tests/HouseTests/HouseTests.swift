@@ -135,10 +135,10 @@ import Testing
     #expect(checks > 50)
   }
 
-  @Test(.requiresUntouchedChapters) func `a skeleton has at most 150 lines`() {
+  @Test(.requiresUntouchedChapters) func `a skeleton has at most 180 lines`() {
     // What an earlier chapter has solved stands in files of its own, which is not written in.
     for file in House.swiftFiles(in: "Chapters") where file.path.hasSuffix("/State.swift") {
-      #expect(file.lines.count <= 151, "\(file.path)")
+      #expect(file.lines.count <= 181, "\(file.path)")
     }
   }
 

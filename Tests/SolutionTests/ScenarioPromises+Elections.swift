@@ -10,10 +10,9 @@ extension ScenarioPromise {
     ) { run in
       run.isCalm
     },
-    // In the default run two candidates compete, but one of them wins.
     ScenarioPromise(
       "split-votes", "A term has several candidates and no winner.",
-      runs: [Options(servers: 2, seed: 3)], knownIssues: [Options()]
+      runs: [Options(servers: 2, seed: 3), Options(seed: 4)]
     ) { run in
       let terms: [Int] = run.moments.candidacies.map(\.term)
       let won: [Int] = run.moments.elections.map(\.term)

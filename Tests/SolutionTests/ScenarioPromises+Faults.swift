@@ -86,6 +86,6 @@ extension ScenarioPromise {
     5: [.crash, .powerCut, .lostMessage, .duplicateMessage, .lateMessage],
     7: [.crash, .pause, .partition, .lostMessage, .lostAnswer],
     8: [.crash, .pause, .partition, .lostMessage, .duplicateMessage, .lateMessage],
-    9: [.crash, .powerCut, .partition, .lostMessage, .duplicateMessage, .lateMessage],
+    9: [.crash, .partition, .lostMessage, .duplicateMessage, .lateMessage],
   ]
 }

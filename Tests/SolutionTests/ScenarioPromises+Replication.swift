@@ -71,10 +71,9 @@ extension ScenarioPromise {
       guard faults.isSubset(of: run.faults), run.reordersMessages else { return false }
       return !run.moments.acknowledgments.isEmpty
     },
-    // Seed 1 pauses two followers and never disturbs the leader, with three servers or five.
     ScenarioPromise(
       "random", "Faults force a change of leader, and clients are still served.",
-      runs: [Options(seed: 3)], knownIssues: [Options(), Options(servers: 5)]
+      runs: [Options(seed: 3)]
     ) { run in
       run.servesClientsDespiteFaults
     },

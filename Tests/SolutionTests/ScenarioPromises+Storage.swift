@@ -22,10 +22,9 @@ extension ScenarioPromise {
       guard holders.count == 2, Set(holders) == expected, leader.after.isEmpty else { return false }
       return cut.after.contains { $0.answers(.value("1")) }
     },
-    // With seed 1 the power fails during startup, when there is nothing to lose.
     ScenarioPromise(
       "power-cut", "One server loses power while it saves an entry, and restarts without it.",
-      runs: [Options(seed: 31)], knownIssues: [Options()]
+      runs: [Options(seed: 31)]
     ) { run in
       guard run.powerCuts.count == 1, let cut = run.powerCuts.first, cut.catchesUp,
         let delivery = run.before(cut.start).at(cut.server).all(.delivered).last,

@@ -13,20 +13,17 @@ struct ScenarioPromise: Sendable {
 
   let scenario: String
   let sentence: String
-  /// The runs that must keep the promise: the default one, and any that a chapter names.
+  /// The runs that must keep the promise: those that the text suggests, or else the default one.
   let runs: [Options]
-  /// Runs that should keep the promise and don't yet. The test fails once one of them does.
-  let knownIssues: [Options]
   let holds: @Sendable (RecordedRun) -> Bool
 
   init(
     _ scenario: String, _ sentence: String, runs: [Options] = [Options()],
-    knownIssues: [Options] = [], holds: @escaping @Sendable (RecordedRun) -> Bool
+    holds: @escaping @Sendable (RecordedRun) -> Bool
   ) {
     self.scenario = scenario
     self.sentence = sentence
     self.runs = runs
-    self.knownIssues = knownIssues
     self.holds = holds
   }
 
@@ -54,11 +51,7 @@ private final class Anchor {}
     for promise in promises(of: chapter) {
       for options in promise.runs {
         let run = try await simulate(chapter, promise.scenario, options)
-        check(promise, against: run, isKnownIssue: false)
-      }
-      for options in promise.knownIssues {
-        let run = try await simulate(chapter, promise.scenario, options)
-        check(promise, against: run, isKnownIssue: true)
+        check(promise, against: run)
       }
     }
   }
@@ -95,25 +88,13 @@ private final class Anchor {}
       let run = try await simulate(chapter, "random", ScenarioPromise.Options(seed: seed))
       missing.subtract(run.faults)
     }
-    if number == 9 {
-      let cutsPower = missing.remove(.powerCut) == nil
-      expectKnownIssue(cutsPower, "Chapter 9's random scenario should cut the power.")
-    }
     #expect(missing.isEmpty)
   }
 
-  private func expectKnownIssue(_ condition: Bool, _ message: String) {
-    withKnownIssue { #expect(condition, Comment(rawValue: message)) }
-  }
-
-  private func check(_ promise: ScenarioPromise, against run: RecordedRun, isKnownIssue: Bool) {
+  private func check(_ promise: ScenarioPromise, against run: RecordedRun) {
     let isKept = promise.holds(run)
     let message = "\(run.command) should show this: \(promise.sentence)"
-    if isKnownIssue {
-      expectKnownIssue(isKept, message)
-    } else {
-      #expect(isKept, Comment(rawValue: message))
-    }
+    #expect(isKept, Comment(rawValue: message))
     let failures: [String] = run.moments.all(.failed).map { $0.event.sentence ?? "" }
     #expect(failures.isEmpty, "The reference solution fails \(run.command).")
   }

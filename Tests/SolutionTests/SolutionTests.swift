@@ -16,6 +16,7 @@ extension Chapter {
     let (chapter, step) = try #require(Curriculum.step(number))
     let verdict = try await chapter.examiner.verdict(on: step, of: chapter, subject: .solution)
     #expect(verdict.status == .passed, Comment(rawValue: Messages.testLines(for: verdict)))
+    #expect(verdict.notes == [])
   }
 }
 

@@ -22,15 +22,15 @@ import Testing
     #expect(
       folder.output.text.hasSuffix(
         """
-        \(path) holds your own 3.1, 3.2, 3.3, 3.4, 3.5 and 3.7 now.
-        Solved there, and not yours:
-          3.6 electionTimeoutElapsed: it is not written yet in Chapters/03-Elections/State.swift.
-        Your file is kept in \(backup). To get it
-        back:
-          cp \(backup) \(path)
+        Yours, in Chapters/04-Replication:
+          Elections.swift: 3.1, 3.2, 3.3, 3.4, 3.5 and 3.7
+        The reference's:
+          3.6: not written yet.
+        Backups:
+          \(backup)
         Next:
-          swift run workbook check 4   grades chapter 4 with them
-          swift run workbook carry 4   again, when there is more to carry
+          swift run workbook check 4   grade chapter 4 with your code
+          swift run workbook carry 4   again, when there's more to carry
 
         """))
     let text = try folder.read(path)
@@ -49,8 +49,8 @@ import Testing
     ])
     defer { folder.remove() }
     #expect(await folder.type("carry 4") == 0)
-    #expect(folder.output.text.contains("holds your own 3.1, 3.3, 3.4, 3.5, 3.6 and 3.7 now."))
-    #expect(folder.output.text.contains("\n  3.2 receive: yours does not call `isUpToDate(_:)`"))
+    #expect(folder.output.text.contains("Elections.swift: 3.1, 3.3, 3.4, 3.5, 3.6 and 3.7\n"))
+    #expect(folder.output.text.contains("\n  3.2: yours doesn't call `isUpToDate(_:)`"))
     #expect(try folder.read(path).contains("isFree && isUpToDate(request)"))
   }
 
@@ -61,12 +61,8 @@ import Testing
     ])
     defer { folder.remove() }
     #expect(await folder.type("carry 4") == 0)
-    for sentence in [
-      "  3.1 observe: Chapters/03-Elections/State.swift has no such function",
-      "  3.4 becomeLeader: Chapters/03-Elections/State.swift has no such function",
-    ] {
-      #expect(folder.output.text.contains(sentence))
-    }
+    let sentence = "  3.1 and 3.4 becomeLeader: Chapters/03-Elections/State.swift has no function"
+    #expect(folder.output.text.contains(sentence))
   }
 
   @Test func `a skeleton has nothing to carry`() async throws {
@@ -76,8 +72,8 @@ import Testing
     #expect(await folder.type("carry 4") == 1)
     #expect(
       folder.errors.text.hasPrefix(
-        "There is nothing that could be carried into \(path), and nothing was\nchanged.\n"
-          + "  3.1 observe: it is not written yet in Chapters/03-Elections/State.swift.\n"))
+        "There is nothing that could be carried, and nothing was changed.\n"
+          + "  3.1, 3.2, 3.3, 3.4, 3.5, 3.6 and 3.7: not written yet.\n"))
     #expect(try folder.read(path) == before)
     #expect(!folder.exists(".workbook"))
   }
@@ -91,9 +87,9 @@ import Testing
     #expect(await folder.type("carry 4") == 1)
     #expect(
       folder.errors.text.replacingOccurrences(of: "\n", with: " ")
-        == "Chapters/03-Elections/State.swift cannot be read: its braces do not match, so the "
-        + "ends of its functions cannot be found. Nothing was changed. `swift run workbook check 3` "
-        + "shows what the compiler says. ")
+        == "The braces in Chapters/03-Elections/State.swift don't match, so its functions can't be "
+        + "told apart. `swift run workbook check 3` shows what the compiler says. Nothing was changed. "
+    )
     #expect(try folder.read(path) == before)
   }
 
@@ -128,7 +124,7 @@ import Testing
         + "there. ")
     #expect(await folder.type("carry 4") == 0)
     #expect(try folder.read(path) == solved)
-    #expect(folder.output.text.hasPrefix("\(path) is the solved one again.\n"))
+    #expect(folder.output.text.hasPrefix("Elections.swift is back.\n"))
   }
 
   @Test func `a chapter that takes nothing over says so`() async throws {
@@ -178,11 +174,12 @@ import Testing
     #expect(await folder.type("carry 4") == 0)
     #expect(await folder.type("diff 4") == 0)
     #expect(
-      folder.output.text.contains("\nElections.swift: your own 3.2, which diff 3 compares\n"))
+      folder.output.text.contains("\nElections.swift: your own 3.2\n"))
     #expect(await folder.type("reset 4") == 0)
     try folder.write(try folder.read(path) + "// more\n", to: path)
     #expect(await folder.type("diff 4") == 0)
     #expect(
-      folder.output.text.contains("\nElections.swift: differs, but in no step of chapter 3\n"))
+      folder.output.text.contains("\nElections.swift: edited here\n"))
+    #expect(folder.output.text.contains("- // more\n"))
   }
 }

@@ -19,23 +19,6 @@ import Testing
 
   // MARK: - What is carried
 
-  @Test func `the solved functions are those of chapter 3, word for word`() async throws {
-    let folder = try Carried.folder()
-    defer { folder.remove() }
-    let before = try folder.read(path)
-    #expect(await folder.type("carry 4") == 0)
-    #expect(try folder.read(path) == before)
-    #expect(!folder.exists(".workbook"))
-    #expect(
-      folder.output.text == """
-        \(path) has them already. Nothing was changed.
-        \(path) holds your own 3.1, 3.2, 3.3, 3.4, 3.5, 3.6 and 3.7 now.
-        Next:
-          swift run workbook check 4   grades chapter 4 with them
-
-        """)
-  }
-
   @Test func `a function of one's own takes the place of the solved one`() async throws {
     let folder = try Carried.folder([
       ("let isFree = votedFor", "// mine\n    let isFree = votedFor")
@@ -49,12 +32,12 @@ import Testing
     #expect(try folder.read(backup) == before)
     #expect(
       folder.output.text == """
-        \(path) holds your own 3.1, 3.2, 3.3, 3.4, 3.5, 3.6 and 3.7 now.
-        Your file is kept in \(backup). To get it
-        back:
-          cp \(backup) \(path)
+        Yours, in Chapters/04-Replication:
+          Elections.swift: 3.1, 3.2, 3.3, 3.4, 3.5, 3.6 and 3.7
+        Backups:
+          \(backup)
         Next:
-          swift run workbook check 4   grades chapter 4 with them
+          swift run workbook check 4   grade chapter 4 with your code
 
         """)
   }
@@ -69,7 +52,7 @@ import Testing
     #expect(await folder.type("carry 4") == 0)
     #expect(try folder.read(path) == once)
     #expect(folder.list(".workbook/backups/04-Replication").count == 1)
-    #expect(folder.output.text.contains("has them already. Nothing was changed."))
+    #expect(folder.output.text.contains("already had this code. Nothing was changed."))
   }
 
   @Test func `braces in comments and strings end no body`() async throws {
@@ -170,7 +153,7 @@ import Testing
 
         """))
     #expect(
-      folder.output.text.contains("\nWith them came hasWon() and majority, which they use.\n"))
+      folder.output.text.contains("\n  helpers: hasWon() and majority\n"))
     #expect(await folder.type("carry 4") == 0)
     #expect(try folder.read(path) == text)
   }
@@ -196,8 +179,8 @@ import Testing
       .replacingOccurrences(of: "     ", with: " ")
     #expect(
       said.contains(
-        "Solved there, and not yours:   3.4 becomeCandidate: it needs `asked`, which "
-          + "Chapters/04-Replication/State.swift does not have. Copy it there, and carry again: "
+        "The reference's:   3.4 becomeCandidate: it needs `asked`, which "
+          + "Chapters/04-Replication/State.swift doesn't have. Copy it there, and carry again: "
           + "`var asked = 0  // so often` (Chapters/03-Elections/State.swift:\(line + 2))."))
     try folder.write(
       try folder.read(replication.statePath)

@@ -20,11 +20,23 @@ enum ChapterProblem: Error, Hashable, Sendable {
     }
     // The compiler reads them as well, and says little of a file that is no text.
     for path in others { _ = try surroundings.read(path) }
-    for path in chapter.paths {
+    for path in chapter.paths where !isPredated(path, in: chapter, of: surroundings) {
       guard surroundings.has(path) else { return .missing(path) }
       if try surroundings.read(path).allSatisfy(\.isWhitespace) { return .empty(path) }
     }
     return nil
+  }
+
+  /// Whether the learner's files are from an edition that didn't have this file yet.
+  ///
+  /// Only a recent Given.swift refers to the recent files.
+  private static func isPredated(
+    _ path: String, in chapter: Chapter, of surroundings: Surroundings
+  ) -> Bool {
+    guard !surroundings.has(path), let given = chapter.inherited.first,
+      chapter.inherited.contains(where: { $0.isRecent && chapter.path(of: $0) == path })
+    else { return false }
+    return (try? surroundings.read(chapter.path(of: given)))?.contains("AtMostOnce") == false
   }
 
   /// One sentence.

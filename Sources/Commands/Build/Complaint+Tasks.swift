@@ -105,7 +105,7 @@ extension Complaint {
         : "Write `\(quoted.first ?? "try")` further left: it covers all that follows."
     }
     if says("'await' operation cannot occur in a defer body") {
-      return "`defer` cannot wait. If the call does not suspend, leave out `await`."
+      return "If the call doesn't suspend, leave out `await`. Swift 6.3 allows none in `defer`."
     }
     if says("'await' in a function that does not support concurrency") {
       return "Nothing suspends here. Leave out `await`."

@@ -76,7 +76,7 @@ package struct BuildLog: Error, Hashable {
   /// The first line of a diagnostic. Behind some messages the compiler writes the name of a page in
   /// its manual, or a space.
   private static func head(_ line: String, below prefix: String) -> Diagnostic? {
-    let pattern = /([^|]+?):(\d+):(\d+): (error|warning|note): (.*?)(?: \[#[-\w]+\])?\s*/
+    let pattern = /([^|]+?):(\d+):(\d+): (error|warning|note): (.*?)(?: \[#[-\w:]+\])?\s*/
     guard let match = line.wholeMatch(of: pattern),
       let line = Int(match.2), let column = Int(match.3),
       let kind = Diagnostic.Kind(rawValue: String(match.4)),
@@ -90,7 +90,7 @@ package struct BuildLog: Error, Hashable {
 
   /// A note that is drawn below the line of source that was shown last.
   private static func drawn(_ line: String, in shown: (file: String, line: Int)) -> Diagnostic? {
-    guard let match = line.wholeMatch(of: /\s*\| (.*?)[|`]- note: (.*?)(?: \[#[-\w]+\])?\s*/)
+    guard let match = line.wholeMatch(of: /\s*\| (.*?)[|`]- note: (.*?)(?: \[#[-\w:]+\])?\s*/)
     else { return nil }
     return Diagnostic(
       file: shown.file, line: shown.line, column: match.1.utf8.count + 1, kind: .note,

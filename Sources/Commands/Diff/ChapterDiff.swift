@@ -1,4 +1,3 @@
-internal import Curriculum
 internal import Lab
 
 /// A learner's file beside the solution, step by step.
@@ -13,14 +12,22 @@ struct ChapterDiff {
     let functions: [(name: String, diff: LineDiff, isMissing: Bool)]
   }
 
+  /// A file with code from earlier chapters.
+  struct InheritedFile {
+    let name: String
+    /// The steps whose functions are the learner's, exactly as in the earlier chapter.
+    let carriedSteps: [String]
+    /// All other differences from the reference.
+    let edits: LineDiff
+  }
+
   let chapter: Chapter
   let steps: [StepDiff]
   /// Everything outside of the steps' bodies.
   let elsewhere: LineDiff
-  /// A line about each file that the chapter takes over.
-  let inherited: [String]
+  let inherited: [InheritedFile]
 
-  init(chapter: Chapter, learner: String, solution: MarkedSource, inherited: [String] = []) {
+  init(chapter: Chapter, learner: String, solution: MarkedSource, inherited: [InheritedFile] = []) {
     self.chapter = chapter
     self.inherited = inherited
     var learnerRest = SourceFile(learner)
@@ -31,11 +38,10 @@ struct ChapterDiff {
         let name = region.function ?? region.heading
         let body = learnerSource.body(of: name)
         let diff = LineDiff(from: body ?? [], to: Array(solution.lines[region.body]))
-        return (name: name, diff: diff, isMissing: body == nil, body: body)
+        let isWritten = body.map { !Self.isUnwritten($0, region) } ?? false
+        return (name: name, diff: diff, isMissing: body == nil, isWritten: isWritten)
       }
-      let written = functions.filter { function in
-        function.body.map { !Self.isUnwritten($0, step) } ?? false
-      }
+      let written = functions.filter(\.isWritten)
       let different = functions.filter { !$0.diff.isEmpty || $0.isMissing }
       return StepDiff(
         step: step, state: different.isEmpty ? .same : written.isEmpty ? .unwritten : .differs,
@@ -51,8 +57,8 @@ struct ChapterDiff {
       to: rest.split(separator: "\n", omittingEmptySubsequences: false).map(String.init))
   }
 
-  private static func isUnwritten(_ body: [String], _ step: Step) -> Bool {
-    body.contains { $0.contains("todo(\"\(step.number) ") }
+  private static func isUnwritten(_ body: [String], _ region: MarkedSource.Region) -> Bool {
+    body.contains { $0.contains("todo(\"\(region.step) ") || $0.trimmed == region.todo.trimmed }
   }
 
   /// What stands for a body outside of which is compared.
@@ -60,32 +66,12 @@ struct ChapterDiff {
     "\(region.indent)// \(region.heading)"
   }
 
-  /// Says of a file with an earlier chapter's functions which of them are not the solved ones.
-  static func line(about inheritance: Inheritance, learner: String, solved: String) -> String {
-    let (theirs, reference) = (SourceFile(learner), SourceFile(solved))
-    let steps = inheritance.chapter.flatMap(Curriculum.chapter)?.steps ?? []
-    let own = steps.filter { step in
-      step.functions.contains { name in
-        guard let body = reference.body(of: name) else { return false }
-        return !LineDiff(from: theirs.body(of: name) ?? [], to: body).isEmpty
-      }
-    }.map(\.number)
-    let state =
-      switch inheritance.chapter {
-      case _ where LineDiff(from: theirs.lines, to: reference.lines).isEmpty: "same"
-      case nil: "differs"
-      case let chapter? where own.isEmpty: "differs, but in no step of chapter \(chapter)"
-      case let chapter?: "your own \(own.joined(separator: ", ")), which diff \(chapter) compares"
-      }
-    return "\(inheritance.file): \(state)"
-  }
-
   // MARK: - On a screen
 
   func lines(of only: Step?, style: Style) -> [String] {
     var lines: [String] = []
     let shown = steps.filter { only == nil || $0.step == only }
-    if shown.contains(where: { $0.state == .differs }) || (only == nil && !elsewhere.isEmpty) {
+    if shown.contains(where: { $0.state == .differs }) || (only == nil && hasOtherEdits) {
       lines += style.wrapped(
         "\(style.bad("-")) \(chapter.statePath)   \(style.good("+")) \(chapter.solutionPath)",
         indent: 0)
@@ -93,10 +79,22 @@ struct ChapterDiff {
     }
     for step in shown { lines += self.lines(of: step, isAlone: only != nil, style: style) }
     guard only == nil else { return lines }
-    lines += inherited
+    lines += inherited.flatMap { self.lines(of: $0, style: style) }
     if elsewhere.isEmpty { return lines + ["Elsewhere: same"] }
     return lines + [style.strong("Elsewhere: differs")]
       + Self.set(elsewhere.text(context: 2), style: style)
+  }
+
+  private var hasOtherEdits: Bool { !elsewhere.isEmpty || inherited.contains { !$0.edits.isEmpty } }
+
+  private func lines(of file: InheritedFile, style: Style) -> [String] {
+    let own = "your own \(file.carriedSteps.joined(separator: ", "))"
+    guard !file.edits.isEmpty else {
+      return style.wrapped("\(file.name): \(file.carriedSteps.isEmpty ? "same" : own)", indent: 0)
+    }
+    let heading = "\(file.name): \(file.carriedSteps.isEmpty ? "" : "\(own); ")edited here"
+    return style.wrapped(heading, indent: 0).map(style.strong)
+      + Self.set(file.edits.text(context: 2), style: style)
   }
 
   private func lines(of diff: StepDiff, isAlone: Bool, style: Style) -> [String] {
@@ -138,13 +136,16 @@ struct ChapterDiff {
     let chapter: Int
     let steps: [Entry]
     let elsewhere: Bool
+    /// The inherited files that were edited in this chapter; omitted if there are none.
+    let edited: [String]?
   }
 
   func report(of only: Step?) -> Report {
-    Report(
+    let edited = inherited.filter { !$0.edits.isEmpty }.map(\.name)
+    return Report(
       chapter: chapter.number,
       steps: steps.filter { only == nil || $0.step == only }
         .map { .init(step: $0.step.number, differs: $0.state != .same) },
-      elsewhere: !elsewhere.isEmpty)
+      elsewhere: !elsewhere.isEmpty, edited: edited.isEmpty ? nil : edited)
   }
 }

@@ -40,6 +40,38 @@ public struct Check: Sendable {
     self.body = { _ in try body() }
   }
 
+  /// Returns a check that prints `note` instead of failing the step.
+  ///
+  /// Use it for behavior that a released chapter didn't ask for, so that answers to that edition
+  /// keep passing. Give it the ID of a rule that's checked earlier in the same step.
+  package func advising(_ note: String) -> Check {
+    Check(rule, calling: call) {
+      do {
+        return try run()
+      } catch is Finding, is ShrinkableFinding {
+        throw Advice(note: note)
+      }
+    }
+  }
+
+  /// Returns a check that reports every failure under its own rule.
+  ///
+  /// A cluster run otherwise blames the rules of the chapter's cluster step.
+  package func claimingFailures() -> Check {
+    @Sendable func claimed(_ finding: Finding) -> Finding {
+      var finding = finding
+      finding.rule = rule
+      return finding
+    }
+    return Check(rule, calling: call) {
+      do {
+        return try run()
+      } catch let found as ShrinkableFinding {
+        throw ShrinkableFinding(finding: claimed(found.finding)) { try found.shrink().map(claimed) }
+      }
+    }
+  }
+
   private var runs: CheckRuns { CheckRuns(rule: rule, call: call) }
 
   func prepare() throws { try preparation?(runs) }
@@ -55,6 +87,11 @@ public struct Check: Sendable {
     }
     return check
   }
+}
+
+/// Something that a passing answer could do better.
+struct Advice: Error {
+  let note: String
 }
 
 extension Rule {

@@ -49,6 +49,9 @@ extension [Check] {
     do {
       if let words = try check.run() { report(.tried(words)) }
       return nil
+    } catch let advice as Advice {
+      report(.note(advice.note))
+      return nil
     } catch let found as ShrinkableFinding {
       report(.failed(found.finding))
       var finding = (try? found.shrink()) ?? found.finding
@@ -86,6 +89,8 @@ enum ReportLine: Codable, Hashable, Sendable {
   case stuck(Finding)
   /// How much a check has tried that passed, in words.
   case tried(String)
+  /// Advice that doesn't affect the verdict.
+  case note(String)
   /// Every check passed; the most memory that took, in bytes.
   case passed(peakMemory: Int)
 }

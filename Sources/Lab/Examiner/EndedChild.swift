@@ -62,7 +62,7 @@ struct EndedChild {
     var isPreparing = false
     // What the rest of the step cannot be judged without.
     var missing: String?
-    var tried: [String] = []
+    var (tried, notes) = ([String](), [String]())
     let last = lines.last { if case .failed = $0 { true } else { false } }
     for line in lines {
       switch line {
@@ -71,9 +71,10 @@ struct EndedChild {
         isPreparing = false
       case .preparing: isPreparing = true
       case .tried(let words): tried.append(words)
+      case .note(let note): notes.append(note)
       case .passed(let memory):
         return Verdict(
-          step: step, status: .passed, printed: printed, tried: tried,
+          step: step, status: .passed, printed: printed, tried: tried, notes: notes,
           peakMemory: memory)
       case .unwritten(let heading, _, _) where isPreparing: missing = heading
       case .unwritten(let heading, let path, let line):

@@ -1,163 +1,224 @@
-/// Takes the functions of an earlier chapter, as a learner wrote them, into a file of a later one.
+/// Copies a learner's functions from earlier chapters into the files of a later one.
 ///
-/// The later chapter has that file solved. Each function in it is replaced by the learner's
-/// function of the same name and parameters. Functions of the learner's own that these call are
-/// copied as well. A function that would not compile there stays solved, with the reason, so the
-/// file always compiles.
+/// The later chapter starts out with the reference's functions. Each is replaced by the learner's
+/// function with the same signature, along with the helpers that it calls. A function that wouldn't
+/// compile there stays the reference's, with a reason.
 public struct Carrying: Sendable {
-  /// Why a function stays solved.
+  /// Why a function stays the reference's.
   public enum Reason: Error, Hashable {
     case missing
     case unwritten
-    /// It does not call a function that the earlier chapter gives and the later one writes.
-    case passesBy(String)
-    /// It needs something that cannot be moved by itself: its name, its line (from 1), its words.
+    /// It doesn't call a function that the earlier chapter provides and the later one rewrites.
+    case bypasses(String)
+    /// It needs a declaration that can't be moved: its name, line (from 1) and source text.
     case needs(String, line: Int, text: String)
-    /// It needs something of a name that the later chapter uses for something else.
+    /// It needs a helper whose name the later chapter uses for something else.
     case taken(String, line: Int)
+    /// It uses a member of the earlier skeleton that the later chapter doesn't have.
+    case uses(String)
+    /// Its type has other stored properties than in the skeleton.
+    case redesigned(String)
+    /// Another function of its type can't be carried, and they only work together.
+    case incomplete(String)
+    /// The later chapter changes it, so the learner has to ask for it and adapt it.
+    case changed
   }
 
-  /// The file with the learner's functions in it.
-  public let text: String
-  /// The step of each function that was carried, such as "3.2".
-  public private(set) var carried: [String] = []
-  /// The functions that stay solved, each with its step: "3.2 receive".
-  public private(set) var left: [(function: String, reason: Reason)] = []
-  /// The learner's own functions that came along, by their titles.
-  public let helpers: [String]
+  /// What became of one function.
+  public struct Function: Sendable {
+    public let file: String
+    public let step: String
+    public let name: String
+    /// Nil if the function is now the learner's.
+    public fileprivate(set) var reason: Reason?
+  }
+
+  /// The later chapter's files by name, with the learner's functions in them.
+  public private(set) var files: [String: String]
+  public private(set) var functions: [Function] = []
+  /// The titles of the learner's helpers that came along.
+  public private(set) var helpers: [String] = []
+
+  private let sources: [Int: CarrySource]
+  private let solved: [String: SourceFile]
+  private let adaptedStep: String?
+  /// The keys of everything that the reference declares, and of what its `State.swift` does.
+  private let reserved, rewritten: Set<String>
+  /// The keys of what the learner's `State.swift` declares in the later chapter.
+  private let state: Set<String>
+  /// The helpers in the files that are finished.
+  private var placed: [(helper: Declaration, isPrivate: Bool)] = []
 
   /// - Parameters:
-  ///   - learner: the file of the earlier chapter, `earlier`.
-  ///   - skeleton: that chapter's skeleton, which shows what is not the learner's own.
-  ///   - solved: the later chapter's file with the functions of the earlier one.
-  ///   - state: the later chapter's State.swift, the learner's.
-  ///   - reference: the same as the reference has it.
+  ///   - current: the learner's files by name, without those that are missing or empty.
+  ///   - solved: the reference's files by name.
+  ///   - sources: the learner's earlier chapters by number.
+  ///   - adaptedStep: if given, only the changed functions of this step are carried.
   public init(
-    from learner: String, of earlier: Chapter, skeleton: String, into solved: String,
-    state: String, reference: String
+    into chapter: Chapter, current: [String: String], solved: [String: String],
+    from sources: [Int: CarrySource], adapting adaptedStep: String? = nil
   ) {
-    let search = Search(learner: learner, skeleton: skeleton, state: state, reference: reference)
-    let target = SourceFile(solved)
-    var functions: [[String]] = []
-    var needed: Set<Int> = []
-    for function in target.declarations {
-      let step = earlier.step(of: function.signature)?.number ?? ""
+    (files, self.sources, self.adaptedStep) = (current, sources, adaptedStep)
+    self.solved = solved.mapValues(SourceFile.init)
+    let keys = self.solved.mapValues { Set($0.declarations.map(\.key)) }
+    (reserved, rewritten) = (Set(keys.values.joined()), keys["State.swift"] ?? [])
+    state = Set(SourceFile(current["State.swift"] ?? "").declarations.map(\.key))
+    // Changed.swift comes last, so that shared helpers end up in a file that's regenerated.
+    let inherited = chapter.inherited
+    for file in inherited.filter(\.origins.isEmpty) + inherited.filter({ !$0.origins.isEmpty }) {
+      if files[file.file] == nil { files[file.file] = solved[file.file] }
+      if adaptedStep == nil || !file.origins.isEmpty {
+        carry(into: file)
+      } else {
+        place(SourceFile(files[file.file] ?? ""))
+      }
+    }
+  }
+
+  /// A function to replace, and what replaces it.
+  private struct Move {
+    let target: Declaration
+    let source: CarrySource
+    let function: Declaration
+    let helpers: [Declaration]
+  }
+
+  private mutating func carry(into inheritance: Inheritance) {
+    let name = inheritance.file
+    guard let reference = solved[name] else { return }
+    // A file with changed functions is edited in place, to keep what the learner has adapted.
+    let file = inheritance.origins.isEmpty ? reference : SourceFile(files[name] ?? "")
+    guard file.hasBalancedBraces else { return }
+    let originals = reference.declarations
+    var results: [(target: Declaration, outcome: Function, move: Move?)] = []
+    for target in file.declarations {
+      let (origin, key) = (inheritance.origin(of: target), inheritance.earlierKey(of: target))
+      guard let source = (origin?.chapter ?? inheritance.chapter).flatMap({ sources[$0] }),
+        let step = source.step(of: key), adaptedStep == nil || origin?.isChanged == true,
+        step == adaptedStep ?? step, let original = originals.first(where: { $0.key == target.key })
+      else { continue }
+      var outcome = Function(file: name, step: step, name: target.name)
+      var move: Move?
       do throws(Reason) {
-        let found = try search.function(like: function)
-        needed.formUnion(try search.helpers(of: found, like: function))
-        functions.append(search.lines(of: found))
-        carried.append(step)
-      } catch {
-        functions.append(Array(target.lines[function.lines]))
-        left.append(("\(step) \(function.name)", error))
-      }
-    }
-    let helpers = needed.sorted().map { search.own[$0] }
-    functions += helpers.map(search.lines(of:))
-    text = target.text(with: functions)
-    self.helpers = helpers.map(\.title)
-  }
-
-  /// Whether the braces of a file match: if not, nothing can tell where a function ends.
-  public static func isReadable(_ text: String) -> Bool {
-    var depth = 0
-    for token in SourceFile(text).tokens {
-      if token.text == "{" { depth += 1 }
-      if token.text == "}" { depth -= 1 }
-      if depth < 0 { return false }
-    }
-    return depth == 0
-  }
-}
-
-/// Looks for functions in the earlier chapter's file, and for what they need.
-private struct Search {
-  /// What the learner declares and the skeleton does not.
-  let own: [Declaration]
-  /// What the earlier chapter gives and the later one writes: the later chapter's own is used
-  /// there.
-  private let given: [Declaration]
-  private let learner: SourceFile
-  private let declarations: [Declaration]
-  private let state: Set<String>
-  private let reference: Set<String>
-
-  init(learner: String, skeleton: String, state: String, reference: String) {
-    let known = SourceFile(skeleton).declarations
-    let later = SourceFile(reference).declarations.signatures
-    self.learner = SourceFile(learner)
-    declarations = self.learner.declarations
-    own = declarations.filter { !known.signatures.contains($0.signature) }
-    given = known.filter { $0.isMovable && !$0.isUnwritten && later.contains($0.signature) }
-    self.state = SourceFile(state).declarations.signatures
-    self.reference = later
-  }
-
-  /// The learner's function of the same name and parameters.
-  func function(like solved: Declaration) throws(Carrying.Reason) -> Declaration {
-    let function = declarations.first { $0.signature == solved.signature && $0.isMovable }
-    guard let function else { throw .missing }
-    guard !function.isUnwritten else { throw .unwritten }
-    return function
-  }
-
-  /// The learner's own functions that are copied with `function`, as places in `own`.
-  func helpers(
-    of function: Declaration, like solved: Declaration
-  ) throws(Carrying.Reason) -> Set<Int> {
-    var helpers: Set<Int> = []
-    var open = [function.tokens]
-    var missed = given.used(in: solved.tokens)
-    while let tokens = open.popLast() {
-      let called = missed.used(in: tokens).map(\.signature)
-      missed.removeAll { called.contains($0.signature) }
-      for declaration in own.used(in: tokens) {
-        guard let index = own.firstIndex(where: { $0.line == declaration.line }) else { continue }
-        if try isCopied(declaration), helpers.insert(index).inserted {
-          open.append(declaration.tokens)
+        let needsAdapting = origin?.isChanged == true && adaptedStep == nil
+        if needsAdapting, target.code != original.code {
+          results.append((target, outcome, nil))
+          continue
         }
+        let function = try source.function(key)
+        if needsAdapting { throw .changed }
+        let helpers = try helpers(of: function, like: original, in: source, inheritance)
+        move = Move(target: target, source: source, function: function, helpers: helpers)
+      } catch {
+        outcome.reason = error
+      }
+      results.append((target, outcome, move))
+    }
+    // The functions of a state machine share a format or an invariant, so they move together.
+    let stuck = Set(results.filter { $0.outcome.reason != nil }.compactMap(\.target.owner))
+    for index in results.indices where results[index].outcome.reason == nil {
+      guard let type = results[index].target.owner, type != "State", stuck.contains(type) else {
+        continue
+      }
+      (results[index].outcome.reason, results[index].move) = (.incomplete(type), nil)
+    }
+    functions += results.map(\.outcome)
+    let moves = results.compactMap(\.move)
+    if !moves.isEmpty { files[name] = applying(moves, to: file, inheritance) }
+    place(SourceFile(files[name] ?? ""))
+  }
+
+  private mutating func place(_ file: SourceFile) {
+    placed += file.declarations.filter { !reserved.contains($0.key) }
+      .map { ($0, file.lines[$0.line - 1].contains("private ")) }
+  }
+
+  /// Returns the learner's own declarations that have to be copied with a function.
+  private func helpers(
+    of function: Declaration, like original: Declaration, in source: CarrySource,
+    _ inheritance: Inheritance
+  ) throws(Reason) -> [Declaration] {
+    if let type = function.owner, type != "State", !source.keepsLayout(of: type) {
+      throw .redesigned(type)
+    }
+    let visible = source.own.filter { [nil, function.owner, "State"].contains($0.owner) }
+    let hooks = source.skeleton.filter {
+      $0.isMovable && !$0.isUnwritten && rewritten.contains($0.key)
+    }
+    var missed = adaptedStep == nil ? hooks.used(in: original.tokens) : []
+    var (helpers, open) = ([Declaration](), [function])
+    while let next = open.popLast() {
+      if let name = inheritance.lacking.first(where: next.code.contains) { throw .uses(name) }
+      let called = missed.used(in: next.tokens).map(\.key)
+      missed.removeAll { called.contains($0.key) }
+      for helper in visible.used(in: next.tokens)
+      where !helpers.contains(where: { $0.key == helper.key }) {
+        guard helper.owner == function.owner || helper.owner == nil || function.owner == "Door",
+          try needsCopy(helper, from: source)
+        else { continue }
+        helpers.append(helper)
+        open.append(helper)
       }
     }
-    if let first = missed.first { throw .passesBy(first.title) }
+    if let hook = missed.first { throw .bypasses(hook.title) }
     return helpers
   }
 
-  /// Whether a declaration is copied; false where the later chapter has it already.
-  private func isCopied(_ declaration: Declaration) throws(Carrying.Reason) -> Bool {
-    let (title, line) = (declaration.title, declaration.line)
-    if declaration.isMovable, reference.contains(declaration.signature) {
-      throw .taken(title, line: line)
+  /// Returns whether a helper has to be copied, or false if the later chapter already has it.
+  private func needsCopy(_ helper: Declaration, from source: CarrySource) throws(Reason) -> Bool {
+    let text = source.file.lines[helper.line - 1].trimmed
+    if helper.isMovable, reserved.contains(helper.key) {
+      throw .taken(helper.title, line: helper.line)
     }
-    if state.contains(declaration.signature) { return false }
-    if declaration.isMovable { return true }
-    throw .needs(title, line: line, text: learner.lines[line - 1].trimmed)
+    if state.contains(helper.key) { return false }
+    guard helper.isMovable else { throw .needs(helper.title, line: helper.line, text: text) }
+    guard let twin = placed.first(where: { $0.helper.key == helper.key }),
+      !twin.isPrivate || !text.contains("private ")
+    else { return true }
+    guard !twin.isPrivate, twin.helper.code == helper.code else {
+      throw .taken(helper.title, line: helper.line)
+    }
+    return false
   }
 
-  /// A declaration as the learner wrote it, without the lines that mark a body in a solution.
-  func lines(of declaration: Declaration) -> [String] {
-    learner.lines[declaration.lines]
-      .filter { $0.trimmed.firstMatch(of: /^\/\/ (?:BEGIN|END) \d/) == nil }
-  }
-}
-
-extension [Declaration] {
-  fileprivate var signatures: Set<String> { Set(map(\.signature)) }
-}
-
-extension SourceFile {
-  /// The file with other functions in place of its own, an empty line between them.
-  fileprivate func text(with functions: [[String]]) -> String {
-    let all = declarations
-    guard let first = all.first, let last = all.last else { return text }
-    let head = lines[..<first.lines.lowerBound]
-    let end = lines[(last.lines.upperBound + 1)...]
-    return (head + functions.joined(separator: [""]) + end).joined(separator: "\n")
-  }
-}
-
-extension Declaration {
-  /// Whether nothing stands there but a `todo`, or nothing at all.
-  fileprivate var isUnwritten: Bool {
-    tokens.contains { $0.text == "todo" } || tokens.suffix(2).map(\.text) == ["{", "}"]
+  /// Returns the file's text with the functions replaced, and their helpers and imports added.
+  private mutating func applying(
+    _ moves: [Move], to file: SourceFile, _ inheritance: Inheritance
+  ) -> String {
+    var lines = file.lines.map { [$0] }
+    func replace(_ range: ClosedRange<Int>, with new: [String]) {
+      for index in range { lines[index] = [] }
+      lines[range.lowerBound] = new
+    }
+    for move in moves {
+      let (target, function) = (move.target, move.function)
+      var new = move.source.lines(of: function)
+      guard !inheritance.origins.isEmpty else {
+        replace(target.lines, with: new)
+        continue
+      }
+      // Keep this chapter's comment, which says what to change.
+      new.removeFirst(function.line - 1 - function.lines.lowerBound)
+      new[0] = new[0].replacing("func \(function.name)", with: "func \(target.name)")
+      replace(target.line - 1...target.lines.upperBound, with: new)
+    }
+    let declarations = file.declarations
+    var seen: Set<String> = []
+    let needed = moves.flatMap { move in move.helpers.map { (helper: $0, move: move) } }
+    for (helper, move) in needed.sorted(by: { $0.helper.line < $1.helper.line })
+    where seen.insert(helper.key).inserted {
+      helpers.append(helper.title)
+      let new = move.source.lines(of: helper)
+      if let old = declarations.first(where: { $0.key == helper.key }) {
+        replace(old.lines, with: new)
+      } else if let last = declarations.last(where: { $0.block == move.target.block })
+        .flatMap({ $0.owner == helper.owner ? $0 : nil })
+        ?? declarations.last(where: { $0.owner == helper.owner })
+      {
+        lines[last.lines.upperBound] += [""] + new
+      }
+    }
+    let imports = moves.flatMap(\.source.imports).unique.filter { !file.lines.contains($0) }
+    return (imports + lines.joined()).joined(separator: "\n")
   }
 }

@@ -1,23 +1,35 @@
 /// What a file declares outside of its functions: what a body that moves elsewhere may need.
 struct Declaration {
   let name: String
+  /// The type that it's a member of; nil at the top level.
+  let owner: String?
+  /// The position of the brace that opens the enclosing type or extension; nil at the top level.
+  let block: Int?
+  let isFunction: Bool
   /// With labels, where it is a function.
   let title: String
   /// With labels and types, which tell overloads apart.
   let signature: String
-  /// Whether it can stand in an extension: a function, a computed property or a type in `State`.
+  /// Whether it can stand in an extension: a function, a computed property or a nested type.
   let isMovable: Bool
   /// The line (from 1) of its first word.
   let line: Int
   let tokens: ArraySlice<Token>
   /// Its lines (from 0), with the comments and attributes above it.
   let lines: ClosedRange<Int>
+
+  /// Identifies it within a module.
+  var key: String { "\(owner ?? "").\(signature)" }
+  /// Its code, without comments or layout.
+  var code: [String] { tokens.map(\.text) }
+  /// Whether its body is a `todo`, or empty.
+  var isUnwritten: Bool { code.contains("todo") || code.suffix(2) == ["{", "}"] }
 }
 
 extension [Declaration] {
   /// Those that are used by name in `tokens`: bare, or as something of one's own.
   func used(in tokens: ArraySlice<Token>) -> [Declaration] {
-    let owners: Set<String> = ["self", "Self", "State"]
+    let owners: Set<String> = ["self", "Self", "State", "SessionStore"]
     var words: Set<String> = []
     for index in tokens.indices {
       let isMember = index > tokens.startIndex && tokens[index - 1].text == "."
@@ -37,42 +49,41 @@ extension SourceFile {
   var declarations: [Declaration] {
     var found: [Declaration] = []
     var depth = 0
-    // The depth-1 braces that are State's own.
-    var isInState = false
+    var scope: (owner: String, block: Int)?
     for (index, token) in tokens.enumerated() {
       if token.text == "}" { depth -= 1 }
       if token.text == "{" {
         depth += 1
-        if depth == 1 { isInState = opensState(at: index) }
+        if depth == 1 { scope = type(openedAt: index).map { ($0, index) } }
       }
-      let isMember = depth == 1 && isInState
-      guard depth == 0 || isMember, Self.keywords.contains(token.text), index + 1 < tokens.count,
+      guard depth == 0 || depth == 1 && scope != nil, index + 1 < tokens.count,
         isDeclared(at: index)
       else { continue }
-      found.append(declaration(at: index, isMember: isMember))
+      found.append(declaration(at: index, in: depth == 0 ? nil : scope))
     }
     return found
   }
 
-  /// Whether the brace at `index` opens `actor State` or an extension of it.
-  private func opensState(at index: Int) -> Bool {
+  /// Returns the name of the type whose declaration or extension the brace at `index` opens.
+  private func type(openedAt index: Int) -> String? {
     let head = tokens[..<index].reversed().prefix { !["{", "}"].contains($0.text) }.map(\.text)
-    return zip(head.dropFirst(), head).contains {
-      ["actor", "extension"].contains($0) && $1 == "State"
-    }
+    let keywords = ["actor", "class", "enum", "extension", "struct"]
+    return zip(head.dropFirst(), head).first { keywords.contains($0.0) }?.1
   }
 
   /// Whether the keyword at `index` declares something, and is no word of something else's.
   private func isDeclared(at index: Int) -> Bool {
+    if tokens[index].text == "init" { return functions.contains { $0.start == index } }
+    guard Self.keywords.contains(tokens[index].text) else { return false }
     let name = tokens[index + 1].text
     let before = index > 0 ? tokens[index - 1].text : ""
     return name.first.map { $0.isLetter || $0 == "_" } == true && before != "."
       && !Self.keywords.contains(name)
   }
 
-  private func declaration(at index: Int, isMember: Bool) -> Declaration {
-    let name = tokens[index + 1].text
+  private func declaration(at index: Int, in scope: (owner: String, block: Int)?) -> Declaration {
     let function = functions.first { $0.start == index }
+    let name = function?.name ?? tokens[index + 1].text
     let end = self.end(of: index, function: function)
     let isStored = ["var", "let"].contains(tokens[index].text) && !end.isComputed
     let first = tokens[index].line - 1
@@ -82,9 +93,10 @@ extension SourceFile {
       !head.contains { ["{", "}", ";", "lazy"].contains($0) }
       && (end.index + 1 == tokens.count || tokens[end.index + 1].line > last + 1)
     let isMovable =
-      isMember && isAlone && end.isClosed && !isStored && tokens[index].text != "typealias"
+      scope != nil && isAlone && end.isClosed && !isStored && tokens[index].text != "typealias"
     return Declaration(
-      name: name, title: function?.labels ?? name, signature: function?.signature ?? name,
+      name: name, owner: scope?.owner, block: scope?.block, isFunction: function != nil,
+      title: function?.labels ?? name, signature: function?.signature ?? name,
       isMovable: isMovable, line: first + 1, tokens: tokens[index...end.index],
       lines: start(of: first)...last)
   }

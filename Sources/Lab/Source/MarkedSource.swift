@@ -4,6 +4,9 @@
 ///     …
 ///     // END 1.1
 ///
+/// A body that runs even while its step is unwritten can name a stand-in for the `todo`, as in
+/// `// END 10.11, skeleton: false`.
+///
 /// The solution is the one source, so a skeleton cannot promise what the solution does not keep.
 public struct MarkedSource: Sendable {
   /// The lines of one marked body.
@@ -15,6 +18,8 @@ public struct MarkedSource: Sendable {
     public let end: Int
     /// The spaces before the marker.
     public let indent: String
+    /// The code that the skeleton has instead of a `todo`, if any.
+    let standIn: String?
     /// The function that this is the body of, with its labels.
     public internal(set) var function: String?
 
@@ -22,7 +27,9 @@ public struct MarkedSource: Sendable {
     public var step: String { String(heading.prefix { $0 != " " }) }
     public var body: Range<Int> { begin + 1..<end }
     /// The line that stands in a skeleton instead.
-    public var todo: String { "\(indent)todo(\"\(heading)\")" }
+    public var todo: String {
+      indent + (standIn.map { "\($0)  // TODO: \(heading)" } ?? "todo(\"\(heading)\")")
+    }
   }
 
   public let lines: [String]
@@ -58,12 +65,15 @@ public struct MarkedSource: Sendable {
               + "\(open.line)")
         }
         open = (heading, index + 1, indent)
-      } else if let number = text.after("// END ") {
+      } else if let end = text.after("// END ") {
+        let parts = end.split(separator: ", skeleton: ").map(String.init)
+        let number = parts.first ?? ""
         guard let begin = open else {
           throw Trouble("line \(index + 1): END \(number) has no BEGIN")
         }
         let region = Region(
-          heading: begin.heading, begin: begin.line - 1, end: index, indent: begin.indent)
+          heading: begin.heading, begin: begin.line - 1, end: index, indent: begin.indent,
+          standIn: parts.dropFirst().first)
         guard region.step == number else {
           throw Trouble(
             "line \(index + 1): END \(number) does not match BEGIN \(region.step) of line "

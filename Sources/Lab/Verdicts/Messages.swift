@@ -62,7 +62,9 @@ extension Messages {
   public static func lines(for verdict: Verdict, style: Style = .plain) -> [String] {
     switch verdict.status {
     case .passed, .todo:
-      return [headline(for: verdict, style: style)] + printed(by: verdict, style: style)
+      return [headline(for: verdict, style: style)]
+        + verdict.notes.flatMap { style.wrapped("Note: \($0)", indent: 4) }
+        + printed(by: verdict, style: style)
     case .failed, .crashed, .timeout:
       return [headline(for: verdict, style: style)]
         + (verdict.finding.map { story(of: $0, for: verdict, style: style) } ?? [])

@@ -49,6 +49,14 @@ extension String {
     utf8.contains(0x1B) ? replacing(#/\x{1B}\[[0-9;]*m/#, with: "") : self
   }
 
+  /// The string with its control characters escaped, so that it can't drive a terminal.
+  package var inert: String {
+    unicodeScalars.map {
+      [.control, .format].contains($0.properties.generalCategory) && $0 != "\u{200D}"
+        ? "\\u{\(String($0.value, radix: 16, uppercase: true))}" : String($0)
+    }.joined()
+  }
+
   private func blanks(to width: Int) -> String {
     String(repeating: " ", count: max(0, width - visible.count))
   }

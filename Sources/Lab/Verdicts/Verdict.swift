@@ -37,13 +37,15 @@ public struct Verdict: Hashable, Sendable {
   public let printed: [String]
   /// How much the checks of a passed step have tried, where they say so.
   public let tried: [String]
+  /// Advice on a passed step.
+  public let notes: [String]
   /// The most memory that grading a passed step took, in bytes.
   public let peakMemory: Int?
 
   public init(
     step: Step, status: Status, finding: Finding? = nil, place: Place? = nil,
     unwritten: String? = nil, printed: [String] = [], tried: [String] = [],
-    peakMemory: Int? = nil
+    notes: [String] = [], peakMemory: Int? = nil
   ) {
     self.step = step
     self.status = status
@@ -52,6 +54,7 @@ public struct Verdict: Hashable, Sendable {
     self.unwritten = unwritten
     self.printed = printed
     self.tried = tried
+    self.notes = notes
     self.peakMemory = peakMemory
   }
 

@@ -55,6 +55,12 @@ final class HostWorld: Sendable {
     return Tracer(file, teller, of: settings.id)
   }
 
+  var clock: ServerClock {
+    ServerClock(minimumElectionTimeout: .milliseconds(settings.electionTimeout.lowerBound)) {
+      .nanoseconds(MonotonicClock.nanoseconds)
+    }
+  }
+
   func pick(from range: ClosedRange<Int64>) -> Int64 {
     chance.withLock { Int64.random(in: range, using: &$0) }
   }

@@ -55,9 +55,6 @@ public struct NodeSettings: Sendable {
   }
 
   var peers: [ServerID] { servers.keys.filter { $0 != id }.sorted() }
-
-  /// Whether servers may join that were not there at the beginning.
-  var hasNewcomers: Bool { founders.count < servers.count }
 }
 
 /// How long a node waits, and how much it keeps. Times are in nanoseconds.

@@ -1,5 +1,6 @@
 internal import Contracts
 internal import Platform
+internal import Raft
 
 /// One server of a cluster, hosted by this process: on TCP, on a real clock, on a real disk.
 ///
@@ -23,6 +24,9 @@ final class RaftNode: @unchecked Sendable {
   var isLookingForLeader = false
   /// How many clients were sent on to a server that may not know a leader, and since when.
   var guesses: (since: Int64, count: Int) = (0, 0)
+  var configuration: ConfigurationTracker
+  /// When this server last knew a leader. Only kept if the configuration can change.
+  private(set) var leaderSeenAt = MonotonicClock.nanoseconds
 
   /// Takes the ports, and starts the server.
   ///
@@ -43,6 +47,7 @@ final class RaftNode: @unchecked Sendable {
     let clientListener = try Listener(at: settings.client, on: world.loop)
     self.world = world
     self.chapter = chapter
+    configuration = ConfigurationTracker(founders: settings.founders)
     peers = Peers(peerListener, world)
     host = ServerHost<Server>(world, commands, saving) { [peers] in peers.ask($0) }
     port = ClientPort(clientListener, world.limits) { [self] in
@@ -69,11 +74,17 @@ final class RaftNode: @unchecked Sendable {
     }
   }
 
+  private func follow(_ report: ServerReport) {
+    peers.members = servers(in: report)
+    if leader(in: report) != nil { leaderSeenAt = MonotonicClock.nanoseconds }
+  }
+
   /// Looks after connections that have taken too long.
   private func sweep() {
     let now = MonotonicClock.nanoseconds
     // Asked twice: where this process itself has stood still, answers may wait to be read.
     let wasAlone = peers.isAlone
+    if host.changesServers { host.look { [self] in follow($0) } }
     peers.sweep(now)
     let limits = world.limits
     port?.sweep(now, patience: wasAlone && peers.isAlone ? limits.patienceAlone : limits.patience)

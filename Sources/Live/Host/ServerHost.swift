@@ -82,7 +82,7 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
         id: world.settings.id,
         peers: world.settings.founders.filter { $0 != world.settings.id }, network: line,
         electionTimer: electionTimer, heartbeatTimer: heartbeatTimer, saved: storage.saved,
-        folder: storage.folder, founders: world.settings.founders))
+        folder: storage.folder, founders: world.settings.founders, clock: world.clock))
     host.value = self
     if let commits = commands?.commits(server) {
       // Clients get their answers from `submit`, and no other part of a node needs the commits. A
@@ -240,7 +240,7 @@ extension RaftServer {
     then tell: @Sendable (isolated Self, AnyMessage) -> Void
   ) async throws {
     prepare(self)
-    if let reply = try await answer(request) { tell(self, reply) }
+    if let reply = try await route(request) { tell(self, reply) }
   }
 
   /// Hands on the answer in the step in which the conversation ends.

@@ -9,13 +9,14 @@ final class Peers: @unchecked Sendable {
   private var incoming: [ObjectIdentifier: IncomingLink] = [:]
   /// Whether no majority has been within reach for a while, this server included: then it cannot
   /// commit anything or win an election, and the others may have another leader.
-  ///
-  /// Never where servers come and go: there, a leader without a majority steps down by itself.
   private(set) var isAlone = false
+  /// The servers that count toward a quorum, as far as this one knows.
+  var members: [ServerID]
 
   init(_ listener: Listener, _ world: HostWorld) {
     self.listener = listener
     self.world = world
+    members = world.settings.founders
     var links: [ServerID: Link] = [:]
     for peer in world.settings.peers {
       guard let address = world.settings.servers[peer]?.peer else { continue }
@@ -41,11 +42,20 @@ final class Peers: @unchecked Sendable {
 
   func isConnected(to peer: ServerID) -> Bool { links[peer]?.state == .connected }
 
-  /// The peers that may know a leader that this server does not know. Where no majority is on its
-  /// side of a cut, these are the peers on the other one.
+  /// The peers that may know a leader that this server doesn't know.
+  ///
+  /// Without a quorum, these are the members on the other side of a partition. If there are none,
+  /// this server's configuration may be out of date, and servers outside of it may know better.
   var informants: [ServerID] {
-    links.filter { isAlone ? $1.state != .connected && !$1.isDown : $1.state == .connected }
-      .keys.sorted()
+    let connected = links.keys.filter(isConnected).sorted()
+    let (inside, outside) = (
+      connected.filter(members.contains), connected.filter { !members.contains($0) }
+    )
+    let unreachable = members.filter {
+      links[$0].map { $0.state != .connected && !$0.isDown } == true
+    }
+    let first = isAlone ? unreachable.sorted() : inside
+    return first.isEmpty ? outside : first
   }
 
   /// Lets nothing pass between this server and these peers; for all others again.
@@ -66,8 +76,8 @@ final class Peers: @unchecked Sendable {
 
   func sweep(_ now: Int64) {
     for link in links.values { link.sweep(now) }
-    let away = links.values.count { $0.isAway(for: world.limits.silence, at: now) }
-    isAlone = !world.settings.hasNewcomers && 2 * away > links.count
+    let away = members.count { links[$0]?.isAway(for: world.limits.silence, at: now) == true }
+    isAlone = 2 * away >= members.count
     for link in incoming.values { link.sweep(now) }
   }
 

@@ -51,14 +51,16 @@ extension RaftNode {
     }
   }
 
-  /// Where no majority is on this side of a cut: a server on the other one. Not all clients look
-  /// for another server by themselves, but all go where they are sent.
+  /// Where to send clients when this server has lost touch with the cluster: it's in a minority, or
+  /// it was removed and nobody told it. Not every client tries another server by itself, but all
+  /// of them follow redirects.
   ///
   /// Without a majority on any side, a client would be sent to and fro without end. So this happens
   /// only so many times a second.
   private var otherSide: ServerID? {
-    guard peers.isAlone, let server = informant else { return nil }
     let now = MonotonicClock.nanoseconds
+    let isLeftOut = host.changesServers && now - leaderSeenAt >= world.limits.election
+    guard peers.isAlone || isLeftOut, let server = informant else { return nil }
     if now - guesses.since > 1_000_000_000 { guesses = (now, 0) }
     guesses.count += 1
     return guesses.count > world.limits.guesses ? nil : server

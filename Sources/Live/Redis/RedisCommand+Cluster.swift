@@ -122,10 +122,13 @@ private struct Members {
     isLed = leader != nil
     // Clients want to hear of a master at any time, and turn to it. Where this server knows no
     // leader, another one may.
-    let candidates = [leader, node.informant].compactMap { $0 } + settings.peers + [own]
+    let servers = node.servers(in: report)
+    let candidates =
+      [leader, node.informant].compactMap { $0 } + servers.filter { $0 != own } + [own]
     let master = candidates.first { settings.clientAddress(of: $0) != nil }
+    // The master and this server are listed even if they aren't in the configuration.
     members =
-      node.servers(in: report).compactMap { id in
+      Set(servers + [master ?? own, own]).compactMap { id in
         settings.clientAddress(of: id).map {
           Member(
             id: id, address: $0, isMaster: id == master,

@@ -25,8 +25,8 @@ extension RaftNode {
   func servers(in report: ServerReport) -> [ServerID] {
     let settings = world.settings
     guard host.changesServers else { return settings.servers.keys.sorted() }
-    return report.log.entries.reversed().lazy.compactMap(\.command.servers).first
-      ?? report.persistent.snapshot?.servers ?? settings.founders
+    configuration.update(with: report.persistent)
+    return configuration.servers
   }
 
   func tellServers(_ call: RedisCommand.Call) {

@@ -107,7 +107,7 @@ extension Change {
 extension [LogEntry] {
   fileprivate var summary: String {
     guard let first else { return "nothing" }
-    let text = "\(Trace.short(first.command)) (term \(first.term))"
+    let text = "\(Trace.short(first.command).inert) (term \(first.term))"
     return text + (count > 1 ? ", and \(count - 1) more" : "")
   }
 }

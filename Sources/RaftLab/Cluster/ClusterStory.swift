@@ -68,7 +68,7 @@ public struct ClusterStory {
       return proposal(event, id, next: atOnce.first { !silent.contains($0.kind) })
     case .called, .changed:
       guard (event.message?.base as? RequestVote.Reply)?.voteGranted == true, let peer = event.peer,
-        let term = (event.number.flatMap { messages[$0] } ?? event.message)?.term
+        let term = event.message?.term
       else { return Self.moved(id, event, installed) }
       return "\(id) votes for \(peer) in term \(term)"
     case .broken: return "\(event.sentence ?? "") (\(event.word ?? ""))"

@@ -92,7 +92,7 @@ extension RaftServer {
   ) async {
     guard let before = begin(self) else { return }
     // Where saving fails, nothing leaves, and the host stops the server.
-    guard let reply = try? await answer(envelope.message) else { return }
+    guard let reply = try? await route(envelope.message) else { return }
     host.send(reply, to: envelope, before: before, at: self)
   }
 }

@@ -48,8 +48,8 @@ final class Host<Server: RaftServer>: AnyHost, @unchecked Sendable {
       ServerSetup(
         id: life.id, peers: life.cluster.founders.filter { $0 != life.id },
         network: life, electionTimer: life.electionTimer, heartbeatTimer: life.heartbeatTimer,
-        saved: saved,
-        folder: life.folder, lease: life.lease, founders: life.cluster.founders))
+        saved: saved, folder: life.folder, lease: life.lease, founders: life.cluster.founders,
+        clock: life.clock))
     firstSituation = Situation(ServerReport(persistent: saved))
   }
 

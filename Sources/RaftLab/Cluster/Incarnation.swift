@@ -59,6 +59,12 @@ final class Incarnation: @unchecked Sendable {
     }
   }
 
+  var clock: ServerClock {
+    ServerClock(minimumElectionTimeout: cluster.options.promise) {
+      [simulation = cluster.simulation] in simulation.now
+    }
+  }
+
   func timer(_ kind: TimerKind) -> SimulatedTimer {
     kind == .election ? electionTimer : heartbeatTimer
   }

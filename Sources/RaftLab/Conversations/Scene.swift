@@ -76,7 +76,8 @@ package struct Scene<State: RaftServer>: Sendable {
       ServerSetup(
         id: id, peers: peers, network: network, electionTimer: timers.election,
         heartbeatTimer: timers.heartbeat, saved: saved, folder: folder,
-        lease: lease.map { Lease(duration: $0) { simulation.now } }, founders: founders))
+        lease: lease.map { Lease(duration: $0) { simulation.now } }, founders: founders,
+        clock: ServerClock { simulation.now }))
     network.note(.started(id, ServerReport(persistent: saved)), of: id)
     for peer in peers {
       network.note(.started(peer, ServerReport(persistent: PersistentState())), of: peer)

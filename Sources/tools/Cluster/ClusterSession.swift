@@ -148,7 +148,7 @@ struct ClusterSession: Sendable {
   private func run(_ operation: KeyValue.Operation) async throws -> String {
     let index = (fleet.leader?.server ?? fleet.running.first ?? 1) - 1
     switch await reply(to: operation, askingFirst: index) {
-    case .answered(.value(let value)): return value ?? "(no value)"
+    case .answered(.value(let value)): return value?.inert ?? "(no value)"
     case .answered(.deleted(false)): return "There was nothing to delete."
     case .answered(let answer):
       return answer == .done || answer == .deleted(true)
@@ -190,7 +190,7 @@ struct ClusterSession: Sendable {
       + entries.map { entry in
         let numbers = "\(entry.index)".rightAligned(to: 12) + "\(entry.term)".rightAligned(to: 7)
         let mark = entry.index <= commit ? "" : "   (not known to be committed)"
-        return "\(numbers)   \(entry.command)\(mark)"
+        return "\(numbers)   \(entry.command.inert)\(mark)"
       }
   }
 }

@@ -18,6 +18,9 @@ struct Compose {
   private static let peerPort = 7100
   private static let clientPort = 8100
 
+  /// All servers, including a spare for each founder in a chapter with membership changes.
+  var all: ClosedRange<Int> { 1...servers * (Curriculum.withMembership.contains(chapter) ? 2 : 1) }
+
   private var isInside: Bool { folder.path.hasPrefix(root.path + "/") }
 
   /// From the workbook's folder, the one that the files go to.
@@ -31,7 +34,7 @@ struct Compose {
   }
 
   private var peers: String {
-    (1...servers).map {
+    all.map {
       // Clients are sent to where this machine finds a server, and servers find each other by name.
       "\($0)=node\($0):\(Self.peerPort)/127.0.0.1:\(Self.firstClientPort + $0 - 1)"
     }.joined(separator: ",")
@@ -77,23 +80,25 @@ struct Compose {
       "",
       "services:",
     ]
-    for server in 1...servers { lines += service(server) }
+    for server in all { lines += service(server) }
     lines += ["", "networks:", "  raft:", "", "volumes:"]
-    lines += (1...servers).map { "  \(volume(of: $0)):" }
+    lines += all.map { "  \(volume(of: $0)):" }
     return lines.joined(separator: "\n") + "\n"
   }
 
   private func service(_ server: Int) -> [String] {
-    let command = [
-      "node", "\(chapter.number)", "--subject", subject.rawValue, "--id", "\(server)", "--data",
-      "/data",
-      "--peers", peers, "--client", "0.0.0.0:\(Self.clientPort)",
-      // In its container a server has to listen to the network; the ports below are published on
-      // this machine alone.
-      "--open",
-      // So that `docker logs` shows the elections.
-      "--tell",
-    ]
+    let founders = ["--founders", (1...servers).map(String.init).joined(separator: ",")]
+    let command =
+      [
+        "node", "\(chapter.number)", "--subject", subject.rawValue, "--id", "\(server)", "--data",
+        "/data",
+        "--peers", peers, "--client", "0.0.0.0:\(Self.clientPort)",
+        // In its container a server has to listen to the network; the ports below are published on
+        // this machine alone.
+        "--open",
+        // So that `docker logs` shows the elections.
+        "--tell",
+      ] + (all.count > servers ? founders : [])
     let build =
       server == 1
       ? [
@@ -113,7 +118,7 @@ struct Compose {
       "    networks: [raft]",
       "    volumes: [\"\(volume(of: server)):/data\"]",
       "    init: true",
-    ]
+    ] + (server > servers ? ["    profiles: [spare]"] : [])
   }
 
   /// Where a server's data is kept. Some chapters refuse that of others, so each has its own. The
@@ -124,6 +129,21 @@ struct Compose {
 
   private static func quoted(_ text: String) -> String {
     "\"" + text.replacing("\\", with: "\\\\").replacing("\"", with: "\\\"") + "\""
+  }
+
+  /// Returns the commands that replace the first server with a spare, if there are spares.
+  func replacement(using file: String) -> [String] {
+    guard all.count > servers else { return [] }
+    let spare = servers + 1
+    func change(to members: ClosedRange<Int>) -> String {
+      "  redis-cli -c -p \(Self.firstClientPort) servers" + members.map { " \($0)" }.joined()
+    }
+    return [
+      "", "To replace node1 with node\(spare), repeat each `servers` command until it answers OK:",
+      "  docker compose -f \(file) up -d node\(spare)", change(to: 1...spare),
+      change(to: 2...spare),
+      "  docker compose -f \(file) stop node1", "",
+    ]
   }
 
   /// Writes the files to `folder`, and says which.
@@ -157,10 +177,11 @@ extension Tools {
     }
     let chapter = try arguments.chapter(among: Curriculum.withClusters)
     let folder = try composeFolder(arguments.values["--output"], root: surroundings.root)
-    let paths = try Compose(
+    let compose = Compose(
       servers: servers, chapter: chapter, subject: arguments.subject, folder: folder,
       root: surroundings.root
-    ).write()
+    )
+    let paths = try compose.write()
     let screen = surroundings.screen
     screen.say(paths.map { "wrote \($0)" })
     let file = paths.last ?? ""
@@ -170,8 +191,8 @@ extension Tools {
         "", "Nothing was built or run. With Docker, in the workbook's folder:",
         "  docker compose -f \(file) up -d --build", "  docker logs node1 -f",
         "  redis-cli -c -p \(Compose.firstClientPort) set colour blue",
-        "  docker compose -f \(file) down",
-      ])
+        "  docker compose -f \(file)\(compose.all.count > servers ? " --profile spare" : "") down",
+      ] + compose.replacement(using: file))
     screen.tell(
       "Clients reach node1 to node\(servers) at the ports \(Compose.firstClientPort) to \(last).",
       indent: 0)

@@ -13,7 +13,8 @@ extension Finale {
     try cutLogs()
 
     begin("Clients count, and one server after another is replaced")
-    let counter = SoakCounter(ports: fleet.clientPorts(ofFirst: 2 * founders.count))
+    let counter = SoakCounter(
+      ports: fleet.clientPorts(ofFirst: 2 * founders.count), readsWithoutSession: true)
     counter.start()
     defer { counter.abandon() }
     for _ in founders {
@@ -28,8 +29,12 @@ extension Finale {
     begin("None of the first \(founders.count) is left")
     passed(try await counter.judge(fleet))
     client = StoreClient(ports: fleet.clientPorts)
+    let before = try await leader()
     try read()
     let last = try await leader()
+    passed(
+      last.lastIndex == before.lastIndex
+        ? "These reads added nothing to the log." : "Reads go through the log until step 10.11.")
     guard last.servers?.sorted() == fleet.present, Set(fleet.present).isDisjoint(with: founders)
     else {
       throw fleet.breach(

@@ -14,10 +14,19 @@ extension Fleet {
   /// How long a change may take: a newcomer first copies the log.
   private static let changeLimit = Duration.seconds(20)
 
+  private static let barrier = KeyValue.Operation.compareAndSet(key: "", expected: "", value: "")
+
   /// Starts a server with a new name and an empty disk, and has the cluster take it in.
   ///
   /// A name is never given twice: a server that has lost its disk has forgotten what it promised.
   func add() async throws -> Int {
+    let server = try await startSpare()
+    try await admit(server)
+    return server
+  }
+
+  /// Starts a server that isn't in the configuration yet.
+  func startSpare() async throws -> Int {
     guard plan.spares > 0 else { throw notChanging }
     guard servers.count < plan.servers + plan.spares else {
       throw Trouble(
@@ -30,8 +39,19 @@ extension Fleet {
     }
     launch(server)
     try await waitUntilReady(server)
-    try await change { $0.contains(server) ? $0 : $0 + [server] }
     return server
+  }
+
+  /// Adds a running server to the configuration.
+  func admit(_ server: Int) async throws {
+    try await change { $0.contains(server) ? $0 : $0 + [server] }
+  }
+
+  /// Removes a server from the configuration, and leaves its process alone.
+  func expel(_ server: Int) async throws {
+    try await change { $0.filter { $0 != server } }
+    processes.withLock { $0[server - 1].isRemoved = true }
+    try Data().write(to: plan.folder.appendingPathComponent("removed-\(server)"))
   }
 
   /// Has the cluster go on without a server, and ends that.
@@ -40,9 +60,7 @@ extension Fleet {
     guard !isRemoved(server) else { throw Trouble("S\(server) was removed already.") }
     guard present.count > 1 else { throw Trouble("S\(server) is the last one.") }
     let old = leader
-    try await change { $0.filter { $0 != server } }
-    processes.withLock { $0[server - 1].isRemoved = true }
-    try Data().write(to: plan.folder.appendingPathComponent("removed-\(server)"))
+    try await expel(server)
     if [.running, .paused].contains(condition(of: server)) { try await kill(server) }
     if let old, old.server == server { try await hastenElection(after: old.term) }
   }
@@ -77,10 +95,11 @@ extension Fleet {
       try checkThatAllRun()
       if let present = leader?.servers {
         let wanted = new(present)
-        // Once the list is in the leader's log, it is committed with the next command.
+        // Once the list is in the leader's log, it's committed with the next entry. A read may not
+        // add one, so this is a write that changes nothing.
         let reply =
           wanted == present
-          ? client.attempt(KeyValue.Operation.get(key: "any"), limit: .seconds(2))
+          ? client.attempt(Self.barrier, limit: .seconds(2))
           : client.attempt(Servers(wanted), limit: .seconds(2))
         if case .answered = reply { return }
         reason = reply.reason ?? reason

@@ -79,6 +79,9 @@ final class Fleet: Sendable {
   var servers: ClosedRange<Int> { 1...processes.withLock { $0.count } }
   var clientPorts: [Int] { servers.map { ports[$0 - 1].client } }
 
+  /// The client ports of all servers, including spares that haven't started yet.
+  var allClientPorts: [Int] { ports.map(\.client) }
+
   /// The client ports of so many servers, whether they are there yet or not.
   func clientPorts(ofFirst count: Int) -> [Int] { ports.prefix(count).map(\.client) }
 

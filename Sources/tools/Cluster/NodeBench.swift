@@ -20,7 +20,7 @@ extension Bench {
         return canWrite ? figures + (try await restart(in: fleet)) : figures
       }
     }
-    return figures
+    return figures + [try await distantJoin()]
   }
 
   /// Runs servers of a chapter's reference while `body` runs.

@@ -25,7 +25,7 @@ struct Soak: Sendable {
     try await expectLeader()
     // Counting needs servers that know their clients.
     let hasSessions = Curriculum.withSessions.contains(fleet.plan.chapter)
-    let counter = hasSessions ? SoakCounter(ports: fleet.clientPorts) : nil
+    let counter = hasSessions ? SoakCounter(ports: fleet.allClientPorts) : nil
     clients.start()
     counter?.start()
     let progress = Progress("running …", on: screen)
@@ -43,6 +43,13 @@ struct Soak: Sendable {
     try await clients.finish()
     try await expectLeader()
     if let counter { screen.tell(try await counter.judge(fleet), indent: 0) }
+    if fleet.plan.spares > 0 {
+      let (added, removed) = (
+        fleet.servers.count - fleet.plan.servers, fleet.servers.count(where: fleet.isRemoved)
+      )
+      screen.tell(
+        "During the faults, \(added) servers joined and \(removed) were removed.", indent: 0)
+    }
     let reading = Progress("reading every key once more …", on: screen)
     defer { reading.end() }
     if let (key, reason) = clients.readAll() {
@@ -56,6 +63,8 @@ struct Soak: Sendable {
   private func play(_ number: Int) async throws {
     let round = rounds[number]
     try await Task.sleep(for: round.calm)
+    let change = try await startChange(inRound: number)
+    defer { change?.cancel() }
     let time = MonotonicClock.nanoseconds
     let what = try await harm(round.faults)
     story.note(what, at: time)
@@ -67,12 +76,13 @@ struct Soak: Sendable {
     try fleet.heal()
     for server in fleet.servers {
       switch fleet.condition(of: server) {
-      case .killed: try await fleet.restart(server)
+      case .killed where !fleet.isRemoved(server): try await fleet.restart(server)
       case .paused: try fleet.resume(server)
-      case .starting, .running, .ended: break
+      case .starting, .running, .killed, .ended: break
       }
     }
     story.note("all run again, and reach each other", at: MonotonicClock.nanoseconds)
+    if let change { story.note(try await finish(change), at: MonotonicClock.nanoseconds) }
   }
 
   /// Does the faults to the servers, and says what was done.
@@ -183,7 +193,7 @@ extension Tools {
     let record = try FleetRecord(arguments, in: surroundings)
     let fleet = try await Fleet(plan, in: surroundings)
     let rounds = SoakRound.drawn(seed: seed, servers: plan.servers, time: .seconds(seconds))
-    let clients = SoakClients(ports: fleet.clientPorts, seed: seed)
+    let clients = SoakClients(ports: fleet.allClientPorts, seed: seed)
     let soak = Soak(fleet: fleet, rounds: rounds, clients: clients, screen: screen)
     screen.tell(
       "Seed \(seed): \(SoakClients.count) clients, \(plan.servers) servers, "

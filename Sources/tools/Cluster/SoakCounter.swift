@@ -34,7 +34,13 @@ final class SoakCounter: Sendable {
   private let threads = SoakThreads()
   private let tally = Mutex(Tally())
 
-  init(ports: [Int]) { self.ports = ports }
+  private let readsWithoutSession: Bool
+
+  /// - Parameter readsWithoutSession: whether to use plain gets, which can take the ReadIndex path.
+  init(ports: [Int], readsWithoutSession: Bool = false) {
+    self.ports = ports
+    self.readsWithoutSession = readsWithoutSession
+  }
 
   /// Lets every client begin.
   func start() {
@@ -92,16 +98,24 @@ final class SoakCounter: Sendable {
     var client: Int?
     var number = 0
     func call(_ operation: KeyValue.Operation) throws -> KeyValue.Answer {
-      if client == nil, case .registered(let new) = try ask(.register, by: store) { client = new }
+      if client == nil, case .registered(let new) = try ask(ClientRequest.register, by: store) {
+        client = new
+      }
       number += 1
       let command = NumberedCommand(
         client: client ?? 0, number: number, firstAwaited: number, operation)
-      let answer = try ask(.command(command), by: store)
+      let answer = try ask(ClientRequest.command(command), by: store)
       guard answer == .expired else { return answer }
       throw Trouble("The servers have forgotten client \(command.client), which still asks them.")
     }
     while threads.goOn {
-      guard case .value(let value) = try call(.get(key: Self.key)) else { continue }
+      let (get, known) = (KeyValue.Operation.get(key: Self.key), tally.withLock { $0.counted })
+      let read = readsWithoutSession ? try ask(get, by: store) : try call(get)
+      guard case .value(let value) = read else { continue }
+      guard !readsWithoutSession || value.flatMap(Int.init) ?? 0 >= known else {
+        throw Trouble(
+          "A read returned \(value ?? "nothing") after the counter had reached \(known).")
+      }
       let next = "\((value.flatMap(Int.init) ?? 0) + 1)"
       let answer = try call(.compareAndSet(key: Self.key, expected: value, value: next))
       guard answer == .swapped(true) else { continue }
@@ -115,7 +129,7 @@ final class SoakCounter: Sendable {
   }
 
   /// Asks until there is an answer.
-  private func ask(_ request: ClientRequest, by store: StoreClient) throws -> KeyValue.Answer {
+  private func ask(_ request: some StoreQuestion, by store: StoreClient) throws -> KeyValue.Answer {
     let deadline = ContinuousClock.now + Self.patience
     while ContinuousClock.now < deadline {
       switch store.attempt(request, limit: Self.limit) {

@@ -71,6 +71,24 @@ import Testing
     }
   }
 
+  @Test func `chapter 10 has spares, which aren't founders and don't start by default`()
+    async throws
+  {
+    let folder = try Folder()
+    defer { folder.remove() }
+    #expect(await folder.type("compose 3 --chapter 10") == 0)
+    #expect(folder.output.text.contains("redis-cli -c -p 8101 servers 2 3 4\n"))
+    let file = try folder.read(".workbook/compose/compose.yaml")
+    let services = file.split(separator: "    command: ").dropFirst()
+    #expect(services.map { $0.contains("profiles: [spare]") } == (1...6).map { $0 > 3 })
+    for service in services {
+      let words = try JSONDecoder().decode(
+        [String].self, from: Data(service.prefix { $0 != "\n" }.utf8))
+      let settings = try NodeSettings(arguments: Array(words.dropFirst(4)))
+      #expect(settings.founders == [1, 2, 3] && settings.servers.count == 6)
+    }
+  }
+
   /// The build goes from the workbook's folder, and does not see what is not part of it.
   @Test func `the image is built from the workbook's folder`() async throws {
     let folder = try Folder()

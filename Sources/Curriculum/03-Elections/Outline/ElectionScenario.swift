@@ -5,7 +5,7 @@
 public enum ElectionScenario: String, Hashable, Sendable, CaseIterable {
   /// Nothing (InitialElection; ElectionBasic).
   case none
-  /// All wait for about as long before they stand, so that the votes are split.
+  /// Election timeouts are nearly equal, so candidates compete. With some seeds, the vote splits.
   case splitVotes = "split-votes"
   /// As many servers as a cluster can do without never start.
   case minorityDown = "minority-down"

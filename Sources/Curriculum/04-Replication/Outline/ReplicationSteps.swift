@@ -28,7 +28,7 @@ extension Chapter {
       .clusters(ReplicationScenario.allCases.map { .init($0.rawValue, servers: $0.sizes) }),
       "your cluster of chapter 4: its clients, and the log on every server"),
     play: [
-      .init("simulate 4 --servers 5 --faults random", "your store in bad weather"),
+      .init("simulate 4 --faults random --seed 3", "your store in bad weather"),
       .init("finale", "the end of the weekend: your servers as processes, killed and back"),
     ])
 }

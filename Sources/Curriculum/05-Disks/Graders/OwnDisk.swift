@@ -182,6 +182,8 @@ extension DisksChecks {
         }
       }
     }
+
+    State.keepsUpWithSlowDisk(rule: "5.11.one-sync")
   }
 }
 

@@ -24,7 +24,9 @@ extension Chapter {
       .clusters(DisksScenario.allCases.map { .init($0.rawValue, servers: $0.sizes) }),
       "your servers of chapter 5, and what is on their disks"),
     play: [
-      .init("simulate 5 --faults power-cut --open", "a server loses its power: memory and disk"),
+      .init(
+        "simulate 5 --faults power-cut --seed 31 --open",
+        "a server loses its power: memory and disk"),
       .init("finale --chapter 5", "real files, and power cuts"),
     ])
 }

@@ -63,6 +63,19 @@ extension SnapshotsChecks {
       }
     }
 
+    Check("9.6.damage", "Without its log, a server that has a snapshot doesn't start.") { runs in
+      try runs.play(State.self, disk: DiskContents()) { scene in
+        try await scene.server.open()
+        let logs = Set(scene.disk().files.map(\.name))
+        try await scene.saveSnapshot(andEntriesUpTo: 8, applying: 3)
+        let disk = DiskContents(of: scene.disk().files.filter { !logs.contains($0.name) })
+        guard let state = try? await scene.restarted(on: disk).persistent else { return }
+        try runs.expect(await state.has(scene.persistent), "S1 started without its log.")
+      }
+    }.advising(
+      "your server starts if it has a snapshot and no log, although it has lost its term and its "
+        + "vote. It should throw `MissingLog`.")
+
     Check("9.6.failed", "If the disk fails during a start, `open` throws.") { runs in
       for operation in 1...12 {
         try runs.play(State.self, disk: DiskContents()) { scene in

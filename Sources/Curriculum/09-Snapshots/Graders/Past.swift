@@ -15,7 +15,8 @@ enum Past {
     let put = KeyValue.Operation.put(key: "k\(index % 5)", value: "\(index)")
     let command =
       switch index % 10 {
-      case 0, 5: ClientRequest.register.command
+      // With more clients, each registration would search a full session table for the oldest.
+      case 0 where index <= 2_000, 5 where index <= 2_000: ClientRequest.register.command
       case 6: KeyValue.Operation.delete(key: "k1").command
       case 7: once(1, index, put)
       default: put.command
@@ -23,8 +24,11 @@ enum Past {
     return LogEntry(term: term(at: index), command: command)
   }
 
-  static func once(_ client: Int, _ number: Int, _ operation: KeyValue.Operation) -> Command {
-    let command = NumberedCommand(client: client, number: number, firstAwaited: number, operation)
+  static func once(
+    _ client: Int, _ number: Int, awaiting first: Int? = nil, _ operation: KeyValue.Operation
+  ) -> Command {
+    let command = NumberedCommand(
+      client: client, number: number, firstAwaited: first ?? number, operation)
     return ClientRequest.command(command).command
   }
 
@@ -64,7 +68,8 @@ extension StateMachine {
       }
     let again = copy.apply(Past.once(1, 7, .get(key: "none")))
     return values.joined(separator: ", ") + ", \(next - 1) clients"
-      + (again == .value(nil) ? "" : ", \(again == .done ? "an" : "a later") answer for client 1")
+      + (again == .value(nil) || next == 1
+        ? "" : ", \(again == .done ? "an" : "a later") answer for client 1")
   }
 }
 

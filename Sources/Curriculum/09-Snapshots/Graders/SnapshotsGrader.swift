@@ -19,7 +19,7 @@ enum SnapshotsChecks<State: SnapshotsChapter>: ClusterGrader {
     case "9.2": takingSnapshots
     case "9.3": whenItIsDue
     case "9.4": aLogThatBeginsLater
-    case "9.5": savedFirst
+    case "9.5": savedFirst + [State.keepsUpWithSlowDisk(rule: "9.5.at-once")]
     case "9.6": twoFiles
     case "9.7": whatAPeerIsMissing
     case "9.8": theLeadersSnapshot

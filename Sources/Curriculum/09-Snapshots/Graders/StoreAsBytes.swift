@@ -38,9 +38,22 @@ extension SnapshotsChecks {
       _ in ([register, register, register], [register])
     }
 
+    restored("9.1.eviction", "The restored store evicts the same sessions as the original.") {
+      run in
+      guard run == 1 else { return ([], []) }
+      // The table is full. Clients 1 to 20 are active, and 1 to 10 stay so after the snapshot.
+      let poll = { (client: Int) in Past.once(client, 1, .get(key: "x")) }
+      let crowd = { (count: Int) in [Command](repeating: register, count: count) }
+      return (
+        crowd(1_000) + (1...20).reversed().map(poll),
+        (1...10).map(poll) + crowd(15) + (1...40).map(poll)
+      )
+    }
+
     restored("9.1.all", "Whatever has happened to a store, all of it is in the bytes.") { run in
       // Each command comes once more, the last one first.
-      let before = run == 30 ? many : commands(2 * Int(run) - 2, seed: run)
+      let before =
+        run == 30 ? many : [register, register, register] + commands(2 * Int(run) - 2, seed: run)
       return (before, before.reversed() + commands(60, seed: run + 1_000))
     }
 
@@ -94,11 +107,13 @@ extension SnapshotsChecks {
       let (client, key) = ((chance(3) + Int(seed)) % 4, "k\(chance(3))")
       if chance(8) == 0 { return register }
       if chance(4) > 0 { numbers[client] += 1 }
+      // A client may have several commands in flight, and they may arrive in any order.
+      let first = max(1, numbers[client] - chance(3))
       let operations: [KeyValue.Operation] = [
         .put(key: key, value: place % 7 == 0 ? "" : "\(place)"), .get(key: key), .delete(key: key),
         .compareAndSet(key: key, expected: chance(2) == 0 ? nil : "\(place - 3)", value: "s"),
       ]
-      return Past.once(client + 1, max(1, numbers[client]), operations[chance(4)])
+      return Past.once(client + 1, first + chance(3), awaiting: first, operations[chance(4)])
     }
   }
 

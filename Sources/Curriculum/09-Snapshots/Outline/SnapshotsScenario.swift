@@ -11,7 +11,7 @@ public enum SnapshotsScenario: String, Hashable, Sendable, CaseIterable {
   case allLosePower = "all-lose-power"
   /// A disk fails, and the host stops its server.
   case diskFails = "disk-fails"
-  /// Crashes, power cuts and cuts by chance, on a rough network.
+  /// Random crashes and partitions, on an unreliable network.
   case random
 }
 

@@ -22,6 +22,8 @@ extension Chapter {
       Inheritance(file: "Given.swift", chapter: nil),
       Inheritance(file: "Elections.swift", chapter: 3),
       Inheritance(file: "Replication.swift", chapter: 4),
+      Inheritance(file: "Store.swift", chapter: 4, isRecent: true),
+      Inheritance(file: "Sessions.swift", chapter: 7, isRecent: true),
       Inheritance(file: "Disks.swift", chapter: 5),
     ],
     simulation: .init(

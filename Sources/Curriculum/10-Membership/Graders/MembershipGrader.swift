@@ -18,13 +18,14 @@ enum MembershipChecks<State: MembershipChapter>: ClusterGrader {
     case "10.1": whichServers
     case "10.2": majorities
     case "10.3": oneAtATime
-    case "10.4": newcomers
+    case "10.4": newcomers + catchUpRounds
     case "10.5": inOrOut
     case "10.6": wouldYouVote
     case "10.7": askingFirst
     case "10.8": whenTheTimerElapses
     case "10.9": cluster + more(runs, of: [(.random, servers: 2...6)])
     case "10.10": allAtOnce
+    case "10.11": reads
     default: []
     }
   }

@@ -25,7 +25,7 @@ extension MembershipChecks {
     }
 
     // Kills: a goal that is set once; a leader whose patience ends.
-    Check("10.4.waits", "A newcomer does not join while it lacks what is committed by now.") {
+    Check("10.4.waits", "A newcomer that has fallen behind doesn't join.") {
       runs in
       try runs.play(State.self, disk: DiskContents(), peers: Followers([2, 3]).answering()) {
         scene in
@@ -37,6 +37,8 @@ extension MembershipChecks {
         await scene.propose(50)
         for news in ["committed 50 more entries", "was elected again"] {
           await scene.confirm([2, 3])
+          // For one election timeout, S4's last quick round would still count.
+          await scene.wait(until: scene.simulation.now + .milliseconds(400))
           let isTaken = await scene.ask(
             for: [1, 2, 3, 4], until: scene.simulation.now + .seconds(3))
           try runs.expect(

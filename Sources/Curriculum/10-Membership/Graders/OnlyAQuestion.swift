@@ -90,6 +90,32 @@ extension MembershipChecks {
         }
       }
     }
+
+    hearsLeader(after: 140, is: true)
+    hearsLeader(after: 160, is: false).advising(
+      "your server backs its leader until its own timer fires. That's safe, but elections are "
+        + "quicker if `hearsLeader()` turns false after the minimum election timeout.")
+  }
+
+  /// S1 gets two heartbeats, and then none for this many milliseconds.
+  private static func hearsLeader(after silence: Int, is expected: Bool) -> Check {
+    Check(
+      "10.6.leader", "A server backs its leader for the minimum election timeout.",
+      section: "dissertation, §4.2.3", calling: "hearsLeader()"
+    ) { runs in
+      try runs.play(State.self) { scene in
+        for time in [100, 200] {
+          await scene.wait(until: .milliseconds(time))
+          await scene.follow([])
+        }
+        await scene.wait(until: .milliseconds(200 + silence))
+        let actual = await scene.server.hearsLeader()
+        try runs.expect(
+          actual == expected,
+          "S1 last heard from S2 \(silence) ms ago. The minimum election timeout is 150 ms.",
+          [Fact("hearsLeader()", "\(actual)")], reference: "\(expected)")
+      }
+    }
   }
 
   /// Questions of S3 from an earlier, the same and a later term, with worse and better logs.

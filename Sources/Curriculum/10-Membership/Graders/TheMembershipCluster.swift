@@ -14,6 +14,10 @@ extension MembershipChecks {
     check(.elects, [.partlyCut], servers: 4...5, seeds: 6)
     check(.safe, [.run2015], servers: 5...5, seeds: 4)
     check(.safe, [.random], servers: 2...6, seeds: 8)
+    check(.undisturbed, [.followerReturns], servers: 3...4, seeds: 1)
+    check(.safe, [.soleLeader], servers: 3...3, seeds: 2).advising(
+      "a server that wins alone sends entries before its term is on disk, which can lose a write. "
+        + "Compare your `Door` with the one in Solutions/10-Membership/Changed.swift.")
   }
 }
 
@@ -25,7 +29,7 @@ extension Rule {
   static let changes = Rule(
     "10.9.changes", "A change that is asked for again and again is soon made.", section: "§6")
   static let undisturbed = Rule(
-    "10.9.undisturbed", "A server that was removed does not disturb the others.",
+    "10.9.undisturbed", "A removed or isolated server doesn't depose the leader.",
     section: "dissertation, §4.2.3")
   static let elects = Rule(
     "10.9.elects", "Where a majority can reach each other, there is soon a leader.",
@@ -49,8 +53,8 @@ extension MembershipScenario: ClusterScenario {
   /// How many of the servers begin the cluster. The others are there to join it.
   private func founders(of count: Int) -> Int {
     switch self {
-    case .none, .removedServer, .partlyCut: count
-    case .replaced, .atOnce, .random: (count + 1) / 2
+    case .none, .removedServer, .followerReturns, .partlyCut: count
+    case .replaced, .atOnce, .random, .reads, .soleLeader: (count + 1) / 2
     case .run2015: 4
     }
   }
@@ -58,17 +62,21 @@ extension MembershipScenario: ClusterScenario {
   func adjust(_ options: inout ClusterOptions, servers count: Int, seed: UInt64) {
     options.founders = founders(of: count)
     options.snapshotEvery = [1, 3, 10, nil][Int(seed % 4)]
-    if self == .random { options.conditions = .rough }
+    if self == .random || self == .reads && seed.isMultiple(of: 2) { options.conditions = .rough }
+    // The run goes on after the first broken invariant, to show the entry being overwritten.
+    if self == .run2015 { (options.stopsAtFirstFinding, options.snapshotEvery) = (false, nil) }
   }
 
   func plan(servers count: Int, seed: UInt64) -> FaultPlan {
-    self == .random || self == .atOnce && seed > 3
+    self == .random || self == .reads || self == .atOnce && seed > 3
       ? .seeded(seed, servers: count, until: .milliseconds(2_500), kinds: [.crashes, .cuts]) : .none
   }
 
   func play(in scene: ClusterScene, _ plan: FaultPlan) async throws -> [String] {
-    if self == .run2015 { return try await playRunOf2015(scene) }
-    let load = ClientLoad(clients: 2, keys: 2, pause: 5...30, persistence: .seconds(1))
+    if self == .run2015 { return try await scene.playRunOf2015() }
+    let load = ClientLoad(
+      clients: self == .reads ? 4 : 2, keys: 2, pause: 5...30, persistence: .seconds(1),
+      readsAnywhere: self == .reads)
     let founders = Array(scene.servers.prefix(founders(of: scene.servers.count)))
     return try await scene.withClients(load) {
       scene.cluster.schedule(plan)
@@ -83,7 +91,9 @@ extension MembershipScenario: ClusterScenario {
         let old = try await scene.leader("after the start")
         try await scene.cutPartly(old, isStar: !scene.seed.isMultiple(of: 2))
         scene.cluster.apply(.heal)
-      case .random: await changeByChance(scene, until: plan.end)
+      case .followerReturns: try await scene.isolateFollower()
+      case .soleLeader: try await scene.playSoleLeader()
+      case .random, .reads: await changeByChance(scene, until: plan.end)
       case .none, .run2015: await scene.cluster.run(for: .milliseconds(800))
       }
       await scene.cluster.run(for: plan.end - scene.cluster.now)
@@ -150,50 +160,9 @@ extension MembershipScenario: ClusterScenario {
   }
 }
 
-// MARK: - The run of 2015
-
-extension MembershipScenario {
-  /// A leader adds S5, and reaches only S5. Another one, elected by the rest, removes the first one
-  /// at once, with one server beside it. The first one has its majority, too: itself, S5, and the
-  /// server that knows of nothing.
-  private func playRunOf2015(_ scene: ClusterScene) async throws -> [String] {
-    let cluster = scene.cluster
-    let first = try await scene.leader("after the start")
-    let founders = Array(scene.servers.prefix(4))
-    let others = founders.filter { $0 != first }
-    // S5 gets the log, and then the network is cut before it joins.
-    await cluster.propose(Command(servers: founders + [5]), at: first)
-    await cluster.run(for: .milliseconds(200))
-    cluster.apply(.partition([[first, 5], others]))
-    await cluster.propose(Command(servers: founders + [5]), at: first)
-    let term = cluster.liveness.highestTerm
-    let isElected = await cluster.wait(atMost: .seconds(3)) { cluster in
-      others.contains {
-        cluster.situation(of: $0)?.role == .leader && cluster.liveness.highestTerm > term
-      }
-    }
-    guard isElected,
-      let second = others.first(where: { cluster.situation(of: $0)?.role == .leader })
-    else {
-      throw Rule.elects.broken(
-        "Three of four servers reach each other, and none leads.",
-        scene.ends)
-    }
-    let rest = others.filter { $0 != second }
-    cluster.apply(.partition([[first, 5], [second, rest[0]], [rest[1]]]))
-    for _ in 1...5 {
-      await cluster.propose(Command(servers: others), at: second)
-      await cluster.run(for: .milliseconds(20))
-    }
-    cluster.apply(.partition([[first, 5, rest[1]], [second, rest[0]]]))
-    await cluster.run(for: .seconds(3))
-    return []
-  }
-}
-
 extension Cluster {
   /// The leader of the latest term.
-  fileprivate var latestLeader: ServerID? {
+  var latestLeader: ServerID? {
     servers.filter { situation(of: $0)?.role == .leader }
       .max { situation(of: $0)?.currentTerm ?? 0 < situation(of: $1)?.currentTerm ?? 0 }
   }
@@ -208,7 +177,7 @@ extension Cluster {
   }
 
   /// The servers that the cluster has, as this one knows it.
-  fileprivate func members(of id: ServerID) -> [ServerID] {
+  func members(of id: ServerID) -> [ServerID] {
     guard let situation = situation(of: id) else { return [] }
     return situation.log.entries.reversed().lazy.compactMap(\.command.servers).first
       ?? situation.persistent.snapshot?.servers ?? Array(servers.prefix(options.founders ?? .max))
@@ -219,7 +188,7 @@ extension ClusterScene {
   /// Asks for a change until it is committed.
   ///
   /// - Parameter other: what to ask for, if it is another command than the list itself.
-  fileprivate func change(to new: [ServerID], by other: Command? = nil) async throws {
+  func change(to new: [ServerID], by other: Command? = nil) async throws {
     let command = other ?? Command(servers: new)
     let limit = cluster.options.longestTimeout * 20
     let end = cluster.now + limit

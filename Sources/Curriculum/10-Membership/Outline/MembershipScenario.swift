@@ -9,12 +9,18 @@ public enum MembershipScenario: String, Hashable, Sendable, CaseIterable {
   case atOnce = "at-once"
   /// A server is removed. It is not told, and goes on running.
   case removedServer = "removed-server"
+  /// A follower is isolated for a while and then returns, without deposing the leader.
+  case followerReturns = "follower-returns"
   /// A leader reaches one server only, which reaches all. Nothing is healed.
   case partlyCut = "partly-cut"
-  /// The run that showed in 2015 what a new leader has to wait for.
+  /// Two leaders each start a change: the bug that was reported in 2015 (10.3).
   case run2015 = "run-of-2015"
+  /// A server becomes the only voter, wins without a vote request, and loses power at once.
+  case soleLeader = "sole-leader"
   /// Changes, crashes and cuts by chance, on a rough network.
   case random
+  /// Like `random`, with more clients, which read from any server (10.11).
+  case reads
 }
 
 extension MembershipScenario {
@@ -23,10 +29,11 @@ extension MembershipScenario {
     switch self {
     case .none: 1...5
     case .replaced, .atOnce: 2...6
-    case .removedServer: 3...5
+    case .removedServer, .followerReturns: 3...5
     case .partlyCut: 4...5
     case .run2015: 5...5
-    case .random: 2...6
+    case .soleLeader: 3...3
+    case .random, .reads: 2...6
     }
   }
 }

@@ -1,0 +1,24 @@
+import Contracts
+import Raft
+
+/// Chapter 4's key-value store: the reference's, until `carry 9` puts your own here.
+public struct KeyValueStore: StateMachine {
+  var values: [String: String] = [:]
+  public init() {}
+
+  public mutating func apply(_ operation: KeyValue.Operation) -> KeyValue.Answer {
+    switch operation {
+    case .put(let key, let value):
+      values[key] = value
+      return .done
+    case .get(let key):
+      return .value(values[key])
+    case .delete(let key):
+      return .deleted(values.removeValue(forKey: key) != nil)
+    case .compareAndSet(let key, let expected, let value):
+      guard values[key] == expected else { return .swapped(false) }
+      values[key] = value
+      return .swapped(true)
+    }
+  }
+}

@@ -1,0 +1,88 @@
+public import Raft
+
+// This file keeps answers working that were written for the first editions of chapters 9 and 10.
+// New answers need none of it.
+
+/// Stand-ins for the members that chapter 10's first skeleton didn't declare.
+///
+/// The given files refer to them. A `State` that has its own hides these, and one that doesn't
+/// never reaches code that depends on them, because its `readsAside` is false.
+extension MembershipChapter {
+  public var termStart: LogIndex {
+    get { 0 }
+    set {}
+  }
+
+  public var round: Int {
+    get { 0 }
+    set {}
+  }
+
+  public var lastAnsweredRound: Int {
+    get { 0 }
+    set {}
+  }
+
+  public var readers: [CheckedContinuation<Void, Never>] {
+    get { [] }
+    set {}
+  }
+
+  public func noteAnswer(of server: ServerID, in number: Int) {}
+  public func newcomerReplied() {}
+}
+
+/// Converts between a session of chapter 7 and a row of `SessionStore.last`.
+///
+/// The first edition of step 9.1 saved one row per client: the number of its last command, and the
+/// answer. A session holds more, so it's packed into the answer of a row whose number is 0.
+public struct SessionRow {
+  public typealias Row = (number: Int, answer: KeyValue.Answer)
+
+  public var answers: [Int: KeyValue.Answer] = [:]
+  public var firstAwaited = 1
+  public var lastRequest: Int
+
+  public init(answers: [Int: KeyValue.Answer], firstAwaited: Int, lastRequest: Int) {
+    self.answers = answers
+    self.firstAwaited = firstAwaited
+    self.lastRequest = lastRequest
+  }
+
+  /// The packed row.
+  public var row: Row {
+    let pairs = answers.sorted { $0.key < $1.key }.flatMap { ["\($0)", $1.text] }
+    return (0, .value(KeyValue.Operation.line(["\(firstAwaited)", "\(lastRequest)"] + pairs).text))
+  }
+
+  /// Returns the sessions that a snapshot's rows stand for, by client.
+  ///
+  /// A snapshot of the first edition has no row for a client that has only registered, and doesn't
+  /// say who was heard from last. Its `most` newest clients get sessions, in order of registration.
+  public static func sessions(in rows: [Int: Row], registered: Int, most: Int) -> [Int: Self] {
+    let packed = rows.compactMapValues(Self.init(packed:))
+    guard packed.isEmpty, registered > 0 else { return packed }
+    let clients = (1...registered).suffix(most).map { client in
+      let answers = rows[client].map { [$0.number: $0.answer] } ?? [:]
+      let first = rows[client]?.number ?? 1
+      return (client, Self(answers: answers, firstAwaited: first, lastRequest: client))
+    }
+    return Dictionary(uniqueKeysWithValues: clients)
+  }
+
+  private init?(packed row: Row) {
+    guard row.number == 0, case .value(var text?) = row.answer else { return nil }
+    var words = text.withUTF8 { bytes in
+      bytes.split(separator: 0x20).compactMap {
+        KeyValue.Operation.unescape(UnsafeBufferPointer(rebasing: $0))
+      }
+    }[...]
+    guard let first = words.popFirst().flatMap({ Int($0) }),
+      let last = words.popFirst().flatMap({ Int($0) })
+    else { return nil }
+    (firstAwaited, lastRequest) = (first, last)
+    while let number = words.popFirst().flatMap({ Int($0) }) {
+      answers[number] = words.popFirst().flatMap(KeyValue.Answer.init(text:))
+    }
+  }
+}

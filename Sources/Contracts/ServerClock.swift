@@ -1,0 +1,42 @@
+internal import Synchronization
+
+/// A server's monotonic clock, and the election timeout to compare its readings with.
+public struct ServerClock: Sendable {
+  /// The shortest election timeout that the host ever chooses.
+  public let minimumElectionTimeout: Duration
+  /// Returns the time since an arbitrary moment, which differs from server to server.
+  public let now: @Sendable () -> Duration
+
+  public init(
+    minimumElectionTimeout: Duration = .milliseconds(150),
+    now: @escaping @Sendable () -> Duration = { .zero }
+  ) {
+    self.minimumElectionTimeout = minimumElectionTimeout
+    self.now = now
+  }
+}
+
+/// A timer that also knows how long ago it was restarted.
+public final class StopwatchTimer: RestartableTimer {
+  private let timer: any RestartableTimer
+  private let clock: ServerClock
+  private let start: Mutex<Duration>
+
+  public init(_ timer: any RestartableTimer, on clock: ServerClock) {
+    self.timer = timer
+    self.clock = clock
+    start = Mutex(clock.now())
+  }
+
+  /// The time since the last call of `restart()`.
+  public var elapsed: Duration { clock.now() - start.withLock { $0 } }
+
+  public func restart() {
+    let now = clock.now()
+    start.withLock { $0 = now }
+    timer.restart()
+  }
+
+  public func stop() { timer.stop() }
+  public func fire() { timer.fire() }
+}

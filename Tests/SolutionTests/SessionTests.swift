@@ -1,0 +1,95 @@
+import Contracts
+import Foundation
+import Lab
+import Raft
+import Simulator
+import Solution07
+import Solution09
+import Solution10
+import Testing
+
+/// The stores of chapters 9 and 10 keep chapter 7's guarantees, across snapshots too.
+@Suite(.concurrent) struct SessionTests {
+  private let register = ClientRequest.register.command
+
+  private func store(
+    of chapter: Int, contents: [UInt8]? = nil
+  ) throws -> any SnapshotMachine {
+    let type: any SnapshotMachine.Type =
+      chapter == 9 ? Solution09.SessionStore.self : Solution10.SessionStore.self
+    return try contents.map { try type.init(contents: $0) } ?? type.init()
+  }
+
+  private func put(_ client: Int, _ number: Int, awaiting first: Int = 1, _ value: String)
+    -> Command
+  {
+    let put = KeyValue.Operation.put(key: "x", value: value)
+    let command = NumberedCommand(client: client, number: number, firstAwaited: first, put)
+    return ClientRequest.command(command).command
+  }
+
+  @Test(arguments: [9, 10])
+  func `an unregistered client can't take a later client's place`(_ chapter: Int) throws {
+    var store = try store(of: chapter)
+    #expect(store.apply(register) == .registered(1))
+    #expect(store.apply(put(2, 1, "stranger")) == .expired)
+    #expect(store.apply(register) == .registered(2))
+    #expect(store.apply(put(2, 1, "client")) == .done)
+    #expect(store.apply(.get(key: "x")) == .value("client"))
+  }
+
+  @Test(arguments: [9, 10])
+  func `an overtaken command is applied, and only once`(_ chapter: Int) throws {
+    var store = try store(of: chapter)
+    for command in [register, put(1, 2, "second")] { _ = store.apply(command) }
+    store = try self.store(of: chapter, contents: store.contents)
+    #expect(store.apply(put(1, 1, "first")) == .done)
+    #expect(store.apply(put(1, 2, "second")) == .done)
+    #expect(store.apply(.get(key: "x")) == .value("first"))
+  }
+
+  @Test(arguments: [9, 10])
+  func `the session table stops growing`(_ chapter: Int) throws {
+    var store = try store(of: chapter)
+    let sizes = (1...2).map { _ in
+      for _ in 1...1_100 { _ = store.apply(register) }
+      return store.contents.count
+    }
+    #expect(sizes[1] < sizes[0] * 5 / 4)
+    #expect(store.apply(put(1_200, 1, "evicted")) == .expired)
+    #expect(store.apply(put(1_201, 1, "kept")) == .done)
+  }
+
+  @Test(arguments: [9, 10], 1...5 as ClosedRange<UInt64>)
+  func `it answers like chapter 7, whenever it's restored`(_ chapter: Int, _ seed: UInt64) throws {
+    var random = SeededGenerator(seed: seed)
+    func draw(_ range: ClosedRange<Int>) -> Int { Int.random(in: range, using: &random) }
+    var (store, model) = (try store(of: chapter), Solution07.State.Machine())
+    for time in 1...400 {
+      let first = time / 20 + draw(1...3)
+      let swap = KeyValue.Operation.compareAndSet(
+        key: "x", expected: draw(0...3) == 0 ? nil : "\(draw(1...2))", value: "\(draw(1...2))")
+      let numbered = NumberedCommand(
+        client: draw(1...8), number: first + draw(0...3), firstAwaited: first, swap)
+      let command = draw(1...50) == 1 ? register : ClientRequest.command(numbered).command
+      try #require(store.apply(command) == model.apply(command))
+      if draw(1...10) == 1 { store = try self.store(of: chapter, contents: store.contents) }
+    }
+  }
+
+  /// In that snapshot, client 1 has swapped x from 1 to 2, and client 2 has only registered.
+  @Test(arguments: [9, 10])
+  func `a snapshot of the first edition opens with its sessions`(_ chapter: Int) throws {
+    let file = Examiner.root().appendingPathComponent("Tests/Stored/chapter-\(chapter)/S2/snapshot")
+    let old = try store(
+      of: chapter, contents: Snapshot([UInt8](Data(contentsOf: file))[4...]).contents)
+    for var store in [old, try store(of: chapter, contents: old.contents)] {
+      #expect(store.apply(.get(key: "colour")) == .value("dark blue"))
+      #expect(store.apply(put(1, 2, "retried")) == .swapped(true))
+      #expect(store.apply(put(1, 1, "late")) == .expired)
+      #expect(store.apply(.get(key: "x")) == .value("2"))
+      #expect(store.apply(put(2, 1, "new")) == .done)
+      #expect(store.apply(register) == .registered(3))
+    }
+  }
+}

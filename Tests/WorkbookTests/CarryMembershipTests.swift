@@ -1,0 +1,118 @@
+import Curriculum
+import Foundation
+import Lab
+import Testing
+
+@testable import Commands
+
+/// Carrying from several chapters at once, into chapter 10.
+@Suite(.concurrent) struct CarryMembershipTests {
+  private let target = "Chapters/10-Membership"
+
+  /// Returns a workbook with chapters 3 to 9 solved, and then edited.
+  private func solved(_ edits: [(chapter: Int, old: String, new: String)] = []) throws -> Folder {
+    let folder = try Folder()
+    for chapter in Curriculum.chapters[2...8] {
+      var text = try MarkedSource(try Folder.solution(of: chapter)).stripped
+      for edit in edits where edit.chapter == chapter.number {
+        #expect(text.components(separatedBy: edit.old).count == 2, "\(edit.old)")
+        text = text.replacing(edit.old, with: edit.new)
+      }
+      try folder.write(text, to: chapter.statePath)
+    }
+    return folder
+  }
+
+  private func flowing(_ text: String) -> String {
+    text.split(whereSeparator: \.isWhitespace).joined(separator: " ")
+  }
+
+  @Test(arguments: [4, 5, 8, 9, 10])
+  func `the inherited files are current copies of the solutions`(_ chapter: Int) async throws {
+    let folder = try solved()
+    defer { folder.remove() }
+    #expect(await folder.type("carry \(chapter)") == 0)
+    #expect(folder.output.text.contains("Nothing was changed."))
+    #expect(!folder.output.text.contains("carry \(chapter)  "))
+  }
+
+  @Test(arguments: [
+    (4, "      values[key] = value\n      return .done", "Store"),
+    (7, "    registered += 1", "Sessions"), (8, "    max(commitIndex, termStart)", "Reads"),
+    (9, "    machine.requests = try", "Snapshots"),
+    (3, "    let request = becomeCandidate()", "Changed"),
+  ])
+  func `stores, sessions, reads and renamed functions are carried`(
+    _ chapter: Int, _ line: String, _ file: String
+  ) async throws {
+    let folder = try solved([(chapter, line, "    // mine\n" + line)])
+    defer { folder.remove() }
+    #expect(await folder.type("carry 10") == 0)
+    #expect(try folder.read("\(target)/\(file).swift").contains("// mine\n" + line))
+    #expect(folder.list(".workbook/backups/10-Membership").count == 1)
+    #expect(await folder.type("diff 10") == 0)
+    #expect(folder.output.text.contains("\n\(file).swift: your own \(chapter)."))
+    #expect(!folder.output.text.contains("edited here"))
+  }
+
+  @Test(arguments: [
+    (7, "  var registered = 0", "  var registered = 0\n  var order: [Int] = []", "other stored"),
+    (7, "    registered += 1", "    todo(\"7.1 Once\")", "have to move together"),
+    (8, "    max(commitIndex, termStart)", "    answered.isEmpty ? 0 : 1", "uses `answered`"),
+  ])
+  func `what wouldn't work in chapter 10 stays the reference's`(
+    _ chapter: Int, _ old: String, _ new: String, _ reason: String
+  ) async throws {
+    let folder = try solved([(chapter, old, new)])
+    defer { folder.remove() }
+    #expect(await folder.type("carry 10") == 0)
+    #expect(flowing(folder.output.text).contains(reason))
+    #expect(!folder.exists(".workbook"))
+  }
+
+  @Test func `a changed function comes on request, and keeps the learner's edit`() async throws {
+    let counting = "if votes.count > (peers.count + 1) / 2 {"
+    let folder = try solved([(3, "    votes.insert(peer)", "    votes.formUnion([peer])")])
+    defer { folder.remove() }
+    let path = "\(target)/Changed.swift"
+    #expect(await folder.type("carry 10") == 0)
+    #expect(flowing(folder.output.text).contains("3.5 receive, 4.2 propose"))
+    #expect(try folder.read(path).contains("formUnion") == false)
+    #expect(await folder.type("carry 10 --adapt 3.5") == 0)
+    let copied = try folder.read(path)
+    #expect(copied.contains(counting) && copied.contains("/// Change: ask `isMajority(votes)`"))
+    let adapted = copied.replacing(counting, with: "if isMajority(votes) {")
+    try folder.write(adapted, to: path)
+    #expect(await folder.type("carry 10") == 0)
+    #expect(try folder.read(path) == adapted)
+    #expect(await folder.type("diff 10") == 0)
+    #expect(folder.output.text.contains("\nChanged.swift: edited here\n"))
+    #expect(flowing(folder.output.text).contains("- votes.formUnion([peer]) + votes.insert(peer)"))
+  }
+
+  @Test func `a step that doesn't change can't be adapted`() async throws {
+    let folder = try solved()
+    defer { folder.remove() }
+    #expect(await folder.type("carry 10 --adapt 4.4") == 2)
+    #expect(flowing(folder.errors.text).contains("It changes those of 3.4, 3.5, 4.2"))
+  }
+
+  @Test func `a helper that two chapters share is declared once, and imports come along`()
+    async throws
+  {
+    let helper = "  func trace() { _ = UUID.self }\n\n  // MARK: - "
+    let folder = try solved([
+      (3, "    votedFor = nil\n", "    votedFor = nil\n    trace()\n"),
+      (3, "  // MARK: - Conversations", helper + "Conversations"),
+      (3, "import Raft", "import Foundation\nimport Raft"),
+      (8, "    termStart = log.lastIndex", "    trace()\n    termStart = log.lastIndex"),
+      (8, "  // MARK: - What a read", helper + "What a read"),
+    ])
+    defer { folder.remove() }
+    #expect(await folder.type("carry 10") == 0)
+    let elections = try folder.read("\(target)/Elections.swift")
+    let reads = try folder.read("\(target)/Reads.swift")
+    #expect(elections.hasPrefix("import Foundation\n") && elections.contains("func trace()"))
+    #expect(reads.contains("    trace()") && !reads.contains("func trace()"))
+  }
+}
