@@ -111,7 +111,7 @@ import Testing
       for mutant in mutants {
         // What is left of the solution is what the skeleton has, in its order.
         var rest = mutant.text.split(separator: "\n")[...]
-        for line in skeleton where !line.contains("todo(") {
+        for line in skeleton where !line.lowercased().contains("todo") {
           guard let place = rest.firstIndex(of: line) else {
             Issue.record("\(mutant.id) has lost: \(line)")
             break

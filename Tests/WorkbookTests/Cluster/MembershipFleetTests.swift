@@ -104,8 +104,9 @@ import Testing
         let command = try #require(try ClusterCommand(line, servers: fleet.servers))
         return try await session.run(command).joined()
       }
-      #expect(try await enter("get x") == #"\u{1B}[2Ja\u{9B}b"#)
-      #expect(try await enter("log 1").contains(#"put x %1B[2Ja\u{9B}b"#))
+      let (value, log) = (try await enter("get x"), try await enter("log 1"))
+      #expect(value == #"\u{1B}[2Ja\u{9B}b"#)
+      #expect(log.contains(#"put x %1B[2Ja\u{9B}b"#))
     }
   }
 }

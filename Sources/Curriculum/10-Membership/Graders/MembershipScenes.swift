@@ -67,10 +67,14 @@ extension ClusterScene {
       cluster.apply(.elect(second))
       await cluster.run(for: .milliseconds(60))
     }
-    try await change(to: [first])
-    await cluster.wait(atMost: .seconds(1)) { $0.latestLeader == first }
-    await cluster.run(for: .microseconds(100))
-    cluster.apply(.cutPower(first))
+    for _ in 1...50 where cluster.latestLeader == second {
+      await cluster.propose(Command(servers: [first]), at: second)
+      await cluster.run(for: .milliseconds(20))
+    }
+    // Its disk is idle by then. The next two operations write the new term and sync it.
+    await cluster.run(for: .milliseconds(50))
+    cluster.apply(.cutPowerAt(first, operation: 2))
+    await cluster.wait(atMost: .seconds(1)) { $0.server(first) == nil }
     cluster.apply(.restart(first))
     try await change(to: [first, 3])
   }
