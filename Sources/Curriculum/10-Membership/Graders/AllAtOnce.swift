@@ -146,6 +146,19 @@ extension MembershipChecks {
       }
     }
 
+    Check(Rule.atOnce.id, Rule.atOnce.sentence) { runs in
+      try change(runs, after: 30) { scene in
+        for time in stride(from: 310, through: 900, by: 10) {
+          await scene.propose(1)
+          await scene.run(until: .milliseconds(time))
+        }
+        try runs.expect(
+          await scene.server.servers(upTo: scene.log.lastIndex).sorted() == [4, 5, 6],
+          "S1 took “servers 1 2 3 then 4 5 6”, and then a command every 10 ms.",
+          [Fact("the new configuration", "never followed")], reference: "follows")
+      }
+    }
+
     check(.atOnce, [.atOnce], servers: 2...6, seeds: 6)
   }
 

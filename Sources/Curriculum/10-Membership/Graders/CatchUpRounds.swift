@@ -14,6 +14,37 @@ extension MembershipChecks {
       try underLoad(runs, roundTrip: 400, expectingJoin: false)
     }
 
+    Check("10.4.waits", "A newcomer that stops replying after a fast round waits.") { runs in
+      try runs.play(State.self, disk: DiskContents()) { scene in
+        await scene.lead([1, 2, 3])
+        _ = await scene.server.teach(4)
+        await scene.propose(5)
+        await scene.confirm([2, 3])
+        await scene.confirm([4], upTo: 2)
+        _ = await scene.server.teach(4)
+        await scene.wait(until: scene.simulation.now + .milliseconds(400))
+        try runs.expect(
+          await !scene.server.teach(4),
+          "S4 finished a round at once. It lacks five committed entries, and has been silent for "
+            + "400 ms.", [Fact("teach(S4)", "true")], reference: "false")
+      }
+    }
+
+    Check("10.4.another", "One newcomer's progress says nothing about the next one's.") { runs in
+      try runs.play(State.self, disk: DiskContents()) { scene in
+        await scene.lead([1, 2, 3])
+        _ = await scene.server.teach(4)
+        await scene.confirm([4])
+        for _ in 1...2 { _ = await scene.server.teach(4) }
+        await scene.wait(until: scene.simulation.now + .milliseconds(20))
+        for _ in 1...2 {
+          try runs.expect(
+            await !scene.server.teach(5), "S4 had just caught up. S5 has acknowledged nothing.",
+            [Fact("teach(S5)", "true")], reference: "false")
+        }
+      }
+    }
+
     Check("10.4.under-load", "A distant newcomer joins after a fast round.") { runs in
       // A client may retry far more slowly than a round takes.
       for retry in [20, 700] {

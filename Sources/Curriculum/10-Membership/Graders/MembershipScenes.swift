@@ -55,7 +55,7 @@ extension ClusterScene {
   ///
   /// It wins without sending RequestVote, so nothing has made it persist its term. If it sends S3
   /// entries anyway and loses power, it leads the same term twice, with different entries.
-  func playSoleLeader() async throws {
+  func playSoleLeader() async throws -> [String] {
     let first = try await leader("after the start")
     let second: ServerID = first == 1 ? 2 : 1
     try await agree("put x 1", on: [1, 2])
@@ -77,5 +77,7 @@ extension ClusterScene {
     await cluster.wait(atMost: .seconds(1)) { $0.server(first) == nil }
     cluster.apply(.restart(first))
     try await change(to: [first, 3])
+    try await agree("put x 2", on: [first, 3])
+    return []
   }
 }

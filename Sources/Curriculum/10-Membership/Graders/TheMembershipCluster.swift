@@ -74,6 +74,7 @@ extension MembershipScenario: ClusterScenario {
 
   func play(in scene: ClusterScene, _ plan: FaultPlan) async throws -> [String] {
     if self == .run2015 { return try await scene.playRunOf2015() }
+    if self == .soleLeader { return try await scene.playSoleLeader() }
     let load = ClientLoad(
       clients: self == .reads ? 4 : 2, keys: 2, pause: 5...30, persistence: .seconds(1),
       readsAnywhere: self == .reads)
@@ -92,9 +93,8 @@ extension MembershipScenario: ClusterScenario {
         try await scene.cutPartly(old, isStar: !scene.seed.isMultiple(of: 2))
         scene.cluster.apply(.heal)
       case .followerReturns: try await scene.isolateFollower()
-      case .soleLeader: try await scene.playSoleLeader()
       case .random, .reads: await changeByChance(scene, until: plan.end)
-      case .none, .run2015: await scene.cluster.run(for: .milliseconds(800))
+      case .none, .run2015, .soleLeader: await scene.cluster.run(for: .milliseconds(800))
       }
       await scene.cluster.run(for: plan.end - scene.cluster.now)
     } then: {
