@@ -43,6 +43,22 @@ extension MembershipChecks {
       }
     }
 
+    Check(
+      "10.3.refused", "A client whose change can't begin is told so.", calling: "submit(command)"
+    ) { runs in
+      try runs.play(State.self, disk: DiskContents()) { scene in
+        await scene.lead([1, 2, 3], isSettled: false)
+        let outcome = Answers<Contracts.Outcome>()
+        scene.simulation.spawn { outcome[1] = await scene.server.submit("servers 1 2") }
+        await scene.wait(until: .milliseconds(50))
+        try runs.expect(
+          outcome[1] == .refused(leader: 1),
+          "S1 has just been elected, and a client submitted “servers 1 2”.",
+          [Fact("the client", outcome[1].map { "got \($0)" } ?? "is still waiting")],
+          reference: "refused, with S1 as the leader")
+      }
+    }
+
     Check("10.3.one-by-one", "A change begins when the one before it is committed.") { runs in
       for (before, after, cuts) in [0, 2, 1_100].flatMap({
         [($0, 0, false), ($0, 2, false), ($0, 2, true)]

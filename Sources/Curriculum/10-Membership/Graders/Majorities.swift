@@ -57,6 +57,26 @@ extension MembershipChecks {
     }
 
     Check(
+      "10.2.votes", "A candidate needs a majority of its configuration, which may not include it.",
+      calling: "receive(reply, from: peer, to: request)"
+    ) { runs in
+      for servers in lists {
+        for voters in ([2, 3, 7] as [ServerID]).subsets {
+          try runs.play(State.self) { scene in
+            await scene.follow([Command(servers: servers)])
+            await scene.lead(withVotesOf: voters)
+            let role = await scene.server.report.role
+            let expected: Role = ([1] + voters).isMajority(of: [servers]) ? .leader : .candidate
+            try runs.expect(
+              role == expected,
+              "S1's configuration is \(servers.told), and it got the votes of \(voters.told).",
+              [Fact("S1 is", role.rawValue)], reference: expected.rawValue)
+          }
+        }
+      }
+    }
+
+    Check(
       "10.2.never-back", "What is committed stays so, also if the next list's majority has less.",
       preparing: { try $0.play(State.self) { _ = await $0.server.mayChange(to: [1, 3]) } },
       { runs in

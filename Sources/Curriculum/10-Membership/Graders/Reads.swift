@@ -58,6 +58,26 @@ extension MembershipChecks {
       }
     }
 
+    Check(
+      "10.11.ends", "A follower's read ends when the follower loses its leader.",
+      calling: "readAsFollower(key)"
+    ) { runs in
+      try runs.play(State.self, disk: DiskContents()) { _, _ in
+        .init(to: ReadIndex.self, after: .milliseconds(3)) { .init(term: $0.term, index: 5) }
+      } _: { scene in
+        await scene.follow(["put x 1"], committing: 1)
+        let outcome = scene.startRead()
+        await scene.wait(until: .milliseconds(200))
+        scene.electionTimeout()
+        await scene.wait(until: .milliseconds(400))
+        try runs.expect(
+          outcome[1] == .refused(leader: nil) || outcome[1] == .unknown,
+          "S2 gave S1 the read index 5, and then sent nothing more. S1's election timer fired.",
+          [Fact("the client", outcome[1].map { "got \($0)" } ?? "is still waiting")],
+          reference: "refused")
+      }
+    }
+
     check(.reads, [.reads], servers: 2...6, seeds: 3).claimingFailures()
     check(.reads, [.soleLeader], servers: 3...3, seeds: 2).claimingFailures()
   }
