@@ -125,7 +125,10 @@ import Testing
     try await withBuiltWorkbook { folder, surroundings in
       let place = try answer(code, in: folder)
       let verdict = try #require(try await grade(surroundings).verdicts.first)
-      #expect(verdict.status == status && verdict.place == place)
+      // A loop may be interrupted at an instruction without a line. Then its function is named.
+      let function = Place(file: place.file, line: place.line - 1)
+      #expect(verdict.status == status)
+      #expect(verdict.place == place || status == .timeout && verdict.place == function)
       #expect(folder.builds.count == 1)
     }
   }
