@@ -126,6 +126,10 @@ struct Rehearsal {
         subject, .bad, "is not told as one, but as “\(verdict.status.rawValue)”.",
         next: "Please send the report.", details: details(of: verdict))
     }
+    // A loop may be interrupted at an instruction without a line. Then its function is named.
+    if wanted == .timeout, verdict.place == Place(file: place.file, line: place.line - 1) {
+      return Diagnosis(subject, .good, "is reported in its function.")
+    }
     guard verdict.place == place else {
       return Diagnosis(
         subject, .doubtful, "is told, and not at its line.",
