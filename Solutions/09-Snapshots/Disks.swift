@@ -1,9 +1,9 @@
 import Contracts
 import Raft
 
-/// The functions of chapter 5, word for word: solved, until `carry 9` puts your own here.
+/// The solution to chapter 5. `carry 9` replaces these functions with your own.
 extension State {
-  // MARK: - A file of records
+  // MARK: - The write-ahead log
 
   /// A change as it stands in the file, so that `records` can read it.
   public func record(of change: Change) -> [UInt8] {
@@ -47,7 +47,7 @@ extension State {
     return changes
   }
 
-  // MARK: - Save before you speak
+  // MARK: - Persisting before sending
 
   /// Hands a request to its rule, and returns the reply once the disk covers it.
   public func answer(_ request: AnyMessage) async throws -> AnyMessage? {

@@ -1,7 +1,7 @@
 import Contracts
 import Raft
 
-/// The functions of chapter 3, word for word: solved, until `carry 9` puts your own here.
+/// The solution to chapter 3. `carry 9` replaces these functions with your own.
 extension State {
   /// Follows a later term the moment it is seen (§5.1).
   public func observe(_ term: Term) {

@@ -1,39 +1,39 @@
 import Contracts
 import Raft
 
-/// Chapter 9: one server whose log does not grow for ever.
+/// Chapter 9: a Raft server that compacts its log by taking snapshots.
 ///
-/// Given.swift has the new code that's provided for you. The other files have the solutions to
-/// chapters 3, 4, 5 and 7, until `carry 9` puts your own code there.
+/// Given.swift contains the new code that's provided for you. The other files contain the solutions
+/// to chapters 3, 4, 5 and 7, until `carry 9` replaces them with your own code.
 public actor State: SnapshotsChapter {
   let id: ServerID
   let peers: [ServerID]
   let electionTimer, heartbeatTimer: any RestartableTimer
-  /// The way to the peers, and in front of it the door that saves before anything leaves.
+  /// The underlying network. Send through `network`, which persists state first when necessary.
   let wire: any Network
   nonisolated var network: Door { Door(server: self) }
 
-  /// The server's folder, and its two files there.
+  /// The server's data directory, which holds the log file and the snapshot file.
   let folder: any DataFolder
   let file = "log", snapshotFile = "snapshot"
-  /// What the disk has, as far as this server knows.
+  /// The state that's known to be on disk.
   var saved = PersistentState()
-  /// The save that began last.
+  /// The most recently started save.
   var saving: Task<Void, any Error>?
 
-  // Persistent state: what `save` is for.
-  /// A new term has no leader yet.
+  // Persistent state, which `save` writes to disk.
+  /// The latest term this server has seen. Entering a new term clears `leader`.
   var currentTerm: Term = 0 { didSet { if currentTerm != oldValue { leader = nil } } }
   var votedFor: ServerID?
   /// The entries after the snapshot.
   var log = Log()
-  /// What the entries before the log have led to; nil where the log begins with the first of all.
+  /// The snapshot that replaces the compacted entries, or nil if the log still starts at index 1.
   var snapshot: Snapshot?
   var persistent: PersistentState {
     PersistentState(currentTerm: currentTerm, votedFor: votedFor, log: log, snapshot: snapshot)
   }
 
-  // Volatile state, as in chapter 5: gone after a crash.
+  // Volatile state, as in chapter 5. It's lost in a crash.
   var role = Role.follower {
     didSet {
       if role == .leader, oldValue != .leader { leadershipWon() }
@@ -64,7 +64,7 @@ public actor State: SnapshotsChapter {
 
   // MARK: - Taking a snapshot
 
-  /// Puts everything that is applied into a snapshot, and takes these entries out of the log.
+  /// Takes a snapshot of the applied state and removes the entries it covers from the log.
   public func takeSnapshot() {
     // BEGIN 9.2 Taking a snapshot
     guard lastApplied > log.baseIndex, let term = log.term(at: lastApplied) else { return }
@@ -75,16 +75,16 @@ public actor State: SnapshotsChapter {
     // END 9.2
   }
 
-  /// Whether the log is so long by now that a snapshot is worth the work.
+  /// Returns whether the log has grown long enough to be worth compacting.
   public func isSnapshotDue() -> Bool {
     // BEGIN 9.3 When
-    // Then a snapshot drops more entries than it writes values and sessions, so it pays for itself.
+    // A snapshot pays for itself once it discards more entries than it writes values and sessions.
     lastApplied.number - log.baseIndex.number > store.size + 100
     // END 9.3
   }
 
-  /// The same message, without the entries that are in this server's snapshot already. It begins
-  /// before the log does.
+  /// Returns a copy of `request` without the entries that this server's snapshot already covers.
+  /// It's called only for a request that starts before the beginning of the log.
   public func withoutCompacted(_ request: AppendEntries) -> AppendEntries {
     // BEGIN 9.4 A log that begins later
     let known = log.baseIndex.number - request.prevLogIndex.number
@@ -95,28 +95,28 @@ public actor State: SnapshotsChapter {
     // END 9.4
   }
 
-  // MARK: - Two files
+  // MARK: - Persistence and recovery
 
-  /// Returns once the disk has everything that the server knows at the call.
+  /// Returns once all the state that the server had at the time of the call is durable.
   public func save() async throws {
     // BEGIN 9.5 Saved first, cut afterwards
     let earlier = saving
     let needed = persistent
     let save = Task {
-      // One after the other. If one fails, so do all that come later.
+      // Saves run one at a time. If one fails, every later one fails too.
       try await earlier?.value
-      // Under steady writes there's always something new, so the queue would never drain.
+      // Under steady writes there's always more to save. Without this, the queue would never drain.
       if saved.covers(needed), !isSnapshotDue() { return }
       if isSnapshotDue() { takeSnapshot() }
       let state = persistent
       if let snapshot = state.snapshot, snapshot != saved.snapshot {
-        // A leader compares the two logs at every command. That takes no time if one is a beginning
-        // of the other, so this is a beginning of the new log: as much of it as the disk has.
+        // A leader compares `log` with `saved.log` on every command, which is fast only if one is a
+        // prefix of the other. So use the prefix of the compacted log that's already on disk.
         let common = state.log.lastCommonIndex(with: saved.log)
         saved.log = state.log
         saved.log.truncate(after: common)
         try await write(file(of: snapshot), toNew: snapshotFile)
-        // Only now may the file of the log lose what is in the snapshot.
+        // The snapshot is durable, so it's safe to drop its entries from the log file.
         try await writeLog(of: state)
       } else {
         let changes = changes(from: saved, to: state)
@@ -132,14 +132,14 @@ public actor State: SnapshotsChapter {
     // END 9.5
   }
 
-  /// Goes on from what the files say. A server without files is a new one.
+  /// Recovers the server's state from its files. If there are none, it starts as a new server.
   public func open() async throws {
     // BEGIN 9.6 Starting from two files
     let logBytes = try await folder.read(file)
     if let bytes = try await folder.read(snapshotFile) {
-      // The first start creates the log. Without it, the term, the vote and entries are lost.
+      // The first start creates the log file. If it's gone, so are the term, vote and entries.
       guard logBytes != nil else { throw MissingLog(file) }
-      // Perhaps only the process had ended. Then the disk may not know the file's name yet.
+      // If only the process crashed, the snapshot's directory entry may not be durable yet.
       try await folder.syncFolder()
       let read = try snapshot(in: bytes)
       store = try SessionStore(contents: read.contents)
@@ -148,17 +148,17 @@ public actor State: SnapshotsChapter {
     }
     saved = try replay(records(in: logBytes ?? []).changes)
     (currentTerm, votedFor, log) = (saved.currentTerm, saved.votedFor, saved.log)
-    // What is saved next must not stand behind a torn end, or behind entries that count no more.
+    // Rewrite the file, so that new records never follow a torn write or discarded entries.
     try await writeLog(of: saved)
     // END 9.6
   }
 
-  /// What the changes in the file of the log lead to, with the snapshot in place of what it has.
+  /// Returns the state that results from replaying the log file's changes on top of the snapshot.
   public func replay(_ changes: [Change]) throws -> PersistentState {
     // BEGIN 9.6 Starting from two files
     let (last, term) = (snapshot?.lastIncludedIndex ?? 0, snapshot?.lastIncludedTerm ?? 0)
     var state = PersistentState(snapshot: snapshot)
-    // The file begins where the log began when it was written: after this snapshot, or before.
+    // The file may predate this snapshot, in which case it starts before the snapshot ends.
     var all: Log?
     for change in changes {
       switch change {
@@ -171,16 +171,16 @@ public actor State: SnapshotsChapter {
         all = log
       }
     }
-    // Where the log has another entry at the end of the snapshot, nothing behind it counts.
+    // If the log conflicts with the snapshot's last entry, discard everything after that entry.
     let rest = all?.term(at: last) == term ? all?.suffix(from: last.next) : nil
     state.log = Log(rest ?? [], after: last, of: term)
     return state
     // END 9.6
   }
 
-  // MARK: - A peer that lacks more than the log has
+  // MARK: - InstallSnapshot
 
-  /// The snapshot for a peer that lacks entries which this log has no longer.
+  /// Returns the request for a peer that needs compacted entries, or nil if the log is enough.
   public func snapshot(for peer: ServerID) -> InstallSnapshot? {
     // BEGIN 9.7 What a peer is missing
     guard let snapshot, let next = nextIndex[peer], next <= log.baseIndex else { return nil }
@@ -188,7 +188,8 @@ public actor State: SnapshotsChapter {
     // END 9.7
   }
 
-  /// Tells every peer at once that this server leads, if it does, and again an interval later.
+  /// Sends each peer its entries or the snapshot, concurrently, and schedules the next heartbeat.
+  /// Does nothing unless this server is the leader.
   public func heartbeatIntervalElapsed() async {
     // BEGIN 9.7 What a peer is missing
     guard role == .leader else { return }
@@ -212,12 +213,12 @@ public actor State: SnapshotsChapter {
     // END 9.7
   }
 
-  /// Takes the leader's snapshot in place of all that this server lacks.
+  /// Installs the leader's snapshot, if it covers entries that this server hasn't committed.
   public func receive(_ request: InstallSnapshot) throws -> InstallSnapshot.Reply {
     // BEGIN 9.8 The leader's snapshot
     let new = request.snapshot
     let (last, term) = (new.lastIncludedIndex, new.lastIncludedTerm)
-    // This may throw, so it comes before anything changes.
+    // Decoding can throw, so do it before changing any state.
     let contents = last > commitIndex ? try SessionStore(contents: new.contents) : store
     observe(request.term)
     guard request.term == currentTerm else { return InstallSnapshot.Reply(term: currentTerm) }
@@ -233,7 +234,7 @@ public actor State: SnapshotsChapter {
     // END 9.8
   }
 
-  /// Learns from the reply of `peer` to `request` that it has the snapshot.
+  /// Handles a peer's acknowledgment of the snapshot in `request`.
   public func receive(
     _ reply: InstallSnapshot.Reply, from peer: ServerID, to request: InstallSnapshot
   ) {
@@ -248,9 +249,9 @@ public actor State: SnapshotsChapter {
   }
 }
 
-/// The store of the servers: Given.swift has what it does with commands.
+/// Snapshot support for the state machine. Given.swift defines how it applies commands.
 extension SessionStore: SnapshotMachine {
-  /// Everything that a later answer may depend on: the store's `contents`.
+  /// Serializes everything that a future response could depend on. It provides `contents`.
   func makeContents() -> [UInt8] {
     // BEGIN 9.1 The store as bytes
     var texts = [Self.format, "\(machine.registered)", "\(machine.requests)"]
@@ -268,7 +269,7 @@ extension SessionStore: SnapshotMachine {
     // END 9.1
   }
 
-  /// The store that had these contents.
+  /// Restores a store from its serialized contents.
   public init(contents: [UInt8]) throws {
     // BEGIN 9.1 The store as bytes
     var texts = try texts(in: contents)[...]

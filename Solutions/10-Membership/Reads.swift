@@ -1,7 +1,7 @@
 import Contracts
 import Raft
 
-/// Chapter 8's reads: the reference's, until `carry 10` puts your own here.
+/// The solution to chapter 8. `carry 10` replaces these functions with your own.
 extension State {
   /// Begins this leader's term with an entry of its own (§8).
   func beginTerm() {
@@ -49,9 +49,9 @@ extension State {
   }
 }
 
-/// What chapter 8 provided.
+/// The helpers that chapter 8 provided.
 extension State {
-  /// Returns when `role`, `leader`, `lastApplied` or `lastAnsweredRound` has changed.
+  /// Suspends until `role`, `leader`, `lastApplied` or `lastAnsweredRound` changes.
   func news() async { await withCheckedContinuation { readers.append($0) } }
 
   func wake() {

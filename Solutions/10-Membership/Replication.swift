@@ -1,7 +1,7 @@
 import Contracts
 import Raft
 
-/// The functions of chapter 4, word for word: solved, until `carry 10` puts your own here.
+/// The solution to chapter 4. `carry 10` replaces these functions with your own.
 extension State {
   /// Whether the candidate's log is at least as up to date as this server's own (§5.4.1).
   public func isUpToDate(_ request: RequestVote) -> Bool {
@@ -85,7 +85,7 @@ extension State {
     for (_, client) in clients { client.resume(returning: .unknown) }
   }
 
-  // MARK: - Extra: fewer round trips
+  // MARK: - Optional: fast log backtracking
 
   /// The hint for a leader whose entry before the new ones is not at `index` here (end of §5.3).
   func conflict(at index: LogIndex) -> AppendEntries.Conflict {

@@ -1,7 +1,7 @@
 import Contracts
 import Raft
 
-/// Chapter 7's client sessions: the reference's, until `carry 10` puts your own here.
+/// The client sessions from the solution to chapter 7. `carry 10` replaces them with your own.
 public struct AtMostOnce<Store: StateMachine>: SessionMachine {
   var store = Store()
   /// What it remembers of each client, by the client's number.

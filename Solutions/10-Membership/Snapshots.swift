@@ -1,9 +1,9 @@
 import Contracts
 import Raft
 
-/// The functions of chapter 9, word for word: solved, until `carry 10` puts your own here.
+/// The solution to chapter 9. `carry 10` replaces these functions with your own.
 extension State {
-  // MARK: - A log that begins later
+  // MARK: - Log compaction
 
   /// Whether the log is so long by now that a snapshot is worth the work.
   public func isSnapshotDue() -> Bool {
@@ -21,7 +21,7 @@ extension State {
       leaderCommit: request.leaderCommit)
   }
 
-  // MARK: - Two files
+  // MARK: - Persistence and recovery
 
   /// Returns once the disk has everything that the server knows at the call.
   public func save() async throws {
@@ -98,7 +98,7 @@ extension State {
     return state
   }
 
-  // MARK: - A peer that lacks more than the log has
+  // MARK: - InstallSnapshot
 
   /// The snapshot for a peer that lacks entries which this log has no longer.
   public func snapshot(for peer: ServerID) -> InstallSnapshot? {
@@ -138,7 +138,7 @@ extension State {
   }
 }
 
-/// The store of the servers: Given.swift has what it does with commands.
+/// Snapshot support for the state machine. Given.swift defines how it applies commands.
 extension SessionStore: SnapshotMachine {
   /// Everything that a later answer may depend on: the store's `contents`.
   func makeContents() -> [UInt8] {
