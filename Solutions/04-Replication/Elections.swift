@@ -1,7 +1,7 @@
 import Contracts
 import Raft
 
-/// The functions of chapter 3, word for word: solved, until `carry 4` puts your own here.
+/// The reference solution to chapter 3. Run `carry 4` to replace it with your own.
 extension State {
   /// Follows a later term the moment it is seen (§5.1).
   public func observe(_ term: Term) {

@@ -1,20 +1,19 @@
 import Contracts
 import Raft
 
-/// One server: a thin shell around `Machine`, which decides everything and touches nothing.
+/// A thin shell around `Machine`, which makes every decision and has no side effects.
 ///
-/// A rule hands an event to the machine and performs the effects that come out, in order and before
-/// any other task runs on the actor. Every message leaves in a task of its own. Those of an
-/// election, or of a time as a leader, are cancelled when it is over: their replies are of no use
-/// then.
+/// Each handler passes an event to the machine and performs the resulting effects in order, without
+/// suspending. Every RPC runs in its own task, which is canceled when the election or leadership it
+/// belongs to ends, because its reply no longer matters.
 public actor State: ElectionsChapter {
   private var machine: Machine
   private let network: any Network
   private let electionTimer: any RestartableTimer
   private let heartbeatTimer: any RestartableTimer
 
-  private var underWay: [Int: Task<Void, Never>] = [:]
-  private var begun = 0
+  private var inFlight: [Int: Task<Void, Never>] = [:]
+  private var lastTaskID = 0
 
   public init(_ setup: ServerSetup) {
     let saved = setup.saved
@@ -62,48 +61,48 @@ public actor State: ElectionsChapter {
       case .stopElectionTimer: electionTimer.stop()
       case .restartHeartbeatTimer: heartbeatTimer.restart()
       case .fireHeartbeatTimer: heartbeatTimer.fire()
-      case .ask(let request):
-        converse(request) { state, reply, peer in
+      case .requestVotes(let request):
+        broadcast(request) { state, reply, peer in
           state.receive(reply, from: peer, to: request)
         }
-      case .tell(let request):
-        converse(request) { state, reply, peer in
+      case .sendHeartbeats(let request):
+        broadcast(request) { state, reply, peer in
           state.receive(reply, from: peer, to: request)
         }
-      case .hangUp:
-        for task in underWay.values { task.cancel() }
-        underWay = [:]
+      case .cancelRPCs:
+        for task in inFlight.values { task.cancel() }
+        inFlight = [:]
       }
     }
   }
 
-  private func converse<Message: Request>(
+  private func broadcast<Message: Request>(
     _ request: Message,
-    hear: @escaping @Sendable (isolated State, Message.Reply, ServerID) -> Void
+    handler: @escaping @Sendable (isolated State, Message.Reply, ServerID) -> Void
   ) {
     for peer in machine.peers {
-      begun += 1
-      let number = begun
-      underWay[number] = Task {
+      lastTaskID += 1
+      let taskID = lastTaskID
+      inFlight[taskID] = Task {
         let reply = try? await network.send(request, to: peer)
-        underWay[number] = nil
-        if let reply { hear(self, reply, peer) }
+        inFlight[taskID] = nil
+        if let reply { handler(self, reply, peer) }
       }
     }
   }
 }
 
-/// What the machine wants done, in this order, before the next event.
+/// An action that the actor must perform, in order, before the next event.
 enum Effect: Equatable {
   case restartElectionTimer, stopElectionTimer, restartHeartbeatTimer, fireHeartbeatTimer
-  case ask(RequestVote)
-  case tell(AppendEntries)
-  case hangUp
+  case requestVotes(RequestVote)
+  case sendHeartbeats(AppendEntries)
+  case cancelRPCs
 }
 
-/// The elections of Raft as a value: one function for each thing that can happen to a server.
+/// Raft leader election as a pure state machine, with one method per event.
 struct Machine {
-  private enum Office {
+  private enum Phase {
     case follower
     case candidate(votes: Set<ServerID>)
     case leader
@@ -113,7 +112,7 @@ struct Machine {
   let peers: [ServerID]
   private var term: Term
   private var vote: ServerID?
-  private var office = Office.follower
+  private var phase = Phase.follower
 
   init(id: ServerID, peers: [ServerID], term: Term, vote: ServerID?) {
     (self.id, self.peers, self.term, self.vote) = (id, peers, term, vote)
@@ -122,7 +121,7 @@ struct Machine {
   var report: ServerReport {
     var role = Role.follower
     var votes: Set<ServerID> = []
-    switch office {
+    switch phase {
     case .follower: break
     case .candidate(let counted): (role, votes) = (.candidate, counted)
     case .leader: role = .leader
@@ -131,19 +130,19 @@ struct Machine {
       persistent: PersistentState(currentTerm: term, votedFor: vote),
       role: role, votes: votes)
   }
-  mutating func observe(_ later: Term) -> [Effect] {
-    guard later > term else { return [] }
-    term = later
+  mutating func observe(_ newTerm: Term) -> [Effect] {
+    guard newTerm > term else { return [] }
+    term = newTerm
     vote = nil
     return follow()
   }
 
   private mutating func follow() -> [Effect] {
-    defer { office = .follower }
-    return switch office {
+    defer { phase = .follower }
+    return switch phase {
     case .follower: []
-    case .candidate: [.hangUp]
-    case .leader: [.hangUp, .restartElectionTimer]
+    case .candidate: [.cancelRPCs]
+    case .leader: [.cancelRPCs, .restartElectionTimer]
     }
   }
   mutating func receive(_ request: RequestVote) -> (RequestVote.Reply, [Effect]) {
@@ -173,38 +172,39 @@ struct Machine {
     _ reply: RequestVote.Reply, from peer: ServerID, to request: RequestVote
   ) -> [Effect] {
     let effects = observe(reply.term)
-    guard case .candidate(let votes) = office, request.term == term, reply.voteGranted else {
+    guard case .candidate(let votes) = phase, request.term == term, reply.voteGranted else {
       return effects
     }
     return count(votes.union([peer]))
   }
   mutating func becomeCandidate() -> (RequestVote, [Effect]) {
-    let given = follow().filter { $0 == .hangUp }
+    let cancellations = follow().filter { $0 == .cancelRPCs }
     term = term.next
     vote = id
-    let won = count([id])
-    let effects = given + (won.isEmpty ? [.restartElectionTimer] : won)
+    let victoryEffects = count([id])
+    let effects =
+      cancellations + (victoryEffects.isEmpty ? [.restartElectionTimer] : victoryEffects)
     return (RequestVote(term: term, candidateID: id), effects)
   }
 
   private mutating func count(_ votes: Set<ServerID>) -> [Effect] {
     guard votes.count * 2 > peers.count + 1 else {
-      office = .candidate(votes: votes)
+      phase = .candidate(votes: votes)
       return []
     }
-    office = .leader
-    return [.hangUp, .stopElectionTimer, .fireHeartbeatTimer]
+    phase = .leader
+    return [.cancelRPCs, .stopElectionTimer, .fireHeartbeatTimer]
   }
 
   mutating func electionTimeoutElapsed() -> [Effect] {
-    if case .leader = office { return [] }
+    if case .leader = phase { return [] }
     let (request, effects) = becomeCandidate()
-    return effects + [.ask(request)]
+    return effects + [.requestVotes(request)]
   }
 
   mutating func heartbeatIntervalElapsed() -> [Effect] {
-    guard case .leader = office else { return [] }
-    return [.restartHeartbeatTimer, .tell(AppendEntries(term: term, leaderID: id))]
+    guard case .leader = phase else { return [] }
+    return [.restartHeartbeatTimer, .sendHeartbeats(AppendEntries(term: term, leaderID: id))]
   }
 }
 

@@ -1,10 +1,7 @@
 import Contracts
 import Raft
 
-/// Chapter 3: one server that takes part in electing a leader (Raft, §5.1 and §5.2).
-///
-/// A *rule* has no `async`: nothing can happen between its first line and its last, so rules
-/// decide. A *conversation* is `async`: it sends, waits, and carries each reply to a rule.
+/// A server for chapter 3 that sends each RPC from an unstructured task (Raft, §5.1 and §5.2).
 public actor State: ElectionsChapter {
   let id: ServerID
   let peers: [ServerID]
@@ -12,18 +9,18 @@ public actor State: ElectionsChapter {
   let electionTimer: any RestartableTimer
   let heartbeatTimer: any RestartableTimer
 
-  struct Promise {
+  struct HardState {
     let term: Term
     var votedFor: ServerID?
   }
 
   enum Phase {
     case following
-    case standing(ballots: [ServerID: RequestVote.Reply])
+    case campaigning(ballots: [ServerID: RequestVote.Reply])
     case leading
   }
 
-  var promise: Promise
+  var hardState: HardState
   var phase = Phase.following
 
   public init(_ setup: ServerSetup) {
@@ -33,7 +30,7 @@ public actor State: ElectionsChapter {
     network = setup.network
     electionTimer = setup.electionTimer
     heartbeatTimer = setup.heartbeatTimer
-    promise = Promise(term: saved.currentTerm, votedFor: saved.votedFor)
+    hardState = HardState(term: saved.currentTerm, votedFor: saved.votedFor)
   }
 
   public var report: ServerReport {
@@ -41,18 +38,18 @@ public actor State: ElectionsChapter {
     var votes: Set<ServerID> = []
     switch phase {
     case .following: role = .follower
-    case .standing(let ballots):
+    case .campaigning(let ballots):
       role = .candidate
       votes = Set(ballots.filter(\.value.voteGranted).keys)
     case .leading: role = .leader
     }
     return ServerReport(
-      persistent: PersistentState(currentTerm: promise.term, votedFor: promise.votedFor),
+      persistent: PersistentState(currentTerm: hardState.term, votedFor: hardState.votedFor),
       role: role, votes: votes)
   }
   public func observe(_ term: Term) {
-    guard term > promise.term else { return }
-    promise = Promise(term: term)
+    guard term > hardState.term else { return }
+    hardState = HardState(term: term)
     phase = .following
     heartbeatTimer.stop()
     electionTimer.restart()
@@ -60,38 +57,38 @@ public actor State: ElectionsChapter {
 
   public func receive(_ request: RequestVote) -> RequestVote.Reply {
     observe(request.term)
-    guard request.term == promise.term else {
-      return RequestVote.Reply(term: promise.term, voteGranted: false)
+    guard request.term == hardState.term else {
+      return RequestVote.Reply(term: hardState.term, voteGranted: false)
     }
-    let chosen = promise.votedFor ?? request.candidateID
-    if promise.votedFor == nil { electionTimer.restart() }
-    promise.votedFor = chosen
-    return RequestVote.Reply(term: promise.term, voteGranted: chosen == request.candidateID)
+    let chosen = hardState.votedFor ?? request.candidateID
+    if hardState.votedFor == nil { electionTimer.restart() }
+    hardState.votedFor = chosen
+    return RequestVote.Reply(term: hardState.term, voteGranted: chosen == request.candidateID)
   }
 
   public func receive(_ request: AppendEntries) -> AppendEntries.Reply {
     observe(request.term)
-    let isCurrent = request.term == promise.term
+    let isCurrent = request.term == hardState.term
     if isCurrent {
       phase = .following
       electionTimer.restart()
     }
-    return AppendEntries.Reply(term: promise.term, success: isCurrent)
+    return AppendEntries.Reply(term: hardState.term, success: isCurrent)
   }
 
   public func becomeCandidate() -> RequestVote {
-    let term = promise.term.next
-    promise = Promise(term: term, votedFor: id)
-    phase = .standing(ballots: [id: RequestVote.Reply(term: term, voteGranted: true)])
+    let term = hardState.term.next
+    hardState = HardState(term: term, votedFor: id)
+    phase = .campaigning(ballots: [id: RequestVote.Reply(term: term, voteGranted: true)])
     electionTimer.restart()
     leadIfElected()
     return RequestVote(term: term, candidateID: id)
   }
 
   func leadIfElected() {
-    guard case .standing(let ballots) = phase else { return }
-    let yes = ballots.values.count(where: \.voteGranted)
-    guard 2 * yes > peers.count + 1 else { return }
+    guard case .campaigning(let ballots) = phase else { return }
+    let voteCount = ballots.values.count(where: \.voteGranted)
+    guard 2 * voteCount > peers.count + 1 else { return }
     phase = .leading
     electionTimer.stop()
     heartbeatTimer.fire()
@@ -99,9 +96,9 @@ public actor State: ElectionsChapter {
 
   public func receive(_ reply: RequestVote.Reply, from peer: ServerID, to request: RequestVote) {
     observe(reply.term)
-    guard request.term == promise.term, case .standing(var ballots) = phase else { return }
+    guard request.term == hardState.term, case .campaigning(var ballots) = phase else { return }
     ballots[peer] = reply
-    phase = .standing(ballots: ballots)
+    phase = .campaigning(ballots: ballots)
     leadIfElected()
   }
 
@@ -112,7 +109,7 @@ public actor State: ElectionsChapter {
   }
   public func electionTimeoutElapsed() async {
     if case .leading = phase { return }
-    ask(becomeCandidate()) { server, reply, peer, request in
+    broadcast(becomeCandidate()) { server, reply, peer, request in
       server.receive(reply, from: peer, to: request)
     }
   }
@@ -120,18 +117,18 @@ public actor State: ElectionsChapter {
   public func heartbeatIntervalElapsed() async {
     guard case .leading = phase else { return }
     heartbeatTimer.restart()
-    ask(AppendEntries(term: promise.term, leaderID: id)) { server, reply, peer, request in
+    broadcast(AppendEntries(term: hardState.term, leaderID: id)) { server, reply, peer, request in
       server.receive(reply, from: peer, to: request)
     }
   }
 
-  func ask<R: Request>(
-    _ request: R, rule: @escaping @Sendable (isolated State, R.Reply, ServerID, R) -> Void
+  func broadcast<R: Request>(
+    _ request: R, handler: @escaping @Sendable (isolated State, R.Reply, ServerID, R) -> Void
   ) {
     for peer in peers {
       Task {
         guard let reply = try? await network.send(request, to: peer) else { return }
-        rule(self, reply, peer, request)
+        handler(self, reply, peer, request)
       }
     }
   }

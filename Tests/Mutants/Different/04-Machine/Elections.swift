@@ -1,9 +1,9 @@
 import Contracts
 import Raft
 
-/// Raft as a value: what a server knows, and one function for each thing that can happen to it.
+/// Raft as a pure state machine, with one method per event.
 struct Machine {
-  private enum Office {
+  private enum Phase {
     case follower(of: ServerID?)
     case candidate(votes: Set<ServerID>)
     case leader(votes: Set<ServerID>, followers: [ServerID: Progress])
@@ -20,9 +20,9 @@ struct Machine {
 
   private var term: Term
   private var vote: ServerID?
-  private var log: Runs
+  private var log: RunLengthLog
 
-  private var office = Office.follower(of: nil)
+  private var phase = Phase.follower(of: nil)
   private var committed: LogIndex = 0
   private var applied: LogIndex = 0
 
@@ -32,13 +32,13 @@ struct Machine {
     quorum = Quorum(of: peers.count + 1)
     term = saved.currentTerm
     vote = saved.votedFor
-    log = Runs(saved.log)
+    log = RunLengthLog(saved.log)
   }
 
-  var leads: Bool { if case .leader = office { true } else { false } }
+  var isLeader: Bool { if case .leader = phase { true } else { false } }
 
   private var leader: ServerID? {
-    switch office {
+    switch phase {
     case .follower(let leader): leader
     case .candidate: nil
     case .leader: id
@@ -49,7 +49,7 @@ struct Machine {
     var role = Role.follower
     var votes: Set<ServerID> = []
     var followers: [ServerID: Progress] = [:]
-    switch office {
+    switch phase {
     case .follower: break
     case .candidate(let counted): (role, votes) = (.candidate, counted)
     case .leader(let counted, let known): (role, votes, followers) = (.leader, counted, known)
@@ -61,16 +61,16 @@ struct Machine {
   }
 }
 extension Machine {
-  mutating func observe(_ later: Term) -> [Effect] {
-    guard later > term else { return [] }
-    term = later
+  mutating func observe(_ newTerm: Term) -> [Effect] {
+    guard newTerm > term else { return [] }
+    term = newTerm
     vote = nil
-    return step(into: .follower(of: nil))
+    return transition(into: .follower(of: nil))
   }
 
-  private mutating func step(into next: Office) -> [Effect] {
-    defer { office = next }
-    return switch office {
+  private mutating func transition(into next: Phase) -> [Effect] {
+    defer { phase = next }
+    return switch phase {
     case .follower: []
     case .candidate: [.endElection]
     case .leader: [.endLeading, .restartElectionTimer]
@@ -84,14 +84,14 @@ extension Machine {
 
   mutating func receive(_ request: RequestVote) -> (RequestVote.Reply, [Effect]) {
     var effects = observe(request.term)
-    let refusal = RequestVote.Reply(term: term, voteGranted: false)
-    guard request.term == term, isUpToDate(request) else { return (refusal, effects) }
+    let rejection = RequestVote.Reply(term: term, voteGranted: false)
+    guard request.term == term, isUpToDate(request) else { return (rejection, effects) }
     switch vote {
     case nil:
       vote = request.candidateID
       if !effects.contains(.restartElectionTimer) { effects.append(.restartElectionTimer) }
     case request.candidateID: break
-    default: return (refusal, effects)
+    default: return (rejection, effects)
     }
     return (RequestVote.Reply(term: term, voteGranted: true), effects)
   }
@@ -99,7 +99,7 @@ extension Machine {
   mutating func becomeCandidate() -> (RequestVote, [Effect]) {
     term = term.next
     vote = id
-    var effects = step(into: .candidate(votes: [id]))
+    var effects = transition(into: .candidate(votes: [id]))
     if quorum.isReached(by: 1) {
       effects += lead(by: [id])
     } else {
@@ -114,19 +114,19 @@ extension Machine {
     _ reply: RequestVote.Reply, from peer: ServerID, to request: RequestVote
   ) -> [Effect] {
     let effects = observe(reply.term)
-    guard case .candidate(var votes) = office, request.term == term, reply.voteGranted else {
+    guard case .candidate(var votes) = phase, request.term == term, reply.voteGranted else {
       return effects
     }
     votes.insert(peer)
     if quorum.isReached(by: votes) { return lead(by: votes) }
-    office = .candidate(votes: votes)
+    phase = .candidate(votes: votes)
     return effects
   }
 
   private mutating func lead(by votes: Set<ServerID>) -> [Effect] {
     let start = Progress(next: log.lastIndex.next, match: 0)
     let followers = Dictionary(uniqueKeysWithValues: peers.map { ($0, start) })
-    let effects = step(into: .leader(votes: votes, followers: followers))
+    let effects = transition(into: .leader(votes: votes, followers: followers))
     log.append(LogEntry(term: term, command: "no-op"))
     return effects + [.beginLeading, .stopElectionTimer, .fireHeartbeatTimer]
       + advanceCommitIndex()
@@ -134,19 +134,19 @@ extension Machine {
 }
 extension Machine {
   mutating func propose(_ command: Command) -> (Proposal, [Effect]) {
-    guard leads else { return (.refused(leader: leader), []) }
-    // One round at a time: what comes while one is under way goes with the next.
-    let isQuiet = committed == log.lastIndex
+    guard isLeader else { return (.refused(leader: leader), []) }
+    // Only one round is in flight at a time. Commands that arrive meanwhile go in the next one.
+    let isIdle = committed == log.lastIndex
     log.append(LogEntry(term: term, command: command))
     let accepted = Proposal.accepted(index: log.lastIndex, term: term)
     var effects = advanceCommitIndex()
-    if isQuiet, committed < log.lastIndex { effects += sendAll() }
+    if isIdle, committed < log.lastIndex { effects += sendAll() }
     return (accepted, effects)
   }
 
   func entries(for peer: ServerID) -> AppendEntries {
     var next = log.lastIndex.next
-    if case .leader(_, let followers) = office, let known = followers[peer] { next = known.next }
+    if case .leader(_, let followers) = phase, let known = followers[peer] { next = known.next }
     return AppendEntries(
       term: term, leaderID: id, prevLogIndex: next.previous,
       prevLogTerm: log.term(at: next.previous) ?? 0, entries: log.entries(from: next),
@@ -156,7 +156,7 @@ extension Machine {
   private func sendAll() -> [Effect] { peers.map { .send(entries(for: $0), to: $0) } }
 
   mutating func heartbeatIntervalElapsed() -> [Effect] {
-    guard leads else { return [] }
+    guard isLeader else { return [] }
     return [.restartHeartbeatTimer] + peers.map { .send(entries(for: $0), to: $0) }
   }
 
@@ -164,7 +164,7 @@ extension Machine {
     _ reply: AppendEntries.Reply, from peer: ServerID, to request: AppendEntries
   ) -> [Effect] {
     let effects = observe(reply.term)
-    guard case .leader(let votes, var followers) = office, request.term == term,
+    guard case .leader(let votes, var followers) = phase, request.term == term,
       var known = followers[peer]
     else { return effects }
     let before = known.next
@@ -174,19 +174,20 @@ extension Machine {
       known.match = max(known.match, last)
       known.next = max(known.next, known.match.next)
     } else if known.next == request.prevLogIndex.next {
-      let place = log.parting(from: reply.conflict, before: request.prevLogIndex)
-      known.next = max(place, known.match.next)
+      let position = log.nextIndex(from: reply.conflict, before: request.prevLogIndex)
+      known.next = max(position, known.match.next)
     }
     followers[peer] = known
-    office = .leader(votes: votes, followers: followers)
-    let more = advanceCommitIndex()
-    let isNews = known.next < before || known.match > matched && known.next <= log.lastIndex
-    let again: [Effect] = isNews && more.isEmpty ? [.send(entries(for: peer), to: peer)] : []
-    return effects + more + again
+    phase = .leader(votes: votes, followers: followers)
+    let commitEffects = advanceCommitIndex()
+    let shouldResend = known.next < before || known.match > matched && known.next <= log.lastIndex
+    let resend: [Effect] =
+      shouldResend && commitEffects.isEmpty ? [.send(entries(for: peer), to: peer)] : []
+    return effects + commitEffects + resend
   }
 
   mutating func advanceCommitIndex() -> [Effect] {
-    guard case .leader(_, let followers) = office, let first = log.firstIndex(of: term) else {
+    guard case .leader(_, let followers) = phase, let first = log.firstIndex(of: term) else {
       return []
     }
     var reached = committed
@@ -197,8 +198,8 @@ extension Machine {
       reached = candidate
       candidate = candidate.next
     }
-    let isAhead = reached > committed && reached < log.lastIndex
-    return commit(reached) + (isAhead ? sendAll() : [])
+    let hasBacklog = reached > committed && reached < log.lastIndex
+    return commit(reached) + (hasBacklog ? sendAll() : [])
   }
 }
 extension Machine {
@@ -207,22 +208,22 @@ extension Machine {
     guard request.term == term else {
       return (AppendEntries.Reply(term: term, success: false), effects)
     }
-    effects += step(into: .follower(of: request.leaderID))
+    effects += transition(into: .follower(of: request.leaderID))
     if !effects.contains(.restartElectionTimer) { effects.append(.restartElectionTimer) }
     guard log.term(at: request.prevLogIndex) == request.prevLogTerm else {
       let hint = log.hint(at: request.prevLogIndex)
       return (AppendEntries.Reply(term: term, success: false, conflict: hint), effects)
     }
     let start = request.prevLogIndex.number
-    let agreed = request.entries.enumerated().prefix { offset, entry in
+    let matchCount = request.entries.enumerated().prefix { offset, entry in
       log.term(at: LogIndex(start + 1 + offset)) == entry.term
     }.count
-    if agreed < request.entries.count {
-      log.truncate(after: LogIndex(start + agreed))
-      for entry in request.entries[agreed...] { log.append(entry) }
+    if matchCount < request.entries.count {
+      log.truncate(after: LogIndex(start + matchCount))
+      for entry in request.entries[matchCount...] { log.append(entry) }
     }
-    let vouched = LogIndex(start + request.entries.count)
-    effects += commit(min(request.leaderCommit, vouched))
+    let lastVerified = LogIndex(start + request.entries.count)
+    effects += commit(min(request.leaderCommit, lastVerified))
     return (AppendEntries.Reply(term: term, success: true), effects)
   }
 

@@ -1,12 +1,12 @@
 import Contracts
 import Raft
 
-/// One server: a thin shell around `Machine` (in Elections.swift, whose place it takes), which
-/// decides everything and touches nothing.
+/// A thin shell around `Machine` (in Elections.swift), which makes every decision and has no side
+/// effects.
 ///
-/// A rule hands an event to the machine and performs the effects that come out, in order and before
-/// any other task runs on the actor. Requests leave through one pump for each peer, which lives as
-/// long as this server leads, and through a task for each question of an election.
+/// Each handler passes an event to the machine and performs the resulting effects in order, without
+/// suspending. A leader sends requests through one pump per peer, which runs until it steps down.
+/// Each vote request gets its own task.
 public actor State: ReplicationChapter {
   private var machine: Machine
   private let network: any Network
@@ -15,10 +15,10 @@ public actor State: ReplicationChapter {
 
   public private(set) var store = KeyValueStore()
   public nonisolated let commits: AsyncStream<Commit>
-  private let outlet: AsyncStream<Commit>.Continuation
+  private let commitSink: AsyncStream<Commit>.Continuation
 
   private var clients: [Receipt: CheckedContinuation<Outcome, Never>] = [:]
-  private var questions: [Task<Void, Never>] = []
+  private var voteTasks: [Task<Void, Never>] = []
   private var pumps: [ServerID: Pump] = [:]
 
   private struct Receipt: Hashable {
@@ -37,7 +37,7 @@ public actor State: ReplicationChapter {
     network = setup.network
     electionTimer = setup.electionTimer
     heartbeatTimer = setup.heartbeatTimer
-    (commits, outlet) = AsyncStream.makeStream()
+    (commits, commitSink) = AsyncStream.makeStream()
   }
 
   public var report: ServerReport { machine.report }
@@ -83,11 +83,11 @@ public actor State: ReplicationChapter {
 
   public func advanceCommitIndex() { perform(machine.advanceCommitIndex()) }
   public func electionTimeoutElapsed() async {
-    guard !machine.leads else { return }
+    guard !machine.isLeader else { return }
     let request = becomeCandidate()
-    // A server alone has won by now, and has no peer to ask.
+    // A server with no peers has already won.
     for peer in machine.peers {
-      questions.append(
+      voteTasks.append(
         Task {
           guard let reply = try? await network.send(request, to: peer) else { return }
           receive(reply, from: peer, to: request)
@@ -102,7 +102,7 @@ public actor State: ReplicationChapter {
     switch proposal {
     case .refused(let leader): return .refused(leader: leader)
     case .accepted(let index, let term):
-      // The effects may apply the entry, so its client has to be there before they do.
+      // The effects may apply the entry, so register the client first.
       return await withCheckedContinuation { client in
         clients[Receipt(index: index, term: term)] = client
         perform(effects)
@@ -117,13 +117,13 @@ public actor State: ReplicationChapter {
       case .restartHeartbeatTimer: heartbeatTimer.restart()
       case .fireHeartbeatTimer: heartbeatTimer.fire()
       case .endElection:
-        for question in questions { question.cancel() }
-        questions = []
+        for task in voteTasks { task.cancel() }
+        voteTasks = []
       case .beginLeading: for peer in machine.peers { pumps[peer] = pump(to: peer) }
       case .endLeading: endLeading()
       case .send(let request, let peer): pumps[peer]?.mailbox.yield(request)
       case .apply(let commit):
-        outlet.yield(commit)
+        commitSink.yield(commit)
         let answer = store.apply(commit.command)
         clients.removeValue(forKey: Receipt(index: commit.index, term: commit.term))?
           .resume(returning: .applied(answer))
@@ -137,16 +137,16 @@ public actor State: ReplicationChapter {
       pump.task.cancel()
     }
     pumps = [:]
-    let left = clients.values
+    let abandoned = clients.values
     clients = [:]
-    for client in left { client.resume(returning: .unknown) }
+    for client in abandoned { client.resume(returning: .unknown) }
   }
 
   private func pump(to peer: ServerID) -> Pump {
-    let (mail, mailbox) = AsyncStream<AppendEntries>.makeStream()
+    let (requests, mailbox) = AsyncStream<AppendEntries>.makeStream()
     let task = Task {
       await withDiscardingTaskGroup { group in
-        for await request in mail {
+        for await request in requests {
           group.addTask {
             guard let reply = try? await self.network.send(request, to: peer) else { return }
             await self.receive(reply, from: peer, to: request)
@@ -158,7 +158,7 @@ public actor State: ReplicationChapter {
   }
 }
 
-/// What the machine wants done, in this order, before the next event.
+/// An action that the actor must perform, in order, before the next event.
 enum Effect: Equatable {
   case restartElectionTimer, stopElectionTimer, restartHeartbeatTimer, fireHeartbeatTimer
   case endElection
@@ -166,8 +166,9 @@ enum Effect: Equatable {
   case send(AppendEntries, to: ServerID)
   case apply(Commit)
 }
-/// A log as a list of runs: terms never fall along a log, so each has one stretch of it.
-struct Runs {
+
+/// A log stored as runs of entries. Terms never decrease, so each term has at most one run.
+struct RunLengthLog {
   private struct Run {
     let term: Term
     let first: LogIndex
@@ -179,7 +180,7 @@ struct Runs {
   private(set) var saved = Log()
 
   init(_ log: Log) {
-    for entry in log.entries { note(entry) }
+    for entry in log.entries { appendToRuns(entry) }
     saved = log
   }
 
@@ -187,11 +188,11 @@ struct Runs {
   var lastTerm: Term { runs.last?.term ?? 0 }
 
   mutating func append(_ entry: LogEntry) {
-    note(entry)
+    appendToRuns(entry)
     saved.append(entry)
   }
 
-  private mutating func note(_ entry: LogEntry) {
+  private mutating func appendToRuns(_ entry: LogEntry) {
     if lastTerm == entry.term, !runs.isEmpty {
       runs[runs.count - 1].commands.append(entry.command)
     } else {
@@ -210,7 +211,7 @@ struct Runs {
     saved.truncate(after: index)
   }
 
-  private func place(of index: LogIndex) -> Int? {
+  private func position(of index: LogIndex) -> Int? {
     guard index >= 1, index <= lastIndex else { return nil }
     var (low, high) = (0, runs.count - 1)
     while low < high {
@@ -221,20 +222,20 @@ struct Runs {
   }
 
   func term(at index: LogIndex) -> Term? {
-    index == 0 ? 0 : place(of: index).map { runs[$0].term }
+    index == 0 ? 0 : position(of: index).map { runs[$0].term }
   }
 
   func firstIndex(of term: Term) -> LogIndex? { runs.last { $0.term == term }?.first }
 
   func entries(from start: LogIndex, through end: LogIndex) -> [LogEntry] {
-    guard start <= end, var place = place(of: start) else { return [] }
+    guard start <= end, var position = self.position(of: start) else { return [] }
     var found: [LogEntry] = []
-    while place < runs.count, runs[place].first <= end {
-      let run = runs[place]
+    while position < runs.count, runs[position].first <= end {
+      let run = runs[position]
       let low = max(start.number - run.first.number, 0)
       let high = min(end.number - run.first.number + 1, run.commands.count)
       found += run.commands[low..<high].map { LogEntry(term: run.term, command: $0) }
-      place += 1
+      position += 1
     }
     return found
   }
@@ -244,16 +245,16 @@ struct Runs {
   }
 
   func hint(at index: LogIndex) -> AppendEntries.Conflict {
-    guard let place = place(of: index) else {
+    guard let position = position(of: index) else {
       return AppendEntries.Conflict(term: nil, firstIndex: lastIndex.next)
     }
-    return AppendEntries.Conflict(term: runs[place].term, firstIndex: runs[place].first)
+    return AppendEntries.Conflict(term: runs[position].term, firstIndex: runs[position].first)
   }
 
-  func parting(from hint: AppendEntries.Conflict?, before index: LogIndex) -> LogIndex {
+  func nextIndex(from hint: AppendEntries.Conflict?, before index: LogIndex) -> LogIndex {
     guard let hint else { return max(1, index) }
     let shared = runs.last { $0.term == hint.term && $0.first < index }
-    let place = shared.map { $0.last.next } ?? hint.firstIndex
-    return max(1, min(place, index))
+    let position = shared.map { $0.last.next } ?? hint.firstIndex
+    return max(1, min(position, index))
   }
 }

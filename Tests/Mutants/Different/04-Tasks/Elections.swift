@@ -3,8 +3,8 @@ import Raft
 
 extension State {
   public func observe(_ term: Term) {
-    guard term > promise.term else { return }
-    promise = Promise(term: term)
+    guard term > hardState.term else { return }
+    hardState = HardState(term: term)
     follow(nil)
     electionTimer.restart()
   }
@@ -17,42 +17,42 @@ extension State {
   }
 
   public func isUpToDate(_ request: RequestVote) -> Bool {
-    if request.lastLogTerm == journal.lastTerm { return request.lastLogIndex >= journal.last }
-    return request.lastLogTerm > journal.lastTerm
+    if request.lastLogTerm == log.lastTerm { return request.lastLogIndex >= log.last }
+    return request.lastLogTerm > log.lastTerm
   }
 
   public func receive(_ request: RequestVote) -> RequestVote.Reply {
     observe(request.term)
-    let isOpen = request.term == promise.term && isUpToDate(request)
-    let isGranted = isOpen && [nil, request.candidateID].contains(promise.votedFor)
+    let isEligible = request.term == hardState.term && isUpToDate(request)
+    let isGranted = isEligible && [nil, request.candidateID].contains(hardState.votedFor)
     if isGranted {
-      promise.votedFor = request.candidateID
+      hardState.votedFor = request.candidateID
       electionTimer.restart()
     }
-    return RequestVote.Reply(term: promise.term, voteGranted: isGranted)
+    return RequestVote.Reply(term: hardState.term, voteGranted: isGranted)
   }
 
   public func becomeCandidate() -> RequestVote {
-    let term = promise.term.next
-    promise = Promise(term: term, votedFor: id)
-    phase = .standing(Ballots(own: id, term: term))
+    let term = hardState.term.next
+    hardState = HardState(term: term, votedFor: id)
+    phase = .campaigning(Ballots(own: id, term: term))
     electionTimer.restart()
     leadIfElected()
     return RequestVote(
-      term: term, candidateID: id, lastLogIndex: journal.last, lastLogTerm: journal.lastTerm)
+      term: term, candidateID: id, lastLogIndex: log.last, lastLogTerm: log.lastTerm)
   }
 
   public func receive(_ reply: RequestVote.Reply, from peer: ServerID, to request: RequestVote) {
     observe(reply.term)
-    guard request.term == promise.term, case .standing(var ballots) = phase else { return }
+    guard request.term == hardState.term, case .campaigning(var ballots) = phase else { return }
     ballots.replies[peer] = reply
-    phase = .standing(ballots)
+    phase = .campaigning(ballots)
     leadIfElected()
   }
 
   func leadIfElected() {
-    guard case .standing(let ballots) = phase, ballots.isMajority(of: servers) else { return }
-    phase = .leading(Leadership(of: peers, lastIndex: journal.last))
+    guard case .campaigning(let ballots) = phase, ballots.isMajority(of: servers) else { return }
+    phase = .leading(Leadership(of: peers, lastIndex: log.last))
     electionTimer.stop()
     heartbeatTimer.fire()
   }
@@ -69,7 +69,7 @@ extension State {
   }
 }
 
-/// What the servers said to a candidate, itself included.
+/// The vote replies that a candidate has collected, including its own.
 struct Ballots {
   var replies: [ServerID: RequestVote.Reply]
 
@@ -77,13 +77,13 @@ struct Ballots {
     replies = [id: RequestVote.Reply(term: term, voteGranted: true)]
   }
 
-  var yes: Set<ServerID> { Set(replies.filter(\.value.voteGranted).keys) }
+  var voters: Set<ServerID> { Set(replies.filter(\.value.voteGranted).keys) }
 
-  func isMajority(of servers: Int) -> Bool { 2 * yes.count > servers }
+  func isMajority(of servers: Int) -> Bool { 2 * voters.count > servers }
 }
 
-/// The log as one array: in place 0 stands an entry that all servers have, so nothing is optional.
-struct Journal {
+/// A log stored in an array, with a sentinel entry at index 0 so that lookups needn't be optional.
+struct ArrayLog {
   private var entries: [LogEntry]
   private(set) var published: Log
 
@@ -117,7 +117,7 @@ struct Journal {
     return AppendEntries.Conflict(term: term, firstIndex: LogIndex(first ?? 1))
   }
 
-  mutating func take(_ request: AppendEntries) {
+  mutating func merge(_ request: AppendEntries) {
     let start = request.prevLogIndex.number + 1
     let shared = zip(entries[start...], request.entries).prefix { $0.term == $1.term }.count
     let fresh = request.entries.dropFirst(shared)
@@ -127,13 +127,13 @@ struct Journal {
     for entry in fresh { append(entry) }
   }
 
-  func lastCommon(before refused: LogIndex, with conflict: AppendEntries.Conflict?) -> LogIndex {
-    var place = refused.number - 1
+  func lastCommon(before rejected: LogIndex, with conflict: AppendEntries.Conflict?) -> LogIndex {
+    var index = rejected.number - 1
     if let conflict {
       let floor = conflict.firstIndex.number - 1
-      place = min(place, last.number)
-      while place > max(floor, 0), entries[place].term != conflict.term { place -= 1 }
+      index = min(index, last.number)
+      while index > max(floor, 0), entries[index].term != conflict.term { index -= 1 }
     }
-    return LogIndex(max(place, 0))
+    return LogIndex(max(index, 0))
   }
 }

@@ -1,30 +1,30 @@
 import Contracts
 import Raft
 
-/// Chapter 4: one server that keeps the same log as its peers (Raft, §5.3 and §5.4).
+/// A server for chapter 4 that sends each RPC from an unstructured task (Raft, §5.3 and §5.4).
 ///
-/// Each decision is a pure function of `Journal`, `Leadership` or `Ballots`; the actor's rules
-/// gather what a decision needs, and carry it out.
+/// `ArrayLog`, `Leadership`, and `Ballots` make the decisions. The actor's handlers supply their
+/// inputs and act on the results.
 public actor State: ReplicationChapter {
   let id: ServerID
   let peers: [ServerID]
   let network: any Network
   let electionTimer, heartbeatTimer: any RestartableTimer
 
-  struct Promise {
+  struct HardState {
     let term: Term
     var votedFor: ServerID?
   }
 
   enum Phase {
     case following(leader: ServerID?)
-    case standing(Ballots)
+    case campaigning(Ballots)
     case leading(Leadership)
   }
 
   // Persistent state.
-  var promise: Promise
-  var journal: Journal
+  var hardState: HardState
+  var log: ArrayLog
 
   // Volatile state.
   var phase = Phase.following(leader: nil)
@@ -43,8 +43,8 @@ public actor State: ReplicationChapter {
     network = setup.network
     electionTimer = setup.electionTimer
     heartbeatTimer = setup.heartbeatTimer
-    promise = Promise(term: saved.currentTerm, votedFor: saved.votedFor)
-    journal = Journal(saved.log)
+    hardState = HardState(term: saved.currentTerm, votedFor: saved.votedFor)
+    log = ArrayLog(saved.log)
     (commits, committed) = AsyncStream.makeStream()
   }
 
@@ -55,12 +55,12 @@ public actor State: ReplicationChapter {
     var progress: [ServerID: Leadership.Progress] = [:]
     switch phase {
     case .following(let known): leader = known
-    case .standing(let ballots): (role, votes) = (.candidate, ballots.yes)
+    case .campaigning(let ballots): (role, votes) = (.candidate, ballots.voters)
     case .leading(let leadership): (role, leader, progress) = (.leader, id, leadership.progress)
     }
     return ServerReport(
       persistent: PersistentState(
-        currentTerm: promise.term, votedFor: promise.votedFor, log: journal.published),
+        currentTerm: hardState.term, votedFor: hardState.votedFor, log: log.published),
       role: role, votes: votes, leader: leader, commitIndex: commitIndex,
       lastApplied: lastApplied, nextIndex: progress.mapValues(\.next),
       matchIndex: progress.mapValues(\.match))
@@ -70,11 +70,11 @@ public actor State: ReplicationChapter {
   public func propose(_ command: Command) -> Proposal {
     switch phase {
     case .following(let leader): return .refused(leader: leader)
-    case .standing: return .refused(leader: nil)
+    case .campaigning: return .refused(leader: nil)
     case .leading:
-      let entry = LogEntry(term: promise.term, command: command)
-      journal.append(entry)
-      let receipt = Proposal.accepted(index: journal.last, term: entry.term)
+      let entry = LogEntry(term: hardState.term, command: command)
+      log.append(entry)
+      let receipt = Proposal.accepted(index: log.last, term: entry.term)
       for peer in peers { push(to: peer) }
       advanceCommitIndex()
       return receipt
@@ -82,11 +82,11 @@ public actor State: ReplicationChapter {
   }
 
   public func entries(for peer: ServerID) -> AppendEntries {
-    var next = journal.last.next
+    var next = log.last.next
     if case .leading(let leadership) = phase { next = leadership.progress[peer]?.next ?? next }
     return AppendEntries(
-      term: promise.term, leaderID: id, prevLogIndex: next.previous,
-      prevLogTerm: journal.term(at: next.previous) ?? 0, entries: journal.batch(from: next),
+      term: hardState.term, leaderID: id, prevLogIndex: next.previous,
+      prevLogTerm: log.term(at: next.previous) ?? 0, entries: log.batch(from: next),
       leaderCommit: commitIndex)
   }
 
@@ -108,46 +108,46 @@ public actor State: ReplicationChapter {
     _ reply: AppendEntries.Reply, from peer: ServerID, to request: AppendEntries
   ) {
     observe(reply.term)
-    guard request.term == promise.term, case .leading(var leadership) = phase else { return }
+    guard request.term == hardState.term, case .leading(var leadership) = phase else { return }
     let known = leadership.progress[peer]
-    leadership.learn(reply, from: peer, to: request, journal: journal)
+    leadership.update(reply, from: peer, to: request, log: log)
     phase = .leading(leadership)
     advanceCommitIndex()
-    // Something was news, and there is more to send: why wait for the next heartbeat?
+    // If the reply changed anything and the peer is still behind, don't wait for a heartbeat.
     let now = leadership.progress[peer]
-    if let now, now != known, now.match < journal.last { push(to: peer) }
+    if let now, now != known, now.match < log.last { push(to: peer) }
   }
 
   public func advanceCommitIndex() {
     guard case .leading(let leadership) = phase else { return }
-    let committed = leadership.committed(after: commitIndex, in: journal, term: promise.term)
+    let committed = leadership.committed(after: commitIndex, in: log, term: hardState.term)
     guard let committed else { return }
     commitIndex = committed
     applyCommitted()
   }
   public func receive(_ request: AppendEntries) -> AppendEntries.Reply {
     observe(request.term)
-    guard request.term == promise.term else {
-      return AppendEntries.Reply(term: promise.term, success: false)
+    guard request.term == hardState.term else {
+      return AppendEntries.Reply(term: hardState.term, success: false)
     }
     follow(request.leaderID)
     electionTimer.restart()
-    if let conflict = journal.conflict(with: request) {
-      return AppendEntries.Reply(term: promise.term, success: false, conflict: conflict)
+    if let conflict = log.conflict(with: request) {
+      return AppendEntries.Reply(term: hardState.term, success: false, conflict: conflict)
     }
-    journal.take(request)
-    let vouched = LogIndex(request.prevLogIndex.number + request.entries.count)
-    let safe = min(request.leaderCommit, vouched)
+    log.merge(request)
+    let lastVerified = LogIndex(request.prevLogIndex.number + request.entries.count)
+    let safe = min(request.leaderCommit, lastVerified)
     if safe > commitIndex {
       commitIndex = safe
       applyCommitted()
     }
-    return AppendEntries.Reply(term: promise.term, success: true)
+    return AppendEntries.Reply(term: hardState.term, success: true)
   }
   func applyCommitted() {
     for number in lastApplied.number..<commitIndex.number {
       let index = LogIndex(number + 1)
-      let entry = journal[index]
+      let entry = log[index]
       lastApplied = index
       committed.yield(Commit(index: index, term: entry.term, command: entry.command))
       let answer = store.apply(entry.command)
@@ -161,13 +161,13 @@ public actor State: ReplicationChapter {
       return .refused(leader: leader)
     }
     return await withCheckedContinuation { client in
-      clients[journal.last.next] = client
+      clients[log.last.next] = client
       _ = propose(command)
     }
   }
 }
 
-/// What a leader believes of its peers, and what follows from that.
+/// A leader's view of its peers' logs.
 struct Leadership {
   struct Progress: Equatable {
     var next: LogIndex
@@ -181,8 +181,8 @@ struct Leadership {
     progress = Dictionary(uniqueKeysWithValues: peers.map { ($0, start) })
   }
 
-  mutating func learn(
-    _ reply: AppendEntries.Reply, from peer: ServerID, to request: AppendEntries, journal: Journal
+  mutating func update(
+    _ reply: AppendEntries.Reply, from peer: ServerID, to request: AppendEntries, log: ArrayLog
   ) {
     guard let known = progress[peer] else { return }
     if reply.success {
@@ -190,16 +190,16 @@ struct Leadership {
       let match = max(known.match, end)
       progress[peer] = Progress(next: match.next, match: match)
     } else if request.prevLogIndex == known.next.previous, known.next > known.match.next {
-      let back = journal.lastCommon(before: request.prevLogIndex, with: reply.conflict)
-      progress[peer]?.next = max(back.next, known.match.next)
+      let common = log.lastCommon(before: request.prevLogIndex, with: reply.conflict)
+      progress[peer]?.next = max(common.next, known.match.next)
     }
   }
 
-  func committed(after commitIndex: LogIndex, in journal: Journal, term: Term) -> LogIndex? {
-    var index = journal.last
-    while index > commitIndex, journal.term(at: index) == term {
-      let holders = 1 + progress.values.count { $0.match >= index }
-      if 2 * holders > progress.count + 1 { return index }
+  func committed(after commitIndex: LogIndex, in log: ArrayLog, term: Term) -> LogIndex? {
+    var index = log.last
+    while index > commitIndex, log.term(at: index) == term {
+      let replicas = 1 + progress.values.count { $0.match >= index }
+      if 2 * replicas > progress.count + 1 { return index }
       index = index.previous
     }
     return nil
