@@ -1,17 +1,17 @@
 import Contracts
 
-/// Chapter 1: tasks. Time, files, the slow disk and the threads are handed in.
+/// Chapter 1: tasks. The clock, files, disk, and threads are injected.
 public actor State: TasksChapter {
   let clock: any Clock<Duration>
   let files: any Files
   let disk: any Disk
   let threads: any Threads
 
-  // 1.6: the value, once it has been set, and the tasks that wait for it.
+  // 1.6: the value once it's set, and the tasks waiting for it.
   var fulfilled: Int?
   var waiters: [CheckedContinuation<Int, Never>] = []
 
-  // 1.9: how long the timer runs and what it does then, and the task that waits for that.
+  // 1.9: the timer's period and action, and the task that waits to run the action.
   var period: Duration = .zero
   var action: @Sendable () -> Void = {}
   var timer: Task<Void, Never>?
@@ -25,9 +25,9 @@ public actor State: TasksChapter {
     self.threads = threads
   }
 
-  // MARK: - Waiting for files
+  // MARK: - Reading files
 
-  /// Reads the files one after another, in the order asked.
+  /// Reads the files one at a time, in order, and returns their contents.
   public func readInTurn(_ names: [String]) async throws -> [String] {
     // BEGIN 1.1 In turn
     var contents: [String] = []
@@ -38,7 +38,7 @@ public actor State: TasksChapter {
     // END 1.1
   }
 
-  /// Reads three files at once: it takes as long as the slowest of them.
+  /// Reads three files concurrently, so the call takes only as long as the slowest read.
   public func readAtOnce(
     _ first: String, _ second: String, _ third: String
   ) async throws -> [String] {
@@ -50,25 +50,25 @@ public actor State: TasksChapter {
     // END 1.2
   }
 
-  /// Reads any number of files at once. The first failure cancels the rest and is thrown.
+  /// Reads any number of files concurrently. The first error cancels the rest and propagates.
   public func readAll(_ names: [String]) async throws -> [String] {
     // BEGIN 1.3 Many
     try await withThrowingTaskGroup(of: (Int, String).self) { group in
-      for (place, name) in names.enumerated() {
-        group.addTask { (place, try await self.files.read(name)) }
+      for (index, name) in names.enumerated() {
+        group.addTask { (index, try await self.files.read(name)) }
       }
       var contents = Array(repeating: "", count: names.count)
-      for try await (place, text) in group {
-        contents[place] = text
+      for try await (index, text) in group {
+        contents[index] = text
       }
       return contents
     }
     // END 1.3
   }
 
-  // MARK: - Sharing the pool
+  // MARK: - Sharing the thread pool
 
-  /// Reads a file from a disk whose driver blocks, without stopping other tasks.
+  /// Reads a file through the disk's blocking API without holding up other tasks.
   public func load(_ name: String) async throws -> String {
     // BEGIN 1.4 Never block
     let disk = disk
@@ -76,7 +76,7 @@ public actor State: TasksChapter {
     // END 1.4
   }
 
-  /// Adds up what the chunks compute. Gives way to others, and stops when it is cancelled.
+  /// Returns the sum of the chunks, yielding to other tasks and stopping if it's cancelled.
   public func sum(_ chunks: [any Chunk]) async throws -> Int {
     // BEGIN 1.5 Give way
     var total = 0
@@ -89,9 +89,9 @@ public actor State: TasksChapter {
     // END 1.5
   }
 
-  // MARK: - Handing values over
+  // MARK: - Passing values between tasks
 
-  /// Sets the value and wakes all tasks that wait for it. Only the first call counts.
+  /// Sets the value and resumes every waiting task. Returns false if the value was already set.
   public func fulfill(with value: Int) -> Bool {
     // BEGIN 1.6 A value handed over
     guard fulfilled == nil else { return false }
@@ -102,7 +102,7 @@ public actor State: TasksChapter {
     // END 1.6
   }
 
-  /// The value, as soon as it has been set.
+  /// Returns the value, suspending until it's set.
   public func value() async -> Int {
     // BEGIN 1.6 A value handed over
     if let fulfilled { return fulfilled }
@@ -110,7 +110,7 @@ public actor State: TasksChapter {
     // END 1.6
   }
 
-  /// Counts `start`, `start - 1`, … 0, the first at once and then one each `interval`.
+  /// Counts down from `start` to 0. The first number is immediate, then one comes per `interval`.
   public func countdown(from start: Int, every interval: Duration) -> AsyncStream<Int> {
     // BEGIN 1.7 A stream of values
     let clock = clock
@@ -128,11 +128,11 @@ public actor State: TasksChapter {
     // END 1.7
   }
 
-  // MARK: - Time
+  // MARK: - Deadlines and timers
 
-  /// What `operation` returns, or `DeadlineExceeded` once `limit` has passed.
+  /// Returns the result of `operation`, or throws `DeadlineExceeded` if `limit` passes first.
   ///
-  /// The task that loses is cancelled, and has ended before this returns.
+  /// The task that loses the race is cancelled, and finishes before this method returns.
   public func withDeadline<Value: Sendable>(
     _ limit: Duration, _ operation: @escaping @Sendable () async throws -> Value
   ) async throws -> Value {
@@ -151,7 +151,7 @@ public actor State: TasksChapter {
     // END 1.8
   }
 
-  /// Starts the timer: `action` runs once, `period` from now, unless it is stopped or reset.
+  /// Starts the timer. Unless it's stopped or reset, `action` runs once after `period`.
   public func startTimer(_ period: Duration, _ action: @escaping @Sendable () -> Void) {
     // BEGIN 1.9 A restartable timer
     self.period = period
@@ -160,20 +160,20 @@ public actor State: TasksChapter {
     // END 1.9
   }
 
-  /// Lets the timer run for its whole period once more, from now, whatever it did before.
+  /// Restarts the timer for a full period from now, even if it had stopped or fired.
   public func resetTimer() {
     // BEGIN 1.9 A restartable timer
     timer?.cancel()
     timer = Task {
       do { try await clock.sleep(for: period) } catch { return }
-      // It may have been cancelled after it woke and before it got its turn here.
+      // The task may have been cancelled after the sleep ended but before it resumed on the actor.
       guard !Task.isCancelled else { return }
       action()
     }
     // END 1.9
   }
 
-  /// Stops the timer: once this has returned, `action` does not run.
+  /// Stops the timer. The action never runs after this method returns.
   public func stopTimer() {
     // BEGIN 1.9 A restartable timer
     timer?.cancel()
@@ -181,16 +181,16 @@ public actor State: TasksChapter {
     // END 1.9
   }
 
-  // MARK: - How much faster?
+  // MARK: - Speedup
 
-  /// Amdahl's law: how many times faster a job gets if `fraction` of it can be shared out.
+  /// Returns the speedup that Amdahl's law predicts if `fraction` of a job can run in parallel.
   public func speedup(parallel fraction: Double, workers: Int) -> Double {
     // BEGIN 1.10 Amdahl's law
     1 / ((1 - fraction) + fraction / Double(workers))
     // END 1.10
   }
 
-  /// How many times faster `job` is done by `workers` at once than by one alone, as measured.
+  /// Measures how many times faster `job` runs with `workers` workers than with one.
   public func measuredSpeedup(of job: any Job, workers: Int) async throws -> Double {
     // BEGIN 1.10 Amdahl's law
     let alone = try await time(job, workers: 1)
@@ -199,7 +199,7 @@ public actor State: TasksChapter {
     // END 1.10
   }
 
-  /// How long `job` takes when at most `workers` of its pieces are done at a time.
+  /// Returns how long `job` takes with at most `workers` pieces running at a time.
   func time(_ job: any Job, workers: Int) async throws -> Duration {
     // BEGIN 1.10 Amdahl's law
     try await clock.measure {

@@ -1,20 +1,21 @@
-/// One operation of a client: what it asked, what it was answered, and when.
+/// A record of one client operation, including its outcome and timing.
 ///
-/// Times are nanoseconds of one clock that all clients read, virtual or real, so that a history
-/// may come out of a simulation or out of a file.
+/// Times are in nanoseconds on a clock shared by all clients. The clock can be virtual or real, so
+/// a history can come from a simulation or from a file.
 public struct ClientOperation: Hashable, Codable, Sendable {
+  /// The outcome of an operation, from the client's point of view.
   public enum Ending: Hashable, Codable, Sendable {
     case ok(KeyValue.Answer)
-    /// No server took it: it has had no effect, and never will have.
+    /// No server accepted the operation, so it will never take effect.
     case failed
-    /// The client got no answer. The operation may have taken effect, may yet do so, or never.
+    /// The client got no response. The operation may take effect at any time, or not at all.
     case unknown
   }
 
   public let client: Int
   public let operation: KeyValue.Operation
   public let called: Int64
-  /// When the client got its answer, or gave up.
+  /// The time when the client received the response or gave up.
   public let returned: Int64
   public let ending: Ending
 
@@ -29,19 +30,19 @@ public struct ClientOperation: Hashable, Codable, Sendable {
     self.ending = ending
   }
 
-  /// What the store answered; nil where the client does not know.
+  /// The store's response, or nil if the client didn't receive one.
   public var answer: KeyValue.Answer? {
     if case .ok(let answer) = ending { answer } else { nil }
   }
 }
 
-/// What the clients of one key-value store asked and were answered, from its empty beginning.
+/// The operations that clients performed on one key-value store, which started out empty.
 public struct ClientHistory: Hashable, Codable, Sendable {
   public var operations: [ClientOperation]
 
   public init(_ operations: [ClientOperation] = []) { self.operations = operations }
 
-  /// How many operations were answered, failed, or have an unknown outcome.
+  /// The number of operations that succeeded, failed, or have an unknown outcome.
   public var counts: (ok: Int, failed: Int, unknown: Int) {
     operations.reduce(into: (0, 0, 0)) { counts, operation in
       switch operation.ending {
@@ -54,7 +55,7 @@ public struct ClientHistory: Hashable, Codable, Sendable {
 }
 
 extension KeyValue.Operation {
-  /// The one key that an operation is about.
+  /// The key that this operation reads or writes.
   public var key: String {
     switch self {
     case .put(let key, _), .get(let key), .delete(let key), .compareAndSet(let key, _, _): key

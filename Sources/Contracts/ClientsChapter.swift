@@ -1,48 +1,49 @@
 public import Raft
 
-/// What chapter 7 asks of your `State`: a client that may ask again, since the servers carry out
-/// each of its commands at most once.
+/// The requirements for your `State` in chapter 7: a client that can retry safely, because the
+/// servers apply each command at most once.
 public protocol ClientsChapter: Actor {
-  /// What every server does with the commands in its log: your `AtMostOnce`.
+  /// The state machine that each server applies its log to: your `AtMostOnce`.
   associatedtype Machine: SessionMachine
 
-  /// - Parameter attempts: how often it asks before it gives up.
+  /// Creates a client that tries each request up to `attempts` times.
   init(servers: [ServerID], network: any ClientNetwork, attempts: Int)
 
-  /// 7.4: asks the servers until one of them has an answer.
+  /// Sends a request, retrying until a server responds with a result (step 7.4).
   ///
-  /// - Returns: nil where it is unknown what became of the request.
+  /// - Returns: The response, or nil if the outcome is unknown.
   func ask(_ request: ClientRequest) async -> KeyValue.Answer?
 
-  /// 7.5: has an operation carried out at most once. Several calls may be under way.
+  /// Executes an operation at most once (step 7.5). Several calls can be in flight at a time.
   ///
-  /// - Returns: nil where it is unknown what became of the operation.
+  /// - Returns: The response, or nil if the outcome is unknown.
   func call(_ operation: KeyValue.Operation) async -> KeyValue.Answer?
 }
 
-/// A state machine that knows its clients, and what it has answered them. It is the same on every
-/// server, since it changes by what stands in the log, and by nothing else.
+/// A state machine that deduplicates commands by keeping a session for each client.
+///
+/// Sessions change only in response to log entries, so they're identical on every server.
 public protocol SessionMachine: StateMachine {
-  /// - Parameter most: how many clients it remembers.
+  /// Creates a state machine that keeps sessions for up to `most` clients.
   init(most: Int)
 
-  /// 7.1: gives a new client a number, which no client before it has had.
+  /// Registers a new client and returns an ID that has never been used before (step 7.1).
   mutating func register() -> Int
 
-  /// 7.1: carries out a command, unless it has done so before, and answers it.
+  /// Applies a command unless it's a duplicate, and returns its response (step 7.1).
   mutating func apply(_ command: NumberedCommand) -> KeyValue.Answer
 
-  /// Does what a client has asked for. Each request in the log comes here.
+  /// Applies a client's request. Every request in the log goes through this method.
   mutating func apply(_ request: ClientRequest) -> KeyValue.Answer
 }
 
-/// An operation with the name of its client and a number. If it is sent again, it is the same.
+/// An operation tagged with a client ID and a sequence number, which stay the same on a retry.
 public struct NumberedCommand: Hashable, Codable, Sendable {
-  /// The number that the client got when it registered.
+  /// The ID that the client received when it registered.
   public let client: Int
-  /// The client's first command has the number 1, the next one 2, and so on.
+  /// The sequence number: 1 for the client's first command, 2 for the next, and so on.
   public let number: Int
-  /// The client awaits no answer to any command below this number.
+  /// The lowest sequence number for which the client may still be waiting for a response.
   public let firstAwaited: Int
   public let operation: KeyValue.Operation
 
@@ -56,32 +57,34 @@ public struct NumberedCommand: Hashable, Codable, Sendable {
   }
 }
 
-/// What a client may ask of the servers.
+/// A request from a client to the cluster.
 public enum ClientRequest: Hashable, Codable, Sendable {
-  /// Asks for a number of its own.
+  /// Asks for a new client ID.
   case register
   case command(NumberedCommand)
 }
 
-/// The way from a client to the servers. It may lose requests and answers.
+/// A client's connection to the servers. It can lose requests and responses.
 public protocol ClientNetwork: Sendable {
-  /// Hands a request to a server, and waits for what it says.
+  /// Sends a request to a server and waits for the response.
   ///
-  /// - Throws: `Unreachable` if nothing came in time: the server may have the request, or not.
-  ///   `CancellationError` when the calling task is cancelled.
+  /// - Throws: `Unreachable` on a timeout, in which case the server may or may not have received
+  ///   the request, or `CancellationError` if the calling task is cancelled.
   func send(_ request: ClientRequest, to server: ServerID) async throws -> Outcome
 
-  /// Waits a moment.
+  /// Waits briefly, so the client can back off before a retry.
   ///
-  /// - Throws: `CancellationError` when the calling task is cancelled.
+  /// - Throws: `CancellationError` if the calling task is cancelled.
   func pause() async throws
 }
 
-// MARK: - In a log
+// MARK: - Encoding requests as commands
 
 extension ClientRequest {
-  /// The request as it stands in a log: "register", or "once 3 8 6 put colour blue" for client 3,
-  /// number 8, with 6 as the first that is awaited.
+  /// The request encoded as a log command.
+  ///
+  /// The command is either "register" or a string such as "once 3 8 6 put color blue", where 3 is
+  /// the client ID, 8 is the sequence number, and 6 is `firstAwaited`.
   public var command: Command {
     switch self {
     case .register: Command("register")
@@ -92,10 +95,9 @@ extension ClientRequest {
     }
   }
 
-  /// The request that a command stands for, or nil if it is none.
+  /// Decodes a request from a command, or returns nil if the command isn't a client request.
   public init?(_ command: Command) {
-    // Every command comes here. To split a long value into words would take most of a server's
-    // time.
+    // Every command passes through here, so avoid the cost of splitting a long value needlessly.
     guard command == "register" || command.text.hasPrefix("once ") else { return nil }
     let words = command.text.split(separator: " ", maxSplits: 4, omittingEmptySubsequences: false)
     if words == ["register"] {
@@ -119,6 +121,6 @@ extension SessionMachine {
     ClientRequest(command).map { apply($0) } ?? .notUnderstood
   }
 
-  /// An operation without a client and a number is none that could be recognized.
+  /// Rejects a bare operation, which can't be deduplicated without a client ID and sequence number.
   public mutating func apply(_ operation: KeyValue.Operation) -> KeyValue.Answer { .notUnderstood }
 }

@@ -1,10 +1,10 @@
-/// What chapter 6 asks of your `State`: a judge that says whether what clients were told can be
-/// true.
+/// The requirements for your `State` in chapter 6: a checker that decides whether a history
+/// satisfies a consistency model.
 ///
-/// Every client does one thing at a time. One that gets no answer asks nothing more. No two calls
-/// or returns of a history are at the same moment.
+/// Each client performs one operation at a time and stops if it doesn't get a response. No two
+/// calls or returns in a history have the same timestamp.
 public protocol ConsistencyChapter: Sendable {
-  /// - Parameter steps: how many operations a search may try before it throws `Undecided`.
+  /// Creates a checker whose searches throw `Undecided` after trying `steps` operations.
   init(steps: Int)
 
   // 6.1
@@ -35,55 +35,54 @@ public protocol ConsistencyChapter: Sendable {
   func linearizationByKey(of history: [ClientOperation]) throws -> [ClientOperation]?
 }
 
-/// A search has taken all the steps that it may, and knows neither that there is an order nor that
-/// there is none.
+/// An error thrown when a search runs out of steps before finding a valid order or ruling one out.
 public struct Undecided: Error, Hashable {
   public init() {}
 }
 
-/// What a store may promise to each of its clients (Terry and others, 1994).
+/// A guarantee that a store can make to each individual client (Terry et al., 1994).
 public enum SessionGuarantee: String, CaseIterable, Sendable {
-  /// A client sees what it has put.
+  /// A client sees its own writes.
   case readYourWrites
-  /// A client that has seen something does not see anything older later.
+  /// Once a client has seen a value, it never sees an older one.
   case monotonicReads
-  /// Who sees a put sees also what the same client had put before.
+  /// A client that sees a write also sees the writer's earlier writes.
   case monotonicWrites
-  /// Who sees a put sees also what its client had seen before.
+  /// A client that sees a write also sees everything the writer had read before it.
   case writesFollowReads
 }
 
-/// What a store may promise about all its clients, the weakest first.
+/// A guarantee that a store can make across all its clients, ordered from weakest to strongest.
 public enum ConsistencyModel: Int, CaseIterable, Comparable, Sendable {
-  /// Not even that all clients see the same in the end.
+  /// No guarantee. Clients may never agree.
   case broken
-  /// When nothing is put any more, all clients see the same in the end.
+  /// Once writes stop, all clients eventually see the same values.
   case eventual
-  /// What may have caused something is seen before it.
+  /// A client that sees a write also sees everything that could have caused it.
   case causal
-  /// All operations have one order, in which each client's own keep theirs.
+  /// All operations appear in a single order that preserves each client's own order.
   case sequential
-  /// All operations have one order, in which each happens between its call and its return.
+  /// All operations appear in a single order, each taking effect between its call and its return.
   case linearizable
 
   public static func < (left: Self, right: Self) -> Bool { left.rawValue < right.rawValue }
 }
 
 extension ClientOperation {
-  /// The same operation as long as its client has no answer.
+  /// A copy of this operation as it looked before the client received a response.
   public var unanswered: ClientOperation {
     ClientOperation(client: client, operation, called: called, returned: returned, ending: .unknown)
   }
 }
 
-/// For steps 6.6 to 6.8. There, every key belongs to one client, which alone puts there, and what
-/// it puts counts up: "1", "2", "3". So of two values at a key, the greater is the newer.
+/// Helpers for steps 6.6 to 6.8. In those steps, each key has a single writer, which writes the
+/// values "1", "2", "3", and so on. A higher value is therefore always newer.
 extension ClientOperation {
   public var isPut: Bool { if case .put = operation { true } else { false } }
 
   public var key: String { operation.key }
 
-  /// The number that it put or found at its key; 0 where it found nothing.
+  /// The number that this operation wrote or read, or 0 if the key had no value.
   public var version: Int {
     switch (operation, answer) {
     case (.put(_, let value), _), (.get, .value(let value?)): Int(value) ?? 0

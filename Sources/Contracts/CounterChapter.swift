@@ -1,10 +1,10 @@
 public import Raft
 
-/// What chapter 2 asks of your `State`.
+/// The requirements for your `State` in chapter 2.
 ///
-/// Some requirements here are `async` although the right answer needs no `await`: the compiler
-/// would otherwise forbid the mistake that the chapter is about. From chapter 3 on, whatever
-/// decides is required without `async`, and the compiler helps.
+/// Some methods are `async` even though their critical sections need no `await`. Otherwise, the
+/// compiler would rule out the race conditions that this chapter is about. Starting in chapter 3,
+/// handlers are synchronous, so the compiler prevents those bugs for you.
 public protocol CounterChapter: Actor {
   init(id: ServerID, peers: [ServerID], network: any Network, tickets: any Guarded)
 
@@ -42,11 +42,11 @@ public protocol CounterChapter: Actor {
   nonisolated func add(_ sample: any Sample, to total: any Account) async throws
 }
 
-/// One step of a task that increments a counter by reading it, waiting, and writing it.
+/// One step in a non-atomic increment, which reads the counter, waits, and then writes it.
 public enum CounterEvent: Hashable, Codable, Sendable, CustomStringConvertible {
-  /// The task with this number (from 1) reads the counter.
+  /// The given task reads the counter. Tasks are numbered from 1.
   case read(Int)
-  /// The task with this number writes what it read, plus one.
+  /// The given task writes the value it read, plus one.
   case write(Int)
 
   public var description: String {
@@ -57,50 +57,52 @@ public enum CounterEvent: Hashable, Codable, Sendable, CustomStringConvertible {
   }
 }
 
-/// Something that takes a while, as the network or a disk does. Other tasks run meanwhile.
+/// A delay that represents network or disk I/O. Other tasks can run in the meantime.
 public protocol Pause: Sendable {
   func callAsFunction() async
 }
 
-/// A party that must be asked before a counter may rise, and that takes a while to answer.
+/// A slow service that has to approve each increment.
 public protocol Permission: Sendable {
   func ask() async -> Bool
 }
 
-/// A number that several real threads share, behind a mutex. It begins at 0.
+/// An integer, initially 0, that's shared between threads and protected by a mutex.
 ///
-/// The graders' own records who holds it; `Synchronization.Mutex` is the one to use elsewhere.
+/// This protocol lets the grader track who holds the lock. In your own projects, use
+/// `Synchronization.Mutex`.
 public protocol Guarded: Sendable {
-  /// Waits until no other thread is inside, and runs `body` on the number.
+  /// Acquires the mutex, calls `body` with the integer, and releases the mutex.
   ///
-  /// Calling it again from inside `body` waits for itself: forever.
+  /// The mutex isn't reentrant, so calling this method from inside `body` deadlocks.
   func withLock<Result: Sendable>(_ body: (inout Int) -> Result) -> Result
 }
 
-/// A balance that lives elsewhere, with a lock that suspends.
+/// A remote account balance, protected by an async lock.
 ///
-/// Reading and writing take a while, and are right only while the lock is held.
+/// Reads and writes take time, and you must hold the lock to perform them.
 public protocol Account: Sendable {
   var id: Int { get }
 
-  /// Waits for the lock, in the order of arrival.
+  /// Acquires the lock. Waiting tasks are served in first-in, first-out order.
   ///
-  /// - Throws: `CancellationError`, without the lock, if the task is cancelled while it waits.
+  /// - Throws: `CancellationError` if the task is cancelled while waiting. In that case, the task
+  ///   doesn't hold the lock.
   func acquire() async throws
 
-  /// Gives the lock back. Only the task that holds it may.
+  /// Releases the lock. Only the task that holds it may call this.
   func release()
 
   func read() async -> Int
   func write(_ balance: Int) async
 }
 
-/// A measurement that is slow to evaluate; several can be evaluated side by side.
+/// A measurement that's slow to evaluate. Several samples can be evaluated concurrently.
 public protocol Sample: Sendable {
   func evaluate() async throws -> Int
 }
 
-/// "My counter stands here": what one peer tells another in step 2.7.
+/// A message that tells a peer the sender's current count (step 2.7).
 public struct Count: Request, CustomStringConvertible {
   public let sender: ServerID
   public let value: Int

@@ -1,51 +1,52 @@
 public import Raft
 
-/// What chapter 5 asks of your `State`: it saves by itself what it must still know after a crash.
+/// The requirements for your `State` in chapter 5: a server that persists its own state and
+/// recovers it after a crash.
 ///
-/// The host awaits `open` first. Until then it starts no timer and delivers nothing. It hands each
-/// request to `answer`, and sends what that returns. Where `open` or `answer` throws, and when the
-/// disk fails, the host stops the server.
+/// The host waits for `open` to return before it starts timers or delivers messages. It then passes
+/// each request to `answer` and sends the reply. If `open` or `answer` throws, or the disk fails,
+/// the host stops the server.
 public protocol DisksChapter: ReplicationChapter {
-  // Rules.
+  // MARK: Synchronous methods
 
-  /// A change as it stands in the file, so that `records` can read it.
+  /// Encodes a change as a write-ahead log record that `records(in:)` can decode.
   func record(of change: Change) -> [UInt8]
 
-  /// The changes whose records stand in a file, and how long the file is without a torn end.
+  /// Decodes a write-ahead log, returning its changes and its length without any torn final write.
   ///
-  /// - Throws: `Damage` where something is wrong that a power cut cannot explain.
+  /// - Throws: `Damage` if the file has corruption that a power failure can't explain.
   func records(in bytes: [UInt8]) throws -> (changes: [Change], length: Int)
 
-  /// What leads from one state to the next: nothing where nothing has changed.
+  /// Returns the changes that turn `earlier` into `later`, or an empty array if they're equal.
   func changes(from earlier: PersistentState, to later: PersistentState) -> [Change]
 
-  /// What the changes lead to, from a new server on.
+  /// Returns the state that results from applying `changes` to a new server.
   ///
-  /// - Throws: `Gap` where entries do not fit those before them.
+  /// - Throws: `Gap` if a change adds entries beyond the end of the log.
   func replay(_ changes: [Change]) throws -> PersistentState
 
-  // Conversations.
+  // MARK: Async methods
 
-  /// Goes on from what the files say. A server without files is a new one.
+  /// Recovers the server's state from disk. If there are no files, the server starts fresh.
   func open() async throws
 
-  /// Returns once the disk has everything that the server knows at the call.
+  /// Persists the server's state, returning once everything up to the time of the call is durable.
   ///
-  /// - Throws: if the disk has failed, now or at any time before.
+  /// - Throws: An error if the disk fails during this call or has ever failed before.
   func save() async throws
 
-  /// Hands a request to its rule, and returns the reply once the disk covers it.
+  /// Passes a request to its handler and returns the reply once the state it reflects is durable.
   func answer(_ request: AnyMessage) async throws -> AnyMessage?
 
-  /// Writes the file anew, with the present state and nothing else.
+  /// Replaces the write-ahead log with a new one that contains only the current state.
   ///
-  /// A host may call it between `open` and the first request.
+  /// The host may call this after `open` and before the first request.
   func rewrite() async throws
 }
 
-/// Something in a file is wrong, and no power cut can have done it.
+/// An error indicating file corruption that a power failure couldn't have caused.
 public struct Damage: Error, Hashable, Sendable, CustomStringConvertible {
-  /// Where the record begins that cannot be read.
+  /// The byte offset where the unreadable record starts.
   public let offset: Int
   public let reason: String
 
@@ -54,10 +55,10 @@ public struct Damage: Error, Hashable, Sendable, CustomStringConvertible {
     self.reason = reason
   }
 
-  public var description: String { "damaged at byte \(offset): \(reason)" }
+  public var description: String { "corrupt at byte \(offset): \(reason)" }
 }
 
-/// Entries are missing: others are said to stand behind the log's end.
+/// An error indicating that entries are missing between the end of the log and the next change.
 public struct Gap: Error, Hashable, Sendable, CustomStringConvertible {
   public let last: LogIndex
   public let next: LogIndex
@@ -67,5 +68,5 @@ public struct Gap: Error, Hashable, Sendable, CustomStringConvertible {
     self.next = next
   }
 
-  public var description: String { "the log ends at index \(last), and goes on at index \(next)" }
+  public var description: String { "the log ends at index \(last) but resumes at index \(next)" }
 }

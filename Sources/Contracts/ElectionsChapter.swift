@@ -1,4 +1,5 @@
-/// What chapter 3 asks of your `State`: leaders, one a term at most (Raft, §5.1 and §5.2).
+/// The requirements for your `State` in chapter 3: a server that takes part in electing at most one
+/// leader per term (Raft, §5.1 and §5.2).
 ///
-/// That is what every server of a cluster does: all of it stands in `RaftServer`.
+/// Every Raft server does this, so all the requirements are declared in `RaftServer`.
 public protocol ElectionsChapter: RaftServer {}

@@ -1,26 +1,26 @@
 public import Raft
 
-// What every host does with a server, be it a simulated or a real one.
+// Support code shared by simulated and real hosts. A host is the program that runs your `State`.
 
-/// Which of a server's two timers.
+/// Identifies one of a server's two timers.
 public enum TimerKind: String, Hashable, Codable, Sendable, CaseIterable {
   case election, heartbeat
 }
 
 extension RaftServer {
-  /// Hands a request to its rule. Nil where the server has no rule for it.
+  /// Passes a request to its handler and returns the reply, or nil if there's no handler for it.
   public func deliver(_ request: AnyMessage) -> AnyMessage? { deliverOfFigure2(request) }
 
   public func answer(_ request: AnyMessage) async throws -> AnyMessage? { deliver(request) }
 
   public func route(_ request: AnyMessage) async throws -> AnyMessage? { try await answer(request) }
 
-  /// Hands a reply to its rule, with the request that it answers.
+  /// Passes a reply to its handler, along with the original request.
   public func deliver(_ reply: AnyMessage, from peer: ServerID, to request: AnyMessage) {
     deliverOfFigure2(reply, from: peer, to: request)
   }
 
-  /// The requests of the paper's Figure 2.
+  /// Dispatches the requests defined in Figure 2 of the paper.
   public func deliverOfFigure2(_ request: AnyMessage) -> AnyMessage? {
     switch request.base {
     case let request as RequestVote: AnyMessage(receive(request))
@@ -29,7 +29,7 @@ extension RaftServer {
     }
   }
 
-  /// The replies of the paper's Figure 2.
+  /// Dispatches the replies defined in Figure 2 of the paper.
   public func deliverOfFigure2(
     _ reply: AnyMessage, from peer: ServerID, to request: AnyMessage
   ) {
@@ -42,8 +42,9 @@ extension RaftServer {
     }
   }
 
-  /// Starts the conversation of a timer that has elapsed, if the expiry still counts. Nothing can
-  /// come between the two.
+  /// Calls the server's method for a timer that has fired, unless `isDue` says it's out of date.
+  ///
+  /// There's no suspension point between the check and the call.
   public func elapse(
     _ kind: TimerKind, if isDue: @Sendable (isolated Self) -> Bool
   ) async {
@@ -55,13 +56,12 @@ extension RaftServer {
   }
 }
 
-/// What a host can only do with a server that takes commands, for one that knows its server as a
-/// `RaftServer`.
+/// The `ReplicationChapter` operations, exposed to a host that is generic over `RaftServer`.
 public struct Commands<Server: RaftServer>: Sendable {
   public let propose: @Sendable (isolated Server, Command) -> Proposal
   public let submit: @Sendable (isolated Server, Command) async -> Outcome
   public let serve: @Sendable (isolated Server, Command) async -> Outcome
-  /// Whether gets have no entry in the log, and so no place among the other commands.
+  /// Whether reads bypass the log, and so aren't ordered among the other commands.
   public let readsAside: Bool
   public let commits: @Sendable (Server) -> AsyncStream<Commit>
 }
@@ -76,13 +76,12 @@ extension Commands where Server: ReplicationChapter {
   }
 }
 
-/// What a host can only do with a server that saves by itself, for one that knows its server as a
-/// `RaftServer`.
+/// The `DisksChapter` operations, exposed to a host that is generic over `RaftServer`.
 public struct Saving<Server: RaftServer>: Sendable {
   public let open: @Sendable (isolated Server) async throws -> Void
   public let rewrite: @Sendable (isolated Server) async throws -> Void
   public let save: @Sendable (isolated Server) async throws -> Void
-  /// Takes a snapshot, and saves it; nil for a server that takes none.
+  /// Takes a snapshot and persists it. This is nil if the server doesn't support snapshots.
   public var takeSnapshot: (@Sendable (isolated Server) async throws -> Void)?
 }
 

@@ -165,7 +165,7 @@ extension KeyValue.Operation {
   static func line(_ words: [String]) -> Command {
     var words = words
     let count = words.indices.reduce(words.count - 1) { count, place in
-      words[place].withUTF8 { count + $0.count + 2 * $0.count(where: isEscaped) }
+      words[place].withUTF8 { count + $0.count + 2 * $0.count(where: needsEscaping) }
     }
     let text = String(unsafeUninitializedCapacity: count) { line in
       var end = 0
@@ -181,7 +181,7 @@ extension KeyValue.Operation {
     return Command(text)
   }
 
-  private static func isEscaped(_ byte: UInt8) -> Bool {
+  private static func needsEscaping(_ byte: UInt8) -> Bool {
     byte <= 0x20 || byte == 0x25 || byte == 0x7F
   }
 
@@ -190,10 +190,10 @@ extension KeyValue.Operation {
     _ end: inout Int
   ) {
     for byte in word {
-      if isEscaped(byte) {
+      if needsEscaping(byte) {
         line[end] = 0x25
-        line[end + 1] = digit(byte >> 4)
-        line[end + 2] = digit(byte & 15)
+        line[end + 1] = hexDigit(byte >> 4)
+        line[end + 2] = hexDigit(byte & 15)
         end += 3
       } else {
         line[end] = byte
@@ -213,8 +213,8 @@ extension KeyValue.Operation {
         if field[place] != 0x25 {
           text[end] = field[place]
           place += 1
-        } else if place + 2 < field.count, let high = number(field[place + 1]),
-          let low = number(field[place + 2])
+        } else if place + 2 < field.count, let high = hexValue(field[place + 1]),
+          let low = hexValue(field[place + 2])
         {
           text[end] = high << 4 | low
           place += 3
@@ -230,11 +230,11 @@ extension KeyValue.Operation {
   }
 
   /// A digit of a number to the base of 16, in capitals.
-  private static func digit(_ number: UInt8) -> UInt8 {
+  private static func hexDigit(_ number: UInt8) -> UInt8 {
     number < 10 ? UInt8(ascii: "0") + number : UInt8(ascii: "A") - 10 + number
   }
 
-  private static func number(_ digit: UInt8) -> UInt8? {
+  private static func hexValue(_ digit: UInt8) -> UInt8? {
     switch digit {
     case UInt8(ascii: "0")...UInt8(ascii: "9"): digit - UInt8(ascii: "0")
     case UInt8(ascii: "A")...UInt8(ascii: "F"): digit - UInt8(ascii: "A") + 10

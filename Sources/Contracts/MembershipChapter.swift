@@ -1,40 +1,39 @@
 public import Raft
 
-/// What chapter 10 asks of your `State`: it is one of a cluster whose servers come and go (Ongaro's
-/// dissertation, §4).
+/// The requirements for your `State` in chapter 10: a server in a cluster whose membership can
+/// change (Ongaro's dissertation, §4).
 ///
-/// A command such as "servers 1 2 3" says which servers the cluster has from its entry on. A leader
-/// refuses it while the change may not begin, and whoever wants the change asks again.
+/// A command such as "servers 1 2 3" sets the configuration from its log entry on. If the change
+/// can't start yet, the leader rejects the command and the client retries.
 public protocol MembershipChapter: SnapshotsChapter {
-  // Rules.
+  // MARK: Synchronous methods
 
-  /// The servers of the cluster, as the entries up to `index` leave them.
+  /// Returns the configuration in effect at `index`.
   func servers(upTo index: LogIndex) -> [ServerID]
 
-  /// Whether these are more than half of the cluster's servers.
+  /// Returns whether `voters` form a quorum of the current configuration.
   func isMajority(_ voters: Set<ServerID>) -> Bool
 
-  /// Whether this leader may begin now to change the cluster to these servers.
+  /// Returns whether this leader can start changing to the configuration `new` right now.
   func mayChange(to new: [ServerID]) -> Bool
 
   /// Starts or continues replicating to a non-voting member, and returns whether it has caught up.
   func teach(_ newcomer: ServerID) -> Bool
 
-  /// Whether this server belongs to the cluster, or will until the entry that removes it is
-  /// committed.
+  /// Returns whether this server is in the configuration, or its removal is still uncommitted.
   func isMember() -> Bool
 
-  /// Whether there is a leader, as far as this server knows: itself, or another one.
+  /// Returns whether this server believes there's a current leader, which may be itself.
   ///
-  /// While there is one, the server votes for nobody, and follows no later term of a candidate.
+  /// While this is true, the server neither grants votes nor adopts a candidate's higher term.
   func hearsLeader() -> Bool
 
-  /// Says whether this server would vote for the sender, and changes nothing.
+  /// Replies with whether this server would vote for the sender, without changing any state.
   func receive(_ request: PreVote) -> PreVote.Reply
 
-  // Conversations.
+  // MARK: Async methods
 
-  /// Asks every peer whether it would vote for this server; true as soon as a majority would.
+  /// Requests a pre-vote from every peer, and returns true as soon as a quorum grants one.
   func wouldWin() async -> Bool
 }
 
@@ -49,14 +48,14 @@ extension MembershipChapter {
   }
 }
 
-/// For a change of several servers at once (§6): "servers 1 2 3 then 4 5 6". From this entry on,
-/// both lists count, until an entry has the new one alone.
+/// Joint consensus (§6) changes several servers at once with a command such as "servers 1 2 3 then
+/// 4 5 6". Both configurations apply until a later entry contains only the new one.
 extension Command {
   public init(servers old: [ServerID], then new: [ServerID]) {
     self.init(Command(servers: old).text + " then" + new.map { " \($0.number)" }.joined())
   }
 
-  /// Both lists; nil where the command is another one.
+  /// The old and new configurations, or nil if this isn't a joint configuration.
   public var bothLists: (old: [ServerID], new: [ServerID])? {
     guard text.hasPrefix("servers ") else { return nil }
     let parts = text.split(separator: " then ")

@@ -1,36 +1,37 @@
 public import Raft
 
-/// The way from this server to its peers. It may lose, delay, repeat and reorder what it carries.
+/// A server's connection to its peers. It can lose, delay, duplicate, and reorder messages.
 public protocol Network: Sendable {
   /// Sends `request` to `peer` and waits for the reply.
   ///
-  /// Never to oneself, and never to a server that is not a peer: a grader reports either.
+  /// Send only to peers. The grader reports a message sent to this server or an unknown one.
   ///
-  /// - Throws: `Unreachable` once the host's deadline for a reply has passed (the request, or the
-  ///   reply, may still have arrived); `CancellationError` when the calling task is cancelled.
+  /// - Throws: `Unreachable` if no reply arrives before the host's timeout, even though the request
+  ///   may have been delivered, or `CancellationError` if the calling task is cancelled.
   func send<R: Request>(_ request: R, to peer: ServerID) async throws -> R.Reply
 }
 
-/// No reply came in time. Whether the request arrived is unknown.
+/// An error indicating that an RPC timed out. The peer may or may not have received the request.
 public struct Unreachable: Error, Hashable, Sendable, CustomStringConvertible {
   public let peer: ServerID
 
   public init(_ peer: ServerID) { self.peer = peer }
 
-  public var description: String { "no reply from \(peer) in time" }
+  public var description: String { "timed out waiting for a reply from \(peer)" }
 }
 
-/// A one-shot timer that belongs to the host.
+/// A one-shot timer provided by the host.
 ///
-/// The host chooses how long it runs (for elections, a new random time at each restart: §5.2) and
-/// calls the server when it elapses. A rule may call these; none of them waits.
+/// The host chooses the timeout and calls the server when the timer fires. The election timer gets
+/// a new random timeout on every restart (§5.2). These methods never suspend, so handlers can call
+/// them.
 public protocol RestartableTimer: Sendable {
-  /// Starts the timer, from now, for one whole period; an earlier start counts no longer.
+  /// Starts a full timeout from now, replacing any countdown in progress.
   func restart()
 
-  /// Stops the timer. The host drops an expiry that was already on its way.
+  /// Stops the timer. If it has just fired, the host discards the pending call.
   func stop()
 
-  /// Lets the timer elapse at once: the conversation follows when the current rule is over.
+  /// Fires the timer immediately. The host calls the server after the current handler returns.
   func fire()
 }

@@ -1,18 +1,19 @@
 public import Raft
 
-/// A server of a Raft cluster, as its host sees it. Chapters 3 and 4 refine it.
+/// The interface between a Raft server and its host. Each chapter from 3 on refines it.
 ///
-/// The host calls rules inside a `visit` and saves `report.persistent` before anything that the
-/// rule returned leaves the server. It starts a conversation in a task of its own and never waits
-/// for one before it delivers the next event.
+/// The host calls handlers inside `visit`, and persists `report.persistent` before it sends a
+/// handler's reply. It runs each `async` method in a separate task and keeps delivering events
+/// without waiting for that task to finish.
 public protocol RaftServer: Actor {
-  /// Starts a follower, with what was saved of its past.
+  /// Creates a follower, restoring any state that was persisted before a restart.
   init(_ setup: ServerSetup)
 
-  /// Everything that the rules touch, at O(1).
+  /// The server's current Raft state. Reading this must take O(1) time.
   var report: ServerReport { get }
 
-  // Rules.
+  // MARK: Handlers
+
   func observe(_ term: Term)
   func receive(_ request: RequestVote) -> RequestVote.Reply
   func receive(_ request: AppendEntries) -> AppendEntries.Reply
@@ -20,17 +21,20 @@ public protocol RaftServer: Actor {
   func receive(_ reply: RequestVote.Reply, from peer: ServerID, to request: RequestVote)
   func receive(_ reply: AppendEntries.Reply, from peer: ServerID, to request: AppendEntries)
 
-  // Conversations.
+  // MARK: Timer callbacks
+
   func electionTimeoutElapsed() async
   func heartbeatIntervalElapsed() async
 
-  // What a host calls with every message: `Hosting.swift` has it. A chapter whose servers have more
-  // messages than Figure 2 writes it anew, in an extension of its own protocol.
+  // MARK: Message dispatch
+
+  /// Passes a request to its handler. `Hosting.swift` provides defaults for this and the following
+  /// methods, and chapters that add RPCs replace them in their own protocol extensions.
   func deliver(_ request: AnyMessage) -> AnyMessage?
-  /// Hands on a request whose reply may take time. For most servers it is `deliver`.
+  /// Handles a request whose reply may take time. By default, this calls `deliver`.
   func answer(_ request: AnyMessage) async throws -> AnyMessage?
-  /// The host's entry point for a request. It's `answer`, except in chapter 10, whose `answer`
-  /// comes from chapter 5 and doesn't know about reads.
+  /// The host's entry point for a request. It calls `answer`, except in chapter 10, whose `answer`
+  /// comes from chapter 5 and doesn't handle reads.
   func route(_ request: AnyMessage) async throws -> AnyMessage?
   func deliver(_ reply: AnyMessage, from peer: ServerID, to request: AnyMessage)
 }

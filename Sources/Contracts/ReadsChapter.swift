@@ -1,37 +1,37 @@
 public import Raft
 
-/// What chapter 8 asks of your `State`: reads that write nothing, and never see an old value (§8).
+/// The requirements for your `State` in chapter 8: reads that bypass the log but are never stale
+/// (Raft, §8).
 public protocol ReadsChapter: ReplicationChapter {
-  /// How far this leader must have applied its log before a read may look that begins now.
+  /// Returns the index that this leader must apply before it can serve a read that starts now.
   func readIndex() -> LogIndex
 
-  // Conversations.
+  // MARK: Async methods
 
-  /// Asks a majority whether this server still leads.
+  /// Confirms with a quorum that this server is still the leader.
   ///
-  /// - Returns: true if it led at some moment after the call, and has led since the call; false if
-  ///   it does not lead, or no longer.
+  /// - Returns: True if the server has remained leader since the call and was confirmed at some
+  ///   point after it. False if it isn't the leader or loses its leadership.
   func isStillLeader() async -> Bool
 
-  /// Looks up a key without an entry in the log, as if the read had one.
+  /// Performs a linearizable read of `key` without appending to the log.
   ///
-  /// - Returns: `.applied(.value(…))`; `.refused` or `.unknown` where this server does not lead, or
-  ///   no longer. A read changes nothing, so its client may always ask again.
+  /// - Returns: `.applied(.value(…))` on success, or `.refused` or `.unknown` if this server isn't
+  ///   the leader or loses its leadership. Reads have no side effects, so they're safe to retry.
   func read(_ key: String) async -> Outcome
 
-  /// Tells another server how far it must have applied its log before a read may look that began
-  /// there before the call.
+  /// Replies with the index that a follower must apply before it can serve a read that began
+  /// before this call.
   func receive(_ request: ReadIndex) async -> ReadIndex.Reply
 
-  /// Looks up a key in the store of a server that does not lead, as if the read had an entry in the
-  /// log. It asks the leader how far that store must be.
+  /// Performs a linearizable read of `key` on a follower, using a read index from the leader.
   func readAsFollower(_ key: String) async -> Outcome
 }
 
 extension ReadsChapter {
   public static var readsAside: Bool { true }
 
-  /// A get has no entry in the log, and every server answers it.
+  /// Serves reads on any server without using the log, and submits all other commands as usual.
   public func serve(_ command: Command) async -> Outcome {
     guard case .get(let key)? = KeyValue.Operation(command) else { return await submit(command) }
     let report = report

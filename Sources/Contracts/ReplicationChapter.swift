@@ -1,36 +1,40 @@
 public import Raft
 
-/// What chapter 4 asks of your `State`: the same log on every server (Raft, §5.3 and §5.4).
+/// The requirements for your `State` in chapter 4: a server that replicates its log (Raft, §5.3 and
+/// §5.4).
 public protocol ReplicationChapter: RaftServer {
   associatedtype Store: StateMachine
 
-  /// What the commands are for: the key-value store, after all that this server has applied.
+  /// The state machine: a key-value store that reflects every command this server has applied.
   var store: Store { get }
 
-  /// Committed entries, in order, each once since this server started (§5.3).
+  /// The committed entries in log order, each delivered once per run of the server (§5.3).
   ///
-  /// A consumer may be slow, or stop reading: no rule and no reply waits for it.
+  /// The consumer may be slow or stop reading, so handlers and replies must never wait for it.
   nonisolated var commits: AsyncStream<Commit> { get }
 
-  // Rules.
+  // MARK: Synchronous methods
+
   func isUpToDate(_ request: RequestVote) -> Bool
   func propose(_ command: Command) -> Proposal
   func entries(for peer: ServerID) -> AppendEntries
   func advanceCommitIndex()
 
-  // Conversations.
+  // MARK: Async methods
 
-  /// Hands a client's command to the cluster, and waits for what becomes of it.
+  /// Proposes a client's command and waits for its outcome.
   ///
-  /// It may wait for as long as this server leads: a client that waits no longer does not cancel
+  /// This may wait for as long as the server remains leader. A client that gives up doesn't cancel
   /// the call.
   func submit(_ command: Command) async -> Outcome
 
-  /// What a host calls for a client's command: `submit`. A chapter whose servers also carry out
-  /// commands in another way writes it anew, in an extension of its own protocol.
+  /// The host's entry point for a client's command.
+  ///
+  /// By default, this calls `submit`. Chapters that serve some commands differently replace it in
+  /// their own protocol extensions.
   func serve(_ command: Command) async -> Outcome
 
-  /// Whether `serve` carries out a get without an entry in the log.
+  /// Whether `serve` handles reads without appending to the log.
   static var readsAside: Bool { get }
 }
 
@@ -39,7 +43,7 @@ extension ReplicationChapter {
   public func serve(_ command: Command) async -> Outcome { await submit(command) }
 }
 
-/// A committed entry: the command, where it stands, and the term *of the entry*.
+/// A committed log entry and its index. `term` is the entry's term, not the server's current term.
 public struct Commit: Hashable, Codable, Sendable {
   public let index: LogIndex
   public let term: Term
@@ -52,11 +56,10 @@ public struct Commit: Hashable, Codable, Sendable {
   }
 }
 
-/// What a server says to a client's command (Raft, §8).
+/// A server's immediate response to a proposed command (Raft, §8).
 public enum Proposal: Hashable, Codable, Sendable {
-  /// In the leader's log; committed if this index is committed with this term, and only then.
+  /// The leader appended the command. It commits if and only if this index commits with this term.
   case accepted(index: LogIndex, term: Term)
-  /// Refused, since this server does not lead; with the server that it takes for the leader, if it
-  /// knows one.
+  /// This server isn't the leader. `leader` is the server it believes is, if it knows of one.
   case refused(leader: ServerID?)
 }

@@ -2,7 +2,7 @@ internal import Synchronization
 
 /// A server's monotonic clock, and the election timeout to compare its readings with.
 public struct ServerClock: Sendable {
-  /// The shortest election timeout that the host ever chooses.
+  /// The shortest election timeout that the host can choose.
   public let minimumElectionTimeout: Duration
   /// Returns the time since an arbitrary moment, which differs from server to server.
   public let now: @Sendable () -> Duration
@@ -16,7 +16,7 @@ public struct ServerClock: Sendable {
   }
 }
 
-/// A timer that also knows how long ago it was restarted.
+/// A timer that also tracks how long ago it was restarted.
 public final class StopwatchTimer: RestartableTimer {
   private let timer: any RestartableTimer
   private let clock: ServerClock
@@ -28,7 +28,7 @@ public final class StopwatchTimer: RestartableTimer {
     start = Mutex(clock.now())
   }
 
-  /// The time since the last call of `restart()`.
+  /// The time since the last call to `restart()`.
   public var elapsed: Duration { clock.now() - start.withLock { $0 } }
 
   public func restart() {

@@ -1,26 +1,26 @@
 public import Raft
 
-/// All that a server is given when it starts.
+/// Everything that the host provides to a server at startup.
 ///
-/// One value, so that a later chapter can give a server more without a new initializer.
+/// Passing a single value lets later chapters add dependencies without changing the initializer.
 public struct ServerSetup: Sendable {
   public let id: ServerID
-  /// The other servers: never this one.
+  /// The other servers in the cluster, not including this one.
   public let peers: [ServerID]
-  /// The servers with which the cluster began. They may have changed since: then a log or a
-  /// snapshot says so. One that joins later is not among them.
+  /// The cluster's initial configuration, which excludes servers that join later. A configuration
+  /// in the log or a snapshot takes precedence.
   public let founders: [ServerID]
   public let network: any Network
   public let electionTimer: any RestartableTimer
   public let heartbeatTimer: any RestartableTimer
-  /// What the host saved before: an empty `PersistentState` the first time.
+  /// The state that the host persisted before a restart. It's empty on the first start.
   public let saved: PersistentState
-  /// Where a server saves by itself: from chapter 5 on.
+  /// The directory where the server persists its own state, starting in chapter 5.
   public let folder: any DataFolder
-  /// What a leader may rely on instead of asking before each read: chapter 8's last step. Nil where
-  /// it always has to ask.
+  /// The leader lease for the last step of chapter 8, or nil if the leader must confirm its
+  /// leadership before every read.
   public let lease: Lease?
-  /// Chapter 10 measures time with this. If the host supplies none, time stands still.
+  /// The clock used in chapter 10. If the host doesn't provide one, it always reads zero.
   public let clock: ServerClock
 
   public init(
@@ -42,12 +42,12 @@ public struct ServerSetup: Sendable {
   }
 }
 
-/// A promise of every server: when it has taken a message of its leader, it votes for no other
-/// server for a while (Ongaro's dissertation, §6.4.1). Its host keeps this promise.
+/// A guarantee that a server won't vote for anyone else for a while after it accepts a message from
+/// its leader (Ongaro's dissertation, §6.4.1). The host enforces this.
 public struct Lease: Sendable {
-  /// How long the promise holds.
+  /// How long the guarantee lasts.
   public let duration: Duration
-  /// This server's clock. It shows another time than those of other servers, and runs as fast.
+  /// Reads this server's clock. Clocks on different servers disagree, but run at the same rate.
   public let now: @Sendable () -> Duration
 
   public init(duration: Duration, now: @escaping @Sendable () -> Duration) {

@@ -88,14 +88,14 @@ extension Snapshot {
   /// - Throws: where they stand for none: they were not made by `bytes`.
   public init(_ bytes: ArraySlice<UInt8>) throws {
     var reader = ByteReader(bytes)
-    let (index, term) = (LogIndex(try reader.number()), Term(try reader.number()))
-    let count = try reader.count(ofSize: 1)
+    let (index, term) = (LogIndex(try reader.readInt()), Term(try reader.readInt()))
+    let count = try reader.readCount(minElementSize: 1)
     var servers: [ServerID] = []
-    for _ in 0..<count { servers.append(ServerID(try reader.number())) }
+    for _ in 0..<count { servers.append(ServerID(try reader.readInt())) }
     self.init(
       lastIncludedIndex: index, lastIncludedTerm: term, servers: servers,
-      contents: try reader.bytes())
-    try reader.end()
+      contents: try reader.readBytes())
+    try reader.expectEnd()
   }
 }
 
@@ -113,7 +113,7 @@ public func bytes(of texts: [String]) -> [UInt8] {
 public func texts(in bytes: some Collection<UInt8>) throws -> [String] {
   var reader = ByteReader(Array(bytes)[...])
   var texts: [String] = []
-  while reader.count > 0 { texts.append(try reader.text()) }
+  while reader.count > 0 { texts.append(try reader.readString()) }
   return texts
 }
 

@@ -1,23 +1,23 @@
 internal import Synchronization
 
-/// Runs tasks in a time of its own, and decides when one goes on that yields or sleeps.
+/// A scheduler with its own clock that decides when a yielding or sleeping task resumes.
 public protocol TaskHost: Sendable {
-  /// Lets the others have their turn, and then the calling task go on.
+  /// Suspends the calling task so that other tasks can run.
   nonisolated(nonsending) func yield() async
 
-  /// Lets the calling task go on after `duration`.
+  /// Suspends the calling task for `duration`.
   ///
   /// - Throws: `CancellationError` as soon as the task is cancelled.
   nonisolated(nonsending) func sleep(for duration: Duration) async throws
 }
 
-/// Where a host says which tasks are its own.
+/// The registry that finds the host of the current task.
 public enum TaskHosts {
   public typealias Finder = @Sendable () -> (any TaskHost)?
 
   private static let finder = Mutex<Finder>({ nil })
 
-  /// Lets `newFinder` name the host of the calling task; nil leaves it to the standard library.
+  /// Installs a function that returns the calling task's host, or nil to use the standard library.
   public static func find(with newFinder: @escaping Finder) {
     finder.withLock { $0 = newFinder }
   }
@@ -28,11 +28,11 @@ public enum TaskHosts {
   }
 }
 
-/// `Task.yield` and `Task.sleep` once more, with the signatures of the standard library.
+/// Replacements for `Task.yield` and `Task.sleep`, with the same signatures as the originals.
 ///
-/// Swift prefers these in every file that imports this module. That is how a simulation holds what
-/// learners write in plain Swift: the runtime itself has no public way to ask it. Without a host
-/// they do what the standard library does.
+/// Swift prefers these overloads in any file that imports this module, which lets the simulator
+/// control ordinary Swift code. The runtime has no public hooks for these calls. Without a host,
+/// they forward to the standard library.
 extension Task where Success == Never, Failure == Never {
   nonisolated(nonsending) public static func yield() async {
     guard let host = TaskHosts.current else { return await Task.Swift::yield() }
@@ -49,7 +49,7 @@ extension Task where Success == Never, Failure == Never {
   nonisolated(nonsending) public static func sleep<C: Clock>(
     until deadline: C.Instant, tolerance: C.Instant.Duration? = nil, clock: C = .continuous
   ) async throws {
-    // A clock that was handed in keeps its own time.
+    // An injected clock does its own timekeeping.
     guard clock is ContinuousClock || clock is SuspendingClock, let host = TaskHosts.current,
       let duration = clock.now.duration(to: deadline) as? Duration
     else { return try await Task.Swift::sleep(until: deadline, tolerance: tolerance, clock: clock) }

@@ -1,119 +1,122 @@
-/// What chapter 1 asks of your `State`.
+/// The requirements for your `State` in chapter 1.
 ///
-/// Time, files, the slow disk and the threads are handed in, so that a grader can hand in virtual
-/// ones: three seconds of waiting are then over at once, and the same every time.
+/// The clock, files, disk, and threads are injected so that the grader can use simulated ones. A
+/// three-second wait then takes no real time, and every run is repeatable.
 public protocol TasksChapter: Actor {
   init(clock: any Clock<Duration>, files: any Files, disk: any Disk, threads: any Threads)
 
-  // MARK: - Waiting for files
+  // MARK: - Reading files
 
-  /// 1.1: reads the files one after another. A failure ends it.
+  /// Reads the files one at a time, stopping at the first error (step 1.1).
   func readInTurn(_ names: [String]) async throws -> [String]
 
-  /// 1.2: reads three files at once, and returns them in the order asked.
+  /// Reads three files concurrently and returns their contents in argument order (step 1.2).
   ///
-  /// When it has returned or thrown, none of the readings is under way any more.
+  /// No reads are still in flight when this method returns or throws.
   func readAtOnce(_ first: String, _ second: String, _ third: String) async throws -> [String]
 
-  /// 1.3: reads all files at once, and returns them in the order asked.
+  /// Reads all the files concurrently and returns their contents in the order of `names` (step
+  /// 1.3).
   ///
-  /// The first failure is thrown. Before that, the readings still under way are cancelled, and
-  /// have ended.
+  /// If a read fails, this method cancels the others, waits for them, and throws the first error.
   func readAll(_ names: [String]) async throws -> [String]
 
-  // MARK: - Sharing the pool
+  // MARK: - Sharing the thread pool
 
-  /// 1.4: what the disk has under that name. No thread of the pool waits for it.
+  /// Reads a file from the disk without blocking a thread in the cooperative pool (step 1.4).
   func load(_ name: String) async throws -> String
 
-  /// 1.5: adds up the chunks, of which it computes at most five in one go.
+  /// Returns the sum of the chunks, computing at most five between suspensions (step 1.5).
   ///
-  /// When it is cancelled it throws `CancellationError`, after five more chunks at the most.
+  /// If the task is cancelled, this method throws `CancellationError` within five more chunks.
   func sum(_ chunks: [any Chunk]) async throws -> Int
 
-  // MARK: - Handing values over
+  // MARK: - Passing values between tasks
 
-  /// 1.6: sets the value. Only the first call does, and returns true.
+  /// Sets the value and returns true, or returns false if it's already set (step 1.6).
   func fulfill(with value: Int) -> Bool
 
-  /// 1.6: the value; suspended until it has been set. It cannot be cancelled.
+  /// Returns the value, suspending until it's set (step 1.6). Cancellation doesn't end the wait.
   func value() async -> Int
 
-  /// 1.7: the numbers from `start` down to 0, one each `interval`, and then the end.
+  /// Returns a stream that counts down from `start` to 0, one number per `interval` (step 1.7).
   ///
-  /// The first comes at once. From below 0 there is nothing to count, and the stream ends at once.
+  /// The first number arrives immediately, and the stream finishes after 0. If `start` is negative,
+  /// the stream is empty.
   func countdown(from start: Int, every interval: Duration) -> AsyncStream<Int>
 
-  // MARK: - Time
+  // MARK: - Deadlines and timers
 
-  /// 1.8: what `operation` returns or throws, or `DeadlineExceeded` if `limit` passes before that.
+  /// Runs `operation`, throwing `DeadlineExceeded` if it takes longer than `limit` (step 1.8).
   ///
-  /// In either case the operation has ended. If both happen at the same instant, either may win.
+  /// Errors from the operation propagate, and it has always finished by the time this method
+  /// returns or throws. If it finishes exactly at the deadline, either result is acceptable.
   func withDeadline<Value: Sendable>(
     _ limit: Duration, _ operation: @escaping @Sendable () async throws -> Value
   ) async throws -> Value
 
-  /// 1.9: starts the timer, or starts it anew. `action` runs once, on this actor, after `period`.
+  /// Starts or replaces the timer, which runs `action` once on this actor after `period` (step
+  /// 1.9).
   ///
-  /// The action may start the timer anew.
+  /// The action may start the timer again.
   func startTimer(_ period: Duration, _ action: @escaping @Sendable () -> Void)
 
-  /// 1.9: begins the period anew. The action does not run before the whole of it has passed.
+  /// Restarts the countdown, so the action doesn't run until a full period has passed (step 1.9).
   ///
-  /// What this does to a timer that was stopped or has fired is left to you; the reference starts
-  /// it again, as later chapters find handy.
+  /// You decide what happens if the timer has stopped or already fired. The reference solution
+  /// starts it again, which is convenient in later chapters.
   func resetTimer()
 
-  /// 1.9: stops the timer. Once this has returned, the action does not run.
+  /// Stops the timer (step 1.9). The action never runs after this method returns.
   func stopTimer()
 
-  // MARK: - How much faster?
+  // MARK: - Speedup
 
-  /// 1.10: how many times faster a job gets by `workers`, if they can share `fraction` of it.
+  /// Returns the speedup from `workers` if `fraction` of a job can run in parallel (step 1.10).
   func speedup(parallel fraction: Double, workers: Int) -> Double
 
-  /// 1.10: does `job` alone and by `workers` at once, and divides the one time by the other.
+  /// Returns the time `job` takes with one worker divided by its time with `workers` (step 1.10).
   func measuredSpeedup(of job: any Job, workers: Int) async throws -> Double
 }
 
-/// Files that are read without a thread being held while they come.
+/// A file system with asynchronous reads, which don't block a thread.
 public protocol Files: Sendable {
-  /// The contents of the file; the calling task is suspended until they are there.
+  /// Returns the contents of a file, suspending the calling task until they're available.
   func read(_ name: String) async throws -> String
 }
 
-/// A disk whose driver knows nothing of tasks.
+/// A disk with a blocking API.
 public protocol Disk: Sendable {
-  /// The contents of the file. **Blocks** the calling thread until they are there.
+  /// Returns the contents of a file. This **blocks** the calling thread until they're available.
   func readBlocking(_ name: String) throws -> String
 }
 
-/// Threads kept for code that blocks.
+/// Dedicated threads for running blocking code.
 public protocol Threads: Sendable {
-  /// Runs `body` on a thread of its own; the calling task is suspended meanwhile.
+  /// Runs `body` on its own thread, suspending the calling task until it finishes.
   func run<Value: Sendable>(
     _ body: @escaping @Sendable () throws -> Value
   ) async throws -> Value
 }
 
-/// A part of a long computation: it takes its time, and never suspends.
+/// One part of a long computation. It takes time and never suspends.
 public protocol Chunk: Sendable {
   func compute() -> Int
 }
 
-/// Work of which one part must be done alone and the rest can be done side by side.
+/// A job with one serial part and several pieces that can run in parallel.
 public protocol Job: Sendable {
-  /// How many pieces can be done side by side.
+  /// The number of pieces that can run in parallel.
   var pieces: Int { get }
 
-  /// The part that must be done alone, however many workers there are. It comes first.
+  /// Runs the part that can't be parallelized. It must finish before any piece starts.
   func serialPart() async throws
 
-  /// One of the pieces, from `0..<pieces`; each is to be done once a run.
+  /// Runs one piece. Each run of the job must call this once for every number in `0..<pieces`.
   func piece(_ number: Int) async throws
 }
 
-/// The time was up before the value was there.
+/// An error indicating that an operation didn't finish before its deadline.
 public struct DeadlineExceeded: Error, Hashable, Sendable {
   public init() {}
 }

@@ -1,8 +1,8 @@
 extension Actor {
-  /// Runs `body` on this actor as one step: nothing else happens on it in between.
+  /// Runs `body` atomically on this actor.
   ///
-  /// A host calls a rule, takes its effects and reads the report in one visit. So a check can look
-  /// at a server after every rule without adding a place where tasks could interleave.
+  /// The host calls a handler, collects its effects, and reads the report in a single visit. That
+  /// lets a check inspect the server after every handler without adding a suspension point.
   public func visit<Result: Sendable>(
     _ body: @Sendable (isolated Self) throws -> Result
   ) rethrows -> Result {

@@ -1,35 +1,35 @@
-/// A message of any type: for hosts, wires and traces, which carry messages without reading them.
+/// A type-erased Raft message, for code that carries messages without inspecting them.
 ///
-/// So a new type of message takes three things: its struct, its place in `requests`, and what a
-/// server does with it, in `RaftServer.deliver` or `RaftServer.answer`.
+/// To add a message type, declare its struct, list it in `requests`, and handle it in
+/// `RaftServer.deliver` or `RaftServer.answer`.
 public struct AnyMessage: Sendable {
-  /// Every request that one server makes of another. A new one comes last: servers tell the types
-  /// apart by their places.
+  /// Every request type. Add new ones at the end, because the position determines the wire tag.
   private static let requests: [any RaftRequest.Type] = [
     RequestVote.self, AppendEntries.self, ReadIndex.self, InstallSnapshot.self, PreVote.self,
   ]
 
+  /// The wrapped message.
   public let base: any RaftMessage
 
   public init(_ base: any RaftMessage) { self.base = base }
 
   public var term: Term { base.term }
-  /// The server in whose name a request is made; nil of a reply.
+  /// The server that sent the request, or nil if this message is a reply.
   public var sender: ServerID? { (base as? any RaftRequest)?.sender }
 }
 
 extension AnyMessage {
-  /// One of the types of messages.
+  /// A message type and its identity on the wire.
   public struct Kind: Sendable {
-    /// What a server writes on the wire instead of a name.
+    /// The tag that identifies this type on the wire.
     public let number: Int
-    /// The paper's name for the request; a reply has the name of its request.
+    /// The name of the RPC. A reply has the same name as its request.
     public let request: String
     public let isReply: Bool
     public let type: any RaftMessage.Type
   }
 
-  /// All types, each at its number: every request, and behind it its reply.
+  /// All message types, indexed by tag. Each request is followed by its reply.
   public static let kinds: [Kind] = requests.flatMap { $0.types }.enumerated().map { number, type in
     Kind(
       number: number, request: "\(requests[number / 2])", isReply: number % 2 == 1, type: type)
@@ -38,7 +38,7 @@ extension AnyMessage {
   public var kind: Kind {
     let type = type(of: base)
     guard let kind = Self.kinds.first(where: { $0.type == type }) else {
-      preconditionFailure("\(type) is missing in AnyMessage.requests")
+      preconditionFailure("\(type) is missing from AnyMessage.requests")
     }
     return kind
   }
@@ -47,7 +47,7 @@ extension AnyMessage {
 extension AnyMessage.Kind: Equatable, CustomStringConvertible {
   public static func == (left: Self, right: Self) -> Bool { left.number == right.number }
 
-  /// "RequestVote", or "RequestVote.Reply".
+  /// The type's name, such as "RequestVote" or "RequestVote.Reply".
   public var description: String { isReply ? "\(request).Reply" : request }
 }
 
@@ -67,23 +67,23 @@ extension RaftMessage {
   fileprivate func isEqual(_ other: any RaftMessage) -> Bool { self == other as? Self }
 }
 
-/// The kind's name, and beside it the parts of the message under theirs.
+/// A message is encoded as its own fields plus a `kind` field that names its type.
 extension AnyMessage: Codable {
   private enum CodingKeys: CodingKey { case kind }
 
   public init(from decoder: any Decoder) throws {
-    let parts = try decoder.container(keyedBy: CodingKeys.self)
-    let name = try parts.decode(String.self, forKey: .kind)
+    let container = try decoder.container(keyedBy: CodingKeys.self)
+    let name = try container.decode(String.self, forKey: .kind)
     guard let kind = Self.kinds.first(where: { $0.description == name }) else {
       throw DecodingError.dataCorruptedError(
-        forKey: .kind, in: parts, debugDescription: "There is no message “\(name)”.")
+        forKey: .kind, in: container, debugDescription: "Unknown message type “\(name)”.")
     }
     self.init(try kind.type.init(from: decoder))
   }
 
   public func encode(to encoder: any Encoder) throws {
-    var parts = encoder.container(keyedBy: CodingKeys.self)
-    try parts.encode(kind.description, forKey: .kind)
+    var container = encoder.container(keyedBy: CodingKeys.self)
+    try container.encode(kind.description, forKey: .kind)
     try base.encode(to: encoder)
   }
 }

@@ -1,6 +1,6 @@
-/// The name of one server of a cluster: S1, S2, …
+/// The identifier of a server in a cluster, printed as S1, S2, and so on.
 ///
-/// A type of its own, so that a server's number cannot be taken for a term or for an index.
+/// It's a distinct type so that the compiler catches a server ID used as a term or a log index.
 public struct ServerID: Hashable, Comparable, Codable, Sendable {
   public let number: Int
 
@@ -23,16 +23,16 @@ extension ServerID: ExpressibleByIntegerLiteral, CustomStringConvertible {
   public var description: String { "S\(number)" }
 }
 
-/// A number that only rises; each term has at most one leader (Raft, §5.1).
+/// A numbered period of time with at most one leader (Raft, §5.1).
 ///
-/// Terms are Raft's logical clock: they tell which of two messages is the later one without any
-/// server's wall clock being right.
+/// Terms act as Raft's logical clock. A server's term only increases, so servers can detect stale
+/// information without relying on wall clocks.
 public struct Term: Hashable, Comparable, Codable, Sendable {
   public let number: Int
 
   public init(_ number: Int) { self.number = number }
 
-  /// The term after this one: the term that a candidate opens (§5.2).
+  /// The following term, which a candidate enters when it starts an election (§5.2).
   public var next: Term { Term(number + 1) }
 
   public static func < (left: Term, right: Term) -> Bool { left.number < right.number }
@@ -52,7 +52,9 @@ extension Term: ExpressibleByIntegerLiteral, CustomStringConvertible {
   public var description: String { "\(number)" }
 }
 
-/// A place in a log. The first entry is at 1; 0 is "before the first" (Raft, Figure 2).
+/// A position in the log.
+///
+/// The first entry has index 1, and index 0 means "before the first entry" (Raft, Figure 2).
 public struct LogIndex: Hashable, Comparable, Codable, Sendable {
   public let number: Int
 
@@ -60,7 +62,7 @@ public struct LogIndex: Hashable, Comparable, Codable, Sendable {
 
   public var next: LogIndex { LogIndex(number + 1) }
 
-  /// The place before this one. Going below 0 is a mistake of the caller.
+  /// The preceding index. Don't use this on index 0.
   public var previous: LogIndex { LogIndex(number - 1) }
 
   public static func < (left: LogIndex, right: LogIndex) -> Bool { left.number < right.number }
@@ -80,7 +82,7 @@ extension LogIndex: ExpressibleByIntegerLiteral, CustomStringConvertible {
   public var description: String { "\(number)" }
 }
 
-/// What a server is at the moment (Raft, §5.1, Figure 4).
+/// A server's current role (Raft, §5.1, Figure 4).
 public enum Role: String, Codable, Sendable, CaseIterable {
   case follower, candidate, leader
 }

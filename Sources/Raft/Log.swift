@@ -1,18 +1,16 @@
 internal import Synchronization
 
-/// What stands in an entry of the log: words that a person can read. Raft never looks inside
-/// (Raft, §2).
+/// A command for the state machine, stored as a human-readable string.
 ///
-/// The first word says what kind of command it is. So a new kind needs no new field in an entry, in
-/// a message or in a file:
+/// Raft replicates commands without interpreting them (§2). The first word identifies the kind of
+/// command, so adding a kind doesn't change the format of entries, messages, or files:
 ///
-/// - `put colour red`, and the other words of `KeyValue.Operation`: what a client asks of the
-///   store.
-/// - `once 3 8 6 put colour red`: the same, with the number 8 that client 3 has given it, so that a
-///   command that comes again can be told from a new one (Raft, §8).
-/// - `servers 1 2 3`: the servers of the cluster, from this entry on (Raft, §6).
-/// - `no-op`, or whatever else the store does not understand: nothing. A leader may begin its term
-///   with such an entry of its own (Raft, §8).
+/// - `put color red`: a client's `KeyValue.Operation`.
+/// - `once 3 8 6 put color red`: the same operation, tagged with client ID 3 and sequence number 8
+///   so that duplicates can be detected (§8).
+/// - `servers 1 2 3`: the cluster configuration from this entry on (§6).
+/// - `no-op`, or anything else the state machine doesn't recognize: has no effect. A leader can
+///   append such an entry at the start of its term (§8).
 public struct Command: Hashable, Codable, Sendable {
   public let text: String
 
@@ -33,7 +31,7 @@ extension Command: ExpressibleByStringLiteral, CustomStringConvertible {
   public var description: String { text }
 }
 
-/// A command, and the term in which a leader received it (Raft, §5.3).
+/// A command and the term in which the leader received it (Raft, §5.3).
 public struct LogEntry: Hashable, Codable, Sendable {
   public let term: Term
   public let command: Command
@@ -44,79 +42,85 @@ public struct LogEntry: Hashable, Codable, Sendable {
   }
 }
 
-/// A server's log: entries at 1, 2, 3, … (Raft, §5.3).
+/// A server's log: a sequence of entries indexed from 1 (Raft, §5.3).
 ///
-/// It may begin after a base: the last entry that is in a snapshot, and no longer here (Raft, §7).
-/// Of the base, the index and the term are known. A log without a snapshot has the base 0.
+/// After compaction, the log starts just past its *base*, the last entry included in the snapshot
+/// (§7). The log keeps only the index and term of that entry. Without a snapshot, both are 0.
 ///
-/// A value, but copies share their storage as long as one is a beginning of the other. So a server
-/// can put its whole log into every report at the cost of one reference, and go on appending
-/// without a copy being made for the reader's sake.
+/// `Log` has value semantics, but copies share storage as long as one is a prefix of the other. A
+/// server can therefore include its whole log in every report and keep appending without copying.
 public struct Log: Sendable {
   private var storage: Storage
   private var count: Int
 
   public init() { self.init([]) }
 
-  /// The entries that follow the base.
+  /// Creates a log whose entries follow the given base index and term.
   public init(_ entries: [LogEntry], after baseIndex: LogIndex = 0, of baseTerm: Term = 0) {
     storage = Storage(entries, after: baseIndex, of: baseTerm)
     count = entries.count
   }
 
+  /// The index of the last compacted entry, or 0 if nothing has been compacted.
   public var baseIndex: LogIndex { storage.baseIndex }
+  /// The term of the last compacted entry, or 0 if nothing has been compacted.
   public var baseTerm: Term { storage.baseTerm }
 
-  /// The index of the last entry; that of the base when there are no entries.
+  /// The index of the last entry, or `baseIndex` if the log is empty.
   public var lastIndex: LogIndex { LogIndex(baseIndex.number + count) }
 
-  /// The term of the last entry; that of the base when there are no entries.
+  /// The term of the last entry, or `baseTerm` if the log is empty.
   public var lastTerm: Term { term(at: lastIndex) ?? 0 }
 
   /// Whether there are no entries after the base.
   public var isEmpty: Bool { count == 0 }
 
-  /// All entries, in order, as an array of their own: O(n).
+  /// A copy of all the entries, in order. This takes O(n) time.
   public var entries: [LogEntry] { storage.slice(0..<count) }
 
-  /// What a log has at an index.
+  /// The result of looking up an index in the log.
   public enum Place: Hashable, Sendable {
-    /// Nothing any more: the index is not after the base, and what stood there is in a snapshot.
+    /// The index is at or before the base, so the entry is now part of a snapshot.
     case compacted
     case entry(LogEntry)
-    /// Nothing yet: the index is after the last entry.
+    /// The index is past the end of the log.
     case missing
   }
 
-  /// What stands at `index`, where it matters why there is no entry.
+  /// Returns the entry at `index`, or the reason there isn't one.
   public func place(at index: LogIndex) -> Place {
     if index <= baseIndex { return .compacted }
     return index <= lastIndex ? .entry(storage.entry(offset(of: index))) : .missing
   }
 
-  /// The entry at `index`, or nil where this log has none.
+  /// The entry at `index`, or nil if it has been compacted or doesn't exist yet.
   public subscript(index: LogIndex) -> LogEntry? {
     guard index > baseIndex, index <= lastIndex else { return nil }
     return storage.entry(offset(of: index))
   }
 
-  /// The term of the entry at `index`, which is known of the base too: 0 before the first entry of
-  /// all. Nil where this log has no entry.
+  /// Returns the term of the entry at `index`, or nil if the log has no such entry.
+  ///
+  /// This also works for the base index, so `term(at: 0)` is 0 in a log without a snapshot.
   public func term(at index: LogIndex) -> Term? {
     index == baseIndex ? baseTerm : self[index]?.term
   }
 
-  /// The entries from `index` to the last; empty where there are none, or not all of them any more.
+  /// Returns the entries from `index` through the end of the log.
+  ///
+  /// The result is empty if `index` is past the end or its entry has been compacted.
   public func suffix(from index: LogIndex) -> [LogEntry] {
     let start = offset(of: max(index, 1))
     return start >= 0 && start < count ? storage.slice(start..<count) : []
   }
 
-  /// Where the entry at `index` is stored.
+  /// Returns the storage offset of the entry at `index`.
   private func offset(of index: LogIndex) -> Int { index.number - baseIndex.number - 1 }
 
-  /// As many entries from `index` on as go well into one message: at least one if there are any,
-  /// at most a thousand, and no more once their commands come to a megabyte.
+  /// Returns the entries starting at `index` that fit in one message.
+  ///
+  /// A batch ends after 1,000 entries or once its commands total a megabyte. It includes at least
+  /// one entry if any are available.
   public func batch(from index: LogIndex) -> [LogEntry] {
     let start = offset(of: max(index, 1))
     guard start >= 0, start < count else { return [] }
@@ -129,7 +133,7 @@ public struct Log: Sendable {
     return storage.slice(start..<end)
   }
 
-  /// Adds an entry after the last: O(1), unless another log went on differently from here.
+  /// Appends an entry in O(1) time, or O(n) if a copy has appended a different entry here.
   public mutating func append(_ entry: LogEntry) {
     if !storage.append(entry, after: count) {
       storage = Storage(storage.slice(0..<count), after: baseIndex, of: baseTerm)
@@ -142,16 +146,17 @@ public struct Log: Sendable {
     for entry in entries { append(entry) }
   }
 
-  /// Drops every entry after `index`. The base stays.
+  /// Removes every entry after `index`. The base doesn't change.
   public mutating func truncate(after index: LogIndex) {
     count = min(count, max(index.number - baseIndex.number, 0))
   }
 }
 
 extension Log {
-  /// How a log differs from an earlier one: what it kept, and what came after that.
+  /// The difference between two versions of a log: the prefix kept, and the entries after it.
   ///
-  /// What either of them has compacted is kept: only what is committed is ever compacted.
+  /// Entries that either version has compacted count as kept, since only committed entries are
+  /// compacted.
   public struct Change: Hashable, Codable, Sendable {
     public let kept: LogIndex
     public let appended: [LogEntry]
@@ -162,16 +167,16 @@ extension Log {
     }
   }
 
-  /// What changed since `earlier`: O(what changed) while the two share their storage.
+  /// Returns the changes made since `earlier`.
   ///
-  /// Hosts write this to disk and invariants look at nothing else, so that checking after every
-  /// step costs what the step changed and not what the log holds.
+  /// While the two logs share storage, the cost depends on the size of the change rather than the
+  /// size of the log. That lets a host persist the log and check invariants after every step.
   public func changes(since earlier: Log) -> Change {
     let kept = lastCommonIndex(with: earlier)
     return Change(kept: kept, appended: suffix(from: kept.next))
   }
 
-  /// Up to which index two logs are the same: O(1) while they share their storage.
+  /// Returns the highest index up to which the two logs match, in O(1) time if they share storage.
   public func lastCommonIndex(with other: Log) -> LogIndex {
     if storage === other.storage { return min(lastIndex, other.lastIndex) }
     let base = max(baseIndex, other.baseIndex)
@@ -198,18 +203,18 @@ extension Log: Hashable, Codable, ExpressibleByArrayLiteral, CustomStringConvert
   private enum CodingKeys: CodingKey { case baseIndex, baseTerm, entries }
 
   public init(from decoder: any Decoder) throws {
-    let parts = try decoder.container(keyedBy: CodingKeys.self)
+    let container = try decoder.container(keyedBy: CodingKeys.self)
     self.init(
-      try parts.decode([LogEntry].self, forKey: .entries),
-      after: try parts.decode(LogIndex.self, forKey: .baseIndex),
-      of: try parts.decode(Term.self, forKey: .baseTerm))
+      try container.decode([LogEntry].self, forKey: .entries),
+      after: try container.decode(LogIndex.self, forKey: .baseIndex),
+      of: try container.decode(Term.self, forKey: .baseTerm))
   }
 
   public func encode(to encoder: any Encoder) throws {
-    var parts = encoder.container(keyedBy: CodingKeys.self)
-    try parts.encode(baseIndex, forKey: .baseIndex)
-    try parts.encode(baseTerm, forKey: .baseTerm)
-    try parts.encode(entries, forKey: .entries)
+    var container = encoder.container(keyedBy: CodingKeys.self)
+    try container.encode(baseIndex, forKey: .baseIndex)
+    try container.encode(baseTerm, forKey: .baseTerm)
+    try container.encode(entries, forKey: .entries)
   }
 
   public var description: String {
@@ -217,8 +222,9 @@ extension Log: Hashable, Codable, ExpressibleByArrayLiteral, CustomStringConvert
   }
 }
 
-/// The entries that several logs share, and the base that they follow. It only grows: what one log
-/// truncates, another may show.
+/// The entries and base shared by copies of a log.
+///
+/// Storage is append-only, because entries that one copy truncates may be visible in another.
 private final class Storage: Sendable {
   let baseIndex: LogIndex
   let baseTerm: Term
@@ -234,8 +240,7 @@ private final class Storage: Sendable {
 
   func slice(_ range: Range<Int>) -> [LogEntry] { entries.withLock { Array($0[range]) } }
 
-  /// Appends, unless another log has gone on past `count` with another entry; says whether the
-  /// entry stands there now.
+  /// Stores `entry` at offset `count`, or returns false if a different entry is already there.
   func append(_ entry: LogEntry, after count: Int) -> Bool {
     entries.withLock {
       guard $0.count == count else { return $0[count] == entry }

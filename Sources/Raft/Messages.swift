@@ -1,20 +1,20 @@
-/// A question that one server sends another, and the reply that it expects (Raft, §5.1).
+/// A remote procedure call (RPC) from one server to another, with its reply type (Raft, §5.1).
 public protocol Request: Hashable, Codable, Sendable {
   associatedtype Reply: Hashable, Codable, Sendable
 }
 
-/// What Raft's servers say to each other. Every message tells the term of its sender (Raft, §5.1).
+/// A Raft request or reply. Every message carries its sender's term (Raft, §5.1).
 public protocol RaftMessage: Hashable, Codable, Sendable {
   var term: Term { get }
 }
 
-/// A request of Raft's. All of them are listed in `AnyMessage`.
+/// A Raft RPC request. `AnyMessage` lists all the conforming types.
 public protocol RaftRequest: Request, RaftMessage where Reply: RaftMessage {
-  /// The server in whose name it is made.
+  /// The server that sent the request.
   var sender: ServerID { get }
 }
 
-/// Asks for a vote (Raft, Figure 2, §5.2 and §5.4.1).
+/// A candidate's request for a vote (Raft, Figure 2, §5.2 and §5.4.1).
 public struct RequestVote: RaftRequest {
   public let term: Term
   public let candidateID: ServerID
@@ -43,7 +43,9 @@ public struct RequestVote: RaftRequest {
   }
 }
 
-/// Brings a follower the leader's entries; without entries, a heartbeat (Raft, Figure 2, §5.3).
+/// A leader's request to replicate log entries (Raft, Figure 2, §5.3).
+///
+/// With no entries, it serves as a heartbeat.
 public struct AppendEntries: RaftRequest {
   public let term: Term
   public let leaderID: ServerID
@@ -66,10 +68,10 @@ public struct AppendEntries: RaftRequest {
 
   public var sender: ServerID { leaderID }
 
-  /// The follower's answer.
+  /// The follower's reply.
   ///
-  /// Differs from the paper: `conflict` is the hint that §5.3 describes in prose, for servers that
-  /// want to back up by a term at a time. A server may leave it out, and may ignore it.
+  /// `conflict` isn't in Figure 2. It's the optimization from §5.3 that lets a leader back up a
+  /// whole term at a time. Followers may omit it, and leaders may ignore it.
   public struct Reply: RaftMessage {
     public let term: Term
     public let success: Bool
@@ -82,11 +84,11 @@ public struct AppendEntries: RaftRequest {
     }
   }
 
-  /// Where a follower's log parts from the leader's (Raft, end of §5.3).
+  /// A hint about where a follower's log diverges from the leader's (Raft, end of §5.3).
   public struct Conflict: Hashable, Codable, Sendable {
-    /// The term of the entry that conflicts; nil where the follower has no entry there.
+    /// The term of the conflicting entry, or nil if the follower has no entry at that index.
     public let term: Term?
-    /// The first index that the follower holds of that term, or the one after its last entry.
+    /// The follower's first index for `term`, or one past its last entry if `term` is nil.
     public let firstIndex: LogIndex
 
     public init(term: Term?, firstIndex: LogIndex) {
@@ -96,11 +98,11 @@ public struct AppendEntries: RaftRequest {
   }
 }
 
-/// Asks the leader how far a server must have applied its log before it may read from its own store
-/// (Ongaro's dissertation, §6.4).
+/// A follower's request for the index it must apply before it can serve a read (Ongaro's
+/// dissertation, §6.4).
 public struct ReadIndex: RaftRequest {
   public let term: Term
-  /// The server that wants to read.
+  /// The server that wants to serve the read.
   public let readerID: ServerID
 
   public init(term: Term, readerID: ServerID) {
@@ -112,7 +114,7 @@ public struct ReadIndex: RaftRequest {
 
   public struct Reply: RaftMessage {
     public let term: Term
-    /// Nil where the server that was asked does not lead, or no longer.
+    /// The read index, or nil if the recipient isn't the leader or has lost its leadership.
     public let index: LogIndex?
 
     public init(term: Term, index: LogIndex?) {
@@ -122,9 +124,10 @@ public struct ReadIndex: RaftRequest {
   }
 }
 
-/// Brings a follower what the leader's log has no longer (Raft, §7, Figure 13).
+/// A leader's request to install a snapshot on a follower that needs compacted entries (Raft, §7,
+/// Figure 13).
 ///
-/// Differs from the paper: the snapshot comes in one piece.
+/// Unlike in the paper, the snapshot is sent in a single message instead of in chunks.
 public struct InstallSnapshot: RaftRequest {
   public let term: Term
   public let leaderID: ServerID
@@ -145,10 +148,10 @@ public struct InstallSnapshot: RaftRequest {
   }
 }
 
-/// Asks whether a vote would be granted, before the sender opens a new term (Ongaro's dissertation,
-/// §9.6).
+/// A request that asks whether the sender would get a vote if it started an election (Ongaro's
+/// dissertation, §9.6).
 public struct PreVote: RaftRequest {
-  /// The term that the sender is in. It would stand in the next one.
+  /// The sender's current term. The election would take place in the next term.
   public let term: Term
   public let candidateID: ServerID
   public let lastLogIndex: LogIndex
@@ -167,7 +170,7 @@ public struct PreVote: RaftRequest {
 
   public struct Reply: RaftMessage {
     public let term: Term
-    /// Whether the server would vote for the sender as things are.
+    /// Whether the recipient would vote for the sender right now.
     public let voteGranted: Bool
 
     public init(term: Term, voteGranted: Bool) {
@@ -177,12 +180,12 @@ public struct PreVote: RaftRequest {
   }
 }
 
-/// What a server must still know after a crash (Raft, Figure 2).
+/// The state that must survive a crash (Raft, Figure 2).
 public struct PersistentState: Hashable, Codable, Sendable {
   public var currentTerm: Term
   public var votedFor: ServerID?
   public var log: Log
-  /// What stands in for the beginning of the log; nil where the log has all entries.
+  /// The snapshot that replaces the start of the log, or nil if nothing has been compacted.
   public var snapshot: Snapshot?
 
   public init(
@@ -194,8 +197,10 @@ public struct PersistentState: Hashable, Codable, Sendable {
     self.snapshot = snapshot
   }
 
-  /// Returns whether saving this state has also saved `other`: the term and the vote are the same,
-  /// and this state has all of its entries and a snapshot that's at least as recent.
+  /// Returns whether persisting this state also makes `other` durable.
+  ///
+  /// That's the case if the term and vote are the same, and this state has all of `other`'s entries
+  /// and a snapshot that's at least as recent.
   public func covers(_ other: PersistentState) -> Bool {
     currentTerm == other.currentTerm && votedFor == other.votedFor
       && snapshot?.lastIncludedIndex ?? 0 >= other.snapshot?.lastIncludedIndex ?? 0

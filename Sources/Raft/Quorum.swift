@@ -1,20 +1,20 @@
-/// A majority of a cluster: enough servers that any two such groups share one (Raft, §5.2).
+/// A majority of the servers in a cluster (Raft, §5.2).
 ///
-/// That shared server is why a term has one leader. Counted over the whole cluster, the asking
-/// server included: half of four servers is no majority.
+/// Any two quorums have at least one server in common, which is why a term can't have two leaders.
+/// A quorum is more than half of the whole cluster, so two servers out of four aren't enough.
 public struct Quorum: Hashable, Codable, Sendable {
-  /// How many servers the cluster has, running or not.
+  /// The number of servers in the cluster, including any that are down.
   public let servers: Int
 
   public init(of servers: Int) { self.servers = servers }
 
-  /// The least number of servers that is more than half.
+  /// The smallest number of servers that make up a majority.
   public var size: Int { servers / 2 + 1 }
 
-  /// Whether `count` different servers, the asking one included, are a majority.
+  /// Returns whether `count` distinct servers form a quorum. Remember to count the caller itself.
   public func isReached(by count: Int) -> Bool { count >= size }
 
-  /// Whether these servers are a majority.
+  /// Returns whether the given servers form a quorum.
   public func isReached(by voters: Set<ServerID>) -> Bool { isReached(by: voters.count) }
 }
 

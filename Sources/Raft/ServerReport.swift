@@ -1,24 +1,24 @@
-/// A server, seen from outside: everything that the rules touch.
+/// A point-in-time view of a server's Raft state, for its host and the grader.
 ///
-/// One report for all chapters: a server that keeps no log yet leaves out what it does not have,
-/// and reports an empty log of which nothing is committed.
+/// Every chapter uses this type. A server that doesn't have a log yet can keep the defaults, which
+/// describe an empty log with nothing committed.
 public struct ServerReport: Hashable, Sendable {
-  /// What must be on disk before anything leaves the server (Raft, Figure 2).
+  /// The state that must be durable before the server sends any message (Raft, Figure 2).
   public var persistent: PersistentState
   public var role: Role
-  /// The servers whose votes this candidate has counted in its term, itself included (§5.2); of no
-  /// meaning in another role.
+  /// The servers that voted for this candidate in its current term, including itself (§5.2).
+  /// Meaningful only for a candidate.
   public var votes: Set<ServerID>
-  /// The server that this one takes for the leader of its term, maybe itself; nil if it knows none.
+  /// The leader of the current term, which may be this server, or nil if it's unknown.
   public var leader: ServerID?
   public var commitIndex: LogIndex
   public var lastApplied: LogIndex
-  /// The next entry to send to each peer; of no meaning unless this server leads (Figure 2).
+  /// The index of the next entry to send to each peer (Figure 2). Meaningful only for a leader.
   public var nextIndex: [ServerID: LogIndex]
-  /// The last entry that each peer is known to hold; of no meaning unless this server leads.
+  /// The highest index known to be replicated on each peer. Meaningful only for a leader.
   public var matchIndex: [ServerID: LogIndex]
 
-  /// Without more than its persistent state: a server that has just started.
+  /// Creates a report. The defaults describe a server that has just started.
   public init(
     persistent: PersistentState, role: Role = .follower, votes: Set<ServerID> = [],
     leader: ServerID? = nil, commitIndex: LogIndex = 0, lastApplied: LogIndex = 0,

@@ -1,12 +1,11 @@
-/// What a server keeps instead of the beginning of its log: all that these entries have led to
-/// (Raft, §7).
+/// A copy of the state machine that replaces a prefix of the log (Raft, §7).
 public struct Snapshot: Hashable, Codable, Sendable {
-  /// The last entry that it stands in for.
+  /// The index of the last entry that the snapshot replaces.
   public let lastIncludedIndex: LogIndex
   public let lastIncludedTerm: Term
-  /// The servers of the cluster, as that entry left them.
+  /// The cluster configuration as of that entry.
   public let servers: [ServerID]
-  /// The state machine after that entry.
+  /// The serialized state machine, after applying that entry.
   public let contents: [UInt8]
 
   public init(
@@ -19,14 +18,14 @@ public struct Snapshot: Hashable, Codable, Sendable {
   }
 }
 
-/// Which servers the cluster has stands in the log, as "servers 1 2 3". Each server goes by the
-/// last such entry that it holds, committed or not (Ongaro's dissertation, §4.1).
+/// The cluster configuration is stored in the log as a command such as "servers 1 2 3". Each server
+/// uses the latest configuration in its log, committed or not (Ongaro's dissertation, §4.1).
 extension Command {
   public init(servers: [ServerID]) {
     self.init((["servers"] + servers.map { "\($0.number)" }).joined(separator: " "))
   }
 
-  /// The servers that the cluster has from this entry on; nil where the command is another one.
+  /// The configuration in this command, or nil if it isn't a configuration command.
   public var servers: [ServerID]? {
     guard text.hasPrefix("servers ") else { return nil }
     let numbers = text.split(separator: " ").dropFirst().map { Int($0) }

@@ -1,4 +1,4 @@
-/// Puts numbers and texts into bytes, small numbers into few.
+/// Encodes integers, strings, and bytes in a compact binary format.
 package struct ByteWriter {
   package private(set) var bytes: [UInt8] = []
 
@@ -10,7 +10,7 @@ package struct ByteWriter {
 
   package mutating func put(byte: UInt8) { bytes.append(byte) }
 
-  /// Seven bits a byte, the low ones first; the high bit says that more follow (LEB128).
+  /// Writes an LEB128 varint: seven bits per byte, low bits first, plus a continuation bit.
   package mutating func put(unsigned number: UInt64) {
     var rest = number
     while rest >= 0x80 {
@@ -20,35 +20,36 @@ package struct ByteWriter {
     bytes.append(UInt8(rest))
   }
 
-  /// A number of either sign. One near zero is short, since the sign goes into the lowest bit:
-  /// a learner's server may well send a -1, and it has to arrive as one.
+  /// Writes a signed integer in zigzag encoding, which keeps values near zero short.
+  ///
+  /// A learner's server might send -1, so negative values have to survive the round trip.
   package mutating func put(_ number: Int) {
     put(unsigned: UInt64(bitPattern: Int64((number << 1) ^ (number >> 63))))
   }
 
   package mutating func put(_ isTrue: Bool) { bytes.append(isTrue ? 1 : 0) }
 
-  /// A text, behind its length.
-  package mutating func put(_ text: String) {
-    var text = text
-    text.withUTF8 {
+  /// Writes a length-prefixed UTF-8 string.
+  package mutating func put(_ string: String) {
+    var string = string
+    string.withUTF8 {
       put(unsigned: UInt64($0.count))
       bytes.append(contentsOf: $0)
     }
   }
 
-  /// Bytes, behind their number.
-  package mutating func put(_ more: [UInt8]) {
-    put(unsigned: UInt64(more.count))
-    bytes += more
+  /// Writes a length-prefixed byte array.
+  package mutating func put(_ payload: [UInt8]) {
+    put(unsigned: UInt64(payload.count))
+    bytes += payload
   }
 
-  /// Four bytes, the low one first: for a number that must always take the same room.
+  /// Writes a fixed-width, little-endian 32-bit integer.
   package mutating func put(fixed number: UInt32) {
     for shift in [0, 8, 16, 24] { bytes.append(UInt8(truncatingIfNeeded: number >> shift)) }
   }
 
-  /// Writes a fixed number over an earlier one.
+  /// Overwrites the fixed-width integer at `offset`.
   package mutating func set(fixed number: UInt32, at offset: Int) {
     for byte in 0..<4 {
       bytes[offset + byte] = UInt8(truncatingIfNeeded: number >> (8 * UInt32(byte)))

@@ -30,8 +30,8 @@ extension Change {
   /// - Throws: where they stand for none: they were not made by `bytes`.
   public init(_ bytes: ArraySlice<UInt8>) throws {
     var reader = ByteReader(bytes)
-    self = try reader.change()
-    try reader.end()
+    self = try reader.readChange()
+    try reader.expectEnd()
   }
 }
 
@@ -60,26 +60,26 @@ extension ByteWriter {
 }
 
 extension ByteReader {
-  package mutating func change() throws(Malformed) -> Change {
-    switch Change.Kind(rawValue: try byte()) {
+  package mutating func readChange() throws(MalformedDataError) -> Change {
+    switch Change.Kind(rawValue: try readByte()) {
     case .promise:
-      let term = Term(try number())
-      return .promise(term: term, votedFor: try flag() ? ServerID(try number()) : nil)
+      let term = Term(try readInt())
+      return .promise(term: term, votedFor: try readBool() ? ServerID(try readInt()) : nil)
     case .entries:
-      let index = LogIndex(try number())
-      return .entries(try entries(), after: index)
-    case nil: throw Malformed("a record of a kind that this program does not know")
+      let index = LogIndex(try readInt())
+      return .entries(try readEntries(), after: index)
+    case nil: throw MalformedDataError("a record of a kind that this program does not know")
     }
   }
 
-  package mutating func entries() throws(Malformed) -> [LogEntry] {
+  package mutating func readEntries() throws(MalformedDataError) -> [LogEntry] {
     // An entry takes two bytes at least: its term, and the length of its command.
-    let count = try count(ofSize: 2)
+    let count = try readCount(minElementSize: 2)
     var entries: [LogEntry] = []
     entries.reserveCapacity(count)
     for _ in 0..<count {
-      let term = Term(try number())
-      entries.append(LogEntry(term: term, command: Command(try text())))
+      let term = Term(try readInt())
+      entries.append(LogEntry(term: term, command: Command(try readString())))
     }
     return entries
   }
