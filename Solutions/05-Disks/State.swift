@@ -1,28 +1,28 @@
 import Contracts
 import Raft
 
-/// Chapter 5: one server that saves by itself, and forgets nothing that it has promised.
+/// Chapter 5: a server that persists its own state in a write-ahead log and recovers after a crash.
 ///
-/// What chapters 3 and 4 had to say is in Elections.swift and Replication.swift, solved; `carry 5`
-/// puts your own there.
+/// Elections.swift and Replication.swift contain the solutions to chapters 3 and 4. Run `carry 5`
+/// to replace them with your own.
 public actor State: DisksChapter {
   let id: ServerID
   let peers: [ServerID]
   let electionTimer, heartbeatTimer: any RestartableTimer
-  /// The way to the peers, and in front of it the door that you write: `network` leads through it.
+  /// The underlying transport. Requests sent on `network` pass through your `Door` to reach it.
   let wire: any Network
   nonisolated var network: Door { Door(server: self) }
 
-  /// The server's folder, its file there, and the name of a new one that is not whole yet.
+  /// The data directory, the name of the write-ahead log, and the temporary file for `rewrite`.
   let folder: any DataFolder
   let file = "log", draft = "log.new"
-  /// What the disk has, as far as this server knows.
+  /// The latest state known to be durable.
   var saved = PersistentState()
-  /// The save that began last.
+  /// The most recently started save.
   var saving: Task<Void, any Error>?
 
-  // Persistent state: what `save` is for (Figure 2).
-  /// A new term has no leader yet.
+  // Persistent state, which `save` writes to disk (Figure 2).
+  /// The latest term this server has seen. Changing it clears `leader`.
   var currentTerm: Term = 0 { didSet { if currentTerm != oldValue { leader = nil } } }
   var votedFor: ServerID?
   var log = Log()
@@ -30,7 +30,7 @@ public actor State: DisksChapter {
     PersistentState(currentTerm: currentTerm, votedFor: votedFor, log: log)
   }
 
-  // Volatile state, as in chapter 4: gone after a crash.
+  // Volatile state, as in chapter 4. A crash erases it.
   var role = Role.follower {
     didSet {
       if role == .leader, oldValue != .leader { leadershipWon() }
@@ -59,9 +59,9 @@ public actor State: DisksChapter {
       matchIndex: matchIndex)
   }
 
-  // MARK: - A file of records
+  // MARK: - The write-ahead log
 
-  /// A change as it stands in the file, so that `records` can read it.
+  /// Encodes a change as a record that `records(in:)` can read back and verify.
   public func record(of change: Change) -> [UInt8] {
     // BEGIN 5.1 A record
     let bytes = change.bytes
@@ -70,31 +70,31 @@ public actor State: DisksChapter {
     // END 5.1
   }
 
-  /// The changes whose records stand in a file, and how long the file is without a torn end.
+  /// Decodes a file's records, returning the changes and the length without any torn write.
   public func records(in bytes: [UInt8]) throws -> (changes: [Change], length: Int) {
     // BEGIN 5.2 The torn end
     var changes: [Change] = []
-    var place = 0
-    // A record begins with three numbers. Where the file ends before a record does, it was torn.
-    while place + 12 <= bytes.count {
-      let length = bytes[place..<place + 4]
-      guard UInt32(bytes[place + 4..<place + 8]) == checksum(length) else {
-        throw Damage(at: place, "the length does not fit its checksum")
+    var offset = 0
+    // Each record starts with a 12-byte header. A record that the file ends inside is a torn write.
+    while offset + 12 <= bytes.count {
+      let length = bytes[offset..<offset + 4]
+      guard UInt32(bytes[offset + 4..<offset + 8]) == checksum(length) else {
+        throw Damage(at: offset, "length checksum mismatch")
       }
-      let end = place + 12 + Int(UInt32(length))
+      let end = offset + 12 + Int(UInt32(length))
       guard end <= bytes.count else { break }
-      let change = bytes[place + 12..<end]
-      guard UInt32(bytes[place + 8..<place + 12]) == checksum(change) else {
-        throw Damage(at: place, "the change does not fit its checksum")
+      let change = bytes[offset + 12..<end]
+      guard UInt32(bytes[offset + 8..<offset + 12]) == checksum(change) else {
+        throw Damage(at: offset, "payload checksum mismatch")
       }
       changes.append(try Change(change))
-      place = end
+      offset = end
     }
-    return (changes, place)
+    return (changes, offset)
     // END 5.2
   }
 
-  /// What leads from one state to the next: nothing where nothing has changed.
+  /// Returns the changes that turn `earlier` into `later`, or none if the states are equal.
   public func changes(from earlier: PersistentState, to later: PersistentState) -> [Change] {
     // BEGIN 5.3 What has changed
     var changes: [Change] = []
@@ -109,7 +109,7 @@ public actor State: DisksChapter {
     // END 5.3
   }
 
-  /// What the changes lead to, from a new server on.
+  /// Rebuilds the persistent state by applying `changes` in order, starting from an empty state.
   public func replay(_ changes: [Change]) throws -> PersistentState {
     // BEGIN 5.4 Once more from the start
     var state = PersistentState()
@@ -130,15 +130,15 @@ public actor State: DisksChapter {
     // END 5.4
   }
 
-  // MARK: - Writing and reading
+  // MARK: - Persistence and recovery
 
-  /// Returns once the disk has everything that the server knows at the call.
+  /// Persists the current state, returning once everything known at the call is durable.
   public func save() async throws {
     // BEGIN 5.5 Saving
     let earlier = saving
     let needed = persistent
     let save = Task {
-      // One after the other. If one fails, so do all that come later.
+      // Chaining the saves runs them one at a time, and a failure propagates to all later ones.
       try await earlier?.value
       // Under steady writes there's always something new, so the queue would never drain.
       if saved.covers(needed) { return }
@@ -155,14 +155,14 @@ public actor State: DisksChapter {
     // END 5.5
   }
 
-  /// Goes on from what the files say. A server without files is a new one.
+  /// Recovers the persistent state from disk. A server with no log file starts out empty.
   public func open() async throws {
     // BEGIN 5.6 Opening
     let bytes = try await folder.read(file) ?? []
     let (changes, length) = try records(in: bytes)
     saved = try replay(changes)
-    // The torn end has to go on the disk, too: the next record would stand behind it. Where there
-    // is no file yet, this begins it.
+    // Truncate any torn write, or the next record would land after it and be unreadable. This also
+    // creates the file if it doesn't exist.
     try await folder.cut(file, to: length)
     try await folder.sync(file)
     try await folder.syncFolder()
@@ -170,7 +170,7 @@ public actor State: DisksChapter {
     // END 5.6
   }
 
-  /// Hands a request to its rule, and returns the reply once the disk covers it.
+  /// Passes a request to its handler, and returns the reply once the state behind it is durable.
   public func answer(_ request: AnyMessage) async throws -> AnyMessage? {
     // BEGIN 5.7 Save before you speak
     let reply = deliver(request)
@@ -181,7 +181,7 @@ public actor State: DisksChapter {
 
   // MARK: - The leader's own disk
 
-  /// Commits what a majority of disks holds, if it ends with an entry of this term (§5.3, §5.4.2).
+  /// Commits the last entry that's durable on a quorum, if it's from this term (§5.3, §5.4.2).
   public func advanceCommitIndex() {
     // BEGIN 5.8 The leader's own disk
     guard role == .leader else { return }
@@ -191,29 +191,29 @@ public actor State: DisksChapter {
     guard majority > commitIndex, log.term(at: majority) == currentTerm else { return }
     commitIndex = majority
     applyCommitted()
-    // What has come meanwhile need not wait for the next heartbeat.
+    // Send any entries that arrived in the meantime without waiting for the next heartbeat.
     if commitIndex < log.lastIndex { heartbeatTimer.fire() }
     // END 5.8
   }
 
-  /// Hands a client's command to the cluster, and waits for what becomes of it (§8).
+  /// Submits a client's command to the cluster and waits for the outcome (§8).
   public func submit(_ command: Command) async -> Outcome {
     // BEGIN 5.8 The leader's own disk
     guard role == .leader else { return .refused(leader: leader) }
     return await withCheckedContinuation { client in
       waiting[log.lastIndex.next] = client
       _ = propose(command)
-      // Write to this disk while the peers write to theirs. If it fails, the host stops the server.
+      // Persist in parallel with replication. If the disk fails, the host stops the server.
       Task { try? await save() }
     }
     // END 5.8
   }
 
-  /// Writes the file anew, with the present state and nothing else.
+  /// Atomically replaces the log file with one that contains only the current state.
   public func rewrite() async throws {
     // BEGIN 5.9 A new file
     let state = persistent
-    // A draft may be there still, from a server that lost power while it wrote one.
+    // A power failure during an earlier rewrite may have left a temporary file behind.
     try await folder.cut(draft, to: 0)
     try await folder.append(
       changes(from: PersistentState(), to: state).flatMap(record), to: draft)
@@ -225,21 +225,21 @@ public actor State: DisksChapter {
   }
 }
 
-/// The way to the peers. A request goes through it as a reply goes through `answer`.
+/// A network wrapper that persists state before a request goes out, as `answer` does for replies.
 struct Door: Network {
   let server: State
 
   func send<R: Request>(_ request: R, to peer: ServerID) async throws -> R.Reply {
     // BEGIN 5.7 Save before you speak
-    // A leader's entries may leave while its own disk writes them (5.8). Its term is durable, since
-    // it had to send RequestVote to win. Only a server without peers wins without that.
+    // A leader can send entries while it's still writing them (5.8). Its term is already durable,
+    // because it had to send RequestVote to win. Only a server with no peers skips that.
     if !(request is AppendEntries) { try await server.save() }
     return try await server.wire.send(request, to: peer)
     // END 5.7
   }
 }
 
-/// The store of chapter 4, solved.
+/// The key-value store from chapter 4, already implemented.
 public struct KeyValueStore: StateMachine {
   var values: [String: String] = [:]
   public init() {}

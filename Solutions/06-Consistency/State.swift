@@ -1,23 +1,23 @@
 import Contracts
 
-/// Chapter 6: a judge, which says whether what clients were told can be true.
+/// Chapter 6: a checker that decides which consistency models a history of operations satisfies.
 public struct State: ConsistencyChapter {
-  /// How many operations a search may try before it gives up.
+  /// The maximum number of operations a search may try before it gives up.
   let steps: Int
 
   public init(steps: Int) { self.steps = steps }
 
-  // MARK: - One order for all clients
+  // MARK: - A single order for all clients
 
-  /// Whether `first` was over before `second` began.
+  /// Returns whether `first` completed before `second` was called.
   public func isBefore(_ first: ClientOperation, _ second: ClientOperation) -> Bool {
     // BEGIN 6.1 Before
     first.answer != nil && first.returned < second.called
     // END 6.1
   }
 
-  /// Whether a new store that gets these operations, one after another, answers each of them as the
-  /// clients were answered.
+  /// Returns whether applying these operations in order to an empty store produces the responses
+  /// that the clients received.
   public func explains(_ order: [ClientOperation]) -> Bool {
     // BEGIN 6.2 An order that explains
     var store = KeyValue.Store()
@@ -28,16 +28,16 @@ public struct State: ConsistencyChapter {
     // END 6.2
   }
 
-  /// An order that explains a history, and in which every operation happens between its call and
-  /// its return; nil if there is none. Throws `Undecided` after too many steps.
+  /// Returns an order that explains the history, with each operation taking effect between its call
+  /// and its return, or nil if there is none. Throws `Undecided` if the search runs out of steps.
   public func linearization(of history: [ClientOperation]) throws -> [ClientOperation]? {
     // BEGIN 6.3 Linearizable
     try order(of: history) { isBefore($0, $1) }
     // END 6.3
   }
 
-  /// An order that explains a history, has the operations of each client in their own order, and
-  /// `first` before `second` where `mustPrecede(first, second)`; nil if there is none.
+  /// Returns an order that explains the history, or nil if there is none. It keeps each client's
+  /// own order, and puts `first` before `second` whenever `mustPrecede(first, second)` is true.
   func order(
     of history: [ClientOperation],
     where mustPrecede: (_ first: ClientOperation, _ second: ClientOperation) -> Bool
@@ -49,7 +49,7 @@ public struct State: ConsistencyChapter {
     var seen: Set<Situation> = []
     var tried = 0
 
-    func goOn(from situation: Situation) throws -> Bool {
+    func search(from situation: Situation) throws -> Bool {
       let next = clients.indices.filter { situation.done[$0] < clients[$0].count }
         .map { (client: $0, operation: clients[$0][situation.done[$0]]) }
       if next.allSatisfy({ $0.operation.answer == nil }) { return true }
@@ -64,26 +64,26 @@ public struct State: ConsistencyChapter {
           seen.insert(after).inserted
         else { continue }
         order.append(operation)
-        if try goOn(from: after) { return true }
+        if try search(from: after) { return true }
         order.removeLast()
       }
       return false
     }
 
     let start = Situation(done: clients.map { _ in 0 }, store: KeyValue.Store())
-    return try goOn(from: start) ? order : nil
+    return try search(from: start) ? order : nil
     // END 6.3
   }
 
-  /// How far a search has come: what matters for all that follows.
+  /// A search state: everything that determines how the search can continue.
   struct Situation: Hashable {
-    /// How many operations of each client have happened.
+    /// The number of operations applied so far, for each client.
     var done: [Int]
     var store: KeyValue.Store
   }
 
-  /// The first answer, in the order of time, that no order explains together with those before it;
-  /// nil if there is none.
+  /// Returns the first operation, by return time, whose response makes the history nonlinearizable,
+  /// or nil if the history is linearizable.
   public func firstImpossible(in history: [ClientOperation]) throws -> ClientOperation? {
     // BEGIN 6.4 The first impossible answer
     if try linearization(of: history) != nil { return nil }
@@ -96,22 +96,22 @@ public struct State: ConsistencyChapter {
     // END 6.4
   }
 
-  /// An order that explains a history, and has the operations of each client in their own order;
-  /// nil if there is none. Throws `Undecided` after too many steps.
+  /// Returns an order that explains the history and preserves each client's own order, or nil if
+  /// there is none. Throws `Undecided` if the search runs out of steps.
   public func sequentialOrder(of history: [ClientOperation]) throws -> [ClientOperation]? {
     // BEGIN 6.5 Sequential
     try order(of: history) { _, _ in false }
     // END 6.5
   }
 
-  // MARK: - What one client sees
+  // MARK: - Weaker models
 
-  /// Whether no client was answered with something older than `guarantee` allows.
+  /// Returns whether every read in the history satisfies the given session guarantee.
   public func keeps(_ guarantee: SessionGuarantee, _ history: [ClientOperation]) -> Bool {
     // BEGIN 6.6 Four promises to one client
-    history.indices.allSatisfy { place in
-      let get = history[place]
-      let own = history[..<place].filter { $0.client == get.client }
+    history.indices.allSatisfy { index in
+      let get = history[index]
+      let own = history[..<index].filter { $0.client == get.client }
       let known =
         switch guarantee {
         case .readYourWrites: own.filter(\.isPut)
@@ -124,7 +124,7 @@ public struct State: ConsistencyChapter {
     // END 6.6
   }
 
-  /// What a client had done before it put what `get` found.
+  /// Returns the earlier operations of the client whose put `get` observed.
   func behind(_ get: ClientOperation, in history: [ClientOperation]) -> [ClientOperation] {
     // BEGIN 6.6 Four promises to one client
     guard !get.isPut, let put = source(of: get, in: history) else { return [] }
@@ -132,20 +132,20 @@ public struct State: ConsistencyChapter {
     // END 6.6
   }
 
-  /// Where in the history the put is that `get` found.
+  /// Returns the index of the put that `get` observed, or nil if there is none.
   func source(of get: ClientOperation, in history: [ClientOperation]) -> Int? {
     // BEGIN 6.6 Four promises to one client
     history.firstIndex { $0.isPut && $0.key == get.key && $0.version == get.version }
     // END 6.6
   }
 
-  /// Whether every client saw causes before their effects.
+  /// Returns whether the history is causally consistent.
   public func isCausal(_ history: [ClientOperation]) -> Bool {
     // BEGIN 6.7 Causes before effects
     var past: [Set<Int>] = []
-    for (place, next) in history.enumerated() {
+    for (index, next) in history.enumerated() {
       var causes: Set<Int> = []
-      let last = history[..<place].lastIndex { $0.client == next.client }
+      let last = history[..<index].lastIndex { $0.client == next.client }
       let put = next.isPut ? nil : source(of: next, in: history)
       for cause in [last, put].compactMap(\.self) { causes.formUnion(past[cause] + [cause]) }
       let isOld = causes.contains {
@@ -158,8 +158,8 @@ public struct State: ConsistencyChapter {
     // END 6.7
   }
 
-  /// The strongest model that every one of a store's histories keeps. At the end of each, every
-  /// client has read every key once more, long after the last put.
+  /// Returns the strongest model that all of a store's histories satisfy. Each history ends with
+  /// every client reading every key, long after the last put.
   public func strongestModel(of histories: [[ClientOperation]]) throws -> ConsistencyModel {
     // BEGIN 6.8 Five stores
     try histories.map { history in
@@ -174,20 +174,20 @@ public struct State: ConsistencyChapter {
     // END 6.8
   }
 
-  /// The same as `linearization(of:)`, found for each key alone.
+  /// Finds a linearization, like `linearization(of:)`, but searches each key separately.
   public func linearizationByKey(of history: [ClientOperation]) throws -> [ClientOperation]? {
     // BEGIN 6.9 Key by key
-    var happened: [(moment: Int64, place: Int, operation: ClientOperation)] = []
+    var happened: [(moment: Int64, index: Int, operation: ClientOperation)] = []
     for part in Dictionary(grouping: history, by: \.key).values {
       guard let order = try linearization(of: part) else { return nil }
       var moment = Int64.min
       for operation in order {
-        // As early as it can: after its call, and after the one before it.
+        // Use the earliest possible linearization point: after its call and after its predecessor.
         moment = max(moment, operation.called)
         happened.append((moment, happened.count, operation))
       }
     }
-    return happened.sorted { ($0.moment, $0.place) < ($1.moment, $1.place) }.map(\.operation)
+    return happened.sorted { ($0.moment, $0.index) < ($1.moment, $1.index) }.map(\.operation)
     // END 6.9
   }
 }
