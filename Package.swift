@@ -1,23 +1,22 @@
 // swift-tools-version: 6.3
-// An older Swift cannot read `Task.Swift::yield()` in Sources/Contracts/TaskHost.swift. With this
-// version above, it says in one line that it is too old, before it compiles anything.
+// Older compilers can't parse `Task.Swift::yield()` in Sources/Contracts/TaskHost.swift. The tools
+// version makes them stop with a one-line error before they compile anything.
 import PackageDescription
 
-// Every chapter stands in folders of the same name:
-//   Chapters/01-Tasks/                     the module Chapter01, the learner's;
-//   Solutions/01-Tasks/                    the module Solution01, the reference;
-//   Sources/Curriculum/01-Tasks/Graders/   the module Curriculum01, which judges both;
-//   Sources/Curriculum/01-Tasks/Runner.swift   the program Runner01, which links these three;
-//   Sources/Curriculum/01-Tasks/Outline/   a part of the module Curriculum: what the command line
-//                                          knows of all chapters, without any grader.
+// Sources/README.md describes the modules. Each chapter uses the same folder name in several places:
+//   Chapters/01-Tasks/                         Chapter01, the learner's code
+//   Solutions/01-Tasks/                        Solution01, the reference solution
+//   Sources/Curriculum/01-Tasks/Graders/       Curriculum01, which grades both
+//   Sources/Curriculum/01-Tasks/Runner.swift   Runner01, the executable that links those three
+//   Sources/Curriculum/01-Tasks/Outline/       part of Curriculum, which the CLI links without graders
 let allChapters = [
   "01-Tasks", "02-Counter", "03-Elections", "04-Replication", "05-Disks", "06-Consistency",
   "07-Clients", "08-Reads", "09-Snapshots", "10-Membership",
 ]
-// Chapter 4 asks for some of chapter 3 again.
-let graded = ["04-Replication": "03-Elections"]
-// The chapters about servers of Raft: their programs host them, and draw pages.
-let hosted = [
+// Chapter 4's graders reuse some of chapter 3's.
+let reusedGraders = ["04-Replication": "03-Elections"]
+// The chapters whose runners can host Raft servers and generate HTML pages.
+let raftChapters = [
   "03-Elections", "04-Replication", "05-Disks", "06-Consistency", "07-Clients", "08-Reads",
   "09-Snapshots", "10-Membership",
 ]
@@ -26,16 +25,18 @@ func module(_ prefix: String, _ chapter: String) -> String { prefix + chapter.pr
 func dependencies(on prefix: String, of chapters: [String]) -> [Target.Dependency] {
   chapters.map { .byName(name: module(prefix, $0)) }
 }
+func target(_ name: String, _ dependencies: Target.Dependency...) -> Target {
+  .target(name: name, dependencies: dependencies)
+}
 
-// `swift build --product workbook` and `--product Runner01` build what they need and no more. So a
-// module that the first evening does without is best kept out of what these two depend on.
-
-// Floor by floor, from the ground up: an import only goes down.
+// The modules, from the bottom up. A module may also import its dependencies' dependencies.
+//
+// A learner's first command builds `workbook` and `Runner01`, so keep what they depend on small.
 let support: [Target] = [
   .target(name: "Raft"),
-  // Every program has this one. On Linux, Swift brings a linker that needs half the time of the
-  // system's. Where Swift Build has it drop unused code (--gc-sections), it would drop as well what
-  // the runtime finds at no other place than a section's start: `as? any P` then crashes.
+  // Every executable links Contracts, and so inherits these flags. On Linux, the toolchain's lld
+  // takes half as long as the system linker. Under Swift Build's --gc-sections, it would discard
+  // metadata that the runtime finds only through section boundaries, and `as? any P` would crash.
   .target(
     name: "Contracts", dependencies: ["Raft"],
     linkerSettings: [
@@ -44,40 +45,41 @@ let support: [Target] = [
         .when(platforms: [.linux]))
     ]),
   .target(name: "Platform"),
-  .target(name: "Simulator", dependencies: ["Platform", "Contracts", "Raft"]),
-  .target(name: "Lab", dependencies: ["Simulator", "Platform", "Contracts", "Raft"]),
-  .target(name: "RaftLab", dependencies: ["Lab", "Simulator", "Platform", "Contracts", "Raft"]),
+  target("Networking", "Platform"),
+  target("SwiftSource", "Platform"),
+  target("Simulator", "Platform", "Contracts"),
+  target("Tracing", "Simulator"),
+  target("Grading", "Tracing", "SwiftSource"),
+  target("RaftTesting", "Grading"),
   .target(
-    name: "Curriculum", dependencies: ["Lab", "Simulator", "Contracts", "Raft"],
-    path: "Sources/Curriculum",
+    name: "Curriculum", dependencies: ["Grading"], path: "Sources/Curriculum",
     exclude: allChapters.flatMap { ["\($0)/Graders", "\($0)/Runner.swift"] }),
+  target("RunnerCore", "Curriculum"),
+  target("Server", "Networking", "Grading"),
   .target(
-    name: "Running", dependencies: ["Curriculum", "Lab", "Platform", "Contracts"]),
-  .target(
-    name: "Live", dependencies: ["Running", "Lab", "Simulator", "Platform", "Contracts", "Raft"],
-    resources: ["Shared", "Picture", "Live", "Judge"].map { .embedInCode("Pages/\($0)") }),
-  .target(name: "Commands", dependencies: ["Curriculum", "Lab", "Platform", "Contracts"]),
-  .executableTarget(name: "workbook", dependencies: ["Commands"]),
-  .executableTarget(
-    name: "tools",
-    dependencies: [
-      "Commands", "Live", "Curriculum", "RaftLab", "Lab", "Simulator", "Platform", "Contracts",
-      "Raft",
-    ]),
+    name: "Dashboard", dependencies: ["Server"],
+    resources: ["Shared", "Trace", "Live", "History"].map { .embedInCode("Resources/\($0)") }),
+  target("ServerRunner", "RunnerCore", "Dashboard"),
+  target("CLI", "Curriculum", "Networking"),
+  target("ClusterTools", "CLI", "Dashboard", "RaftTesting"),
+  target("MutationTesting", "ClusterTools"),
+  target("Benchmarks", "MutationTesting"),
+  .executableTarget(name: "workbook", dependencies: ["CLI"]),
+  .executableTarget(name: "tools", dependencies: ["Benchmarks"]),
 ]
 
-// What is graded: never the learner's to break.
+// The graders don't depend on the learner's code, so an error there can't break them.
 let curriculum = allChapters.map { chapter in
   Target.target(
     name: module("Curriculum", chapter),
-    dependencies: ["Curriculum", "Lab", "Simulator", "Platform", "Contracts", "Raft"]
-      + (hosted.contains(chapter) ? ["RaftLab"] : [])
-      + dependencies(on: "Curriculum", of: graded[chapter].map { [$0] } ?? []),
+    dependencies: ["Curriculum"]
+      + (raftChapters.contains(chapter) ? ["RaftTesting"] : [])
+      + dependencies(on: "Curriculum", of: reusedGraders[chapter].map { [$0] } ?? []),
     path: "Sources/Curriculum/\(chapter)/Graders")
 }
 
-// CHAPTER=1 leaves the other chapters out of what `swift test` builds, and so all that only they
-// need: the quickest way to the tests of one, and the way out when another does not compile.
+// CHAPTER=1 removes the other chapters, and whatever only they need, from the package. It's the
+// fastest way to test one chapter, and it works even if another doesn't compile.
 let onlyChapter = Context.environment["CHAPTER"].flatMap(Int.init)
 let chapters = allChapters.filter { onlyChapter == nil || Int($0.prefix(2)) == onlyChapter }
 
@@ -88,7 +90,7 @@ let exports = ["4Raft", "9Contracts"].flatMap { ["-Xlinker", "--export-dynamic-s
 let runners = chapters.map { chapter in
   Target.executableTarget(
     name: module("Runner", chapter),
-    dependencies: ["Running", "Contracts"] + (hosted.contains(chapter) ? ["Live"] : [])
+    dependencies: ["RunnerCore"] + (raftChapters.contains(chapter) ? ["ServerRunner"] : [])
       + ["Chapter", "Curriculum", "Solution"].flatMap { dependencies(on: $0, of: [chapter]) },
     path: "Sources/Curriculum/\(chapter)", exclude: ["Graders", "Outline"],
     linkerSettings: [.unsafeFlags(exports, .when(platforms: [.linux]))])
@@ -96,7 +98,7 @@ let runners = chapters.map { chapter in
 
 let chapterTests = Target.testTarget(
   name: "ChapterTests",
-  dependencies: ["Curriculum", "Lab"] + dependencies(on: "Runner", of: chapters),
+  dependencies: ["Curriculum"] + dependencies(on: "Runner", of: chapters),
   exclude: allChapters.filter { !chapters.contains($0) }
     .compactMap { Int($0.prefix(2)) }.map { "Chapter\($0).swift" }
     + (onlyChapter == nil ? [] : ["Summary.swift"]))
@@ -106,42 +108,23 @@ let chapterTests = Target.testTarget(
 // name it: OWN_TESTS=NodeTests.
 let ownTests: [Target] = [
   .target(name: "TestSupport", path: "Tests/TestSupport"),
-  // Servers that are right or wrong in their own way, for the tests of two modules.
-  .target(
-    name: "Habits", dependencies: ["RaftLab", "Lab", "Simulator", "Contracts", "Raft"],
-    path: "Tests/Habits"),
-  .testTarget(
-    name: "SolutionTests",
-    dependencies: ["Curriculum", "Lab"] + dependencies(on: "Runner", of: allChapters)),
+  // Correct and buggy model servers, shared by two test targets.
+  .target(name: "ModelVariants", dependencies: ["RaftTesting"], path: "Tests/ModelVariants"),
+  .testTarget(name: "SolutionTests", dependencies: dependencies(on: "Runner", of: allChapters)),
   .testTarget(name: "RaftTests", dependencies: ["Raft"]),
-  .testTarget(
-    name: "ContractTests", dependencies: ["RaftLab", "Lab", "Simulator", "Contracts", "Raft"]),
-  .testTarget(name: "TraceTests", dependencies: ["Lab", "Simulator", "Raft"]),
-  .testTarget(
-    name: "SimulatorTests",
-    dependencies: ["Habits", "RaftLab", "Lab", "Simulator", "Contracts", "Raft"]),
+  .testTarget(name: "ContractTests", dependencies: ["RaftTesting"]),
+  .testTarget(name: "TraceTests", dependencies: ["Tracing"]),
+  .testTarget(name: "SimulatorTests", dependencies: ["ModelVariants"]),
   .testTarget(
     name: "GradingTests",
-    dependencies: [
-      "Habits", "Curriculum", "RaftLab", "Lab", "Simulator", "Contracts", "Raft", "Platform",
-    ] + ["Curriculum", "Solution"].flatMap { dependencies(on: $0, of: allChapters) }),
+    dependencies: ["ModelVariants"]
+      + ["Curriculum", "Solution"].flatMap { dependencies(on: $0, of: allChapters) }),
+  .testTarget(name: "NodeTests", dependencies: dependencies(on: "Runner", of: raftChapters)),
   .testTarget(
-    name: "NodeTests",
-    dependencies: ["Live", "RaftLab", "Lab", "Simulator", "Platform", "Contracts", "Raft"]
-      + dependencies(on: "Runner", of: hosted)),
+    name: "DashboardTests", dependencies: ["tools"] + dependencies(on: "Runner", of: raftChapters)),
   .testTarget(
-    name: "DashboardTests",
-    dependencies: [
-      "tools", "Commands", "Live", "Curriculum", "RaftLab", "Lab", "Simulator", "Platform", "Raft",
-    ] + dependencies(on: "Runner", of: hosted)
-      + dependencies(on: "Curriculum", of: ["06-Consistency"])),
-  .testTarget(
-    name: "WorkbookTests",
-    dependencies: [
-      "tools", "Commands", "Live", "Curriculum", "Lab", "Simulator", "RaftLab", "Platform",
-      "Contracts", "Raft",
-    ] + dependencies(on: "Runner", of: allChapters)),
-  .testTarget(name: "HouseTests", dependencies: ["Curriculum", "Lab"]),
+    name: "WorkbookTests", dependencies: ["tools"] + dependencies(on: "Runner", of: allChapters)),
+  .testTarget(name: "RepositoryTests", dependencies: ["Curriculum"]),
 ]
 for target in ownTests where target.type == .test { target.dependencies.append("TestSupport") }
 let wanted = onlyChapter == nil ? Context.environment["OWN_TESTS"] : nil
@@ -150,12 +133,12 @@ let wantedTests = ownTests.filter {
   wanted != nil && (!isOneWanted || $0.name == wanted || $0.type != .test)
 }
 
-// An index of the standard library takes the first build ten seconds, and editors make their own.
+// Indexing the standard library adds ten seconds to the first build, and editors index it anyway.
 let index = SwiftSetting.unsafeFlags(["-index-ignore-system-modules"])
 
-let house =
+let infrastructure =
   support + curriculum + runners + (wanted == nil ? [chapterTests] : wantedTests)
-for target in house {
+for target in infrastructure {
   target.swiftSettings = [
     .enableUpcomingFeature("ExistentialAny"),
     .enableUpcomingFeature("InternalImportsByDefault"),
@@ -163,16 +146,15 @@ for target in house {
   ]
 }
 
-// What every check and every message runs through is optimized even in a debug build: a grader has
-// to be fast, and so has a server.
-let optimized = ["Raft", "Contracts", "Simulator", "RaftLab", "Live"]
+// The hot paths of graders and servers are optimized even in debug builds.
+let optimized = ["Raft", "Contracts", "Simulator", "RaftTesting", "Server"]
 for target in support + curriculum where optimized.contains(target.name) {
   target.swiftSettings?.append(.unsafeFlags(["-O"]))
 }
 
-// In a server that is built for release, the checks that a variable is not used
-// while it changes took an eighth of a leader's instructions. Tests run with these checks.
-for target in support where ["Platform", "Live"].contains(target.name) {
+// Dynamic exclusivity checks account for an eighth of a leader's instructions in a release build.
+// Debug builds, and so the tests, keep them.
+for target in support where ["Platform", "Networking", "Server"].contains(target.name) {
   target.swiftSettings?.append(
     .unsafeFlags(["-enforce-exclusivity=unchecked"], .when(configuration: .release)))
 }
@@ -188,22 +170,22 @@ let learners = chapters.flatMap { chapter -> [Target] in
   ]
 }
 
-/// Of all targets, those that `names` need, and these themselves.
+/// Returns the named targets and their transitive dependencies.
 func needed(by names: [String], among targets: [Target]) -> [Target] {
   var found: Set<String> = []
-  var open = names
-  while let name = open.popLast() {
+  var pending = names
+  while let name = pending.popLast() {
     guard found.insert(name).inserted else { continue }
     for case .byNameItem(let other, _) in targets.first(where: { $0.name == name })?.dependencies
       ?? []
     {
-      open.append(other)
+      pending.append(other)
     }
   }
   return targets.filter { found.contains($0.name) }
 }
 
-let all = house + learners
+let all = infrastructure + learners
 
 let package = Package(
   name: "raft-workbook",

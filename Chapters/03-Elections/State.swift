@@ -48,27 +48,27 @@ public actor State: ElectionsChapter {
 
   /// Follows a later term the moment it is seen (§5.1).
   public func observe(_ term: Term) {
-    todo("3.1 A later term")
+    todo("3.1 Adopting a higher term")
   }
 
   /// Answers a candidate that `isUpToDate`: one vote a term, first come, first served (§5.2).
   public func receive(_ request: RequestVote) -> RequestVote.Reply {
-    todo("3.2 Voting")
+    todo("3.2 Granting votes")
   }
 
   /// Follows the leader of this term, and waits one more election timeout for its next message.
   public func receive(_ request: AppendEntries) -> AppendEntries.Reply {
-    todo("3.3 Heartbeats received")
+    todo("3.3 Receiving heartbeats")
   }
 
   /// Opens the next term as a candidate, whose first vote is its own (§5.2).
   public func becomeCandidate() -> RequestVote {
-    todo("3.4 Standing for election")
+    todo("3.4 Starting an election")
   }
 
   /// Leads from now on: no election timeout any more, and a first heartbeat at once (§5.2).
   func becomeLeader() {
-    todo("3.4 Standing for election")
+    todo("3.4 Starting an election")
   }
 
   /// Counts the reply of `peer` to `request`, which may be of an election long over (§5.2).
@@ -87,7 +87,7 @@ public actor State: ElectionsChapter {
 
   /// Stands for election, and asks every peer for its vote at once, unless this server leads.
   public func electionTimeoutElapsed() async {
-    todo("3.6 Asking for votes")
+    todo("3.6 Requesting votes")
   }
 
   /// Tells every peer at once that this server leads, if it does, and again an interval later.

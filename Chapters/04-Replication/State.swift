@@ -70,17 +70,17 @@ public actor State: ReplicationChapter {
 
   /// Takes a client's command into the log, if this server leads (§5.3).
   public func propose(_ command: Command) -> Proposal {
-    todo("4.2 A command arrives")
+    todo("4.2 Accepting commands")
   }
 
   /// Of the peers nothing is known: the next entry for each is the one after the log's last.
   func leadershipWon() {
-    todo("4.3 What a peer is missing")
+    todo("4.3 Sending entries")
   }
 
   /// The message for `peer`: what it is missing, and what must stand before that (§5.3).
   public func entries(for peer: ServerID) -> AppendEntries {
-    todo("4.3 What a peer is missing")
+    todo("4.3 Sending entries")
   }
 
   /// Makes this log agree with the leader's, as far as the message reaches (§5.3).
@@ -92,7 +92,7 @@ public actor State: ReplicationChapter {
   public func receive(
     _ reply: AppendEntries.Reply, from peer: ServerID, to request: AppendEntries
   ) {
-    todo("4.5 What a reply says")
+    todo("4.5 Handling replies")
   }
 
   /// Commits what a majority holds, if it ends with an entry of this term (§5.3, §5.4.2).
@@ -102,29 +102,29 @@ public actor State: ReplicationChapter {
 
   /// Hands on what is committed and not yet applied, in order (Figure 2, all servers).
   func applyCommitted() {
-    todo("4.7 Applying")
+    todo("4.7 Applying entries")
   }
 
   /// Hands a client's command to the cluster, and waits for what becomes of it (§8).
   public func submit(_ command: Command) async -> Outcome {
-    todo("4.9 Telling a client")
+    todo("4.9 Responding to clients")
   }
 
   /// Tells every waiting client that its command may yet be applied, or never.
   func leadershipLost() {
-    todo("4.9 Telling a client")
+    todo("4.9 Responding to clients")
   }
 
   // MARK: - Extra: fewer round trips
 
   /// The hint for a leader whose entry before the new ones is not at `index` here (end of §5.3).
   func conflict(at index: LogIndex) -> AppendEntries.Conflict {
-    todo("4.11 Fewer round trips")
+    todo("4.11 Fast log backtracking")
   }
 
   /// Where to go on with a follower that has no entry like the leader's at `index`.
   func backingUp(from index: LogIndex, to conflict: AppendEntries.Conflict?) -> LogIndex {
-    todo("4.11 Fewer round trips")
+    todo("4.11 Fast log backtracking")
   }
 }
 

@@ -63,39 +63,39 @@ public actor State: DisksChapter {
 
   /// A change as it stands in the file, so that `records` can read it.
   public func record(of change: Change) -> [UInt8] {
-    todo("5.1 A record")
+    todo("5.1 Encoding a record")
   }
 
   /// The changes whose records stand in a file, and how long the file is without a torn end.
   public func records(in bytes: [UInt8]) throws -> (changes: [Change], length: Int) {
-    todo("5.2 The torn end")
+    todo("5.2 Torn writes")
   }
 
   /// What leads from one state to the next: nothing where nothing has changed.
   public func changes(from earlier: PersistentState, to later: PersistentState) -> [Change] {
-    todo("5.3 What has changed")
+    todo("5.3 Computing changes")
   }
 
   /// What the changes lead to, from a new server on.
   public func replay(_ changes: [Change]) throws -> PersistentState {
-    todo("5.4 Once more from the start")
+    todo("5.4 Replaying the log")
   }
 
   // MARK: - Writing and reading
 
   /// Returns once the disk has everything that the server knows at the call.
   public func save() async throws {
-    todo("5.5 Saving")
+    todo("5.5 Persisting state")
   }
 
   /// Goes on from what the files say. A server without files is a new one.
   public func open() async throws {
-    todo("5.6 Opening")
+    todo("5.6 Crash recovery")
   }
 
   /// Hands a request to its rule, and returns the reply once the disk covers it.
   public func answer(_ request: AnyMessage) async throws -> AnyMessage? {
-    todo("5.7 Save before you speak")
+    todo("5.7 Persisting before sending")
   }
 
   // MARK: - The leader's own disk
@@ -112,7 +112,7 @@ public actor State: DisksChapter {
 
   /// Writes the file anew, with the present state and nothing else.
   public func rewrite() async throws {
-    todo("5.9 A new file")
+    todo("5.9 Rewriting the log file")
   }
 }
 
@@ -121,7 +121,7 @@ struct Door: Network {
   let server: State
 
   func send<R: Request>(_ request: R, to peer: ServerID) async throws -> R.Reply {
-    todo("5.7 Save before you speak")
+    todo("5.7 Persisting before sending")
   }
 }
 

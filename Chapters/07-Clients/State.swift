@@ -40,22 +40,22 @@ public struct AtMostOnce<Store: StateMachine>: SessionMachine {
 
   /// Gives a new client a number, which no client before it has had.
   public mutating func register() -> Int {
-    todo("7.1 Once")
+    todo("7.1 Deduplicating commands")
   }
 
   /// Carries out a command, unless it has done so before, and answers it.
   public mutating func apply(_ command: NumberedCommand) -> KeyValue.Answer {
-    todo("7.1 Once")
+    todo("7.1 Deduplicating commands")
   }
 
   /// Forgets the answers to a client's commands below a number: it awaits none of them.
   mutating func forgetAnswers(of client: Int, before number: Int) {
-    todo("7.2 Forgetting answers")
+    todo("7.2 Discarding responses")
   }
 
   /// Forgets the client whose last request is the longest ago.
   mutating func forgetClient() {
-    todo("7.3 Forgetting clients")
+    todo("7.3 Evicting sessions")
   }
 }
 
@@ -86,11 +86,11 @@ public actor State: ClientsChapter {
   /// Asks the servers until one of them has an answer. Nil where it is unknown what became of the
   /// request.
   public func ask(_ request: ClientRequest) async -> KeyValue.Answer? {
-    todo("7.4 Asking again")
+    todo("7.4 Retrying")
   }
 
   /// Has an operation carried out at most once. Nil where it is unknown what became of it.
   public func call(_ operation: KeyValue.Operation) async -> KeyValue.Answer? {
-    todo("7.5 A number for each command")
+    todo("7.5 Sequence numbers")
   }
 }

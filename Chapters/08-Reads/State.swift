@@ -80,7 +80,7 @@ public actor State: ReadsChapter {
 
   /// Begins this leader's term with an entry of its own (§8).
   func beginTerm() {
-    todo("8.1 An entry of its own")
+    todo("8.1 The no-op entry")
   }
 
   /// How far this leader must have applied its log before a read may look that begins now (§8).
@@ -90,22 +90,22 @@ public actor State: ReadsChapter {
 
   /// Tells every peer at once that this server leads, if it does, and again an interval later.
   public func heartbeatIntervalElapsed() async {
-    todo("8.3 Still the leader?")
+    todo("8.3 Confirming leadership")
   }
 
   /// Notes that a server has answered the round with this number: a peer, or this one.
   func noteAnswer(of server: ServerID, in number: Int) {
-    todo("8.3 Still the leader?")
+    todo("8.3 Confirming leadership")
   }
 
   /// Asks a majority whether this server still leads, and returns true if it did after the call.
   public func isStillLeader() async -> Bool {
-    todo("8.3 Still the leader?")
+    todo("8.3 Confirming leadership")
   }
 
   /// Looks up a key without an entry in the log, as if the read had one (§8).
   public func read(_ key: String) async -> Outcome {
-    todo("8.4 Reading")
+    todo("8.4 Serving reads")
   }
 
   // MARK: - A leader's election timer
@@ -133,18 +133,18 @@ public actor State: ReadsChapter {
 
   /// Steps down if no majority has answered since the timer elapsed before (dissertation, §6.2).
   func leaderTimeoutElapsed() {
-    todo("8.5 When no majority answers")
+    todo("8.5 CheckQuorum")
   }
 
   // MARK: - Reading without leading
 
   /// Tells a server that reads from its own store how far that store must be (dissertation, §6.4).
   public func receive(_ request: ReadIndex) async -> ReadIndex.Reply {
-    todo("8.6 On any server")
+    todo("8.6 Follower reads")
   }
 
   /// Looks up a key in this server's own store, while another server leads.
   public func readAsFollower(_ key: String) async -> Outcome {
-    todo("8.6 On any server")
+    todo("8.6 Follower reads")
   }
 }

@@ -71,54 +71,54 @@ public actor State: SnapshotsChapter {
 
   /// Whether the log is so long by now that a snapshot is worth the work.
   public func isSnapshotDue() -> Bool {
-    todo("9.3 When")
+    todo("9.3 When to compact")
   }
 
   /// The same message, without the entries that are in this server's snapshot already. It begins
   /// before the log does.
   public func withoutCompacted(_ request: AppendEntries) -> AppendEntries {
-    todo("9.4 A log that begins later")
+    todo("9.4 Appending after compaction")
   }
 
   // MARK: - Two files
 
   /// Returns once the disk has everything that the server knows at the call.
   public func save() async throws {
-    todo("9.5 Saved first, cut afterwards")
+    todo("9.5 Persisting a snapshot")
   }
 
   /// Goes on from what the files say. A server without files is a new one.
   public func open() async throws {
-    todo("9.6 Starting from two files")
+    todo("9.6 Recovering from a snapshot")
   }
 
   /// What the changes in the file of the log lead to, with the snapshot in place of what it has.
   public func replay(_ changes: [Change]) throws -> PersistentState {
-    todo("9.6 Starting from two files")
+    todo("9.6 Recovering from a snapshot")
   }
 
   // MARK: - A peer that lacks more than the log has
 
   /// The snapshot for a peer that lacks entries which this log has no longer.
   public func snapshot(for peer: ServerID) -> InstallSnapshot? {
-    todo("9.7 What a peer is missing")
+    todo("9.7 Sending a snapshot")
   }
 
   /// Tells every peer at once that this server leads, if it does, and again an interval later.
   public func heartbeatIntervalElapsed() async {
-    todo("9.7 What a peer is missing")
+    todo("9.7 Sending a snapshot")
   }
 
   /// Takes the leader's snapshot in place of all that this server lacks.
   public func receive(_ request: InstallSnapshot) throws -> InstallSnapshot.Reply {
-    todo("9.8 The leader's snapshot")
+    todo("9.8 Installing a snapshot")
   }
 
   /// Learns from the reply of `peer` to `request` that it has the snapshot.
   public func receive(
     _ reply: InstallSnapshot.Reply, from peer: ServerID, to request: InstallSnapshot
   ) {
-    todo("9.9 Its reply")
+    todo("9.9 Handling the snapshot reply")
   }
 }
 
@@ -126,11 +126,11 @@ public actor State: SnapshotsChapter {
 extension SessionStore: SnapshotMachine {
   /// Everything that a later answer may depend on: the store's `contents`.
   func makeContents() -> [UInt8] {
-    todo("9.1 The store as bytes")
+    todo("9.1 Serializing the store")
   }
 
   /// The store that had these contents.
   public init(contents: [UInt8]) throws {
-    todo("9.1 The store as bytes")
+    todo("9.1 Serializing the store")
   }
 }

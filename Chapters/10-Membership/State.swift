@@ -93,29 +93,29 @@ public actor State: MembershipChapter {
 
   /// The servers of the cluster, as the entries up to `index` leave them.
   public func servers(upTo index: LogIndex) -> [ServerID] {
-    todo("10.1 Which servers there are")
+    todo("10.1 The current configuration")
   }
 
   /// Whether these are more than half of the cluster's servers.
   public func isMajority(_ voters: Set<ServerID>) -> Bool {
-    todo("10.2 A majority")
+    todo("10.2 Quorums")
   }
 
   /// Commits what a majority of disks holds, if it ends with an entry of this term (§5.3, §5.4.2).
   public func advanceCommitIndex() {
-    todo("10.2 A majority")
+    todo("10.2 Quorums")
   }
 
   // MARK: - A change
 
   /// Whether this leader may begin now to change the cluster to these servers.
   public func mayChange(to new: [ServerID]) -> Bool {
-    todo("10.3 One server at a time")
+    todo("10.3 Single-server changes")
   }
 
   /// Starts or continues replicating to a non-voting member, and returns whether it has caught up.
   public func teach(_ newcomer: ServerID) -> Bool {
-    todo("10.4 A newcomer")
+    todo("10.4 Catching up a new server")
   }
 
   /// Lets a round end as soon as the reply arrives, even if no client is asking.
@@ -124,47 +124,47 @@ public actor State: MembershipChapter {
   /// Whether this server belongs to the cluster, or will until the entry that removes it is
   /// committed.
   public func isMember() -> Bool {
-    todo("10.5 In or out")
+    todo("10.5 Joining and leaving")
   }
 
   // MARK: - Elections that disturb nobody
 
   /// Whether there is a leader, as far as this server knows: itself, or another one.
   public func hearsLeader() -> Bool {
-    todo("10.6 Only a question")
+    todo("10.6 Granting pre-votes")
   }
 
   /// Says whether this server would vote for the sender, and changes nothing.
   public func receive(_ request: PreVote) -> PreVote.Reply {
-    todo("10.6 Only a question")
+    todo("10.6 Granting pre-votes")
   }
 
   /// Asks every peer whether it would vote for this server; true as soon as a majority would.
   public func wouldWin() async -> Bool {
-    todo("10.7 Asking first")
+    todo("10.7 Requesting pre-votes")
   }
 
   /// Stands for election, if it would win. A leader looks whether a majority still answers it.
   public func electionTimeoutElapsed() async {
-    todo("10.8 When the timer elapses")
+    todo("10.8 The election timeout")
   }
 
   // MARK: - Extra: all at once
 
   /// Lets the new list follow, when the entry with both lists is committed (§6).
   func goOnWithNewServers() {
-    todo("10.10 All at once")
+    todo("10.10 Joint consensus")
   }
 
   // MARK: - Extra: reads in a changing cluster
 
   /// Whether reads use ReadIndex. If not, they go through the log.
   static func usesReadIndex() -> Bool {
-    false  // TODO: 10.11 Reads in a changing cluster
+    false  // TODO: 10.11 Reads during reconfiguration
   }
 
   /// Records that a server has acknowledged a round of heartbeats, and updates `lastAnsweredRound`.
   func noteAnswer(of server: ServerID, in number: Int) {
-    todo("10.11 Reads in a changing cluster")
+    todo("10.11 Reads during reconfiguration")
   }
 }

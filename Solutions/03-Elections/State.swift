@@ -48,7 +48,7 @@ public actor State: ElectionsChapter {
 
   /// Adopts `term` and steps down if it's higher than `currentTerm` (§5.1).
   public func observe(_ term: Term) {
-    // BEGIN 3.1 A later term
+    // BEGIN 3.1 Adopting a higher term
     guard term > currentTerm else { return }
     // A leader has stopped its election timer, and needs it again as a follower.
     if role == .leader { electionTimer.restart() }
@@ -60,7 +60,7 @@ public actor State: ElectionsChapter {
 
   /// Grants at most one vote per term, to the first candidate whose log `isUpToDate` (§5.2).
   public func receive(_ request: RequestVote) -> RequestVote.Reply {
-    // BEGIN 3.2 Voting
+    // BEGIN 3.2 Granting votes
     observe(request.term)
     let isFree = votedFor == nil || votedFor == request.candidateID
     let isGranted = request.term == currentTerm && isFree && isUpToDate(request)
@@ -74,7 +74,7 @@ public actor State: ElectionsChapter {
 
   /// Follows the sender and restarts the election timer, unless the request is stale (§5.2).
   public func receive(_ request: AppendEntries) -> AppendEntries.Reply {
-    // BEGIN 3.3 Heartbeats received
+    // BEGIN 3.3 Receiving heartbeats
     observe(request.term)
     guard request.term == currentTerm else {
       return AppendEntries.Reply(term: currentTerm, success: false)
@@ -87,7 +87,7 @@ public actor State: ElectionsChapter {
 
   /// Starts an election in the next term, and returns the request to send to each peer (§5.2).
   public func becomeCandidate() -> RequestVote {
-    // BEGIN 3.4 Standing for election
+    // BEGIN 3.4 Starting an election
     currentTerm = currentTerm.next
     votedFor = id
     role = .candidate
@@ -101,7 +101,7 @@ public actor State: ElectionsChapter {
 
   /// Becomes the leader, stops the election timer, and triggers the first heartbeat (§5.2).
   func becomeLeader() {
-    // BEGIN 3.4 Standing for election
+    // BEGIN 3.4 Starting an election
     role = .leader
     electionTimer.stop()
     heartbeatTimer.fire()
@@ -131,7 +131,7 @@ public actor State: ElectionsChapter {
 
   /// Starts an election and asks all peers for votes concurrently. A leader does nothing.
   public func electionTimeoutElapsed() async {
-    // BEGIN 3.6 Asking for votes
+    // BEGIN 3.6 Requesting votes
     guard role != .leader else { return }
     let request = becomeCandidate()
     await withDiscardingTaskGroup { group in

@@ -75,7 +75,7 @@ public actor State: ReplicationChapter {
 
   /// Appends a client's command to the log if this server is the leader (§5.3).
   public func propose(_ command: Command) -> Proposal {
-    // BEGIN 4.2 A command arrives
+    // BEGIN 4.2 Accepting commands
     guard role == .leader else { return .refused(leader: leader) }
     // If an entry from this term is still uncommitted, its commit will trigger the next round.
     let isFirst = commitIndex == log.lastIndex || log.lastTerm != currentTerm
@@ -88,7 +88,7 @@ public actor State: ReplicationChapter {
 
   /// Resets `nextIndex` and `matchIndex`, because a new leader knows nothing about its peers' logs.
   func leadershipWon() {
-    // BEGIN 4.3 What a peer is missing
+    // BEGIN 4.3 Sending entries
     for peer in peers {
       nextIndex[peer] = log.lastIndex.next
       matchIndex[peer] = 0
@@ -98,7 +98,7 @@ public actor State: ReplicationChapter {
 
   /// Returns a request with the entries `peer` is missing and the position just before them (§5.3).
   public func entries(for peer: ServerID) -> AppendEntries {
-    // BEGIN 4.3 What a peer is missing
+    // BEGIN 4.3 Sending entries
     let next = nextIndex[peer] ?? log.lastIndex.next
     return AppendEntries(
       term: currentTerm, leaderID: id, prevLogIndex: next.previous,
@@ -132,7 +132,7 @@ public actor State: ReplicationChapter {
   public func receive(
     _ reply: AppendEntries.Reply, from peer: ServerID, to request: AppendEntries
   ) {
-    // BEGIN 4.5 What a reply says
+    // BEGIN 4.5 Handling replies
     observe(reply.term)
     guard role == .leader, request.term == currentTerm else { return }
     if reply.success {
@@ -163,7 +163,7 @@ public actor State: ReplicationChapter {
 
   /// Applies newly committed entries in order and yields them to `commits` (Figure 2, All Servers).
   func applyCommitted() {
-    // BEGIN 4.7 Applying
+    // BEGIN 4.7 Applying entries
     while lastApplied < commitIndex, let entry = log[lastApplied.next] {
       lastApplied = lastApplied.next
       committed.yield(Commit(index: lastApplied, term: entry.term, command: entry.command))
@@ -175,7 +175,7 @@ public actor State: ReplicationChapter {
 
   /// Proposes a client's command and waits for its outcome (§8).
   public func submit(_ command: Command) async -> Outcome {
-    // BEGIN 4.9 Telling a client
+    // BEGIN 4.9 Responding to clients
     guard role == .leader else { return .refused(leader: leader) }
     return await withCheckedContinuation { client in
       waiting[log.lastIndex.next] = client
@@ -186,7 +186,7 @@ public actor State: ReplicationChapter {
 
   /// Responds `.unknown` to every waiting client, because its command may or may not be committed.
   func leadershipLost() {
-    // BEGIN 4.9 Telling a client
+    // BEGIN 4.9 Responding to clients
     let clients = waiting.sorted { $0.key < $1.key }
     waiting = [:]
     for (_, client) in clients { client.resume(returning: .unknown) }
@@ -197,7 +197,7 @@ public actor State: ReplicationChapter {
 
   /// Returns the hint for a leader whose consistency check failed at `index` (end of §5.3).
   func conflict(at index: LogIndex) -> AppendEntries.Conflict {
-    // BEGIN 4.11 Fewer round trips
+    // BEGIN 4.11 Fast log backtracking
     guard let term = log.term(at: index) else {
       return AppendEntries.Conflict(term: nil, firstIndex: log.lastIndex.next)
     }
@@ -209,7 +209,7 @@ public actor State: ReplicationChapter {
 
   /// Returns the new `nextIndex` for a follower that failed the consistency check at `index`.
   func backingUp(from index: LogIndex, to conflict: AppendEntries.Conflict?) -> LogIndex {
-    // BEGIN 4.11 Fewer round trips
+    // BEGIN 4.11 Fast log backtracking
     guard let conflict else { return max(1, index) }
     var last = index
     while last > conflict.firstIndex, log.term(at: last.previous) != conflict.term {

@@ -63,7 +63,7 @@ public actor State: DisksChapter {
 
   /// Encodes a change as a record that `records(in:)` can read back and verify.
   public func record(of change: Change) -> [UInt8] {
-    // BEGIN 5.1 A record
+    // BEGIN 5.1 Encoding a record
     let bytes = change.bytes
     let length = UInt32(bytes.count).bytes
     return length + checksum(length).bytes + checksum(bytes).bytes + bytes
@@ -72,7 +72,7 @@ public actor State: DisksChapter {
 
   /// Decodes a file's records, returning the changes and the length without any torn write.
   public func records(in bytes: [UInt8]) throws -> (changes: [Change], length: Int) {
-    // BEGIN 5.2 The torn end
+    // BEGIN 5.2 Torn writes
     var changes: [Change] = []
     var offset = 0
     // Each record starts with a 12-byte header. A record that the file ends inside is a torn write.
@@ -96,7 +96,7 @@ public actor State: DisksChapter {
 
   /// Returns the changes that turn `earlier` into `later`, or none if the states are equal.
   public func changes(from earlier: PersistentState, to later: PersistentState) -> [Change] {
-    // BEGIN 5.3 What has changed
+    // BEGIN 5.3 Computing changes
     var changes: [Change] = []
     if earlier.currentTerm != later.currentTerm || earlier.votedFor != later.votedFor {
       changes.append(.promise(term: later.currentTerm, votedFor: later.votedFor))
@@ -111,7 +111,7 @@ public actor State: DisksChapter {
 
   /// Rebuilds the persistent state by applying `changes` in order, starting from an empty state.
   public func replay(_ changes: [Change]) throws -> PersistentState {
-    // BEGIN 5.4 Once more from the start
+    // BEGIN 5.4 Replaying the log
     var state = PersistentState()
     for change in changes {
       switch change {
@@ -134,7 +134,7 @@ public actor State: DisksChapter {
 
   /// Persists the current state, returning once everything known at the call is durable.
   public func save() async throws {
-    // BEGIN 5.5 Saving
+    // BEGIN 5.5 Persisting state
     let earlier = saving
     let needed = persistent
     let save = Task {
@@ -157,7 +157,7 @@ public actor State: DisksChapter {
 
   /// Recovers the persistent state from disk. A server with no log file starts out empty.
   public func open() async throws {
-    // BEGIN 5.6 Opening
+    // BEGIN 5.6 Crash recovery
     let bytes = try await folder.read(file) ?? []
     let (changes, length) = try records(in: bytes)
     saved = try replay(changes)
@@ -172,7 +172,7 @@ public actor State: DisksChapter {
 
   /// Passes a request to its handler, and returns the reply once the state behind it is durable.
   public func answer(_ request: AnyMessage) async throws -> AnyMessage? {
-    // BEGIN 5.7 Save before you speak
+    // BEGIN 5.7 Persisting before sending
     let reply = deliver(request)
     try await save()
     return reply
@@ -211,7 +211,7 @@ public actor State: DisksChapter {
 
   /// Atomically replaces the log file with one that contains only the current state.
   public func rewrite() async throws {
-    // BEGIN 5.9 A new file
+    // BEGIN 5.9 Rewriting the log file
     let state = persistent
     // A power failure during an earlier rewrite may have left a temporary file behind.
     try await folder.cut(draft, to: 0)
@@ -230,7 +230,7 @@ struct Door: Network {
   let server: State
 
   func send<R: Request>(_ request: R, to peer: ServerID) async throws -> R.Reply {
-    // BEGIN 5.7 Save before you speak
+    // BEGIN 5.7 Persisting before sending
     // A leader can send entries while it's still writing them (5.8). Its term is already durable,
     // because it had to send RequestVote to win. Only a server with no peers skips that.
     if !(request is AppendEntries) { try await server.save() }

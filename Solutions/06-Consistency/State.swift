@@ -11,7 +11,7 @@ public struct State: ConsistencyChapter {
 
   /// Returns whether `first` completed before `second` was called.
   public func isBefore(_ first: ClientOperation, _ second: ClientOperation) -> Bool {
-    // BEGIN 6.1 Before
+    // BEGIN 6.1 Real-time order
     first.answer != nil && first.returned < second.called
     // END 6.1
   }
@@ -19,7 +19,7 @@ public struct State: ConsistencyChapter {
   /// Returns whether applying these operations in order to an empty store produces the responses
   /// that the clients received.
   public func explains(_ order: [ClientOperation]) -> Bool {
-    // BEGIN 6.2 An order that explains
+    // BEGIN 6.2 Validating an order
     var store = KeyValue.Store()
     return order.allSatisfy { next in
       let answer = store.apply(next.operation)
@@ -31,7 +31,7 @@ public struct State: ConsistencyChapter {
   /// Returns an order that explains the history, with each operation taking effect between its call
   /// and its return, or nil if there is none. Throws `Undecided` if the search runs out of steps.
   public func linearization(of history: [ClientOperation]) throws -> [ClientOperation]? {
-    // BEGIN 6.3 Linearizable
+    // BEGIN 6.3 Linearizability
     try order(of: history) { isBefore($0, $1) }
     // END 6.3
   }
@@ -42,7 +42,7 @@ public struct State: ConsistencyChapter {
     of history: [ClientOperation],
     where mustPrecede: (_ first: ClientOperation, _ second: ClientOperation) -> Bool
   ) throws -> [ClientOperation]? {
-    // BEGIN 6.3 Linearizable
+    // BEGIN 6.3 Linearizability
     let clients = Dictionary(grouping: history, by: \.client).sorted { $0.key < $1.key }
       .map { $0.value.sorted { $0.called < $1.called } }
     var order: [ClientOperation] = []
@@ -85,7 +85,7 @@ public struct State: ConsistencyChapter {
   /// Returns the first operation, by return time, whose response makes the history nonlinearizable,
   /// or nil if the history is linearizable.
   public func firstImpossible(in history: [ClientOperation]) throws -> ClientOperation? {
-    // BEGIN 6.4 The first impossible answer
+    // BEGIN 6.4 Finding the first violation
     if try linearization(of: history) != nil { return nil }
     let answered = history.filter { $0.answer != nil }.sorted { $0.returned < $1.returned }
     return try answered.first { last in
@@ -99,7 +99,7 @@ public struct State: ConsistencyChapter {
   /// Returns an order that explains the history and preserves each client's own order, or nil if
   /// there is none. Throws `Undecided` if the search runs out of steps.
   public func sequentialOrder(of history: [ClientOperation]) throws -> [ClientOperation]? {
-    // BEGIN 6.5 Sequential
+    // BEGIN 6.5 Sequential consistency
     try order(of: history) { _, _ in false }
     // END 6.5
   }
@@ -108,7 +108,7 @@ public struct State: ConsistencyChapter {
 
   /// Returns whether every read in the history satisfies the given session guarantee.
   public func keeps(_ guarantee: SessionGuarantee, _ history: [ClientOperation]) -> Bool {
-    // BEGIN 6.6 Four promises to one client
+    // BEGIN 6.6 Session guarantees
     history.indices.allSatisfy { index in
       let get = history[index]
       let own = history[..<index].filter { $0.client == get.client }
@@ -126,7 +126,7 @@ public struct State: ConsistencyChapter {
 
   /// Returns the earlier operations of the client whose put `get` observed.
   func behind(_ get: ClientOperation, in history: [ClientOperation]) -> [ClientOperation] {
-    // BEGIN 6.6 Four promises to one client
+    // BEGIN 6.6 Session guarantees
     guard !get.isPut, let put = source(of: get, in: history) else { return [] }
     return history[..<put].filter { $0.client == history[put].client }
     // END 6.6
@@ -134,14 +134,14 @@ public struct State: ConsistencyChapter {
 
   /// Returns the index of the put that `get` observed, or nil if there is none.
   func source(of get: ClientOperation, in history: [ClientOperation]) -> Int? {
-    // BEGIN 6.6 Four promises to one client
+    // BEGIN 6.6 Session guarantees
     history.firstIndex { $0.isPut && $0.key == get.key && $0.version == get.version }
     // END 6.6
   }
 
   /// Returns whether the history is causally consistent.
   public func isCausal(_ history: [ClientOperation]) -> Bool {
-    // BEGIN 6.7 Causes before effects
+    // BEGIN 6.7 Causal consistency
     var past: [Set<Int>] = []
     for (index, next) in history.enumerated() {
       var causes: Set<Int> = []
@@ -161,7 +161,7 @@ public struct State: ConsistencyChapter {
   /// Returns the strongest model that all of a store's histories satisfy. Each history ends with
   /// every client reading every key, long after the last put.
   public func strongestModel(of histories: [[ClientOperation]]) throws -> ConsistencyModel {
-    // BEGIN 6.8 Five stores
+    // BEGIN 6.8 Classifying five stores
     try histories.map { history in
       let newest = Dictionary(grouping: history, by: \.key).mapValues { $0.map(\.version).max() }
       let last = Dictionary(grouping: history) { "\($0.client) \($0.key)" }
@@ -176,7 +176,7 @@ public struct State: ConsistencyChapter {
 
   /// Finds a linearization, like `linearization(of:)`, but searches each key separately.
   public func linearizationByKey(of history: [ClientOperation]) throws -> [ClientOperation]? {
-    // BEGIN 6.9 Key by key
+    // BEGIN 6.9 Checking keys separately
     var happened: [(moment: Int64, index: Int, operation: ClientOperation)] = []
     for part in Dictionary(grouping: history, by: \.key).values {
       guard let order = try linearization(of: part) else { return nil }

@@ -40,7 +40,7 @@ public struct AtMostOnce<Store: StateMachine>: SessionMachine {
 
   /// Opens a session for a new client and returns an ID that has never been used before.
   public mutating func register() -> Int {
-    // BEGIN 7.1 Once
+    // BEGIN 7.1 Deduplicating commands
     registered += 1
     sessions[registered] = Session(lastRequest: requests)
     return registered
@@ -49,7 +49,7 @@ public struct AtMostOnce<Store: StateMachine>: SessionMachine {
 
   /// Applies a command and returns its response. A duplicate gets the cached response instead.
   public mutating func apply(_ command: NumberedCommand) -> KeyValue.Answer {
-    // BEGIN 7.1 Once
+    // BEGIN 7.1 Deduplicating commands
     guard let session = sessions[command.client], command.number >= session.firstAwaited else {
       return .expired
     }
@@ -63,7 +63,7 @@ public struct AtMostOnce<Store: StateMachine>: SessionMachine {
 
   /// Discards a client's cached responses for all sequence numbers below `number`.
   mutating func forgetAnswers(of client: Int, before number: Int) {
-    // BEGIN 7.2 Forgetting answers
+    // BEGIN 7.2 Discarding responses
     guard let session = sessions[client], number > session.firstAwaited else { return }
     sessions[client]?.firstAwaited = number
     sessions[client]?.answers = session.answers.filter { $0.key >= number }
@@ -72,7 +72,7 @@ public struct AtMostOnce<Store: StateMachine>: SessionMachine {
 
   /// Evicts the least recently used session.
   mutating func forgetClient() {
-    // BEGIN 7.3 Forgetting clients
+    // BEGIN 7.3 Evicting sessions
     let oldest = sessions.min { $0.value.lastRequest < $1.value.lastRequest }
     if let oldest { sessions[oldest.key] = nil }
     // END 7.3
@@ -105,7 +105,7 @@ public actor State: ClientsChapter {
 
   /// Sends a request and retries until it gets a result. Returns nil if the outcome is unknown.
   public func ask(_ request: ClientRequest) async -> KeyValue.Answer? {
-    // BEGIN 7.4 Asking again
+    // BEGIN 7.4 Retrying
     var server = leader
     var turn = servers.firstIndex(of: leader) ?? 0
     for _ in 1...attempts {
@@ -129,7 +129,7 @@ public actor State: ClientsChapter {
 
   /// Executes an operation at most once. Returns nil if the outcome is unknown.
   public func call(_ operation: KeyValue.Operation) async -> KeyValue.Answer? {
-    // BEGIN 7.5 A number for each command
+    // BEGIN 7.5 Sequence numbers
     if client == nil, case .registered(let new) = await ask(.register) { client = new }
     guard let client else { return nil }
     number += 1

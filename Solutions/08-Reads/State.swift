@@ -80,7 +80,7 @@ public actor State: ReadsChapter {
 
   /// Appends a no-op entry at the start of this leader's term (§8).
   func beginTerm() {
-    // BEGIN 8.1 An entry of its own
+    // BEGIN 8.1 The no-op entry
     _ = propose("no-op")
     termStart = log.lastIndex
     // END 8.1
@@ -95,7 +95,7 @@ public actor State: ReadsChapter {
 
   /// Sends a round of heartbeats to all peers concurrently and schedules the next, if leading.
   public func heartbeatIntervalElapsed() async {
-    // BEGIN 8.3 Still the leader?
+    // BEGIN 8.3 Confirming leadership
     guard role == .leader else { return }
     heartbeatTimer.restart()
     round += 1
@@ -118,7 +118,7 @@ public actor State: ReadsChapter {
 
   /// Records that `server`, which may be this server, has acknowledged the given round.
   func noteAnswer(of server: ServerID, in number: Int) {
-    // BEGIN 8.3 Still the leader?
+    // BEGIN 8.3 Confirming leadership
     answered[server] = max(answered[server] ?? 0, number)
     let rounds = (peers + [id]).map { answered[$0] ?? 0 }.sorted(by: >)
     lastAnsweredRound = rounds[rounds.count / 2]
@@ -127,7 +127,7 @@ public actor State: ReadsChapter {
 
   /// Returns whether a quorum confirms that this server was still the leader after the call began.
   public func isStillLeader() async -> Bool {
-    // BEGIN 8.3 Still the leader?
+    // BEGIN 8.3 Confirming leadership
     // Optional (8.9): while the lease is valid, no other server can win an election.
     if role == .leader, let lease, let start = began[lastAnsweredRound],
       lease.now() < start + lease.duration
@@ -146,7 +146,7 @@ public actor State: ReadsChapter {
 
   /// Performs a linearizable read of `key` without appending to the log (§8).
   public func read(_ key: String) async -> Outcome {
-    // BEGIN 8.4 Reading
+    // BEGIN 8.4 Serving reads
     let index = readIndex()
     guard await isStillLeader() else { return .refused(leader: leader) }
     while role == .leader, lastApplied < index { await news() }
@@ -180,7 +180,7 @@ public actor State: ReadsChapter {
 
   /// Steps down unless a quorum has replied since the timer last fired (dissertation, §6.2).
   func leaderTimeoutElapsed() {
-    // BEGIN 8.5 When no majority answers
+    // BEGIN 8.5 CheckQuorum
     if lastAnsweredRound == answeredBefore { role = .follower }
     answeredBefore = lastAnsweredRound
     electionTimer.restart()
@@ -191,7 +191,7 @@ public actor State: ReadsChapter {
 
   /// Tells a follower which index it must apply before serving a read (dissertation, §6.4).
   public func receive(_ request: ReadIndex) async -> ReadIndex.Reply {
-    // BEGIN 8.6 On any server
+    // BEGIN 8.6 Follower reads
     observe(request.term)
     let index = readIndex()
     let isLeader = await isStillLeader()
@@ -201,7 +201,7 @@ public actor State: ReadsChapter {
 
   /// Performs a linearizable read of `key` from this follower's own store.
   public func readAsFollower(_ key: String) async -> Outcome {
-    // BEGIN 8.6 On any server
+    // BEGIN 8.6 Follower reads
     let request = ReadIndex(term: currentTerm, readerID: id)
     guard let leader, let reply = try? await network.send(request, to: leader) else {
       return .refused(leader: leader)

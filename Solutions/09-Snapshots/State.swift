@@ -77,7 +77,7 @@ public actor State: SnapshotsChapter {
 
   /// Returns whether the log has grown long enough to be worth compacting.
   public func isSnapshotDue() -> Bool {
-    // BEGIN 9.3 When
+    // BEGIN 9.3 When to compact
     // A snapshot pays for itself once it discards more entries than it writes values and sessions.
     lastApplied.number - log.baseIndex.number > store.size + 100
     // END 9.3
@@ -86,7 +86,7 @@ public actor State: SnapshotsChapter {
   /// Returns a copy of `request` without the entries that this server's snapshot already covers.
   /// It's called only for a request that starts before the beginning of the log.
   public func withoutCompacted(_ request: AppendEntries) -> AppendEntries {
-    // BEGIN 9.4 A log that begins later
+    // BEGIN 9.4 Appending after compaction
     let known = log.baseIndex.number - request.prevLogIndex.number
     return AppendEntries(
       term: request.term, leaderID: request.leaderID, prevLogIndex: log.baseIndex,
@@ -99,7 +99,7 @@ public actor State: SnapshotsChapter {
 
   /// Returns once all the state that the server had at the time of the call is durable.
   public func save() async throws {
-    // BEGIN 9.5 Saved first, cut afterwards
+    // BEGIN 9.5 Persisting a snapshot
     let earlier = saving
     let needed = persistent
     let save = Task {
@@ -134,7 +134,7 @@ public actor State: SnapshotsChapter {
 
   /// Recovers the server's state from its files. If there are none, it starts as a new server.
   public func open() async throws {
-    // BEGIN 9.6 Starting from two files
+    // BEGIN 9.6 Recovering from a snapshot
     let logBytes = try await folder.read(file)
     if let bytes = try await folder.read(snapshotFile) {
       // The first start creates the log file. If it's gone, so are the term, vote and entries.
@@ -155,7 +155,7 @@ public actor State: SnapshotsChapter {
 
   /// Returns the state that results from replaying the log file's changes on top of the snapshot.
   public func replay(_ changes: [Change]) throws -> PersistentState {
-    // BEGIN 9.6 Starting from two files
+    // BEGIN 9.6 Recovering from a snapshot
     let (last, term) = (snapshot?.lastIncludedIndex ?? 0, snapshot?.lastIncludedTerm ?? 0)
     var state = PersistentState(snapshot: snapshot)
     // The file may predate this snapshot, in which case it starts before the snapshot ends.
@@ -182,16 +182,15 @@ public actor State: SnapshotsChapter {
 
   /// Returns the request for a peer that needs compacted entries, or nil if the log is enough.
   public func snapshot(for peer: ServerID) -> InstallSnapshot? {
-    // BEGIN 9.7 What a peer is missing
+    // BEGIN 9.7 Sending a snapshot
     guard let snapshot, let next = nextIndex[peer], next <= log.baseIndex else { return nil }
     return InstallSnapshot(term: currentTerm, leaderID: id, snapshot: snapshot)
     // END 9.7
   }
 
-  /// Sends each peer its entries or the snapshot, concurrently, and schedules the next heartbeat.
-  /// Does nothing unless this server is the leader.
+  /// As the leader, sends every peer its entries or the snapshot, and schedules the next heartbeat.
   public func heartbeatIntervalElapsed() async {
-    // BEGIN 9.7 What a peer is missing
+    // BEGIN 9.7 Sending a snapshot
     guard role == .leader else { return }
     heartbeatTimer.restart()
     await withDiscardingTaskGroup { group in
@@ -215,7 +214,7 @@ public actor State: SnapshotsChapter {
 
   /// Installs the leader's snapshot, if it covers entries that this server hasn't committed.
   public func receive(_ request: InstallSnapshot) throws -> InstallSnapshot.Reply {
-    // BEGIN 9.8 The leader's snapshot
+    // BEGIN 9.8 Installing a snapshot
     let new = request.snapshot
     let (last, term) = (new.lastIncludedIndex, new.lastIncludedTerm)
     // Decoding can throw, so do it before changing any state.
@@ -238,7 +237,7 @@ public actor State: SnapshotsChapter {
   public func receive(
     _ reply: InstallSnapshot.Reply, from peer: ServerID, to request: InstallSnapshot
   ) {
-    // BEGIN 9.9 Its reply
+    // BEGIN 9.9 Handling the snapshot reply
     observe(reply.term)
     guard role == .leader, request.term == currentTerm else { return }
     let match = request.snapshot.lastIncludedIndex
@@ -253,7 +252,7 @@ public actor State: SnapshotsChapter {
 extension SessionStore: SnapshotMachine {
   /// Serializes everything that a future response could depend on. It provides `contents`.
   func makeContents() -> [UInt8] {
-    // BEGIN 9.1 The store as bytes
+    // BEGIN 9.1 Serializing the store
     var texts = [Self.format, "\(machine.registered)", "\(machine.requests)"]
     texts.append("\(machine.sessions.count)")
     for (client, session) in machine.sessions.sorted(by: { $0.key < $1.key }) {
@@ -271,7 +270,7 @@ extension SessionStore: SnapshotMachine {
 
   /// Restores a store from its serialized contents.
   public init(contents: [UInt8]) throws {
-    // BEGIN 9.1 The store as bytes
+    // BEGIN 9.1 Serializing the store
     var texts = try texts(in: contents)[...]
     guard texts.first == Self.format else {
       try readFirstFormat(texts)

@@ -7,14 +7,14 @@ import Raft
 extension State {
   // MARK: - Chapter 3
 
-  /// Opens the next term as a candidate, whose first vote is its own (§5.2).
+  /// Starts an election in the next term, and returns the request to send to each peer (§5.2).
   public func becomeCandidate() -> RequestVote {
     currentTerm = currentTerm.next
     votedFor = id
     role = .candidate
     votes = [id]
     electionTimer.restart()
-    // A server alone is a majority already.
+    // A server with no peers is a quorum by itself.
     if peers.isEmpty { becomeLeader() }
     return requestForVotes()
   }

@@ -93,7 +93,7 @@ public actor State: MembershipChapter {
 
   /// Returns the configuration that's in effect at `index`.
   public func servers(upTo index: LogIndex) -> [ServerID] {
-    // BEGIN 10.1 Which servers there are
+    // BEGIN 10.1 The current configuration
     var index = index
     while index > log.baseIndex {
       if let servers = log[index]?.command.servers { return servers }
@@ -105,7 +105,7 @@ public actor State: MembershipChapter {
 
   /// Returns whether `voters` form a quorum of the current configuration.
   public func isMajority(_ voters: Set<ServerID>) -> Bool {
-    // BEGIN 10.2 A majority
+    // BEGIN 10.2 Quorums
     // During joint consensus (10.10), a quorum needs a majority of each configuration.
     [servers, next].allSatisfy { list in
       list.isEmpty || 2 * list.count { voters.contains($0) } > list.count
@@ -115,7 +115,7 @@ public actor State: MembershipChapter {
 
   /// Commits up to the last entry of this term that a quorum has persisted (§5.3, §5.4.2).
   public func advanceCommitIndex() {
-    // BEGIN 10.2 A majority
+    // BEGIN 10.2 Quorums
     guard role == .leader else { return }
     var held = matchIndex
     held[id] = log.lastCommonIndex(with: saved.log)
@@ -133,7 +133,7 @@ public actor State: MembershipChapter {
 
   /// Returns whether this leader can start a change to the configuration `new` right now.
   public func mayChange(to new: [ServerID]) -> Bool {
-    // BEGIN 10.3 One server at a time
+    // BEGIN 10.3 Single-server changes
     guard log.term(at: commitIndex) == currentTerm, servers(upTo: commitIndex) == servers else {
       return false
     }
@@ -143,7 +143,7 @@ public actor State: MembershipChapter {
 
   /// Starts or continues replicating to a non-voting member, and returns whether it has caught up.
   public func teach(_ newcomer: ServerID) -> Bool {
-    // BEGIN 10.4 A newcomer
+    // BEGIN 10.4 Catching up a new server
     if self.newcomer != newcomer {
       self.newcomer = newcomer
       (nextIndex[newcomer], matchIndex[newcomer]) = (1, 0)
@@ -164,7 +164,7 @@ public actor State: MembershipChapter {
 
   /// Returns whether this server is a member. A removed server stays one until its removal commits.
   public func isMember() -> Bool {
-    // BEGIN 10.5 In or out
+    // BEGIN 10.5 Joining and leaving
     // Check the committed configuration and all later ones, since those could still be overwritten.
     servers(upTo: commitIndex).contains(id) || next.contains(id)
       || log.suffix(from: commitIndex.next).contains { $0.command.servers?.contains(id) == true }
@@ -175,14 +175,14 @@ public actor State: MembershipChapter {
 
   /// Returns whether this server is the leader or has heard from one recently.
   public func hearsLeader() -> Bool {
-    // BEGIN 10.6 Only a question
+    // BEGIN 10.6 Granting pre-votes
     role == .leader || leader != nil && electionTimer.elapsed < clock.minimumElectionTimeout
     // END 10.6
   }
 
   /// Replies whether this server would vote for the sender, without changing any state.
   public func receive(_ request: PreVote) -> PreVote.Reply {
-    // BEGIN 10.6 Only a question
+    // BEGIN 10.6 Granting pre-votes
     let isUpToDate =
       (request.lastLogTerm, request.lastLogIndex) >= (log.lastTerm, log.lastIndex)
     return PreVote.Reply(
@@ -193,7 +193,7 @@ public actor State: MembershipChapter {
 
   /// Requests a pre-vote from every peer, and returns true as soon as a quorum grants one.
   public func wouldWin() async -> Bool {
-    // BEGIN 10.7 Asking first
+    // BEGIN 10.7 Requesting pre-votes
     let request = PreVote(
       term: currentTerm, candidateID: id, lastLogIndex: log.lastIndex, lastLogTerm: log.lastTerm)
     var willing: Set = [id]
@@ -218,7 +218,7 @@ public actor State: MembershipChapter {
 
   /// Starts an election if a pre-vote succeeds. A leader instead checks that it still has a quorum.
   public func electionTimeoutElapsed() async {
-    // BEGIN 10.8 When the timer elapses
+    // BEGIN 10.8 The election timeout
     electionTimer.restart()
     if role == .leader {
       if !isMajority(answered) { role = .follower }
@@ -237,7 +237,7 @@ public actor State: MembershipChapter {
 
   /// Appends the new configuration once the joint configuration is committed (§6).
   func goOnWithNewServers() {
-    // BEGIN 10.10 All at once
+    // BEGIN 10.10 Joint consensus
     let isUnderWay = log.suffix(from: commitIndex.next).contains { $0.command.bothLists != nil }
     if !isUnderWay { _ = append(Command(servers: next)) }
     // END 10.10
@@ -247,14 +247,14 @@ public actor State: MembershipChapter {
 
   /// Returns whether reads use ReadIndex. If not, they go through the log.
   static func usesReadIndex() -> Bool {
-    // BEGIN 10.11 Reads in a changing cluster
+    // BEGIN 10.11 Reads during reconfiguration
     true
     // END 10.11, skeleton: false
   }
 
   /// Records that a server has acknowledged a round of heartbeats, and updates `lastAnsweredRound`.
   func noteAnswer(of server: ServerID, in number: Int) {
-    // BEGIN 10.11 Reads in a changing cluster
+    // BEGIN 10.11 Reads during reconfiguration
     answeredRounds[server] = max(answeredRounds[server] ?? 0, number)
     let confirmed = answeredRounds.values.sorted(by: >).first { round in
       isMajority(Set(answeredRounds.filter { $0.value >= round }.keys))

@@ -1,4 +1,4 @@
-package import Lab
+package import Grading
 
 /// Everything there is to learn here, in order.
 package enum Curriculum {
@@ -19,12 +19,12 @@ package enum Curriculum {
   }
 
   /// The chapters that show clusters in which something goes wrong.
-  package static var withFaults: [Chapter] { chapters.filter { !$0.faults.isEmpty } }
+  package static var withFaults: [Chapter] { chapters.filter { !$0.scenarios.isEmpty } }
 
   /// Those of them whose servers the learner writes, each going on from the one before.
   package static var withServers: [Chapter] {
     withFaults.filter { chapter in
-      chapter.continued != nil || chapters.contains { $0.continued == chapter.number }
+      chapter.predecessor != nil || chapters.contains { $0.predecessor == chapter.number }
     }
   }
 
@@ -55,13 +55,13 @@ package enum Curriculum {
 
 extension [Chapter] {
   /// "chapters 3 and 4", in the middle of a sentence.
-  package var names: String {
+  package var listDescription: String {
     let numbers = map { "\($0.number)" }
     return "chapters " + numbers.dropLast().joined(separator: ", ") + " and " + (numbers.last ?? "")
   }
 
   /// "3, 4 or 5".
-  package var numbers: String {
+  package var choiceDescription: String {
     let numbers = map { "\($0.number)" }
     let first = numbers.dropLast().joined(separator: ", ")
     return (first.isEmpty ? "" : first + " or ") + (numbers.last ?? "")

@@ -2,8 +2,8 @@ internal import Foundation
 
 /// What a process writes to, as far as it matters how text is set there.
 public enum Terminal: Int32, Sendable {
-  case output = 1
-  case errors = 2
+  case standardOutput = 1
+  case standardError = 2
 
   /// Whether a person may be looking on, rather than a file or another program.
   public var isInteractive: Bool { isatty(rawValue) == 1 }

@@ -8,12 +8,12 @@ public struct WallClock: Sendable {
   public static let system = WallClock { Date() }
 
   /// A clock that stands still, for tests.
-  public static func stopped(at date: Date) -> WallClock { WallClock { date } }
+  public static func fixed(at date: Date) -> WallClock { WallClock { date } }
 
   public var now: Date { read() }
 
   /// The local date and time, as it can stand in the name of a file: "2026-11-20T21-15-07".
-  public func stamp(in zone: TimeZone = .current) -> String {
+  public func timestamp(in zone: TimeZone = .current) -> String {
     var calendar = Calendar(identifier: .gregorian)
     calendar.timeZone = zone
     let parts = calendar.dateComponents(

@@ -18,10 +18,10 @@ enum RuntimeHooks {
 
   private static let installed: Void = {
     TaskHosts.find { Simulation.running.value }
-    hookEnqueueing()
+    installEnqueueHooks()
   }()
 
-  private static func hookEnqueueing() {
+  private static func installEnqueueHooks() {
     hook("swift_task_enqueueGlobal_hook", EnqueueHook.self)?.pointee = { job, original in
       if let simulation = Simulation.running.value {
         simulation.enqueue(job)
@@ -63,7 +63,7 @@ extension Simulation: TaskHost {
   /// Rounded up to whole milliseconds, because the real clock has moved on since the sleep was
   /// asked for, by an amount that differs from run to run.
   nonisolated(nonsending) public func sleep(for duration: Duration) async throws {
-    leaked(.realSleep)
+    recordLeak(.realSleep)
     let milliseconds = (max(0, duration.nanoseconds) + 999_999) / 1_000_000
     try await clock.sleep(for: .milliseconds(milliseconds))
   }

@@ -50,14 +50,15 @@ extension Simulation {
   /// - Returns: how many schedules were run, and whether that was all of them.
   /// - Throws: `SimulationError.notReproducible` where the same decisions led elsewhere.
   public static func explore<Value: Sendable>(
-    most: Int = .max, delays: Int? = nil, limits: Limits = Limits(steps: 100_000),
+    maxSchedules: Int = .max, maxDelays: Int? = nil,
+    limits: SimulationLimits = SimulationLimits(maxSteps: 100_000),
     _ body: @escaping @Sendable (Simulation) async throws -> Value,
-    judge: (Simulation, Result<Value, any Error>) throws -> Bool
+    shouldContinue: (Simulation, Result<Value, any Error>) throws -> Bool
   ) throws -> Coverage {
     var prefix: [Int] = []
     var expected: [Decision] = []
     var schedules = 0
-    while schedules < most {
+    while schedules < maxSchedules {
       let simulation = Simulation(schedule: .replay(prefix), limits: limits)
       let result = Result { try simulation.run(body) }
       schedules += 1
@@ -65,12 +66,12 @@ extension Simulation {
       guard decisions.count >= prefix.count,
         zip(expected, decisions).allSatisfy({ $0.count == $1.count })
       else { throw SimulationError.notReproducible }
-      guard try judge(simulation, result) else {
+      guard try shouldContinue(simulation, result) else {
         return Coverage(schedules: schedules, isComplete: false)
       }
       simulation.discardRecords()
-      guard let next = following(decisions, delays: delays ?? .max) else {
-        return Coverage(schedules: schedules, isComplete: delays == nil)
+      guard let next = nextPrefix(after: decisions, maxDelays: maxDelays ?? .max) else {
+        return Coverage(schedules: schedules, isComplete: maxDelays == nil)
       }
       expected = Array(decisions.prefix(next.count))
       prefix = next
@@ -79,7 +80,7 @@ extension Simulation {
   }
 
   /// The decisions that lead to the next branch not seen yet; nil when all were.
-  private static func following(_ decisions: [Decision], delays bound: Int) -> [Int]? {
+  private static func nextPrefix(after decisions: [Decision], maxDelays bound: Int) -> [Int]? {
     var delays = decisions.reduce(0) { $0 + $1.pick }
     for index in decisions.indices.reversed() {
       let decision = decisions[index]

@@ -11,10 +11,10 @@ internal import Synchronization
 /// class can be `Sendable` without locks. What a foreign thread wakes goes through `inbox`.
 public final class Simulation: @unchecked Sendable {
   /// Draws the decisions of a seeded schedule; nil for any other.
-  private var chooser: SeededGenerator?
+  private var scheduleRNG: SeededGenerator?
   /// The decisions that are still to be replayed.
-  private var replayed: ArraySlice<Int> = []
-  private let limits: Limits
+  private var remainingPicks: ArraySlice<Int> = []
+  private let limits: SimulationLimits
   private let inbox = Mutex<[ReadyJob]>([])
   private let hasForeignJobs = Atomic(false)
   private var ready: ContiguousArray<ReadyJob> = []
@@ -26,11 +26,11 @@ public final class Simulation: @unchecked Sendable {
   var isInsideJob = false
   /// Whether the run is over and only its remaining tasks are being ended: that is no part of the
   /// trace.
-  private var isOver = false
+  private var isShuttingDown = false
 
   /// Chance for whatever is handed in, such as network delays. Apart from the schedule's own, so
   /// that a recorded schedule replays with the same delays.
-  public var random: SeededGenerator
+  public var rng: SeededGenerator
 
   /// The jobs run so far.
   public private(set) var steps = 0
@@ -39,18 +39,18 @@ public final class Simulation: @unchecked Sendable {
   public private(set) var decisions: [Decision] = []
 
   /// What left the simulation, or would have: each once, as a sentence to show.
-  public private(set) var leaks: [Leak] = []
+  public private(set) var leaks: [SimulationLeak] = []
 
   /// What happened, as recorded by the objects that the simulated code was handed.
-  public private(set) var trace: [TaskNote] = []
+  public private(set) var trace: [TaskEvent] = []
 
   /// Events of servers, for a picture, where a check noted them. `Lab` knows their type.
   public private(set) var attachments: [any Sendable] = []
 
-  public init(schedule: Schedule, seed: UInt64 = 0, limits: Limits = Limits()) {
-    if case .seeded(let seed) = schedule { chooser = SeededGenerator(seed: seed) }
-    if case .replay(let picks) = schedule { replayed = picks[...] }
-    random = SeededGenerator(seed: seed ^ 0x5DEE_CE66D)
+  public init(schedule: Schedule, seed: UInt64 = 0, limits: SimulationLimits = SimulationLimits()) {
+    if case .seeded(let seed) = schedule { scheduleRNG = SeededGenerator(seed: seed) }
+    if case .replay(let picks) = schedule { remainingPicks = picks[...] }
+    rng = SeededGenerator(seed: seed ^ 0x5DEE_CE66D)
     self.limits = limits
     taskExecutor = SimulatedTaskExecutor(self)
     mainExecutor = SimulatedSerialExecutor(self)
@@ -63,31 +63,31 @@ public final class Simulation: @unchecked Sendable {
   public var clock: VirtualClock { VirtualClock(self) }
 
   /// How many tasks sleep on the virtual clock right now.
-  public var sleepingTasks: Int { sleepers.count }
+  public var sleepingTaskCount: Int { sleepers.count }
 
   /// The earliest virtual time at which another task can run: now, if one is ready.
   package var nextActivity: Duration { ready.isEmpty ? .nanoseconds(sleepers.nextDue) : now }
 
   /// Adds an event to the trace; `lane` is whose event it is, such as "task 1" or "S2".
   public func record(_ lane: String, _ text: String) {
-    guard !isOver else { return }
-    trace.append(TaskNote(time: now, lane: lane, text: text))
+    guard !isShuttingDown else { return }
+    trace.append(TaskEvent(time: now, lane: lane, text: text))
   }
 
   /// Begins the events of servers anew: one run may play several scenes.
-  public func forgetEvents() { attachments = [] }
+  public func clearAttachments() { attachments = [] }
 
   /// Frees the records of a finished run. A task that never ends keeps its simulation alive.
   func discardRecords() { (decisions, trace, attachments) = ([], [], []) }
 
   /// Adds an event of servers, for a picture.
   public func attach(_ event: any Sendable) {
-    guard !isOver else { return }
+    guard !isShuttingDown else { return }
     attachments.append(event)
   }
 
   /// Notes something that a simulation cannot hold; one of each kind is enough.
-  func leaked(_ leak: Leak) {
+  func recordLeak(_ leak: SimulationLeak) {
     if !leaks.contains(leak) { leaks.append(leak) }
   }
 
@@ -124,13 +124,13 @@ extension Simulation {
       }
     }
     defer { shutDown(root) }
-    let watchdog = limits.watchdog.map { Watchdog(watching: self, patience: $0) }
+    let watchdog = limits.jobTimeout.map { Watchdog(watching: self, timeout: $0) }
     defer { watchdog?.stop() }
     try withExtendedLifetime(box) {
       while box.result == nil { try step() }
     }
     if let result = box.result { return try result.get() }
-    throw SimulationError.stuck(after: now)
+    throw SimulationError.deadlock(after: now)
   }
 
   /// Starts a task of its own. The schedule orders its jobs among all others, as it does those of
@@ -150,26 +150,26 @@ extension Simulation {
       hasForeignJobs.store(true, ordering: .releasing)
       return
     }
-    if steps >= limits.steps, isInsideJob, limits.trapsWhenEndless {
-      fatalError(SimulationError.endless(after: steps).description)
+    if steps >= limits.maxSteps, isInsideJob, limits.trapsAtStepLimit {
+      fatalError(SimulationError.stepLimitExceeded(after: steps).description)
     }
     ready.append(ReadyJob(job: job, serial: serial))
   }
 
   /// Runs one job, or moves the clock to the next sleeper.
   private func step() throws {
-    if hasForeignJobs.load(ordering: .acquiring) { takeForeignJobs() }
+    if hasForeignJobs.load(ordering: .acquiring) { drainInbox() }
     if sleepers.nextDue <= nanoseconds { wakeSleepers() }
     if !ready.isEmpty {
-      if steps >= limits.steps, !limits.trapsWhenEndless || steps >= limits.steps + 10_000 {
-        throw SimulationError.endless(after: steps)
+      if steps >= limits.maxSteps, !limits.trapsAtStepLimit || steps >= limits.maxSteps + 10_000 {
+        throw SimulationError.stepLimitExceeded(after: steps)
       }
       runNext(recording: true)
     } else if sleepers.nextDue < .max {
       nanoseconds = max(nanoseconds, sleepers.nextDue)
       wakeSleepers()
     } else {
-      throw SimulationError.stuck(after: now)
+      throw SimulationError.deadlock(after: now)
     }
   }
 
@@ -178,7 +178,8 @@ extension Simulation {
     if ready.count > 1 {
       // A recorded decision that no longer fits is taken as far as it goes.
       pick =
-        chooser?.pick(from: ready.count) ?? min(max(replayed.popFirst() ?? 0, 0), ready.count - 1)
+        scheduleRNG?.pick(from: ready.count)
+        ?? min(max(remainingPicks.popFirst() ?? 0, 0), ready.count - 1)
       if recording { decisions.append(Decision(pick: pick, count: ready.count)) }
     }
     let next = ready.remove(at: pick)
@@ -200,19 +201,19 @@ extension Simulation {
     }
   }
 
-  private func takeForeignJobs() {
+  private func drainInbox() {
     hasForeignJobs.store(false, ordering: .relaxed)
     let jobs = inbox.withLock { inbox in
       defer { inbox = [] }
       return inbox
     }
-    if !jobs.isEmpty { leaked(.realThread) }
+    if !jobs.isEmpty { recordLeak(.realThread) }
     ready.append(contentsOf: jobs)
   }
 
   /// Cancels what is left and lets it end, so that one run leaves nothing to the next.
   private func shutDown(_ root: Task<Void, Never>) {
-    isOver = true
+    isShuttingDown = true
     root.cancel()
     var budget = 100_000
     while budget > 0, !ready.isEmpty || sleepers.count > 0 {

@@ -2,13 +2,13 @@
 struct SleepQueue {
   struct Entry {
     let due: Int64
-    let number: Int
+    let id: Int
     let wake: (_ cancelled: Bool) -> Void
   }
 
   private var heap: [Entry] = []
   private var cancelled: Set<Int> = []
-  private var nextNumber = 0
+  private var lastID = 0
 
   /// How many sleepers there are that have not been cancelled.
   var count: Int { heap.count - cancelled.count }
@@ -17,11 +17,11 @@ struct SleepQueue {
   private(set) var nextDue = Int64.max
 
   mutating func add(due: Int64, wake: @escaping (_ cancelled: Bool) -> Void) -> Int {
-    nextNumber += 1
-    heap.append(Entry(due: due, number: nextNumber, wake: wake))
+    lastID += 1
+    heap.append(Entry(due: due, id: lastID, wake: wake))
     siftUp(from: heap.count - 1)
     nextDue = heap[0].due
-    return nextNumber
+    return lastID
   }
 
   /// The earliest sleeper, taken out; nil when there is none.
@@ -34,7 +34,7 @@ struct SleepQueue {
 
   /// Takes a sleeper out and hands it back to be woken; nil if it has been woken already.
   mutating func cancel(_ number: Int) -> Entry? {
-    guard !cancelled.contains(number), let entry = heap.first(where: { $0.number == number })
+    guard !cancelled.contains(number), let entry = heap.first(where: { $0.id == number })
     else { return nil }
     cancelled.insert(number)
     dropCancelledTop()
@@ -42,8 +42,8 @@ struct SleepQueue {
   }
 
   private mutating func dropCancelledTop() {
-    while let top = heap.first, cancelled.contains(top.number) {
-      cancelled.remove(top.number)
+    while let top = heap.first, cancelled.contains(top.id) {
+      cancelled.remove(top.id)
       _ = popTop()
     }
   }
@@ -54,13 +54,13 @@ struct SleepQueue {
       nextDue = .max
       return last
     }
-    sink(last)
+    siftDown(last)
     nextDue = heap[0].due
     return top
   }
 
   /// Puts an entry in the place of the first, and lets it sink to where it belongs.
-  private mutating func sink(_ entry: Entry) {
+  private mutating func siftDown(_ entry: Entry) {
     var hole = 0
     while true {
       var child = 2 * hole + 1
@@ -82,6 +82,6 @@ struct SleepQueue {
   }
 
   private func isBefore(_ left: Entry, _ right: Entry) -> Bool {
-    left.due == right.due ? left.number < right.number : left.due < right.due
+    left.due == right.due ? left.id < right.id : left.due < right.due
   }
 }

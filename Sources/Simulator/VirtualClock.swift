@@ -6,7 +6,7 @@ public struct VirtualClock: Clock {
     let nanoseconds: Int64
 
     public func advanced(by duration: Duration) -> Instant {
-      Instant(nanoseconds: nanoseconds.addingWithoutOverflow(duration.nanoseconds))
+      Instant(nanoseconds: nanoseconds.saturatingAdd(duration.nanoseconds))
     }
 
     public func duration(to other: Instant) -> Duration {
@@ -28,7 +28,7 @@ public struct VirtualClock: Clock {
   public func sleep(until deadline: Instant, tolerance: Duration? = nil) async throws {
     try Task.checkCancellation()
     // Which sleeper this has become, for its cancellation.
-    let sleeper = Shared<Int?>(nil)
+    let sleeper = Locked<Int?>(nil)
     try await withTaskCancellationHandler {
       try await withUnsafeThrowingContinuation {
         (continuation: UnsafeContinuation<Void, any Error>) in
@@ -49,7 +49,7 @@ public struct VirtualClock: Clock {
 }
 
 extension Int64 {
-  fileprivate func addingWithoutOverflow(_ other: Int64) -> Int64 {
+  fileprivate func saturatingAdd(_ other: Int64) -> Int64 {
     let (sum, overflow) = addingReportingOverflow(other)
     return overflow ? (other > 0 ? .max - 1 : .min) : sum
   }

@@ -9,13 +9,13 @@ internal import Platform
 final class Watchdog: @unchecked Sendable {
   private let thread = WatchedThread.current
   private unowned let simulation: Simulation
-  private let patience: Patience
+  private let detector: HangDetector
   private let condition = NSCondition()
   private var isStopped = false
 
-  init(watching simulation: Simulation, patience: Double) {
+  init(watching simulation: Simulation, timeout: Double) {
     self.simulation = simulation
-    self.patience = Patience(seconds: patience)
+    self.detector = HangDetector(seconds: timeout)
     Thread { [self] in watch() }.start()
   }
 
@@ -27,13 +27,13 @@ final class Watchdog: @unchecked Sendable {
   }
 
   private func watch() {
-    var patience = patience
+    var patience = detector
     condition.lock()
     defer { condition.unlock() }
     while !isStopped {
-      if condition.wait(until: Date().addingTimeInterval(patience.pause)) { continue }
+      if condition.wait(until: Date().addingTimeInterval(patience.sampleInterval)) { continue }
       // The step is read without a lock: an old value only costs one more look.
-      let stuck = patience.look(at: simulation.steps, processorSeconds: thread.processorSeconds)
+      let stuck = patience.sample(step: simulation.steps, cpuSeconds: thread.cpuSeconds)
       if let stuck {
         FileHandle.standardError.write(Data((stuck.rawValue + "\n").utf8))
         thread.trap()
@@ -47,10 +47,10 @@ final class Watchdog: @unchecked Sendable {
 ///
 /// The looks are counted, and no clock is read: while the machine sleeps, a clock goes on, and the
 /// job does not.
-struct Patience {
+struct HangDetector {
   /// What the watchdog writes before it traps, so that the report of the crash can say which it
   /// was.
-  enum Stuck: String {
+  enum Hang: String {
     case loop = "watchdog: this job computes on and on and never suspends"
     case blocked = "watchdog: this job blocks its thread"
   }
@@ -58,17 +58,17 @@ struct Patience {
   /// Seconds of processor time that a job may take.
   let seconds: Double
   private var step: Int?
-  private var looks = 0
-  private var processorSeconds = 0.0
+  private var sampleCount = 0
+  private var cpuSecondsAtStart = 0.0
 
   /// Seconds from one look to the next.
-  var pause: Double { seconds / 4 }
+  var sampleInterval: Double { seconds / 4 }
 
   /// A job that does nothing but wait burns no processor time; it is given this many times longer.
-  private static let patienceWithBlocking = 4.0
+  private static let blockedTimeoutFactor = 4.0
 
   /// The share of the time below which a thread does nothing but wait.
-  private static let idle = 0.02
+  private static let idleThreshold = 0.02
 
   init(seconds: Double) { self.seconds = seconds }
 
@@ -76,16 +76,16 @@ struct Patience {
   ///   - step: the number of the job that runs.
   ///   - processorSeconds: what the thread has used of them, for all its jobs.
   /// - Returns: what is wrong with the job, once it has taken too long.
-  mutating func look(at step: Int, processorSeconds: Double) -> Stuck? {
+  mutating func sample(step: Int, cpuSeconds: Double) -> Hang? {
     guard step == self.step else {
-      (self.step, looks, self.processorSeconds) = (step, 0, processorSeconds)
+      (self.step, sampleCount, self.cpuSecondsAtStart) = (step, 0, cpuSeconds)
       return nil
     }
-    looks += 1
-    let waited = Double(looks) * pause
-    let computed = processorSeconds - self.processorSeconds
-    guard computed >= seconds || waited >= seconds * Self.patienceWithBlocking else { return nil }
+    sampleCount += 1
+    let waited = Double(sampleCount) * sampleInterval
+    let computed = cpuSeconds - self.cpuSecondsAtStart
+    guard computed >= seconds || waited >= seconds * Self.blockedTimeoutFactor else { return nil }
     // On a busy machine a loop may have got little processor time; a blocked thread uses none.
-    return computed >= waited * Self.idle ? .loop : .blocked
+    return computed >= waited * Self.idleThreshold ? .loop : .blocked
   }
 }

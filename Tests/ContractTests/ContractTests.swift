@@ -1,6 +1,6 @@
 import Contracts
 import Raft
-import RaftLab
+import RaftTesting
 import Simulator
 import Synchronization
 import Testing

@@ -3,7 +3,7 @@ import Raft
 import Testing
 
 /// Chance from a seed: the same texts in every run.
-private struct Chance: RandomNumberGenerator {
+private struct InputGenerator: RandomNumberGenerator {
   var state: UInt64
 
   mutating func next() -> UInt64 {
@@ -15,9 +15,9 @@ private struct Chance: RandomNumberGenerator {
   }
 }
 
-extension Chance {
+extension InputGenerator {
   /// Any text: control characters, signs that are escaped, and every plane of Unicode.
-  fileprivate mutating func text() -> String {
+  fileprivate mutating func string() -> String {
     let ranges: [ClosedRange<UInt32>] = [
       0...0x20, 0x21...0x7E, 0x7F...0xA0, 0x300...0x36F, 0x590...0x6FF, 0x2000...0x200F,
       0xE000...0xFFFF, 0x1F300...0x1F6FF, 0x10000...0x10FFFF,
@@ -32,13 +32,13 @@ extension Chance {
   }
 
   fileprivate mutating func operation() -> KeyValue.Operation {
-    let key = text()
+    let key = string()
     switch Int.random(in: 0..<5, using: &self) {
-    case 0: return .put(key: key, value: text())
+    case 0: return .put(key: key, value: string())
     case 1: return .get(key: key)
     case 2: return .delete(key: key)
-    case 3: return .compareAndSet(key: key, expected: nil, value: text())
-    default: return .compareAndSet(key: key, expected: text(), value: text())
+    case 3: return .compareAndSet(key: key, expected: nil, value: string())
+    default: return .compareAndSet(key: key, expected: string(), value: string())
     }
   }
 }
@@ -56,11 +56,11 @@ extension KeyValue.Operation {
 }
 
 /// A store that counts what it is asked.
-private struct Counting: StateMachine {
-  var operations = 0
+private struct CountingStore: StateMachine {
+  var operationCount = 0
 
   mutating func apply(_ operation: KeyValue.Operation) -> KeyValue.Answer {
-    operations += 1
+    operationCount += 1
     return .done
   }
 }
@@ -68,7 +68,7 @@ private struct Counting: StateMachine {
 @Suite(.concurrent) struct KeyValueTests {
   @Test func `any operation comes out of its command as it went in`() {
     for seed in UInt64(0)..<20_000 {
-      var chance = Chance(state: seed)
+      var chance = InputGenerator(state: seed)
       let operation = chance.operation()
       let again = KeyValue.Operation(operation.command)
       #expect(again == operation)
@@ -80,7 +80,7 @@ private struct Counting: StateMachine {
     let command = KeyValue.Operation.put(key: "colour", value: "dark blue").command
     #expect(command == "put colour dark%20blue")
     for seed in UInt64(0)..<2_000 {
-      var chance = Chance(state: seed)
+      var chance = InputGenerator(state: seed)
       let operation = chance.operation()
       let bytes = Array(operation.command.text.utf8)
       #expect(bytes.allSatisfy { $0 >= 0x20 && $0 != 0x7F })
@@ -134,17 +134,17 @@ private struct Counting: StateMachine {
   ])
   func `what is no operation is none`(_ text: String) {
     #expect(KeyValue.Operation(Command(text)) == nil)
-    var store = Counting()
+    var store = CountingStore()
     #expect(store.apply(Command(text)) == .notUnderstood)
-    #expect(store.operations == 0)
+    #expect(store.operationCount == 0)
   }
 
   @Test func `any bytes at all are an operation, or none, and never trap`() {
     for seed in UInt64(0)..<5_000 {
-      var chance = Chance(state: seed)
+      var chance = InputGenerator(state: seed)
       let verb = ["put", "get", "delete", "create", "swap", ""].randomElement(using: &chance) ?? ""
       var text = verb
-      for _ in 0..<Int.random(in: 0...4, using: &chance) { text += " " + chance.text() }
+      for _ in 0..<Int.random(in: 0...4, using: &chance) { text += " " + chance.string() }
       let operation = KeyValue.Operation(Command(text))
       // Not as `KeyValue` escapes it, but still the operation that it says.
       if let operation { #expect(KeyValue.Operation(operation.command) == operation) }
@@ -153,8 +153,8 @@ private struct Counting: StateMachine {
   }
 
   @Test func `a store is given the operation that stands in a command`() {
-    var store = Counting()
+    var store = CountingStore()
     #expect(store.apply(KeyValue.Operation.get(key: "a").command) == .done)
-    #expect(store.operations == 1)
+    #expect(store.operationCount == 1)
   }
 }

@@ -1,13 +1,13 @@
+import Dashboard
 import Foundation
-import Lab
-import Live
 import Platform
 import Synchronization
 import Testing
+import Tracing
 
 /// A browser without a window, where this machine has one.
 enum Browser {
-  static let isThere = ConditionTrait.enabled(
+  static let isAvailable = ConditionTrait.enabled(
     if: program != nil, "There is no Chromium on the PATH: its package is called chromium.")
 
   private static let program: URL? = {
@@ -21,15 +21,15 @@ enum Browser {
 
   /// The page of a trace as it is once `script` has run in it; the script's `note` writes lines,
   /// which come back. Times in the page are the browser's own, and pass at once.
-  static func walk(
-    through trace: Trace, at moment: String = "", dark: Bool = false, _ script: String
+  static func run(
+    in trace: Trace, at moment: String = "", dark: Bool = false, _ script: String
   ) async throws -> [String] {
-    try await walk(through: Picture(of: trace).html, at: moment, dark: dark, script)
+    try await run(in: TracePage(of: trace).html, at: moment, dark: dark, script)
   }
 
   /// The same for any page.
-  static func walk(
-    through html: Data, at moment: String = "", dark: Bool = false, _ script: String
+  static func run(
+    in html: Data, at moment: String = "", dark: Bool = false, _ script: String
   ) async throws -> [String] {
     let folder = FileManager.default.temporaryDirectory
       .appendingPathComponent("workbook-browser-\(UUID().uuidString)")
@@ -56,7 +56,7 @@ enum Browser {
     try page.replacingOccurrences(of: "<head>", with: frames)
       .replacingOccurrences(of: "</body>", with: driver)
       .write(to: file, atomically: true, encoding: .utf8)
-    return try await lines(of: file.absoluteString + moment, in: folder, dark: dark)
+    return try await dumpDOM(of: file.absoluteString + moment, in: folder, dark: dark)
       .filter { $0.hasPrefix("noted: ") }.map { String($0.dropFirst(7)) }
   }
 
@@ -72,10 +72,10 @@ enum Browser {
         "--headless", "--no-sandbox", "--disable-gpu", "--no-first-run", "--window-size=1200,900",
         "--user-data-dir=\(folder.path)", "--remote-debugging-port=0", address,
       ])
-    _ = try await child.run(limit: .seconds(600)) { _ in }
+    _ = try await child.run(timeout: .seconds(600)) { _ in }
   }
 
-  private static func lines(
+  private static func dumpDOM(
     of address: String, in folder: URL, dark: Bool
   ) async throws -> [String] {
     let program = try #require(program)
@@ -86,7 +86,7 @@ enum Browser {
         "--headless", "--no-sandbox", "--disable-gpu", "--no-first-run", "--window-size=1200,900",
         "--user-data-dir=\(folder.path)/profile", "--virtual-time-budget=5000", "--dump-dom",
       ] + (dark ? ["--force-dark-mode"] : []) + [address])
-    let end = try await child.run(limit: .seconds(600)) { line in
+    let end = try await child.run(timeout: .seconds(600)) { line in
       lines.withLock { $0.append(line) }
     }
     #expect(end == .exited(0))

@@ -1,14 +1,13 @@
 import Curriculum
 import Foundation
-import Lab
+import Grading
 import Testing
 
-@testable import Commands
-@testable import Live
-@testable import tools
+@testable import ClusterTools
+@testable import Dashboard
 
 /// The live page in a real browser, on real processes of the reference.
-@Suite(.exclusive, Browser.isThere) struct LiveBrowserTests {
+@Suite(.exclusive, Browser.isAvailable) struct LiveBrowserTests {
   private static let script = """
     const leader = () => drawn("leader").length === 1 ? drawn("leader")[0] : 0;
     const follows = () => document.querySelectorAll("#ring .follows").length;
@@ -59,18 +58,18 @@ import Testing
     let folder = FileManager.default.temporaryDirectory
       .appendingPathComponent("workbook-page-\(UUID().uuidString)")
     defer { try? FileManager.default.removeItem(at: folder) }
-    let plan = Fleet.Plan(
+    let plan = LocalCluster.Plan(
       chapter: try #require(Curriculum.chapter(4)), subject: .solution,
-      servers: 5, folder: folder, root: Examiner.root(), startLimit: .seconds(600))
-    let fleet = try Fleet(plan, runner: Anchor.runner)
+      servers: 5, folder: folder, root: StepRunner.root(), startLimit: .seconds(600))
+    let fleet = try LocalCluster(plan, runner: Anchor.runner)
     let session = ClusterSession(fleet: fleet, style: .plain)
-    let visit = try LiveVisit(.cluster, Self.script) { await session.answer($0) }
-    let watch = FleetWatch(fleet, page: visit.page)
+    let visit = try LivePageDriver(.cluster, Self.script) { await session.handle($0) }
+    let watch = ClusterMonitor(fleet, page: visit.page)
     let seen = try await fleet.run {
       watch.start()
-      return try await visit.lines()
+      return try await visit.run()
     }
-    watch.end()
+    watch.stop()
     visit.page.stop()
     #expect(
       seen == [
@@ -88,6 +87,6 @@ final class Anchor {
 
   static func runner(ofChapter number: Substring) -> URL {
     let chapter = Int(number).flatMap(Curriculum.chapter) ?? Curriculum.chapters[0]
-    return Examiner.forTests(of: chapter, anchor: Anchor.self).runner
+    return StepRunner.forTests(of: chapter, anchor: Anchor.self).runner
   }
 }

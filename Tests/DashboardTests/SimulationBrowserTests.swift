@@ -3,13 +3,14 @@ import Simulator
 import Synchronization
 import Testing
 
-@testable import Lab
-@testable import Live
-@testable import RaftLab
+@testable import Dashboard
+@testable import Grading
+@testable import RaftTesting
+@testable import Tracing
 
 /// The pages of a simulated run, and of messages on their way, in a real browser.
-@Suite(.concurrent, Browser.isThere) struct SimulationBrowserTests {
-  private static let walk = """
+@Suite(.concurrent, Browser.isAvailable) struct SimulationBrowserTests {
+  private static let script = """
     const clock = () => at("clock").textContent;
     const messages = () => document.querySelectorAll("#messages .message");
     const moments = async (count) => { for (let i = 0; i < count; i += 1) await pause(); };
@@ -91,10 +92,10 @@ import Testing
     """
 
   @Test func `a run is walked through, forwards and back`() async throws {
-    let player = Player()
-    let visit = try LiveVisit(.simulation, Self.walk) { player.carryOut($0) }
+    let player = FakeSimulation()
+    let visit = try LivePageDriver(.simulation, Self.script) { player.execute($0) }
     try player.begin(on: visit.page)
-    let seen = try await visit.lines()
+    let seen = try await visit.run()
     visit.page.stop()
     #expect(
       seen == [
@@ -129,7 +130,7 @@ import Testing
         "kind":"RequestVote","reply":true,"term":2,"lost":true,"progress":null}]
         """)
     }
-    let visit = try LiveVisit(
+    let visit = try LivePageDriver(
       .cluster,
       """
       const classes = new Set(), places = new Set();
@@ -167,11 +168,11 @@ import Testing
       let messages = told(upTo: words.last.flatMap { Int($0) } ?? 0)
       let later = messages.replacingOccurrences(of: #""left":1500"#, with: #""left":999"#)
       page.withLock { $0?.show(words.first == "late" ? later : messages) }
-      return LivePage.Answer(isDone: true, ["done"])
+      return LivePage.CommandResult(succeeded: true, ["done"])
     }
     page.withLock { $0 = visit.page }
     visit.page.show(state(""))
-    let seen = try await visit.lines()
+    let seen = try await visit.run()
     visit.page.stop()
     #expect(
       seen == [
@@ -182,7 +183,7 @@ import Testing
 }
 
 /// Plays what a page asks for, as the command does, on servers that are always there.
-private final class Player: Sendable {
+private final class FakeSimulation: Sendable {
   private let state = Mutex<(page: LivePage?, seed: UInt64, runs: Int)>((nil, 1, 0))
 
   func begin(on page: LivePage) throws {
@@ -190,25 +191,25 @@ private final class Player: Sendable {
     show(try trace(), "Your own code.")
   }
 
-  func carryOut(_ line: String) -> LivePage.Answer {
+  func execute(_ line: String) -> LivePage.CommandResult {
     if line.hasPrefix("seed "), let seed = UInt64(line.dropFirst(5)) {
       state.withLock { $0.seed = seed }
       show(try? trace(seed: seed), "Seed \(seed).")
     } else if line.hasPrefix("hand") {
       let text = String(line.dropFirst(5))
-      let plan = HandMadeFaults(text, servers: 3)?.plan ?? FaultPlan()
+      let plan = ManualFaults(text, servers: 3)?.plan ?? FaultPlan()
       show(try? trace(seed: state.withLock { $0.seed }, plan: plan), "", byHand: text)
     } else {
       show(nil, "Your code crashed in this run.")
     }
-    return LivePage.Answer(isDone: true, ["done"])
+    return LivePage.CommandResult(succeeded: true, ["done"])
   }
 
   private func show(_ trace: Trace?, _ said: String, byHand: String = "") {
     state.withLock { state in
       if let trace {
         state.runs += 1
-        state.page?.offer(trace.lines)
+        state.page?.publish(trace: trace.jsonLines)
       }
       state.page?.show(
         """

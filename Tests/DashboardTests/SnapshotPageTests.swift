@@ -1,11 +1,11 @@
-import Lab
 import Raft
 import Testing
+import Tracing
 
-@testable import Live
+@testable import Dashboard
 
 /// How pages show logs whose first entries are in a snapshot.
-@Suite(.concurrent, Browser.isThere) struct SnapshotPageTests {
+@Suite(.concurrent, Browser.isAvailable) struct SnapshotPageTests {
   /// S1 leads with three entries, puts two of them into a snapshot, and S2 installs that.
   private var trace: Trace {
     func state(_ role: Role, last: LogIndex, commit: LogIndex, base: LogIndex? = nil) -> Trace.State
@@ -44,8 +44,8 @@ import Testing
   }
 
   @Test func `a picture shows a snapshot in front of a log, from its moment on`() async throws {
-    let noted = try await Browser.walk(
-      through: trace,
+    let noted = try await Browser.run(
+      in: trace,
       """
       const say = async () => {
         await frame();
@@ -71,7 +71,7 @@ import Testing
   }
 
   @Test func `so does the page of a run, whose store has what the snapshot has`() async throws {
-    let visit = try LiveVisit(
+    let visit = try LivePageDriver(
       .simulation,
       """
       const blocks = () => [...document.querySelectorAll(".snapshot")].map((block) => block.textContent);
@@ -84,9 +84,9 @@ import Testing
       press("Home");
       await see("no snapshot", () => blocks().length === 0);
       """)
-    visit.page.offer(trace.lines)
+    visit.page.publish(trace: trace.jsonLines)
     visit.page.show(#"{"run":1}"#)
-    let seen = try await visit.lines()
+    let seen = try await visit.run()
     visit.page.stop()
     #expect(
       seen == [

@@ -4,19 +4,19 @@ import Testing
 
 @testable import Curriculum
 @testable import Curriculum02
-@testable import Lab
+@testable import Grading
 
 /// The racy counter, and the orders that chapter 2's predictions are derived from.
 @Suite(.concurrent) struct CounterTests {
   @Test(arguments: [(0, 1), (1, 1), (2, 6), (3, 90)])
   func `every order of reads and writes is tried`(tasks: Int, count: Int) {
-    let orders = ReadWaitWrite.orders(tasks: tasks)
+    let orders = ReadWaitWriteCounter.interleavings(tasks: tasks)
     #expect(orders.count == count)
     #expect(Set(orders).count == count)
   }
 
   @Test func `a replayed order reads and writes as it says`() throws {
-    let outcome = try ReadWaitWrite.replay([.read(2), .read(1), .write(1), .write(2)])
+    let outcome = try ReadWaitWriteCounter.replay([.read(2), .read(1), .write(1), .write(2)])
     #expect(outcome.value == 1)
     #expect(
       outcome.trace.map { "\($0.time) \($0.lane) \($0.text)" } == [
@@ -27,8 +27,8 @@ import Testing
 
   @Test func `only the orders without overlap lose nothing`() throws {
     for tasks in 1...3 {
-      let whole = try ReadWaitWrite.orders(tasks: tasks)
-        .count { try ReadWaitWrite.replay($0).value == tasks }
+      let whole = try ReadWaitWriteCounter.interleavings(tasks: tasks)
+        .count { try ReadWaitWriteCounter.replay($0).value == tasks }
       #expect(whole == (1...tasks).reduce(1, *))
     }
   }

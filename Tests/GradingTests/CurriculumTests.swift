@@ -2,7 +2,7 @@ import Contracts
 import Curriculum
 import Testing
 
-@testable import Lab
+@testable import Grading
 
 /// Steps, rules and checks fit each other.
 @Suite(.concurrent) struct CurriculumTests {

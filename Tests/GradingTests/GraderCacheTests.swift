@@ -2,8 +2,8 @@ import Foundation
 import Raft
 import Testing
 
-@testable import Lab
-@testable import RaftLab
+@testable import Grading
+@testable import RaftTesting
 
 @Suite(.concurrent) struct GraderCacheTests {
   @Test func `a value is computed again after a rebuild, or if its file is corrupt`() throws {
@@ -25,13 +25,17 @@ import Testing
   }
 
   @Test func `cached test cases are the ones that were found, in the same order`() throws {
-    let start = Start(servers: 3, past: [.reign(1, of: 2, commands: 2, reaching: [1: 1])], me: 2)
-    let long = RuleCase(
-      path: Path(start: start, events: [.stand, .poll(0, in: 2, .refused(3)), .stand]),
+    let start = InitialState(
+      servers: 3, pastTerms: [.led(1, of: 2, commands: 2, reaching: [1: 1])], serverID: 2)
+    let long = HandlerTestCase(
+      path: EventPath(
+        start: start,
+        events: [.electionTimeout, .voteReply(0, in: 2, .rejected(3)), .electionTimeout]),
       steps: [4, 5, 4])
-    let short = RuleCase(path: Path(start: Start(servers: 1), events: [.advance]), steps: [6])
+    let short = HandlerTestCase(
+      path: EventPath(start: InitialState(servers: 1), events: [.advanceCommit]), steps: [6])
     let cases = [Rule("4.1.a", "A.", section: "§1"): [5: [long, short], 6: [short]]]
-    let data = try JSONEncoder().encode(RuleCaseTable(cases))
-    #expect(try JSONDecoder().decode(RuleCaseTable.self, from: data).cases == cases)
+    let data = try JSONEncoder().encode(HandlerTestCaseTable(cases))
+    #expect(try JSONDecoder().decode(HandlerTestCaseTable.self, from: data).cases == cases)
   }
 }

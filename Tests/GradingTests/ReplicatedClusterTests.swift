@@ -7,8 +7,9 @@ import Synchronization
 import Testing
 
 @testable import Curriculum04
-@testable import Lab
-@testable import RaftLab
+@testable import Grading
+@testable import RaftTesting
+@testable import Tracing
 
 /// The scenarios of chapter 4, on servers that differ from the reference: they send at heartbeats
 /// alone, and step back one entry at a time.
@@ -26,7 +27,7 @@ import Testing
   ) throws {
     for servers in scenario.sizes {
       for seed in 1...2 as ClosedRange<UInt64> {
-        try run(scenario, servers: servers, seed: seed).judge()
+        try run(scenario, servers: servers, seed: seed).grade()
       }
     }
   }
@@ -34,7 +35,7 @@ import Testing
   @Test func `a run is the same, told or not`() throws {
     for seed in 1...5 as ClosedRange<UInt64> {
       let random = run(.random, servers: 3, seed: seed)
-      let (told, silent) = (try random.play(tracing: true), try random.play(tracing: false))
+      let (told, silent) = (try random.execute(tracing: true), try random.execute(tracing: false))
       #expect(told.outcome.steps == silent.outcome.steps)
       #expect(told.outcome.logs == silent.outcome.logs)
       #expect(told.remarks == silent.remarks)
@@ -43,7 +44,7 @@ import Testing
 
   @Test func `a story ends with the logs, and what the clients did`() throws {
     let run = run(.none, servers: 3, seed: 1)
-    let lines = run.story(of: try run.play(tracing: true), width: 80)
+    let lines = run.narration(of: try run.execute(tracing: true), width: 80)
     #expect(lines.first == "3 servers, faults: none, seed 1")
     #expect(lines.contains { $0.hasPrefix("index ") })
     #expect(
@@ -62,30 +63,31 @@ import Testing
 
   @Test func `a cluster without a majority never agrees, and is reported`() throws {
     let problem = try #require(
-      try runWithoutMajority().problem, "two of three servers were down")
+      try runWithoutQuorum().violation, "two of three servers were down")
     #expect(problem.rule == .elects)
-    #expect(problem.happened.hasSuffix("the servers had not agreed on a leader."))
+    #expect(problem.summary.hasSuffix("the servers had not agreed on a leader."))
     #expect(problem.facts.map(\.label) == ["S1", "S2", "S3"])
   }
 
-  private func runWithoutMajority() throws -> ScenarioRun<Lonely>.Result {
+  private func runWithoutQuorum() throws -> ScenarioRun<NoQuorumScenario>.Result {
     let members = Array(repeating: ModelNode.self, count: 3)
-    return try ScenarioRun(Lonely.none, members: members, seed: 1).play(tracing: false)
+    return try ScenarioRun(NoQuorumScenario.none, members: members, seed: 1).execute(tracing: false)
   }
 
   @Test func `a term that no server is in any more keeps no cluster from agreeing`() throws {
     let members = Array(repeating: ModelNode.self, count: 3)
-    let result = try ScenarioRun(Forgotten.none, members: members, seed: 1).play(tracing: false)
-    #expect(result.problem == nil)
+    let result = try ScenarioRun(LostTermScenario.none, members: members, seed: 1).execute(
+      tracing: false)
+    #expect(result.violation == nil)
   }
 
   @Test func `more runs go through every scenario and every size, each with its own seed`() throws {
     let played = Mutex<[String]>([])
-    let checks = Forgotten.more(5, of: [(.none, servers: 3...4)])
-    #expect(Forgotten.more(0, of: [(.none, servers: 3...4)]).isEmpty)
+    let checks = LostTermScenario.extraRuns(5, of: [(.none, servers: 3...4)])
+    #expect(LostTermScenario.extraRuns(0, of: [(.none, servers: 3...4)]).isEmpty)
     #expect(checks.count == 1)
     let note: @Sendable (String) -> Void = { text in played.withLock { $0.append(text) } }
-    try Forgotten.$tell.withValue(note) {
+    try LostTermScenario.$tell.withValue(note) {
       for check in checks { try check.run() }
     }
     #expect(played.withLock { $0 } == ["4, 1", "3, 2", "4, 3", "3, 4", "4, 5"])
@@ -93,70 +95,70 @@ import Testing
 
   @Test func `a finding has the end of its diagram, and the whole run`() throws {
     let members = Array(repeating: ModelNode.self, count: 3)
-    let found = #expect(throws: ShrinkableFinding.self) {
-      try ScenarioRun(Lonely.none, members: members, seed: 1).judge()
+    let found = #expect(throws: ShrinkableViolation.self) {
+      try ScenarioRun(NoQuorumScenario.none, members: members, seed: 1).grade()
     }
-    let finding = try #require(found?.finding)
+    let finding = try #require(found?.violation)
     let last = try #require(finding.recording?.events.last)
     #expect(last.kind == .failed && last.word == "4.10.elects")
-    #expect(last.sentence == finding.happened)
+    #expect(last.sentence == finding.summary)
     let lines = try #require(finding.diagram).lines(width: 80)
     #expect(lines.count == 12)
     #expect(lines[0].hasSuffix(" earlier rows") && lines[1].hasSuffix("S3"))
     #expect(lines.contains { $0.contains("RequestVote") && $0.contains("✗") })
     // The trace stays in the process that found it: a report has no room for it.
-    let told = try JSONDecoder().decode(Finding.self, from: JSONEncoder().encode(finding))
+    let told = try JSONDecoder().decode(RuleViolation.self, from: JSONEncoder().encode(finding))
     #expect(told.recording == nil && told.diagram == finding.diagram)
   }
 
   @Test func `faults have names by chapter`() {
-    #expect(Curriculum.withServers.names == "chapters 3, 4, 5, 8, 9 and 10")
-    #expect(Curriculum.withClusters.names == "chapters 3, 4, 5, 7, 8, 9 and 10")
-    #expect(Curriculum.chapters[1].faults.isEmpty)
-    #expect(Curriculum.chapters[2].faults.contains(ClusterFaults("random", servers: 1...5)))
-    #expect(Curriculum.chapters[3].faults.contains(ClusterFaults("figure-8", servers: 5...5)))
+    #expect(Curriculum.withServers.listDescription == "chapters 3, 4, 5, 8, 9 and 10")
+    #expect(Curriculum.withClusters.listDescription == "chapters 3, 4, 5, 7, 8, 9 and 10")
+    #expect(Curriculum.chapters[1].scenarios.isEmpty)
+    #expect(Curriculum.chapters[2].scenarios.contains(FaultScenario("random", servers: 1...5)))
+    #expect(Curriculum.chapters[3].scenarios.contains(FaultScenario("figure-8", servers: 5...5)))
   }
 }
 
 /// A server stands again and again while it is cut off, and goes down before the others hear of it.
-private enum Forgotten: String, ClusterScenario, ClusterGrader {
+private enum LostTermScenario: String, ClusterScenario, ClusterGrader {
   typealias Server = ModelNode
   typealias Scenario = Self
   case none
 
-  static func checks(on step: String, runs: Int) -> [Check] { [] }
+  static func checks(for step: String, extraRuns: Int) -> [Check] { [] }
 
   static let chapter = 4
-  static let promises = ReplicationScenario.promises
+  static let properties = ReplicationScenario.properties
   /// Called with the number of servers, and the seed.
   @TaskLocal static var tell: @Sendable (String) -> Void = { _ in }
 
-  func adjust(_ options: inout ClusterOptions, servers count: Int, seed: UInt64) {
+  func configure(_ options: inout ClusterOptions, servers count: Int, seed: UInt64) {
     Self.tell("\(count), \(seed)")
   }
 
-  func play(in scene: ClusterScene, _ plan: FaultPlan) async throws -> [String] {
-    let leader = try await scene.leader("after the start")
+  func run(in scene: ClusterHarness, _ plan: FaultPlan) async throws -> [String] {
+    let leader = try await scene.waitForLeader("after the start")
     let lonely = scene.others(than: leader)[0]
     scene.cluster.apply(.isolate(lonely))
     await scene.cluster.run(for: .seconds(1))
     scene.cluster.apply(.crash(lonely))
-    try await scene.agreeInTheEnd("after \(lonely) crashed", on: scene.running)
+    try await scene.expectConvergence("after \(lonely) crashed", on: scene.runningServers)
     return []
   }
 }
 
 /// Two of three servers are down.
-private enum Lonely: String, ClusterScenario {
+private enum NoQuorumScenario: String, ClusterScenario {
   case none
 
   static let chapter = 4
-  static let promises = ReplicationScenario.promises
+  static let properties = ReplicationScenario.properties
 
-  func play(in scene: ClusterScene, _ plan: FaultPlan) async throws -> [String] {
+  func run(in scene: ClusterHarness, _ plan: FaultPlan) async throws -> [String] {
     scene.cluster.apply(.crash(2))
     scene.cluster.apply(.crash(3))
-    try await scene.leader("with two of three down")
+    try await scene.waitForLeader("with two of three down")
     return []
   }
 }

@@ -23,7 +23,7 @@ import Solution09
 import Solution10
 import Testing
 
-@testable import Lab
+@testable import Grading
 
 /// Every rule that a grader can report has a mutant, which proves that the rule can fail.
 @Suite(.concurrent) struct RuleCoverageTests {
@@ -77,7 +77,7 @@ import Testing
     ]
     try #require(graders.count == Curriculum.chapters.count, "Add the new chapter's grader here.")
     let checks = zip(Curriculum.chapters, graders).flatMap { chapter, grader in
-      chapter.steps.flatMap { grader.checks(on: $0.number, runs: 1) }
+      chapter.steps.flatMap { grader.checks(for: $0.number, extraRuns: 1) }
     }
     return Set(checks.map(\.rule.id))
   }
@@ -88,7 +88,7 @@ import Testing
     let pattern = #/"(\d+\.\d+\.[a-z][a-z0-9-]*)"|\bRule\(\s*"([^"\\]+)"/#
     var rules: Set<String> = []
     for module in ["Curriculum", "Lab", "RaftLab"] {
-      let folder = Examiner.root().appending(path: "Sources/\(module)")
+      let folder = StepRunner.root().appending(path: "Sources/\(module)")
       for path in try FileManager.default.subpathsOfDirectory(atPath: folder.path)
       where path.hasSuffix(".swift") {
         let source = try String(contentsOf: folder.appending(path: path), encoding: .utf8)
@@ -103,7 +103,7 @@ import Testing
   /// Reads the headings of a chapter's mutants: `### name: RULE` or `### name: STEP RULE`.
   private static func mutants(of chapter: Chapter) throws -> [(place: String, rule: String)] {
     let path = "Tests/Mutants/\(chapter.folder).md"
-    let catalog = try String(contentsOf: Examiner.root().appending(path: path), encoding: .utf8)
+    let catalog = try String(contentsOf: StepRunner.root().appending(path: path), encoding: .utf8)
     var section = ""
     var mutants: [(place: String, rule: String)] = []
     for (index, line) in catalog.components(separatedBy: "\n").enumerated() {

@@ -1,12 +1,12 @@
 import Contracts
 import Curriculum
-import Lab
+import Grading
 import Raft
 import Solution10
 import Testing
 
 @testable import Curriculum09
-@testable import RaftLab
+@testable import RaftTesting
 
 /// What no mistake in a learner's file reaches: given code, and runs in which nothing is tried.
 @Suite(.concurrent) struct SnapshotGuardTests {
@@ -19,27 +19,27 @@ import Testing
     let run = ClusterRun([State.self], seed: 1, duration: .zero)
     _ = try run.outcome { cluster in
       await cluster.run(for: .seconds(1))
-      #expect(cluster.situation(of: 1)?.commitIndex == 1)
+      #expect(cluster.state(of: 1)?.commitIndex == 1)
     }
   }
 
   @Test func `servers that take no snapshot do not pass`() throws {
     let members = Array(repeating: ModelNode.self, count: 3)
     let run = ScenarioRun(SnapshotsScenario.followerAway, members: members, seed: 1)
-    let problem = try run.play(tracing: false).problem
-    #expect(problem?.happened == "The hosts asked for snapshots, and no server took one.")
+    let problem = try run.execute(tracing: false).violation
+    #expect(problem?.summary == "The hosts asked for snapshots, and no server took one.")
   }
 
   @Test func `a run in which no client is answered does not pass`() throws {
     let run = ClusterRun([ModelNode.self], seed: 1, duration: .zero)
-    let problem = #expect(throws: Finding.self) {
+    let problem = #expect(throws: RuleViolation.self) {
       try run.outcome { cluster in
         cluster.apply(.crash(1))
-        _ = try await ClusterScene(cluster, SnapshotsScenario.promises).withClients {
+        _ = try await ClusterHarness(cluster, SnapshotsScenario.properties).withClients {
           await cluster.run(for: .seconds(1))
         }
       }
     }
-    #expect(problem?.happened == "No client ever got an answer.")
+    #expect(problem?.summary == "No client ever got an answer.")
   }
 }

@@ -1,8 +1,6 @@
 import Contracts
 import Testing
 
-@testable import Live
-
 /// Numbers and texts come out as they went in, and nothing else does.
 @Suite(.concurrent) struct ByteTests {
   @Test func `the checksum is CRC-32C`() {
@@ -24,27 +22,27 @@ import Testing
   }
 
   @Test func `numbers of either sign and any size`() throws {
-    var numbers = [0, 1, -1, 63, 64, -64, -65, 8191, 8192, ByteReader.largest]
-    numbers.append(-ByteReader.largest)
+    var numbers = [0, 1, -1, 63, 64, -64, -65, 8191, 8192, ByteReader.maxMagnitude]
+    numbers.append(-ByteReader.maxMagnitude)
     var writer = ByteWriter()
     for number in numbers { writer.put(number) }
     var reader = ByteReader(writer.bytes[...])
-    for number in numbers { #expect(try reader.number() == number) }
-    try reader.end()
+    for number in numbers { #expect(try reader.readInt() == number) }
+    try reader.expectEnd()
     var small = ByteWriter()
     for number in [0, 1, -1, 63, -64] { small.put(number) }
     #expect(small.count == 5)
   }
 
   @Test func `a number that is too large is refused`() {
-    for number in [Int.max, Int.min, ByteReader.largest + 1, -ByteReader.largest - 1] {
+    for number in [Int.max, Int.min, ByteReader.maxMagnitude + 1, -ByteReader.maxMagnitude - 1] {
       var writer = ByteWriter()
       writer.put(number)
       var reader = ByteReader(writer.bytes[...])
-      #expect(throws: Malformed("a number is too large")) { try reader.number() }
+      #expect(throws: MalformedDataError("a number is too large")) { try reader.readInt() }
     }
     var endless = ByteReader([UInt8](repeating: 0xFF, count: 30)[...])
-    #expect(throws: Malformed("a number is too long")) { try endless.number() }
+    #expect(throws: MalformedDataError("a number is too long")) { try endless.readInt() }
   }
 
   @Test func `texts of any language, and no others`() throws {
@@ -52,11 +50,13 @@ import Testing
     var writer = ByteWriter()
     for text in texts { writer.put(text) }
     var reader = ByteReader(writer.bytes[...])
-    for text in texts { #expect(try reader.text() == text) }
-    try reader.end()
+    for text in texts { #expect(try reader.readString() == text) }
+    try reader.expectEnd()
     var broken = ByteReader([2, 0xC3, 0x28])
-    #expect(throws: Malformed("a text is not UTF-8")) { try broken.text() }
+    #expect(throws: MalformedDataError("a text is not UTF-8")) { try broken.readString() }
     var short = ByteReader([200, 1, 0x61])
-    #expect(throws: Malformed("it says that more follows than there is")) { try short.text() }
+    #expect(throws: MalformedDataError("it says that more follows than there is")) {
+      try short.readString()
+    }
   }
 }

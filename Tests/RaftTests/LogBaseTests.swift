@@ -5,7 +5,7 @@ import Testing
 /// A log that begins after a snapshot answers as the whole log does, as far as it goes back.
 @Suite(.concurrent) struct LogBaseTests {
   private let terms = [1, 1, 2, 4, 4, 4]
-  private var whole: Log { Log(entries(from: 1)) }
+  private var fullLog: Log { Log(entries(from: 1)) }
 
   private func entries(from first: Int) -> [LogEntry] {
     (first..<terms.count + 1).map {
@@ -16,18 +16,18 @@ import Testing
   /// The same log without the entries up to `base`.
   private func log(after base: Int) -> Log {
     Log(
-      entries(from: base + 1), after: LogIndex(base), of: whole.term(at: LogIndex(base)) ?? 0)
+      entries(from: base + 1), after: LogIndex(base), of: fullLog.term(at: LogIndex(base)) ?? 0)
   }
 
   @Test(arguments: 0...6) func `what follows the base is where it was`(base: Int) {
     let log = log(after: base)
-    #expect(log.lastIndex == whole.lastIndex && log.lastTerm == whole.lastTerm)
-    #expect(log.term(at: LogIndex(base)) == whole.term(at: LogIndex(base)))
+    #expect(log.lastIndex == fullLog.lastIndex && log.lastTerm == fullLog.lastTerm)
+    #expect(log.term(at: LogIndex(base)) == fullLog.term(at: LogIndex(base)))
     for index in (base + 1...8).map({ LogIndex($0) }) {
-      #expect(log[index] == whole[index] && log.term(at: index) == whole.term(at: index))
-      #expect(log.place(at: index) == whole.place(at: index))
-      #expect(log.suffix(from: index) == whole.suffix(from: index))
-      #expect(log.batch(from: index) == whole.batch(from: index))
+      #expect(log[index] == fullLog[index] && log.term(at: index) == fullLog.term(at: index))
+      #expect(log.place(at: index) == fullLog.place(at: index))
+      #expect(log.suffix(from: index) == fullLog.suffix(from: index))
+      #expect(log.batch(from: index) == fullLog.batch(from: index))
     }
   }
 
@@ -43,7 +43,7 @@ import Testing
   }
 
   @Test(arguments: 0...4) func `it is cut and goes on as the whole log does`(base: Int) {
-    var (cut, right) = (log(after: base), whole)
+    var (cut, right) = (log(after: base), fullLog)
     let before = cut
     for index in [LogIndex(5), 4] {
       cut.truncate(after: index)
@@ -51,7 +51,7 @@ import Testing
       cut.append(LogEntry(term: 7, command: "y"))
       right.append(LogEntry(term: 7, command: "y"))
       #expect(cut.suffix(from: 5) == right.suffix(from: 5) && cut.lastIndex == right.lastIndex)
-      #expect(cut.changes(since: before) == right.changes(since: whole))
+      #expect(cut.changes(since: before) == right.changes(since: fullLog))
     }
     #expect(before == log(after: base))
   }
@@ -62,7 +62,7 @@ import Testing
   }
 
   @Test func `a snapshot from beyond the end keeps nothing but itself`() {
-    var short = whole
+    var short = fullLog
     short.truncate(after: 2)
     let change = log(after: 4).changes(since: short)
     #expect(change == Log.Change(kept: 4, appended: entries(from: 5)))

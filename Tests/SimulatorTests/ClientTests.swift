@@ -1,6 +1,6 @@
 import Contracts
 import Raft
-import RaftLab
+import RaftTesting
 import Simulator
 import Synchronization
 import Testing
@@ -8,19 +8,19 @@ import Testing
 /// Clients of a simulated cluster: what they do, and what they say of it.
 @Suite(.concurrent) struct ClientTests {
   private func history(
-    _ count: Int, seed: UInt64, plan: FaultPlan = .none, load: ClientLoad = ClientLoad(),
+    _ count: Int, seed: UInt64, plan: FaultPlan = .none, load: ClientWorkload = ClientWorkload(),
     seconds: Int = 4
   ) throws -> ClientHistory {
     let history = Mutex(ClientHistory())
     let run = ClusterRun(replicas(count), seed: seed, plan: plan, duration: .zero)
     let outcome = try run.outcome { cluster in
-      let clients = Clients(of: cluster, load, seed: seed)
+      let clients = ClientPool(of: cluster, load, seed: seed)
       await cluster.run(for: .seconds(seconds))
       await clients.stop()
-      await clients.readEverything()
+      await clients.readAllKeys()
       history.withLock { $0 = clients.history }
     }
-    #expect(outcome.broken == [])
+    #expect(outcome.violations == [])
     #expect(outcome.misuses == [])
     return history.withLock { $0 }
   }
@@ -30,7 +30,7 @@ import Testing
     let history = try history(count, seed: 5)
     #expect(history.counts.ok > 40)
     #expect(history.counts.unknown == 0)
-    #expect(Linearizability.verdict(on: history) == .linearizable)
+    #expect(LinearizabilityChecker.result(for: history) == .linearizable)
     let kinds = Set(history.operations.map { String("\($0.operation)".prefix(3)) })
     #expect(kinds == ["get", "put", "del", "com"])
     #expect(Set(history.operations.map(\.client)) == [1, 2, 3])
@@ -41,7 +41,7 @@ import Testing
     for seed in 1...30 as ClosedRange<UInt64> {
       let history = try history(
         5, seed: seed, plan: .seeded(seed, servers: 5, until: .seconds(3)))
-      #expect(Linearizability.verdict(on: history) == .linearizable)
+      #expect(LinearizabilityChecker.result(for: history) == .linearizable)
       counts.ok += history.counts.ok
       counts.unknown += history.counts.unknown
     }

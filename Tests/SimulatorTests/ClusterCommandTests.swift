@@ -1,9 +1,9 @@
 import Contracts
-import Lab
 import Raft
-import RaftLab
+import RaftTesting
 import Simulator
 import Testing
+import Tracing
 
 /// `count` servers that keep the contract of chapter 4.
 func replicas(_ count: Int) -> [any RaftServer.Type] {
@@ -12,7 +12,7 @@ func replicas(_ count: Int) -> [any RaftServer.Type] {
 
 /// Whether every server's commits have been read up to an index.
 func isEverywhere(_ index: LogIndex) -> @Sendable (Cluster) -> Bool {
-  { cluster in cluster.servers.allSatisfy { cluster.applied(by: $0) ?? 0 >= index } }
+  { cluster in cluster.servers.allSatisfy { cluster.lastApplied(by: $0) ?? 0 >= index } }
 }
 
 /// Commands reach a cluster of chapter 4, and its consumers get what is committed.
@@ -27,7 +27,7 @@ func isEverywhere(_ index: LogIndex) -> @Sendable (Cluster) -> Bool {
     let outcome = try ClusterRun(
       replicas(count), seed: seed, duration: .zero, options: options
     ).outcome(body)
-    #expect(outcome.broken == [])
+    #expect(outcome.violations == [])
     #expect(outcome.misuses == [])
     return outcome
   }
@@ -65,7 +65,7 @@ func isEverywhere(_ index: LogIndex) -> @Sendable (Cluster) -> Bool {
       #expect(await cluster.propose("x = 1", at: others[0]) == nil)
       #expect(await cluster.submit("x = 1", at: others[0]) == .unreachable)
       #expect(
-        await cluster.submit("x = 1", at: others[1]) == .heard(.refused(leader: leader)))
+        await cluster.submit("x = 1", at: others[1]) == .answered(.refused(leader: leader)))
     }
   }
 
@@ -74,10 +74,10 @@ func isEverywhere(_ index: LogIndex) -> @Sendable (Cluster) -> Bool {
     _ = try run(count) { cluster in
       let leader = try await Self.leader(cluster)
       let put = KeyValue.Operation.put(key: "colour", value: "blue").command
-      #expect(await cluster.submit(put, at: leader) == .heard(.applied(.done)))
+      #expect(await cluster.submit(put, at: leader) == .answered(.applied(.done)))
       #expect(cluster.disk(of: leader)?.log.lastIndex == 1)
       let get = KeyValue.Operation.get(key: "colour").command
-      #expect(await cluster.submit(get, at: leader) == .heard(.applied(.value("blue"))))
+      #expect(await cluster.submit(get, at: leader) == .answered(.applied(.value("blue"))))
     }
   }
 
@@ -86,10 +86,10 @@ func isEverywhere(_ index: LogIndex) -> @Sendable (Cluster) -> Bool {
       let leader = try await Self.leader(cluster)
       cluster.apply(.isolate(leader))
       let start = cluster.now
-      #expect(await cluster.submit("x", at: leader, patience: .milliseconds(700)) == .late)
+      #expect(await cluster.submit("x", at: leader, timeout: .milliseconds(700)) == .timedOut)
       #expect(cluster.now - start == .milliseconds(700))
       cluster.schedule(FaultPlan([(.milliseconds(100), .crash(leader))]))
-      #expect(await cluster.submit("x", at: leader, patience: .seconds(9)) == .crashed)
+      #expect(await cluster.submit("x", at: leader, timeout: .seconds(9)) == .crashed)
       #expect(cluster.now - start == .milliseconds(800))
     }
   }
@@ -103,7 +103,7 @@ func isEverywhere(_ index: LogIndex) -> @Sendable (Cluster) -> Bool {
       let heard = await cluster.submit("x", at: leader)
       #expect(cluster.now - start >= .seconds(2))
       let new = cluster.liveness.agreement?.leader
-      #expect([.heard(.unknown), .heard(.refused(leader: new))].contains(heard))
+      #expect([.answered(.unknown), .answered(.refused(leader: new))].contains(heard))
     }
   }
 
@@ -113,13 +113,13 @@ func isEverywhere(_ index: LogIndex) -> @Sendable (Cluster) -> Bool {
       for id in cluster.servers { cluster.apply(.blockConsumer(id)) }
       for number in 1...20 {
         let put = KeyValue.Operation.put(key: "x", value: "\(number)").command
-        #expect(await cluster.submit(put, at: leader) == .heard(.applied(.done)))
+        #expect(await cluster.submit(put, at: leader) == .answered(.applied(.done)))
       }
       await cluster.run(for: .seconds(1))
       #expect(cluster.liveness.termChanges(since: .zero) == 1)
       for id in cluster.servers {
-        #expect(cluster.situation(of: id)?.lastApplied == 20)
-        #expect(cluster.applied(by: id) == 0)
+        #expect(cluster.state(of: id)?.lastApplied == 20)
+        #expect(cluster.lastApplied(by: id) == 0)
         cluster.apply(.unblockConsumer(id))
       }
       #expect(await cluster.wait(atMost: .milliseconds(1), until: isEverywhere(20)))
@@ -129,7 +129,7 @@ func isEverywhere(_ index: LogIndex) -> @Sendable (Cluster) -> Bool {
 
   @Test func `a slow consumer takes its time over each commit`() throws {
     var options = ClusterOptions()
-    options.consumerPause = .milliseconds(100)
+    options.consumerDelay = .milliseconds(100)
     _ = try run(1, options) { cluster in
       let leader = try await Self.leader(cluster)
       for number in 1...10 { await cluster.propose(Command("\(number)"), at: leader) }
@@ -143,9 +143,9 @@ func isEverywhere(_ index: LogIndex) -> @Sendable (Cluster) -> Bool {
     let log = Log([LogEntry(term: 1, command: "a"), LogEntry(term: 2, command: "b")])
     let disk = PersistentState(currentTerm: 3, votedFor: nil, log: log)
     _ = try run(3, disks: [disk, disk]) { cluster in
-      #expect(cluster.situation(of: 2)?.persistent == disk)
+      #expect(cluster.state(of: 2)?.persistent == disk)
       #expect(cluster.disk(of: 1) == disk)
-      #expect(cluster.situation(of: 3)?.log.isEmpty == true)
+      #expect(cluster.state(of: 3)?.log.isEmpty == true)
       let leader = try await Self.leader(cluster)
       #expect(leader != 3)
       await cluster.propose("c", at: leader)
@@ -160,9 +160,9 @@ func isEverywhere(_ index: LogIndex) -> @Sendable (Cluster) -> Bool {
       #expect(await cluster.wait(atMost: .seconds(1), until: isEverywhere(3)))
       let follower: ServerID = leader == 1 ? 2 : 1
       cluster.apply(.crash(follower))
-      #expect(cluster.applied(by: follower) == nil)
+      #expect(cluster.lastApplied(by: follower) == nil)
       cluster.apply(.restart(follower))
-      #expect(cluster.applied(by: follower) == 0)
+      #expect(cluster.lastApplied(by: follower) == 0)
       #expect(await cluster.wait(atMost: .seconds(1), until: isEverywhere(3)))
     }
   }

@@ -1,13 +1,13 @@
 import Contracts
-import Lab
 import Raft
-import RaftLab
+import RaftTesting
 import Simulator
 import Testing
+import Tracing
 
 /// Faults do what they say, and a cluster gets over them.
 @Suite(.concurrent) struct ClusterFaultTests {
-  private static let long = ClusterOptions().longestTimeout * 10
+  private static let long = ClusterOptions().maxElectionTimeout * 10
 
   private func run<Value: Sendable>(
     _ count: Int, seed: UInt64 = 11,
@@ -16,9 +16,9 @@ import Testing
     var options = ClusterOptions()
     options.isTraced = true
     let outcome = try ClusterRun(
-      sketches(count), seed: seed, duration: .zero, options: options
+      modelNodes(count), seed: seed, duration: .zero, options: options
     ).outcome { _ = try await body($0) }
-    #expect(outcome.broken == [])
+    #expect(outcome.violations == [])
     return outcome
   }
 
@@ -34,13 +34,13 @@ import Testing
     _ = try run(count) { cluster in
       let first = try await Self.leader(cluster)
       cluster.apply(.crash(first))
-      #expect(cluster.situation(of: first) == nil)
+      #expect(cluster.state(of: first) == nil)
       let second = try await Self.leader(cluster)
       #expect(second != first)
       let saved = cluster.disk(of: first)
       cluster.apply(.restart(first))
-      #expect(cluster.situation(of: first)?.persistent == saved)
-      #expect(cluster.situation(of: first)?.role == .follower)
+      #expect(cluster.state(of: first)?.persistent == saved)
+      #expect(cluster.state(of: first)?.role == .follower)
       await cluster.run(for: .seconds(1))
       #expect(cluster.liveness.agreement?.leader == second)
     }
@@ -50,13 +50,13 @@ import Testing
     _ = try run(3) { cluster in
       let first = try await Self.leader(cluster)
       cluster.apply(.pause(first))
-      let before = cluster.situation(of: first)
+      let before = cluster.state(of: first)
       let second = try await Self.leader(cluster)
       #expect(second != first)
-      #expect(cluster.situation(of: first) == before)
+      #expect(cluster.state(of: first) == before)
       cluster.apply(.resume(first))
       await cluster.run(for: .milliseconds(500))
-      #expect(cluster.situation(of: first)?.role == .follower)
+      #expect(cluster.state(of: first)?.role == .follower)
     }
   }
 
@@ -66,11 +66,11 @@ import Testing
       cluster.apply(.isolate(first))
       let second = try await Self.leader(cluster)
       #expect(second != first)
-      #expect(cluster.situation(of: first)?.role == .leader)
+      #expect(cluster.state(of: first)?.role == .leader)
       cluster.apply(.heal)
       #expect(cluster.liveness.agreement == nil)
       #expect(try await Self.leader(cluster) == second)
-      #expect(cluster.situation(of: first)?.role == .follower)
+      #expect(cluster.state(of: first)?.role == .follower)
     }
   }
 
@@ -88,7 +88,7 @@ import Testing
 
   @Test func `a cut goes one way`() throws {
     let outcome = try run(2) { cluster in
-      cluster.apply(.cut(from: 1, to: 2))
+      cluster.apply(.blockLink(from: 1, to: 2))
       await cluster.run(for: .seconds(2))
       #expect(cluster.liveness.agreement == nil)
     }
@@ -104,7 +104,7 @@ import Testing
         for id in cluster.servers { cluster.apply(.crashAfterSending(id, messages: messages)) }
         for _ in 0..<5 {
           await cluster.run(for: .milliseconds(400))
-          for id in cluster.servers where cluster.situation(of: id) == nil {
+          for id in cluster.servers where cluster.state(of: id) == nil {
             cluster.apply(.restart(id))
             cluster.apply(.crashAfterSending(id, messages: messages))
           }
@@ -136,9 +136,9 @@ import Testing
       let plan = FaultPlan.seeded(
         seed, servers: count, until: end, leavingDown: (count - 1) / 2)
       var options = ClusterOptions()
-      options.conditions = .rough
+      options.conditions = .unreliable
       let outcome = try ClusterRun(
-        sketches(count), seed: seed, plan: plan, duration: .zero, options: options
+        modelNodes(count), seed: seed, plan: plan, duration: .zero, options: options
       ).outcome { cluster in
         await cluster.run(for: end)
         _ = try await Self.leader(cluster)
@@ -156,7 +156,7 @@ import Testing
     #expect(plan == .seeded(4, servers: 5, until: .seconds(20)))
     #expect(plan != .seeded(5, servers: 5, until: .seconds(20)))
     #expect(plan.end == .seconds(20))
-    #expect(plan.entries.last?.fault == .restart(5))
-    #expect(plan.entries.map(\.time) == plan.entries.map(\.time).sorted())
+    #expect(plan.faults.last?.fault == .restart(5))
+    #expect(plan.faults.map(\.time) == plan.faults.map(\.time).sorted())
   }
 }

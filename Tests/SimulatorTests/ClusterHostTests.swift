@@ -1,18 +1,18 @@
 import Contracts
-import Lab
 import Raft
-import RaftLab
+import RaftTesting
 import Simulator
 import Testing
+import Tracing
 
 /// Hosts do what the contract promises, as the trace of many runs shows.
 @Suite(.concurrent) struct ClusterHostTests {
   private static func outcome(_ seed: UInt64, _ count: Int = 5) throws -> ClusterOutcome {
     var options = ClusterOptions()
-    options.conditions = .rough
+    options.conditions = .unreliable
     options.isTraced = true
     return try ClusterRun(
-      sketches(count), seed: seed, plan: .seeded(seed, servers: count, until: .seconds(5)),
+      modelNodes(count), seed: seed, plan: .seeded(seed, servers: count, until: .seconds(5)),
       duration: .seconds(6), options: options
     ).outcome()
   }

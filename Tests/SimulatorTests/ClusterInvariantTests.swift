@@ -1,25 +1,25 @@
 import Contracts
 import Raft
-import RaftLab
+import RaftTesting
 import Simulator
 import Testing
 
-@testable import Habits
+@testable import ModelVariants
 
 /// Clusters of one kind of server, over several seeds, with faults.
-private func found(
+private func violations(
   by kind: (some RaftServer).Type, _ count: Int, saving: Bool = true, seeds: Range<UInt64> = 0..<40
-) throws -> [InvariantBroken] {
+) throws -> [InvariantViolation] {
   var options = ClusterOptions()
-  options.conditions = .rough
-  options.savesPromises = saving
-  options.stopsAtFirstFinding = false
+  options.conditions = .unreliable
+  options.persistsBeforeSending = saving
+  options.stopsAtFirstFailure = false
   return try seeds.flatMap { seed in
     try ClusterRun(
       Array(repeating: kind, count: count), seed: seed,
       plan: .seeded(seed, servers: count, until: .seconds(4)), duration: .seconds(5),
       options: options
-    ).outcome().broken
+    ).outcome().violations
   }
 }
 
@@ -27,90 +27,90 @@ private func found(
 @Suite(.concurrent) struct ClusterInvariantTests {
   @Test(arguments: 1...5)
   func `nothing is found where nothing is wrong`(_ count: Int) throws {
-    #expect(try found(by: ModelNode.self, count, seeds: 0..<60) == [])
+    #expect(try violations(by: ModelNode.self, count, seeds: 0..<60) == [])
   }
 
   @Test func `a log does not disturb what elections need`() throws {
-    #expect(try found(by: ModelNode.self, 3, seeds: 0..<20) == [])
+    #expect(try violations(by: ModelNode.self, 3, seeds: 0..<20) == [])
   }
 
   @Test func `a server that votes twice`() throws {
-    let broken = try found(by: NodeWith<VotesTwice>.self, 5)
+    let broken = try violations(by: VariantNode<VotesTwice>.self, 5)
     #expect(Set(broken.map(\.number)).isSuperset(of: [1, 7, 11]))
-    #expect(broken.contains { $0.sentence.contains(" both lead term ") })
-    #expect(broken.contains { $0.sentence.contains(" voted twice in term ") })
-    #expect(broken.contains { $0.sentence.contains(", and had voted for ") })
+    #expect(broken.contains { $0.summary.contains(" both lead term ") })
+    #expect(broken.contains { $0.summary.contains(" voted twice in term ") })
+    #expect(broken.contains { $0.summary.contains(", and had voted for ") })
   }
 
   @Test func `a server that grants a vote and does not note it`() throws {
-    let broken = try found(by: NodeWith<ForgetsItsVote>.self, 5)
+    let broken = try violations(by: VariantNode<ForgetsItsVote>.self, 5)
     #expect(Set(broken.map(\.number)).isSuperset(of: [7, 10]))
-    #expect(broken.contains { $0.sentence.contains("its disk did not know") })
+    #expect(broken.contains { $0.summary.contains("its disk did not know") })
   }
 
   @Test func `a server that leads with half of the votes`() throws {
-    let broken = try found(by: NodeWith<LeadsByHalf>.self, 4)
+    let broken = try violations(by: VariantNode<WinsWithHalf>.self, 4)
     #expect(
       broken.contains {
-        $0.number == 1 && $0.sentence.contains("with the votes of 2 of 4 servers: 3 are a majority")
+        $0.number == 1 && $0.summary.contains("with the votes of 2 of 4 servers: 3 are a majority")
       })
   }
 
   @Test func `half of an odd number is a majority, so nothing is wrong there`() throws {
-    #expect(try found(by: NodeWith<LeadsByHalf>.self, 5) == [])
+    #expect(try violations(by: VariantNode<WinsWithHalf>.self, 5) == [])
   }
 
   @Test func `a server whose term falls`() throws {
-    let broken = try found(by: NodeWith<FallsBack>.self, 3)
-    #expect(broken.contains { $0.number == 6 && $0.sentence.contains(" back to term ") })
+    let broken = try violations(by: VariantNode<AdoptsLowerTerm>.self, 3)
+    #expect(broken.contains { $0.number == 6 && $0.summary.contains(" back to term ") })
   }
 
   @Test func `a server that forgets its term at a restart`() throws {
-    let broken = try found(by: NodeWith<IgnoresTheDisk>.self, 3)
+    let broken = try violations(by: VariantNode<IgnoresTheDisk>.self, 3)
     #expect(Set(broken.map(\.number)).isSuperset(of: [6, 7]))
   }
 
   @Test func `a candidate that sends heartbeats`() throws {
-    let broken = try found(by: NodeWith<BeatsWhileStanding>.self, 3)
-    #expect(broken.contains { $0.number == 12 && $0.sentence.contains("which it did not lead") })
+    let broken = try violations(by: VariantNode<SendsHeartbeatsAsCandidate>.self, 3)
+    #expect(broken.contains { $0.number == 12 && $0.summary.contains("which it did not lead") })
   }
 
   @Test func `a message of a term that its sender has not reached`() throws {
-    let broken = try found(by: NodeWith<AsksInALaterTerm>.self, 3)
-    #expect(broken.contains { $0.number == 12 && $0.sentence.contains("and was in term") })
+    let broken = try violations(by: VariantNode<RequestsVotesInHigherTerm>.self, 3)
+    #expect(broken.contains { $0.number == 12 && $0.summary.contains("and was in term") })
   }
 
   @Test func `a request in another's name`() throws {
-    let asking = try found(by: NodeWith<AsksForAnother>.self, 3)
-    #expect(asking.contains { $0.number == 12 && $0.sentence.contains("in the name of") })
-    let leading = try found(by: NodeWith<LeadsForAnother>.self, 3)
-    #expect(leading.contains { $0.number == 12 && $0.sentence.contains("in the name of") })
+    let asking = try violations(by: VariantNode<SendsWrongCandidateID>.self, 3)
+    #expect(asking.contains { $0.number == 12 && $0.summary.contains("in the name of") })
+    let leading = try violations(by: VariantNode<SendsWrongLeaderID>.self, 3)
+    #expect(leading.contains { $0.number == 12 && $0.summary.contains("in the name of") })
   }
 
   @Test func `a message that changes something each time it comes`() throws {
-    let broken = try found(by: NodeWith<RaisesItsTermWhenAsked>.self, 3)
+    let broken = try violations(by: VariantNode<RaisesItsTermWhenAsked>.self, 3)
     #expect(broken.contains { $0.number == 13 })
   }
 
   @Test func `a vote granted in a term long over`() throws {
-    let broken = try found(by: NodeWith<GrantsEarlierTerms>.self, 3)
-    #expect(broken.contains { $0.number == 11 && $0.sentence.contains("was in term") })
+    let broken = try violations(by: VariantNode<GrantsStaleRequests>.self, 3)
+    #expect(broken.contains { $0.number == 11 && $0.summary.contains("was in term") })
   }
 
   @Test func `a promise is lost when the host does not save it`() throws {
-    let broken = try found(by: ModelNode.self, 3, saving: false)
+    let broken = try violations(by: ModelNode.self, 3, saving: false)
     #expect(Set(broken.map(\.number)).isSuperset(of: [6, 7, 10]))
-    #expect(broken.contains { $0.number == 7 && $0.sentence.contains(" voted twice in term ") })
-    #expect(broken.contains { $0.number == 10 && $0.sentence.contains("its disk knew term 0") })
+    #expect(broken.contains { $0.number == 7 && $0.summary.contains(" voted twice in term ") })
+    #expect(broken.contains { $0.number == 10 && $0.summary.contains("its disk knew term 0") })
   }
 
   @Test func `a run ends at the first finding, at its time`() throws {
     var options = ClusterOptions()
-    options.savesPromises = false
+    options.persistsBeforeSending = false
     let outcome = try ClusterRun(
-      sketches(3), seed: 1, duration: .seconds(60), options: options
+      modelNodes(3), seed: 1, duration: .seconds(60), options: options
     ).outcome()
-    #expect(outcome.broken.first?.time == outcome.time)
+    #expect(outcome.violations.first?.time == outcome.time)
     #expect(outcome.time < .seconds(1))
   }
 }

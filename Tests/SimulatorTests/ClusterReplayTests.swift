@@ -1,19 +1,19 @@
 import Contracts
-import Lab
 import Raft
-import RaftLab
+import RaftTesting
 import Testing
+import Tracing
 
 @testable import Simulator
 
 /// The same seed gives the same run, and a run costs no more than what it keeps.
 @Suite(.concurrent) struct ClusterReplayTests {
   private func run(
-    _ members: [any RaftServer.Type] = sketches(5), seed: UInt64, isTraced: Bool = true,
+    _ members: [any RaftServer.Type] = modelNodes(5), seed: UInt64, isTraced: Bool = true,
     seconds: Int = 5
   ) throws -> ClusterOutcome {
     var options = ClusterOptions()
-    options.conditions = .rough
+    options.conditions = .unreliable
     options.isTraced = isTraced
     return try ClusterRun(
       members, seed: seed,
@@ -30,7 +30,7 @@ import Testing
   @Test func `one seed gives one trace, with commands too`() throws {
     func play() throws -> ClusterOutcome {
       var options = ClusterOptions()
-      options.conditions = .rough
+      options.conditions = .unreliable
       options.isTraced = true
       let end = Duration.seconds(3)
       return try ClusterRun(
@@ -47,10 +47,10 @@ import Testing
   @Test func `a message that is lost leaves chance as it was for all others`() throws {
     func events(losing lost: Set<Int>) throws -> [Trace.Event] {
       var options = ClusterOptions()
-      options.conditions = .rough
+      options.conditions = .unreliable
       options.isTraced = true
-      options.lostMessages = lost
-      return try ClusterRun(sketches(5), seed: 3, duration: .seconds(1), options: options)
+      options.droppedMessages = lost
+      return try ClusterRun(modelNodes(5), seed: 3, duration: .seconds(1), options: options)
         .outcome().events
     }
     let plain = try events(losing: [])
@@ -86,16 +86,16 @@ import Testing
     ]
     for seed in 0..<20 as Range<UInt64> {
       let outcome = try run(mixed, seed: seed)
-      #expect(outcome.broken == [])
+      #expect(outcome.violations == [])
       #expect(!outcome.liveness.agreements.isEmpty)
     }
   }
 
   @Test func `what waits for later does not pile up`() throws {
-    let simulation = Simulation(schedule: .seeded(1), limits: Limits(steps: .max))
+    let simulation = Simulation(schedule: .seeded(1), limits: SimulationLimits(maxSteps: .max))
     try simulation.run { simulation in
-      let cluster = Cluster(sketches(5), in: simulation, seed: 1)
-      defer { cluster.end() }
+      let cluster = Cluster(modelNodes(5), in: simulation, seed: 1)
+      defer { cluster.shutDown() }
       await cluster.run(for: .seconds(10))
       let early = simulation.sleepers.count
       await cluster.run(for: .seconds(100))
@@ -103,9 +103,9 @@ import Testing
     }
   }
 
-  @Test(arguments: [sketches(3), replicas(3)])
+  @Test(arguments: [modelNodes(3), replicas(3)])
   func `a cluster that has ended is let go`(_ members: [any RaftServer.Type]) throws {
-    let simulation = Simulation(schedule: .seeded(1), limits: Limits(steps: .max))
+    let simulation = Simulation(schedule: .seeded(1), limits: SimulationLimits(maxSteps: .max))
     let weakly = try simulation.run { simulation in
       let cluster = Cluster(members, in: simulation, seed: 1)
       cluster.schedule(.seeded(1, servers: 3, until: .seconds(3)))
@@ -113,7 +113,7 @@ import Testing
         await cluster.run(for: .milliseconds(100))
         for id in cluster.servers { await cluster.propose("x", at: id) }
       }
-      cluster.end()
+      cluster.shutDown()
       return Weakly(cluster)
     }
     #expect(weakly.cluster == nil)

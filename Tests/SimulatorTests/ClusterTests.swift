@@ -1,11 +1,11 @@
 import Contracts
 import Raft
-import RaftLab
+import RaftTesting
 import Simulator
 import Testing
 
 /// `count` servers that keep the contract of chapter 3.
-func sketches(_ count: Int) -> [any RaftServer.Type] {
+func modelNodes(_ count: Int) -> [any RaftServer.Type] {
   Array(repeating: ModelNode.self, count: count)
 }
 
@@ -16,9 +16,9 @@ func sketches(_ count: Int) -> [any RaftServer.Type] {
     var options = ClusterOptions()
     options.isTraced = true
     let outcome = try ClusterRun(
-      sketches(count), seed: 7, duration: .seconds(10), options: options
+      modelNodes(count), seed: 7, duration: .seconds(10), options: options
     ).outcome()
-    #expect(outcome.broken == [])
+    #expect(outcome.violations == [])
     #expect(outcome.misuses == [])
     #expect(outcome.liveness.agreement != nil)
   }

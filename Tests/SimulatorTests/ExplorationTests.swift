@@ -9,7 +9,8 @@ import Testing
     most: Int = .max, delays: Int? = nil, _ body: @escaping @Sendable (Simulation) async -> Int
   ) throws -> (values: Set<Int>, coverage: Coverage) {
     var values: Set<Int> = []
-    let coverage = try Simulation.explore(most: most, delays: delays, body) { _, result in
+    let coverage = try Simulation.explore(maxSchedules: most, maxDelays: delays, body) {
+      _, result in
       values.insert(try result.get())
       return true
     }
@@ -36,7 +37,7 @@ import Testing
     var fractions: [Double] = []
     _ = try Simulation.explore(
       { _ in await race(3) },
-      judge: { simulation, _ in
+      shouldContinue: { simulation, _ in
         fractions.append(simulation.decisions.exploredFraction)
         return true
       })
@@ -48,7 +49,7 @@ import Testing
     var seen: Set<[Int]> = []
     let coverage = try Simulation.explore(
       { _ in await race(2) },
-      judge: { simulation, _ in seen.insert(simulation.decisions.map(\.pick)).inserted })
+      shouldContinue: { simulation, _ in seen.insert(simulation.decisions.map(\.pick)).inserted })
     #expect(coverage.isComplete)
     #expect(seen.count == coverage.schedules)
   }
@@ -62,8 +63,8 @@ import Testing
   @Test func `a bound on delays is kept, and is no complete search`() throws {
     var most = 0
     let coverage = try Simulation.explore(
-      delays: 2, { _ in await race(2) },
-      judge: { simulation, _ in
+      maxDelays: 2, { _ in await race(2) },
+      shouldContinue: { simulation, _ in
         most = max(most, simulation.decisions.reduce(0) { $0 + $1.pick })
         return true
       })
@@ -75,7 +76,7 @@ import Testing
     var failing: [Int]?
     _ = try Simulation.explore(
       { _ in await race(2) },
-      judge: { simulation, result in
+      shouldContinue: { simulation, result in
         guard try result.get() == 1 else { return true }
         failing = simulation.decisions.map(\.pick)
         return false
@@ -94,7 +95,7 @@ import Testing
             for _ in 0..<tasks { group.addTask { await Task.yield() } }
           }
         },
-        judge: { _, _ in
+        shouldContinue: { _, _ in
           runs += 1
           return runs < 1000
         })

@@ -5,7 +5,8 @@ import Testing
 
 /// What leaves the simulation is held in virtual time where it can be, and always reported.
 @Suite(.concurrent) struct LeakTests {
-  private func leaks(_ body: @escaping @Sendable (Simulation) async throws -> Void) throws -> [Leak]
+  private func leaks(_ body: @escaping @Sendable (Simulation) async throws -> Void) throws
+    -> [SimulationLeak]
   {
     let simulation = Simulation(schedule: .inOrder)
     try simulation.run(body)
@@ -13,7 +14,7 @@ import Testing
   }
 
   @Test func `ordinary code leaks nothing`() throws {
-    #expect(try leaks(everything).isEmpty)
+    #expect(try leaks(exerciseAllConstructs).isEmpty)
   }
 
   @Test func `a sleep on a real clock is virtual, and reported`() throws {
@@ -70,7 +71,7 @@ import Testing
   }
 
   @Test func `outside of a simulation tasks run as they always do`() async throws {
-    try Simulation(schedule: .inOrder).run(everything)
+    try Simulation(schedule: .inOrder).run(exerciseAllConstructs)
     await Task.yield()
     let start = ContinuousClock.now
     try await Task.sleep(for: .milliseconds(1))

@@ -1,5 +1,5 @@
 import Contracts
-import RaftLab
+import RaftTesting
 import Testing
 
 /// The search beside one that simply tries every order, and under load.
@@ -7,13 +7,14 @@ import Testing
   @Test func `small histories by chance are judged as by trying every order`() {
     var verdicts = [true: 0, false: 0]
     for seed in 0..<20_000 as Range<UInt64> {
-      let history = BusyClients(
-        clients: 2 + Int(seed % 3), keys: 1, operations: 4 + Int(seed % 4), values: 3, refused: 5,
-        unanswered: 20, old: 30
+      let history = HistoryGenerator(
+        clientCount: 2 + Int(seed % 3), keyCount: 1, operationCount: 4 + Int(seed % 4),
+        valueCount: 3, rejectedPercent: 5,
+        unansweredPercent: 20, stalePercent: 30
       ).history(seed: seed)
       let expected = EveryOrder.isLinearizable(history.operations)
       verdicts[expected, default: 0] += 1
-      let verdict = Linearizability.verdict(on: history)
+      let verdict = LinearizabilityChecker.result(for: history)
       #expect((verdict == .linearizable) == expected, "seed \(seed): \(history)")
       if case .violated(let violation) = verdict {
         #expect(violation.operations.allSatisfy(history.operations.contains), "seed \(seed)")
@@ -38,9 +39,11 @@ import Testing
   }
 
   @Test func `thousands of operations of forty clients, a sixth of them unknown`() throws {
-    var history = BusyClients(clients: 40, operations: 6_000, refused: 5, unanswered: 15)
-      .history(seed: 1)
-    #expect(Linearizability.verdict(on: history) == .linearizable)
+    var history = HistoryGenerator(
+      clientCount: 40, operationCount: 6_000, rejectedPercent: 5, unansweredPercent: 15
+    )
+    .history(seed: 1)
+    #expect(LinearizabilityChecker.result(for: history) == .linearizable)
     let last = history.operations.map(\.returned).max() ?? 0
     let put = try #require(
       history.operations.first { $0.operation.key == "x" && $0.ending == .ok(.done) })
@@ -56,12 +59,12 @@ import Testing
       ClientOperation(
         client: 42, read, called: last + 3, returned: last + 4, ending: .ok(.value(old))),
     ]
-    guard case .violated(let violation) = Linearizability.verdict(on: history) else {
+    guard case .violated(let violation) = LinearizabilityChecker.result(for: history) else {
       Issue.record("an old value came back, and nothing was found")
       return
     }
     #expect(
-      violation.sentence == "Client 42 read \"\(old)\" at \"x\", though client \(put.client) had "
+      violation.summary == "Client 42 read \"\(old)\" at \"x\", though client \(put.client) had "
         + "put \"\(old)\", and then client 41 had put \"last\".")
   }
 }

@@ -1,9 +1,9 @@
 import Contracts
 import Foundation
-import Lab
-import RaftLab
+import RaftTesting
 import Simulator
 import Testing
+import Tracing
 
 /// An operation of client `client` on the key "x", or on `key`.
 func operation(
@@ -37,14 +37,15 @@ func read(_ client: Int, _ value: String?, _ time: ClosedRange<Int64>) -> Client
 /// Histories whose verdict is known.
 @Suite(.concurrent) struct LinearizabilityTests {
   private func isLinearizable(_ operations: ClientOperation...) -> Bool {
-    Linearizability.verdict(on: ClientHistory(operations)) == .linearizable
+    LinearizabilityChecker.result(for: ClientHistory(operations)) == .linearizable
   }
 
   /// The sentence about a history that is not linearizable, and how many operations it names.
   private func complaint(_ operations: ClientOperation...) -> (String, Int) {
-    guard case .violated(let violation) = Linearizability.verdict(on: ClientHistory(operations))
+    guard
+      case .violated(let violation) = LinearizabilityChecker.result(for: ClientHistory(operations))
     else { return ("", 0) }
-    return (violation.sentence, violation.operations.count)
+    return (violation.summary, violation.operations.count)
   }
 
   @Test func `nothing, and one thing after another`() {
@@ -81,8 +82,8 @@ func read(_ client: Int, _ value: String?, _ time: ClosedRange<Int64>) -> Client
   }
 
   @Test func `the operations are drawn, and the answer that can't be is marked`() throws {
-    let verdict = Linearizability.verdict(
-      on: ClientHistory([
+    let verdict = LinearizabilityChecker.result(
+      for: ClientHistory([
         done(1, "put 1", 0...4), read(2, "1", 2...6), read(3, nil, 8...9), read(1, "1", 10...11),
       ]))
     guard case .violated(let violation) = verdict else {
@@ -112,7 +113,7 @@ func read(_ client: Int, _ value: String?, _ time: ClosedRange<Int64>) -> Client
     (.failed, "get x → refused"), (.unknown, "get x → no answer"),
   ])
   func `an operation in words`(_ ending: ClientOperation.Ending, _ text: String) {
-    #expect(operation(1, "get", 0...1, ending).text == text)
+    #expect(operation(1, "get", 0...1, ending).summary == text)
   }
 
   @Test func `a write that was lost`() {
@@ -184,7 +185,7 @@ func read(_ client: Int, _ value: String?, _ time: ClosedRange<Int64>) -> Client
 /// Histories with operations whose outcome is unknown.
 @Suite(.concurrent) struct UnknownOutcomeTests {
   private func isLinearizable(_ operations: ClientOperation...) -> Bool {
-    Linearizability.verdict(on: ClientHistory(operations)) == .linearizable
+    LinearizabilityChecker.result(for: ClientHistory(operations)) == .linearizable
   }
 
   @Test func `an unknown put shows late, or never`() {
@@ -245,20 +246,21 @@ func read(_ client: Int, _ value: String?, _ time: ClosedRange<Int64>) -> Client
   }
 
   @Test func `an answer to another question`() {
-    let verdict = Linearizability.verdict(
-      on: ClientHistory([operation(1, "get", 0...1, .ok(.done))]))
+    let verdict = LinearizabilityChecker.result(
+      for: ClientHistory([operation(1, "get", 0...1, .ok(.done))]))
     guard case .violated(let violation) = verdict else {
       Issue.record("a get was answered 'done'")
       return
     }
     #expect(
-      violation.sentence
+      violation.summary
         == #"Client 1 asked for "get x" and was told: done. That is no answer to it."#)
   }
 
   @Test func `a budget that is spent is no verdict`() {
     let operations = [done(1, "put 1", 0...1), read(2, "1", 2...3)]
     #expect(
-      Linearizability.verdict(on: ClientHistory(operations), budget: 1) == .undecided(key: "x"))
+      LinearizabilityChecker.result(for: ClientHistory(operations), budget: 1)
+        == .undecided(key: "x"))
   }
 }

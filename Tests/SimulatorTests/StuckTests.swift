@@ -16,7 +16,7 @@ import Testing
         await withUnsafeContinuation { (_: UnsafeContinuation<Void, Never>) in }
       }
     }
-    #expect(error == .stuck(after: .seconds(2)))
+    #expect(error == .deadlock(after: .seconds(2)))
   }
 
   @Test func `two tasks that wait for each other are a deadlock`() throws {
@@ -25,7 +25,7 @@ import Testing
       func set(_ task: Task<Void, Never>) { first = task }
       func wait() async { await first?.value }
     }
-    #expect(throws: SimulationError.stuck(after: .zero)) {
+    #expect(throws: SimulationError.deadlock(after: .zero)) {
       try Simulation(schedule: .inOrder).run { _ in
         let pair = Pair()
         let task = Task {
@@ -39,19 +39,19 @@ import Testing
   }
 
   @Test func `yielding for ever ends at the limit of steps`() throws {
-    let simulation = Simulation(schedule: .inOrder, limits: Limits(steps: 1000))
-    #expect(throws: SimulationError.endless(after: 1000)) {
+    let simulation = Simulation(schedule: .inOrder, limits: SimulationLimits(maxSteps: 1000))
+    #expect(throws: SimulationError.stepLimitExceeded(after: 1000)) {
       try simulation.run { _ in while !Task.isCancelled { await Task.yield() } }
     }
   }
 
   @Test func `a job that computes on is told from one that blocks`() throws {
     /// What is said of a job in the end, and at which look. The thread has computed before.
-    func end(_ share: Double) -> (look: Int, stuck: Patience.Stuck)? {
-      var patience = Patience(seconds: 1)
+    func end(_ share: Double) -> (look: Int, stuck: HangDetector.Hang)? {
+      var patience = HangDetector(seconds: 1)
       for look in 0...99 {
-        let used = 5 + Double(look) * patience.pause * share
-        if let stuck = patience.look(at: 7, processorSeconds: used) { return (look, stuck) }
+        let used = 5 + Double(look) * patience.sampleInterval * share
+        if let stuck = patience.sample(step: 7, cpuSeconds: used) { return (look, stuck) }
       }
       return nil
     }
@@ -59,9 +59,9 @@ import Testing
     #expect(try #require(end(0.1)) == (16, .loop))
     #expect(try #require(end(0)) == (16, .blocked))
     // Jobs that end are no trouble, however much they compute together.
-    var patience = Patience(seconds: 1)
+    var patience = HangDetector(seconds: 1)
     for look in 0...99 {
-      #expect(patience.look(at: look / 4, processorSeconds: Double(look) / 4) == nil)
+      #expect(patience.sample(step: look / 4, cpuSeconds: Double(look) / 4) == nil)
     }
   }
 
@@ -74,13 +74,13 @@ import Testing
 
   @Test func `what is said of each is a sentence`() {
     #expect(
-      SimulationError.stuck(after: .zero).description
+      SimulationError.deadlock(after: .zero).description
         == "Every task waits, and nothing is left that could wake one of them.")
     #expect(
-      SimulationError.endless(after: 7).description
+      SimulationError.stepLimitExceeded(after: 7).description
         == "Still not finished after 7 steps: it suspends again and again and never ends.")
     #expect(
-      Leak.realSleep.description
+      SimulationLeak.realSleep.description
         == "It sleeps on the machine's own clock.")
   }
 }

@@ -34,11 +34,11 @@ import Testing
     let remaining = try simulation.run { simulation in
       let sleeper = Task { try await simulation.clock.sleep(for: .seconds(9)) }
       try await simulation.clock.sleep(for: .seconds(1))
-      #expect(simulation.sleepingTasks == 1)
+      #expect(simulation.sleepingTaskCount == 1)
       sleeper.cancel()
       let result = await sleeper.result
       #expect(throws: CancellationError.self) { try result.get() }
-      return simulation.sleepingTasks
+      return simulation.sleepingTaskCount
     }
     #expect(remaining == 0)
     #expect(simulation.now == .seconds(1))
@@ -94,7 +94,7 @@ import Testing
       try await simulation.clock.sleep(for: .seconds(1))
     }
     #expect(sleeper.wasCancelled.withLock { $0 })
-    #expect(simulation.trace == [TaskNote(time: .zero, lane: "body", text: "begins")])
+    #expect(simulation.trace == [TaskEvent(time: .zero, lane: "body", text: "begins")])
   }
 }
 

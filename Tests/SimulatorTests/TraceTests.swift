@@ -1,18 +1,19 @@
 import Contracts
-import Lab
+import Grading
 import Raft
-import RaftLab
+import RaftTesting
 import Simulator
 import Testing
+import Tracing
 
-@testable import Habits
+@testable import ModelVariants
 
 /// A run with faults, and what broke in it first.
 private func run(
   _ kind: (some RaftServer).Type, _ count: Int, seed: UInt64
-) throws -> (trace: Trace, broken: InvariantBroken?) {
+) throws -> (trace: Trace, broken: InvariantViolation?) {
   var options = ClusterOptions()
-  options.conditions = .rough
+  options.conditions = .unreliable
   options.isTraced = true
   let end = Duration.seconds(4)
   let outcome = try ClusterRun(
@@ -20,13 +21,13 @@ private func run(
     plan: .seeded(seed, servers: count, until: end), duration: .zero, options: options
   ).outcome { await load($0, until: end) }
   let header = Trace.Header(chapter: 4, servers: count, seed: seed, scenario: "test")
-  return (Trace(header: header, events: outcome.events), outcome.broken.first)
+  return (Trace(header: header, events: outcome.events), outcome.violations.first)
 }
 
 /// The trace of the first run that breaks the invariant called `name`, and the breach in it.
-private func breach(
+private func violatingRun(
   _ kind: (some RaftServer).Type, _ count: Int, _ name: String
-) throws -> (trace: Trace, event: Trace.Event, broken: InvariantBroken) {
+) throws -> (trace: Trace, event: Trace.Event, broken: InvariantViolation) {
   for seed in 0..<200 as Range<UInt64> {
     let (trace, broken) = try run(kind, count, seed: seed)
     guard let broken, broken.name == name else { continue }
@@ -43,22 +44,22 @@ private struct NotFound: Error {
   @Test func `a trace is read as it was written`() throws {
     let trace = try run(ModelNode.self, 5, seed: 3).trace
     #expect(trace.events.count > 500)
-    #expect(try Trace(lines: trace.lines) == trace)
+    #expect(try Trace(jsonLines: trace.jsonLines) == trace)
   }
 
   @Test func `a snapshot is told by its last index, and not by its contents`() throws {
-    let trace = try run(NodeWith<TakesSnapshots>.self, 3, seed: 3).trace
+    let trace = try run(VariantNode<TakesSnapshots>.self, 3, seed: 3).trace
     let requests = trace.events.compactMap { $0.message?.base as? InstallSnapshot }
     #expect(!requests.isEmpty)
     #expect(requests.allSatisfy { $0.snapshot.contents.isEmpty })
-    #expect(Diagram(trace).lines(width: 120).contains { $0.contains("snapshot ") })
-    #expect(try Trace(lines: trace.lines) == trace)
+    #expect(SequenceDiagram(trace).lines(width: 120).contains { $0.contains("snapshot ") })
+    #expect(try Trace(jsonLines: trace.jsonLines) == trace)
   }
 
   @Test func `the same seed gives the same bytes`() throws {
-    let first = try run(ModelNode.self, 3, seed: 4).trace.lines
-    #expect(try run(ModelNode.self, 3, seed: 4).trace.lines == first)
-    #expect(try run(ModelNode.self, 3, seed: 5).trace.lines != first)
+    let first = try run(ModelNode.self, 3, seed: 4).trace.jsonLines
+    #expect(try run(ModelNode.self, 3, seed: 4).trace.jsonLines == first)
+    #expect(try run(ModelNode.self, 3, seed: 5).trace.jsonLines != first)
   }
 
   @Test func `a message is sent once, and arrives or is lost`() throws {
@@ -108,7 +109,7 @@ private struct NotFound: Error {
   @Test func `logs that begin after a snapshot can be followed`() throws {
     var ends: [ServerID: Int] = [:]
     var compacted = 0
-    for event in try run(NodeWith<TakesSnapshots>.self, 3, seed: 3).trace.events {
+    for event in try run(VariantNode<TakesSnapshots>.self, 3, seed: 3).trace.events {
       guard [.started, .called, .changed].contains(event.kind), let id = event.server,
         let after = event.after ?? event.before
       else { continue }
@@ -123,8 +124,8 @@ private struct NotFound: Error {
   }
 
   @Test func `what a run fails of comes last, and is laid to what broke`() throws {
-    var (trace, event, _) = try breach(
-      NodeWith<VotesTwice>.self, 5, "a vote granted was a vote to grant")
+    var (trace, event, _) = try violatingRun(
+      VariantNode<VotesTwice>.self, 5, "a vote granted was a vote to grant")
     trace.fail("3.8.safe", "Something broke.", at: .zero)
     let last = try #require(trace.events.last)
     #expect(last.kind == .failed && last.word == "3.8.safe")
@@ -133,20 +134,20 @@ private struct NotFound: Error {
   }
 
   @Test func `a file that is no trace says where it is none`() throws {
-    let lines = try run(ModelNode.self, 1, seed: 1).trace.lines
-    #expect(throws: Trouble.self) { try Trace(lines: lines.dropFirst(10)) }
-    #expect(throws: Trouble.self) { try Trace(lines: lines.dropLast(10) + "\n".utf8) }
+    let lines = try run(ModelNode.self, 1, seed: 1).trace.jsonLines
+    #expect(throws: WorkbookError.self) { try Trace(jsonLines: lines.dropFirst(10)) }
+    #expect(throws: WorkbookError.self) { try Trace(jsonLines: lines.dropLast(10) + "\n".utf8) }
     let later = lines.replacing("\"version\":1".utf8, with: "\"version\":2".utf8)
-    let error = #expect(throws: Trouble.self) { try Trace(lines: later) }
+    let error = #expect(throws: WorkbookError.self) { try Trace(jsonLines: later) }
     #expect(error?.description == "This is no trace: line 1, it is of version 2, not 1.")
   }
 }
 
 /// A breach names a server, and the message with which it happened.
-@Suite(.concurrent) struct TraceBreachTests {
+@Suite(.concurrent) struct TraceViolationTests {
   @Test func `a server votes twice`() throws {
-    let (trace, event, broken) = try breach(
-      NodeWith<VotesTwice>.self, 5, "a vote granted was a vote to grant")
+    let (trace, event, broken) = try violatingRun(
+      VariantNode<VotesTwice>.self, 5, "a vote granted was a vote to grant")
     let request = try message(event, in: trace)
     #expect(event.server == broken.servers[0])
     #expect(request.message?.base is RequestVote)
@@ -155,8 +156,8 @@ private struct NotFound: Error {
   }
 
   @Test func `a server's disk does not know of its vote`() throws {
-    let (trace, event, broken) = try breach(
-      NodeWith<ForgetsItsVote>.self, 3, "the disk covers every promise sent")
+    let (trace, event, broken) = try violatingRun(
+      VariantNode<ForgetsItsVote>.self, 3, "the disk covers every promise sent")
     let reply = try message(event, in: trace)
     #expect([event.server] == broken.servers)
     #expect(reply.message?.base is RequestVote.Reply)
@@ -165,7 +166,7 @@ private struct NotFound: Error {
   }
 
   @Test func `a server leads with too few votes`() throws {
-    let (trace, event, _) = try breach(NodeWith<LeadsByHalf>.self, 4, "Election Safety")
+    let (trace, event, _) = try violatingRun(VariantNode<WinsWithHalf>.self, 4, "Election Safety")
     let vote = try message(event, in: trace)
     #expect(vote.message?.base is RequestVote.Reply)
     #expect(vote.peer == event.server)
@@ -173,8 +174,8 @@ private struct NotFound: Error {
   }
 
   @Test func `a follower appends what does not fit its log`() throws {
-    let (trace, event, broken) = try breach(
-      NodeWith<AppendsBlindly>.self, 3, "Log Matching")
+    let (trace, event, broken) = try violatingRun(
+      VariantNode<AppendsBlindly>.self, 3, "Log Matching")
     let request = try message(event, in: trace)
     #expect(event.server == broken.servers[0])
     #expect(request.message?.base is AppendEntries)
@@ -183,16 +184,16 @@ private struct NotFound: Error {
   }
 
   @Test func `a leader commits what it holds alone`() throws {
-    let (trace, event, broken) = try breach(
-      NodeWith<CommitsAlone>.self, 3, "what is committed, a majority holds")
+    let (trace, event, broken) = try violatingRun(
+      VariantNode<CommitsWithoutQuorum>.self, 3, "what is committed, a majority holds")
     #expect([event.server] == broken.servers)
     let leads = trace.events.last { $0.kind == .role && $0.server == event.server }
     #expect(leads?.word == "leader")
   }
 
   @Test func `a follower says that it holds what it does not`() throws {
-    let (trace, event, broken) = try breach(
-      NodeWith<AcknowledgesBlindly>.self, 3, "the disk covers every entry sent or acknowledged")
+    let (trace, event, broken) = try violatingRun(
+      VariantNode<AcknowledgesBlindly>.self, 3, "the disk covers every entry sent or acknowledged")
     let reply = try message(event, in: trace)
     #expect([event.server] == broken.servers)
     #expect(reply.message?.base is AppendEntries.Reply)

@@ -10,9 +10,9 @@ import Testing
   /// leader compares its log with what the disk has at every command: entry by entry, this took so
   /// long that its heartbeats came too late.
   @Test func `while a snapshot is saved, the disk has a beginning of the log`() async throws {
-    let folder = WatchedFolder()
+    let folder = ObservedFolder()
     let server = makeServer(State.self, folder)
-    await folder.watch { file in
+    await folder.observe { file in
       file == "snapshot.new" ? await server.visit { ($0.log, $0.saved.log) } : nil
     }
     let entries = (1...12).map { LogEntry(term: 1, command: Command("put k\($0 % 3) \($0)")) }
@@ -24,13 +24,13 @@ import Testing
       await server.takeSnapshot()
       try await server.save()
     }
-    let (log, saved) = try #require(await folder.seen)
+    let (log, saved) = try #require(await folder.observed)
     #expect(log.baseIndex == 6 && log.lastIndex == 12)
     #expect(saved.baseIndex == 6 && saved.lastIndex == 8)
   }
 
   @Test func `a leader from before the snapshot's term puts nothing behind it`() async {
-    let server = makeServer(State.self, WatchedFolder())
+    let server = makeServer(State.self, ObservedFolder())
     // The power failed when the disk had a leader's snapshot, and not yet its term.
     await server.visit { ($0.currentTerm, $0.log) = (2, Log([], after: 3, of: 5)) }
     let entries = Array(repeating: LogEntry(term: 2, command: "no-op"), count: 4)
@@ -44,21 +44,23 @@ import Testing
   private func makeServer<Server: RaftServer>(_: Server.Type, _ folder: any DataFolder) -> Server {
     Server(
       ServerSetup(
-        id: 1, peers: [2, 3], network: NoWay(), electionTimer: NoTimer(),
-        heartbeatTimer: NoTimer(), folder: folder))
+        id: 1, peers: [2, 3], network: StubNetwork(), electionTimer: StubTimer(),
+        heartbeatTimer: StubTimer(), folder: folder))
   }
 }
 
 /// A folder that keeps nothing. Before something is written, a test may look at the server.
-private actor WatchedFolder: DataFolder {
-  typealias Look = @Sendable (_ file: String) async -> (log: Log, saved: Log)?
+private actor ObservedFolder: DataFolder {
+  typealias Observer = @Sendable (_ file: String) async -> (log: Log, saved: Log)?
 
-  private(set) var seen: (log: Log, saved: Log)?
-  private var look: Look = { _ in nil }
+  private(set) var observed: (log: Log, saved: Log)?
+  private var observer: Observer = { _ in nil }
 
-  func watch(_ look: @escaping Look) { self.look = look }
+  func observe(_ look: @escaping Observer) { self.observer = look }
 
-  func append(_ bytes: [UInt8], to file: String) async { seen = await look(file) ?? seen }
+  func append(_ bytes: [UInt8], to file: String) async {
+    observed = await observer(file) ?? observed
+  }
   func read(_ file: String) -> [UInt8]? { nil }
   func cut(_ file: String, to length: Int) {}
   func sync(_ file: String) {}
@@ -66,13 +68,13 @@ private actor WatchedFolder: DataFolder {
   func syncFolder() {}
 }
 
-private struct NoTimer: RestartableTimer {
+private struct StubTimer: RestartableTimer {
   func restart() {}
   func stop() {}
   func fire() {}
 }
 
-private struct NoWay: Network {
+private struct StubNetwork: Network {
   func send<R: Request>(_ request: R, to peer: ServerID) async throws -> R.Reply {
     throw CancellationError()
   }

@@ -1,5 +1,5 @@
-import Lab
 import Raft
+import Tracing
 
 extension ScenarioPromise {
   /// The promises of chapter 3.

@@ -1,5 +1,5 @@
-import Lab
 import Raft
+import Tracing
 
 /// A kind of fault that leaves evidence in a trace.
 enum ObservedFault: Hashable, Sendable {
@@ -20,8 +20,8 @@ extension RecordedRun {
       case .resumed: resumed[moment.server] = moment.milliseconds
       case .duplicated: found.insert(.duplicateMessage)
       case .lost:
-        if event.word == Loss.cut.rawValue { found.insert(.partition) }
-        if event.word == Loss.dropped.rawValue { found.insert(.lostMessage) }
+        if event.word == LossReason.cut.rawValue { found.insert(.partition) }
+        if event.word == LossReason.dropped.rawValue { found.insert(.lostMessage) }
       case .sent: sent[event.number ?? 0] = moment.milliseconds
       case .delivered:
         // A message that waited for a paused server wasn't delayed by the network.

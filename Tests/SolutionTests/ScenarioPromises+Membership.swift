@@ -1,6 +1,6 @@
 import Contracts
-import Lab
 import Raft
+import Tracing
 
 extension ScenarioPromise {
   /// The promises of chapter 10.
@@ -17,8 +17,8 @@ extension ScenarioPromise {
       "at-once", "Three servers are replaced in one step, and each vote is shown with its term.",
       runs: [Options(servers: 6)]
     ) { run in
-      run.configurations == [[4, 5, 6]] && run.story.contains("votes for")
-        && !run.story.contains("in term 0")
+      run.configurations == [[4, 5, 6]] && run.narration.contains("votes for")
+        && !run.narration.contains("in term 0")
     },
     ScenarioPromise("removed-server", "A removed server keeps asking for pre-votes in vain.") {
       run in

@@ -1,6 +1,6 @@
 import Contracts
-import Lab
 import Raft
+import Tracing
 
 extension ScenarioPromise {
   /// The promises of chapter 4 that are about commands and traffic.

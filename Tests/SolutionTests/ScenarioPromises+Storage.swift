@@ -1,6 +1,6 @@
 import Contracts
-import Lab
 import Raft
+import Tracing
 
 extension ScenarioPromise {
   /// The promises of chapter 5.
@@ -14,7 +14,7 @@ extension ScenarioPromise {
     ScenarioPromise(
       "forgotten-write", "A write survives although its only reachable copy loses power."
     ) { run in
-      guard let write = run.moments.acknowledgments.first, let cut = run.powerCuts.first,
+      guard let write = run.moments.acknowledgments.first, let cut = run.powerFailures.first,
         let leader = run.crashes.first(where: { $0.server == write.server })
       else { return false }
       let holders: [ServerID] = run.servers.filter { leader.start.lastIndex(of: $0) > 0 }
@@ -26,7 +26,7 @@ extension ScenarioPromise {
       "power-cut", "One server loses power while it saves an entry, and restarts without it.",
       runs: [Options(seed: 31)]
     ) { run in
-      guard run.powerCuts.count == 1, let cut = run.powerCuts.first, cut.catchesUp,
+      guard run.powerFailures.count == 1, let cut = run.powerFailures.first, cut.catchesUp,
         let delivery = run.before(cut.start).at(cut.server).all(.delivered).last,
         let sent = run.moments.first(where: { $0.sends(delivery.event.number) }),
         let request = sent.event.message?.base as? AppendEntries,
@@ -36,10 +36,10 @@ extension ScenarioPromise {
       return !isAnswered && !request.entries.isEmpty && recovered == request.prevLogIndex
     },
     ScenarioPromise("all-lose-power", "All servers lose power, and recover their logs.") { run in
-      run.powerCuts.count == run.servers.count && run.recoversFromTotalOutage
+      run.powerFailures.count == run.servers.count && run.recoversFromTotalOutage
     },
     ScenarioPromise("leader-loses-power", "The leader loses power with a command pending.") { run in
-      run.powerCuts.contains { $0.wasLeader && $0.start.hasUncommittedEntries }
+      run.powerFailures.contains { $0.wasLeader && $0.start.hasUncommittedEntries }
     },
     ScenarioPromise(
       "disk-fails", "A server is stopped because it can't open or write its files.",
@@ -48,7 +48,7 @@ extension ScenarioPromise {
       run.stopsServerWithStuckDisk
     },
     ScenarioPromise("random", "Clients are served despite power cuts and a new leader.") { run in
-      !run.powerCuts.isEmpty && run.servesClientsDespiteFaults
+      !run.powerFailures.isEmpty && run.servesClientsDespiteFaults
     },
   ]
 
@@ -76,7 +76,7 @@ extension ScenarioPromise {
       "power-cut", "One server loses power while it opens or saves its files, and catches up.",
       runs: [Options(), Options(seed: 60)]
     ) { run in
-      guard run.powerCuts.count == 1, let cut = run.powerCuts.first, cut.catchesUp else {
+      guard run.powerFailures.count == 1, let cut = run.powerFailures.first, cut.catchesUp else {
         return false
       }
       // A server that is still opening its files has no events yet.
@@ -84,10 +84,10 @@ extension ScenarioPromise {
       return last.event.kind == .saved && cut.start.milliseconds - last.milliseconds <= 2
     },
     ScenarioPromise("all-lose-power", "All servers lose power, and recover snapshots.") { run in
-      guard run.powerCuts.count == run.servers.count, run.recoversFromTotalOutage else {
+      guard run.powerFailures.count == run.servers.count, run.recoversFromTotalOutage else {
         return false
       }
-      return run.powerCuts.allSatisfy { $0.after.first?.event.after?.baseIndex != nil }
+      return run.powerFailures.allSatisfy { $0.after.first?.event.after?.baseIndex != nil }
     },
     ScenarioPromise(
       "disk-fails", "A server is stopped because it can't open or write its files.",
@@ -102,13 +102,13 @@ extension ScenarioPromise {
 }
 
 extension RecordedRun {
-  fileprivate var powerCuts: [Period] { crashes.filter { $0.start.event.word == "power" } }
+  fileprivate var powerFailures: [Period] { crashes.filter { $0.start.event.word == "power" } }
 
   /// Whether a server goes down, with its power on, before it has finished starting or saving.
   ///
   /// A trace has no event for a disk error, so this is all that it shows of one.
   fileprivate var stopsServerWithStuckDisk: Bool {
-    guard powerCuts.isEmpty, crashes.count == 1, let crash = crashes.first else { return false }
+    guard powerFailures.isEmpty, crashes.count == 1, let crash = crashes.first else { return false }
     let isStarting = crash.start.states[crash.server] == nil
     return (isStarting || crash.start.hasUnsavedChanges) && crash.catchesUp
   }

@@ -1,12 +1,12 @@
 import Contracts
-import Lab
 import Raft
+import Tracing
 
 /// A finished simulation, with the queries that scenario promises are written in.
 struct RecordedRun: Sendable {
   let command: String
   /// What `simulate` printed. Prefer `moments`, which don't depend on the wording.
-  let story: String
+  let narration: String
   let servers: [ServerID]
   /// The trace's events, except for `cut` and `healed`, which appear in `Moment.cuts` instead.
   ///
@@ -38,7 +38,7 @@ struct RecordedRun: Sendable {
       }
     }
     self.command = command
-    self.story = story
+    self.narration = story
     self.servers = servers
     self.moments = moments
   }
@@ -144,7 +144,7 @@ struct Moment: Sendable {
 
   func reports(_ outcome: Contracts.Outcome) -> Bool {
     guard event.kind == .answered else { return false }
-    return event.sentence == Trace.answerSentence(server, Command(command), outcome)
+    return event.sentence == Trace.describeResponse(server, Command(command), outcome)
   }
 }
 

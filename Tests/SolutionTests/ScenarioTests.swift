@@ -1,7 +1,8 @@
 import Curriculum
 import Foundation
-import Lab
+import Grading
 import Testing
+import Tracing
 
 /// What a scenario of `simulate N --faults NAME` must show when the reference solution runs it.
 struct ScenarioPromise: Sendable {
@@ -40,7 +41,7 @@ private final class Anchor {}
   @Test(arguments: Curriculum.chapters.map(\.number))
   func `every scenario has exactly one promise`(_ number: Int) throws {
     let chapter = try #require(Curriculum.chapter(number))
-    let scenarios: [String] = chapter.faults.map(\.name).sorted()
+    let scenarios: [String] = chapter.scenarios.map(\.name).sorted()
     let promised: [String] = promises(of: chapter).map(\.scenario).sorted()
     #expect(promised == scenarios)
   }
@@ -104,7 +105,7 @@ private final class Anchor {}
   }
 
   private func sizes(of scenario: String, in chapter: Chapter) throws -> ClosedRange<Int> {
-    let found: ClusterFaults? = chapter.faults.first(where: { $0.name == scenario })
+    let found: FaultScenario? = chapter.scenarios.first(where: { $0.name == scenario })
     let faults = try #require(found)
     return faults.servers
   }
@@ -124,9 +125,10 @@ private final class Anchor {}
       "simulate", "\(chapter.number)", "--faults", scenario, "--servers", "\(servers)",
       "--seed", "\(options.seed)",
     ]
-    let examiner = Examiner.forTests(of: chapter, anchor: Anchor.self)
-    let story = try await examiner.told(words + ["--subject", "solution", "--trace", file.path])
-    let trace = try Trace(lines: Data(contentsOf: file))
+    let examiner = StepRunner.forTests(of: chapter, anchor: Anchor.self)
+    let story = try await examiner.output(
+      for: words + ["--subject", "solution", "--trace", file.path])
+    let trace = try Trace(jsonLines: Data(contentsOf: file))
     return RecordedRun(command: words.joined(separator: " "), trace: trace, story: story)
   }
 }

@@ -1,6 +1,6 @@
 import Contracts
 import Foundation
-import Lab
+import Grading
 import Raft
 import Simulator
 import Solution07
@@ -80,7 +80,8 @@ import Testing
   /// In that snapshot, client 1 has swapped x from 1 to 2, and client 2 has only registered.
   @Test(arguments: [9, 10])
   func `a snapshot of the first edition opens with its sessions`(_ chapter: Int) throws {
-    let file = Examiner.root().appendingPathComponent("Tests/Stored/chapter-\(chapter)/S2/snapshot")
+    let file = StepRunner.root().appendingPathComponent(
+      "Tests/Stored/chapter-\(chapter)/S2/snapshot")
     let old = try store(
       of: chapter, contents: Snapshot([UInt8](Data(contentsOf: file))[4...]).contents)
     for var store in [old, try store(of: chapter, contents: old.contents)] {

@@ -1,5 +1,5 @@
-import Lab
 import Testing
+import Tracing
 
 @Suite(.concurrent) struct TimelineTests {
   private func lines(_ operations: (String, String, Int64, Int64?)...) -> [String] {

@@ -1,15 +1,16 @@
 import Curriculum
 import Foundation
-import Lab
+import Grading
 import Platform
+import SwiftSource
 import Testing
 
-@testable import Commands
-@testable import tools
+@testable import Benchmarks
+@testable import CLI
 
 /// How figures are shown, judged and written. The figures themselves come from `bench`.
 @Suite(.concurrent) struct BenchTests {
-  private let machine = Machine(
+  private let machine = MachineInfo(
     processor: "Abacus 7", cores: 2, memory: 25_276_502_016, system: "Debian 12")
 
   private var report: BenchReport {
@@ -19,13 +20,13 @@ import Testing
         .init(
           title: "graders",
           figures: [
-            Figure("watch", .ratio(3.354), .seconds(.milliseconds(500)), wanted: .atMost(3.5)),
-            Figure("memory", .megabytes(123_400_000), wanted: .under(100)),
+            Metric("watch", .ratio(3.354), .seconds(.milliseconds(500)), target: .atMost(3.5)),
+            Metric("memory", .megabytes(123_400_000), target: .under(100)),
           ]),
         .init(
           title: "servers",
           figures: [
-            Figure("one write", .milliseconds(0.71), .milliseconds(1.25, label: "99 %"))
+            Metric("one write", .milliseconds(0.71), .milliseconds(1.25, label: "99 %"))
           ]),
       ])
   }
@@ -63,7 +64,7 @@ import Testing
     let old = report.markdown().map { $0.replacingOccurrences(of: "3.4", with: "2.9") }
     let builds = BenchReport(
       machine: machine, toolchain: "Swift 6.3.1", build: "debug",
-      parts: [.init(title: "builds", figures: [Figure("edit", .milliseconds(3_060))])])
+      parts: [.init(title: "builds", figures: [Metric("edit", .milliseconds(3_060))])])
     let both = builds.markdown(keeping: old)
     #expect(both == old + ["| **builds** |  |  |", "| edit | 3060.0 ms |  |"])
     #expect(report.markdown(keeping: both) == report.markdown() + both.suffix(2))
@@ -72,7 +73,7 @@ import Testing
   @Test func `the record keeps no figures of another build under this one's name`() {
     let release = BenchReport(
       machine: machine, toolchain: "Swift 6.3.1", build: "release",
-      parts: [.init(title: "builds", figures: [Figure("edit", .milliseconds(3_060))])])
+      parts: [.init(title: "builds", figures: [Metric("edit", .milliseconds(3_060))])])
     #expect(release.markdown(keeping: report.markdown()) == release.markdown())
   }
 
@@ -82,7 +83,7 @@ import Testing
   }
 
   @Test func `strict mode names only the rows that missed their targets`() throws {
-    let error = #expect(throws: Trouble.self) { try report.requireTargets() }
+    let error = #expect(throws: WorkbookError.self) { try report.requireTargets() }
     #expect(error?.description == "1 target was missed:\n  memory: 123 MB (target: under 100 MB)")
     let withoutTargets = BenchReport(
       machine: machine, toolchain: "Swift 6.3.1", build: "debug", parts: [report.parts[1]])
@@ -93,7 +94,7 @@ import Testing
   func `every edit adds one new line to the solution`(_ number: Int, _ step: String) throws {
     let path = try #require(Curriculum.chapter(number)).solutionPath
     let solution = try String(
-      contentsOf: Examiner.root().appendingPathComponent(path), encoding: .utf8)
+      contentsOf: StepRunner.root().appendingPathComponent(path), encoding: .utf8)
     let edited = try FeedbackLoop.editing(step: step, in: solution)
     let original = try MarkedSource(solution).stripped
     let changes = edited.split(separator: "\n").difference(from: original.split(separator: "\n"))
@@ -102,11 +103,11 @@ import Testing
   }
 
   @Test func `an edit fails if its step is missing`() {
-    #expect(throws: Trouble.self) { try FeedbackLoop.editing(step: "1.1", in: "let a = 1\n") }
+    #expect(throws: WorkbookError.self) { try FeedbackLoop.editing(step: "1.1", in: "let a = 1\n") }
   }
 
   @Test func `the grader that the benchmark edits exists`() {
-    let grader = Examiner.root().appendingPathComponent(FeedbackLoop.graderPath)
+    let grader = StepRunner.root().appendingPathComponent(FeedbackLoop.graderPath)
     #expect(FileManager.default.fileExists(atPath: grader.path))
   }
 
@@ -145,30 +146,34 @@ import Testing
   }
 
   @Test(arguments: [
-    (Figure.Limit.under(2), 1.99, true), (.under(2), 2, false), (.atMost(2), 2, true),
+    (Metric.Target.under(2), 1.99, true), (.under(2), 2, false), (.atMost(2), 2, true),
     (.atMost(2), 2.01, false),
   ])
-  func `a limit is met or not`(_ limit: Figure.Limit, _ number: Double, _ isMet: Bool) {
-    #expect(Figure("x", .init(number: number, unit: "s"), wanted: limit).isMet == isMet)
+  func `a limit is met or not`(_ limit: Metric.Target, _ number: Double, _ isMet: Bool) {
+    #expect(Metric("x", .init(number: number, unit: "s"), target: limit).isMet == isMet)
   }
 
   @Test func `what redis-benchmark prints is read by its names`() {
     let head = #""test","rps","avg_latency_ms","p50_latency_ms","p99_latency_ms""#
-    let writes = Speed(["WARNING: no", head, #""SET","19900.50","9.1","1.5","2.75""#])
-    #expect(writes?.perSecond == 19_900.5 && writes?.half == 1.5 && writes?.most == 2.75)
-    #expect(Speed(["Could not connect"]) == nil && Speed([head]) == nil)
+    let writes = RedisBenchmarkResult([
+      "WARNING: no", head, #""SET","19900.50","9.1","1.5","2.75""#,
+    ])
+    #expect(
+      writes?.perSecond == 19_900.5 && writes?.medianLatency == 1.5 && writes?.p99Latency == 2.75)
+    #expect(
+      RedisBenchmarkResult(["Could not connect"]) == nil && RedisBenchmarkResult([head]) == nil)
   }
 
   @Test(arguments: ["--all --cluster", "--all --feedback", "--cluster --feedback"])
   func `conflicting options are rejected`(_ options: String) async throws {
-    let folder = try Folder()
+    let folder = try TestWorkbook()
     defer { folder.remove() }
-    #expect(await folder.type("bench \(options)") == 2)
+    #expect(await folder.run("bench \(options)") == 2)
     #expect(folder.errors.text.hasPrefix("Choose only one of --cluster, --feedback and --all.\n"))
   }
 
   @Test func `this machine has a name, a core and memory`() {
-    let machine = Machine.current
+    let machine = MachineInfo.current
     #expect(!machine.processor.isEmpty && !machine.system.isEmpty)
     #expect(machine.cores > 0 && machine.memory > 0)
   }
@@ -176,8 +181,8 @@ import Testing
   @Test func `a failure is reported by its errors, however much was printed after them`() {
     let noise = (1...50).map { "✔ Test \($0) passed" }
     let failed = "✘ Test hers() recorded an issue at Hers.swift:7"
-    #expect(Bench.telling(["a.swift:1: error: none", failed] + noise).last == failed)
-    #expect(Bench.telling(noise) == noise.suffix(20))
-    #expect(Bench.telling(noise.map { "\($0): error: no" }).count == 20)
+    #expect(Bench.relevantLines(["a.swift:1: error: none", failed] + noise).last == failed)
+    #expect(Bench.relevantLines(noise) == noise.suffix(20))
+    #expect(Bench.relevantLines(noise.map { "\($0): error: no" }).count == 20)
   }
 }

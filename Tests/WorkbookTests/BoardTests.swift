@@ -1,48 +1,49 @@
 import Curriculum
 import Foundation
-import Lab
+import Grading
+import SwiftSource
 import Testing
 
-@testable import Commands
-@testable import tools
+@testable import CLI
 
 /// What a mentor sees of a room. `.ci/release board` grades six real learners.
 @Suite(.concurrent) struct BoardTests {
   private func graded(
-    _ chapter: Chapter, passing count: Int, then verdict: (Step) -> Verdict? = { _ in nil }
+    _ chapter: Chapter, passing count: Int, then verdict: (Step) -> StepResult? = { _ in nil }
   ) -> (chapter: Chapter, result: ChapterResult) {
-    let verdicts = chapter.steps.enumerated().map { index, step -> Verdict in
-      if index < count { return Verdict(step: step, status: .passed) }
+    let verdicts = chapter.steps.enumerated().map { index, step -> StepResult in
+      if index < count { return StepResult(step: step, status: .passed) }
       if index == count, let verdict = verdict(step) { return verdict }
-      return Verdict(step: step, status: .todo, unwritten: step.heading)
+      return StepResult(step: step, status: .todo, unimplementedStep: step.heading)
     }
     return (chapter, .graded(verdicts))
   }
 
-  private var learners: [Learner] {
+  private var learners: [LearnerProgress] {
     // The board is as wide as there are chapters; four are enough to see how it is made.
     let chapters = Array(Curriculum.chapters.prefix(4))
-    let finding = Finding(
+    let finding = RuleViolation(
       Rule("2.4.fair", "The lock is handed on in the order of arrival.", section: "chapter 2"),
       "Task 3 had the lock before task 2, which had waited longer for it.")
-    let place = Place(file: chapters[1].statePath, line: 7)
+    let place = SourcePosition(file: chapters[1].statePath, line: 7)
     return [
-      Learner(name: "ada", results: chapters.map { graded($0, passing: 0) }),
-      Learner(
+      LearnerProgress(name: "ada", results: chapters.map { graded($0, passing: 0) }),
+      LearnerProgress(
         name: "../room/ben",
         results: [
           graded(chapters[0], passing: 10),
           graded(chapters[1], passing: 3) {
-            Verdict(step: $0, status: .failed, finding: finding, place: place)
+            StepResult(step: $0, status: .failed, violation: finding, position: place)
           },
           (chapters[2], .problem(.missing(chapters[2].statePath))), graded(chapters[3], passing: 0),
         ]),
-      Learner(name: "cem", results: chapters.map { graded($0, passing: $0.requiredSteps.count) }),
+      LearnerProgress(
+        name: "cem", results: chapters.map { graded($0, passing: $0.requiredSteps.count) }),
     ]
   }
 
   @Test func `each learner has a line of counts and the first thing to look at`() {
-    let board = RoomBoard(learners: learners, style: .plain)
+    let board = WorkshopBoard(learners: learners, style: .plain)
     #expect(
       board.table == [
         "             Tasks        Counter      Elections    Replication",
@@ -62,7 +63,7 @@ import Testing
 
   @Test func `a long path shows its end`() {
     let name = String(repeating: "x", count: 80) + "/ada"
-    let board = RoomBoard(learners: [Learner(name: name, results: [])], style: .plain)
+    let board = WorkshopBoard(learners: [LearnerProgress(name: name, results: [])], style: .plain)
     #expect(board.table[1].hasPrefix("…xxx"))
     #expect(board.table[1].hasSuffix("xx/ada  "))
   }
@@ -83,24 +84,24 @@ import Testing
   }
 
   @Test func `a folder that is no workbook is named`() async throws {
-    let folder = try Folder()
+    let folder = try TestWorkbook()
     defer { folder.remove() }
     let nowhere = folder.url.appendingPathComponent("nowhere").path
-    #expect(await folder.type("board \(nowhere)") == 1)
+    #expect(await folder.run("board \(nowhere)") == 1)
     #expect(
       folder.errors.text.replacingOccurrences(of: "\n", with: " ")
         .contains("nowhere is no workbook: it has no Package.swift, Chapters and Solutions."))
   }
 
   @Test func `diff compares another's copy`() async throws {
-    let folder = try Folder()
-    let other = try Folder()
+    let folder = try TestWorkbook()
+    let other = try TestWorkbook()
     defer { folder.remove() }
     defer { other.remove() }
     let tasks = Curriculum.chapters[0]
     try other.write(
-      try MarkedSource(try Folder.solution(of: tasks)).stripped, to: tasks.statePath)
-    #expect(await folder.type("diff 1.1 --of \(other.url.path)") == 0)
+      try MarkedSource(try TestWorkbook.solution(of: tasks)).stripped, to: tasks.statePath)
+    #expect(await folder.run("diff 1.1 --of \(other.url.path)") == 0)
     #expect(folder.output.text.hasPrefix("1.1 In turn: same\n"))
     // Where a folder's name is long, the line is wrapped.
     let words = folder.output.text.split(whereSeparator: \.isWhitespace).joined(separator: " ")
@@ -111,25 +112,25 @@ import Testing
 /// The board that a whole room sees.
 @Suite(.concurrent) struct WallBoardTests {
   private func verdicts(_ chapter: Chapter, _ statuses: String) -> ChapterResult {
-    let marks: [Character: Verdict.Status] = ["✓": .passed, "✗": .crashed, "○": .todo]
+    let marks: [Character: StepResult.Status] = ["✓": .passed, "✗": .crashed, "○": .todo]
     return .graded(
-      zip(chapter.steps, statuses).map { Verdict(step: $0, status: marks[$1] ?? .todo) })
+      zip(chapter.steps, statuses).map { StepResult(step: $0, status: marks[$1] ?? .todo) })
   }
 
   @Test func `a learner has a line, and a step has a mark`() {
     let chapters = Array(Curriculum.chapters.prefix(3))
     let learners = [
-      Learner(
+      LearnerProgress(
         name: "../room/ada/raft-workbook",
         results: [
           (chapters[0], verdicts(chapters[0], "✓✓✓✓✓✓✓✗✗○")),
           (chapters[1], .problem(.missing(chapters[1].statePath))),
         ]),
-      Learner(name: "../room/ben/raft-workbook", results: []),
+      LearnerProgress(name: "../room/ben/raft-workbook", results: []),
     ]
-    let board = RoomBoard(learners: learners, style: .plain)
+    let board = WorkshopBoard(learners: learners, style: .plain)
     #expect(
-      board.wall(of: chapters) == [
+      board.projectorView(of: chapters) == [
         "     Tasks      Counter  Elections",
         "ada  ✓✓✓✓✓✓✓✗✗○ ???????? ········ ",
         "ben  ·········· ········ ········ ",
@@ -141,22 +142,22 @@ import Testing
     let names = (1...12).map { "../room/learner-number-\($0)" }
     for chapters in [Curriculum.chapters.prefix(4), Curriculum.chapters.suffix(4)] {
       let learners = names.map { name in
-        Learner(
+        LearnerProgress(
           name: name,
           results: chapters.map { ($0, verdicts($0, String(repeating: "✓", count: 20))) })
       }
-      let lines = RoomBoard(learners: learners, style: Style(width: 53, isColoured: false))
-        .wall(of: Array(chapters))
+      let lines = WorkshopBoard(learners: learners, style: TextStyle(width: 53, usesColor: false))
+        .projectorView(of: Array(chapters))
       #expect(lines.count == 14)
       #expect(lines.allSatisfy { $0.count <= 53 })
     }
   }
 
   @Test func `a name is what tells the folders apart`() {
-    #expect(RoomBoard.short(["/a/ada/wb", "/a/ben/wb"]) == ["ada", "ben"])
-    #expect(RoomBoard.short(["/a/ada", "/b/ada"]) == ["a", "b"])
-    #expect(RoomBoard.short(["/a/ada/one", "/a/ben"]) == ["ada/one", "ben"])
-    #expect(RoomBoard.short(["/a/ada"]) == ["ada"])
+    #expect(WorkshopBoard.shortNames(["/a/ada/wb", "/a/ben/wb"]) == ["ada", "ben"])
+    #expect(WorkshopBoard.shortNames(["/a/ada", "/b/ada"]) == ["a", "b"])
+    #expect(WorkshopBoard.shortNames(["/a/ada/one", "/a/ben"]) == ["ada/one", "ben"])
+    #expect(WorkshopBoard.shortNames(["/a/ada"]) == ["ada"])
   }
 }
 
@@ -165,43 +166,43 @@ import Testing
   private let path = "Chapters/01-Tasks/State.swift"
 
   @Test func `a learner's folder is only read, and what is saved there is seen`() throws {
-    let (folder, other) = (try Folder(), try Folder())
+    let (folder, other) = (try TestWorkbook(), try TestWorkbook())
     defer { folder.remove() }
     defer { other.remove() }
     try folder.write("// the mentor's own", to: "Chapters/01-Tasks/Mine.swift")
     try other.write("// a second file", to: "Chapters/01-Tasks/Helper.swift")
     try other.write("// a Mac's leaving", to: "Chapters/01-Tasks/._Helper.swift")
     let before = other.list("")
-    let there = try folder.surroundings.visiting(other.url.path)
+    let there = try folder.context.forLearner(in: other.url.path)
     try other.write("// changed", to: path)
     let submission = Submission(of: Curriculum.chapters[0], in: there)
     #expect(
-      submission.texts == [
+      submission.sources == [
         path: "// changed", "Chapters/01-Tasks/Helper.swift": "// a second file",
       ])
     try there.write("a log", to: ".workbook/finale/log")
     // The fallback links the same files into a copy of the mentor's workbook.
     let copy = try ScratchCopy.shared(of: folder.url)
-    try copy.put(Submission(of: submission.chapter, in: folder.surroundings))
-    try copy.put(submission)
-    #expect(Submission(of: submission.chapter, in: there.at(copy.folder)) == submission)
+    try copy.install(Submission(of: submission.chapter, in: folder.context))
+    try copy.install(submission)
+    #expect(Submission(of: submission.chapter, in: there.withRoot(copy.folder)) == submission)
     #expect(other.list("") == before)
     #expect(try folder.read(".workbook/finale/log") == "a log")
     #expect(try folder.read("Chapters/01-Tasks/Mine.swift") == "// the mentor's own")
   }
 
   @Test func `several commands look into learners' folders at the same time`() throws {
-    let folder = try Folder()
+    let folder = try TestWorkbook()
     defer { folder.remove() }
     let copies = try (1...6).map { _ in try ScratchCopy(claimingIn: folder.url).folder }
     #expect(Set(copies).count == 6)
-    #expect(throws: Trouble.self) { try ScratchCopy(claimingIn: folder.url) }
+    #expect(throws: WorkbookError.self) { try ScratchCopy(claimingIn: folder.url) }
   }
 
   @Test(arguments: ["0", "3-2", "99", "1-2-3", "one", "-2", ""])
   func `chapters that are none are refused`(_ chapters: String) async throws {
-    let folder = try Folder()
+    let folder = try TestWorkbook()
     defer { folder.remove() }
-    #expect(await folder.type("board . --chapters=\(chapters)") == 2)
+    #expect(await folder.run("board . --chapters=\(chapters)") == 2)
   }
 }

@@ -1,15 +1,15 @@
 import Foundation
 import Testing
 
-@testable import Commands
+@testable import CLI
 
 /// Others are built where a program was built, and in the same way.
 @Suite(.concurrent) struct BuildFolderTests {
   private let root = URL(fileURLWithPath: "/home/me/workbook")
 
-  private func folder(of program: String?) -> Builder {
-    Builder(
-      root: root, screen: .silent, environment: [:],
+  private func folder(of program: String?) -> PackageBuilder {
+    PackageBuilder(
+      root: root, console: .silent, environment: [:],
       executable: program.map(URL.init(fileURLWithPath:)))
   }
 

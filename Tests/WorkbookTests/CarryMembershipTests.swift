@@ -1,19 +1,20 @@
 import Curriculum
 import Foundation
-import Lab
+import Grading
+import SwiftSource
 import Testing
-
-@testable import Commands
 
 /// Carrying from several chapters at once, into chapter 10.
 @Suite(.concurrent) struct CarryMembershipTests {
   private let target = "Chapters/10-Membership"
 
   /// Returns a workbook with chapters 3 to 9 solved, and then edited.
-  private func solved(_ edits: [(chapter: Int, old: String, new: String)] = []) throws -> Folder {
-    let folder = try Folder()
+  private func solved(_ edits: [(chapter: Int, old: String, new: String)] = []) throws
+    -> TestWorkbook
+  {
+    let folder = try TestWorkbook()
     for chapter in Curriculum.chapters[2...8] {
-      var text = try MarkedSource(try Folder.solution(of: chapter)).stripped
+      var text = try MarkedSource(try TestWorkbook.solution(of: chapter)).stripped
       for edit in edits where edit.chapter == chapter.number {
         #expect(text.components(separatedBy: edit.old).count == 2, "\(edit.old)")
         text = text.replacing(edit.old, with: edit.new)
@@ -31,7 +32,7 @@ import Testing
   func `the inherited files are current copies of the solutions`(_ chapter: Int) async throws {
     let folder = try solved()
     defer { folder.remove() }
-    #expect(await folder.type("carry \(chapter)") == 0)
+    #expect(await folder.run("carry \(chapter)") == 0)
     #expect(folder.output.text.contains("Nothing was changed."))
     #expect(!folder.output.text.contains("carry \(chapter)  "))
   }
@@ -47,17 +48,17 @@ import Testing
   ) async throws {
     let folder = try solved([(chapter, line, "    // mine\n" + line)])
     defer { folder.remove() }
-    #expect(await folder.type("carry 10") == 0)
+    #expect(await folder.run("carry 10") == 0)
     #expect(try folder.read("\(target)/\(file).swift").contains("// mine\n" + line))
     #expect(folder.list(".workbook/backups/10-Membership").count == 1)
-    #expect(await folder.type("diff 10") == 0)
+    #expect(await folder.run("diff 10") == 0)
     #expect(folder.output.text.contains("\n\(file).swift: your own \(chapter)."))
     #expect(!folder.output.text.contains("edited here"))
   }
 
   @Test(arguments: [
     (7, "  var registered = 0", "  var registered = 0\n  var order: [Int] = []", "other stored"),
-    (7, "    registered += 1", "    todo(\"7.1 Once\")", "have to move together"),
+    (7, "    registered += 1", "    todo(\"7.1 Deduplicating commands\")", "have to move together"),
     (8, "    max(commitIndex, termStart)", "    answered.isEmpty ? 0 : 1", "uses `answered`"),
   ])
   func `what wouldn't work in chapter 10 stays the reference's`(
@@ -65,7 +66,7 @@ import Testing
   ) async throws {
     let folder = try solved([(chapter, old, new)])
     defer { folder.remove() }
-    #expect(await folder.type("carry 10") == 0)
+    #expect(await folder.run("carry 10") == 0)
     #expect(flowing(folder.output.text).contains(reason))
     #expect(!folder.exists(".workbook"))
   }
@@ -75,17 +76,17 @@ import Testing
     let folder = try solved([(3, "    votes.insert(peer)", "    votes.formUnion([peer])")])
     defer { folder.remove() }
     let path = "\(target)/Changed.swift"
-    #expect(await folder.type("carry 10") == 0)
+    #expect(await folder.run("carry 10") == 0)
     #expect(flowing(folder.output.text).contains("3.5 receive, 4.2 propose"))
     #expect(try folder.read(path).contains("formUnion") == false)
-    #expect(await folder.type("carry 10 --adapt 3.5") == 0)
+    #expect(await folder.run("carry 10 --adapt 3.5") == 0)
     let copied = try folder.read(path)
     #expect(copied.contains(counting) && copied.contains("/// Change: ask `isMajority(votes)`"))
     let adapted = copied.replacing(counting, with: "if isMajority(votes) {")
     try folder.write(adapted, to: path)
-    #expect(await folder.type("carry 10") == 0)
+    #expect(await folder.run("carry 10") == 0)
     #expect(try folder.read(path) == adapted)
-    #expect(await folder.type("diff 10") == 0)
+    #expect(await folder.run("diff 10") == 0)
     #expect(folder.output.text.contains("\nChanged.swift: edited here\n"))
     #expect(flowing(folder.output.text).contains("- votes.formUnion([peer]) + votes.insert(peer)"))
   }
@@ -93,7 +94,7 @@ import Testing
   @Test func `a step that doesn't change can't be adapted`() async throws {
     let folder = try solved()
     defer { folder.remove() }
-    #expect(await folder.type("carry 10 --adapt 4.4") == 2)
+    #expect(await folder.run("carry 10 --adapt 4.4") == 2)
     #expect(flowing(folder.errors.text).contains("It changes those of 3.4, 3.5, 4.2"))
   }
 
@@ -109,7 +110,7 @@ import Testing
       (8, "  // MARK: - What a read", helper + "What a read"),
     ])
     defer { folder.remove() }
-    #expect(await folder.type("carry 10") == 0)
+    #expect(await folder.run("carry 10") == 0)
     let elections = try folder.read("\(target)/Elections.swift")
     let reads = try folder.read("\(target)/Reads.swift")
     #expect(elections.hasPrefix("import Foundation\n") && elections.contains("func trace()"))

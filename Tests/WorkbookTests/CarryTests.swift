@@ -1,15 +1,14 @@
 import Curriculum
 import Foundation
-import Lab
+import Grading
+import SwiftSource
 import Testing
 
-@testable import Commands
-
 @Suite(.concurrent) struct CarryTests {
-  private let elections = Carried.elections
+  private let elections = CarryFixture.elections
   private let replication = Curriculum.chapters[3]
-  private let path = Carried.path
-  private let backup = Carried.backup
+  private let path = CarryFixture.path
+  private let backup = CarryFixture.backup
 
   private func body(_ name: String, in text: String) throws -> [String] {
     try #require(SourceFile(text).body(of: name))
@@ -20,12 +19,12 @@ import Testing
   // MARK: - What is carried
 
   @Test func `a function of one's own takes the place of the solved one`() async throws {
-    let folder = try Carried.folder([
+    let folder = try CarryFixture.folder([
       ("let isFree = votedFor", "// mine\n    let isFree = votedFor")
     ])
     defer { folder.remove() }
     let before = try folder.read(path)
-    #expect(await folder.type("carry 4") == 0)
+    #expect(await folder.run("carry 4") == 0)
     let text = try folder.read(path)
     #expect(try body(vote, in: text)[1] == "    // mine")
     #expect(text.replacingOccurrences(of: "    // mine\n", with: "") == before)
@@ -43,20 +42,20 @@ import Testing
   }
 
   @Test func `carrying twice is carrying once`() async throws {
-    let folder = try Carried.folder([
+    let folder = try CarryFixture.folder([
       ("let isFree = votedFor", "// mine\n    let isFree = votedFor")
     ])
     defer { folder.remove() }
-    #expect(await folder.type("carry 4") == 0)
+    #expect(await folder.run("carry 4") == 0)
     let once = try folder.read(path)
-    #expect(await folder.type("carry 4") == 0)
+    #expect(await folder.run("carry 4") == 0)
     #expect(try folder.read(path) == once)
     #expect(folder.list(".workbook/backups/04-Replication").count == 1)
     #expect(folder.output.text.contains("already had this code. Nothing was changed."))
   }
 
   @Test func `braces in comments and strings end no body`() async throws {
-    let folder = try Carried.folder([
+    let folder = try CarryFixture.folder([
       (
         "    votedFor = nil\n    role = .follower",
         #"""
@@ -72,7 +71,7 @@ import Testing
       ), ("role = .follower }\n  }\n", "role = .follower }\n"),
     ])
     defer { folder.remove() }
-    #expect(await folder.type("carry 4") == 0)
+    #expect(await folder.run("carry 4") == 0)
     let body = try body("observe", in: try folder.read(path))
     #expect(body.count == 12)
     #expect(body[4] == "    votedFor = nil  // } and no more")
@@ -81,25 +80,25 @@ import Testing
   }
 
   @Test func `markers, tabs and the line ends of other systems do no harm`() async throws {
-    let source = try Folder.solution(of: elections)
+    let source = try TestWorkbook.solution(of: elections)
     let tabbed = source.replacingOccurrences(of: "    ", with: "\t\t")
-    let folder = try Folder()
+    let folder = try TestWorkbook()
     defer { folder.remove() }
     let before = try folder.read(path)
     try folder.write(
       tabbed.replacingOccurrences(of: "\n", with: "\r\n"), to: elections.statePath)
-    #expect(await folder.type("carry 4") == 0)
+    #expect(await folder.run("carry 4") == 0)
     let after = try folder.read(path)
     #expect(
       after.replacingOccurrences(of: "\t", with: "  ").split(separator: "\n").map {
         $0.trimmingCharacters(in: .whitespaces)
       } == before.split(separator: "\n").map { $0.trimmingCharacters(in: .whitespaces) })
-    #expect(await folder.type("carry 4") == 0)
+    #expect(await folder.run("carry 4") == 0)
     #expect(try folder.read(path) == after)
   }
 
   @Test func `a function keeps the names of its parameters`() async throws {
-    let folder = try Carried.folder([
+    let folder = try CarryFixture.folder([
       (
         "receive(_ request: RequestVote) -> RequestVote.Reply {\n    observe(request.term)",
         "receive(_ letter: RequestVote) -> RequestVote.Reply {\n    let request = letter\n    "
@@ -107,7 +106,7 @@ import Testing
       )
     ])
     defer { folder.remove() }
-    #expect(await folder.type("carry 4") == 0)
+    #expect(await folder.run("carry 4") == 0)
     #expect(try body(vote, in: try folder.read(path))[0] == "    let request = letter")
     #expect(try folder.read(path).contains("receive(_ letter: RequestVote)"))
   }
@@ -115,7 +114,7 @@ import Testing
   // MARK: - What comes along
 
   @Test func `functions of one's own come along, with what they call`() async throws {
-    let folder = try Carried.folder([
+    let folder = try CarryFixture.folder([
       ("votes.count > (peers.count + 1) / 2", "hasWon()"),
       (
         "  // MARK: - Conversations",
@@ -136,7 +135,7 @@ import Testing
       ),
     ])
     defer { folder.remove() }
-    #expect(await folder.type("carry 4") == 0)
+    #expect(await folder.run("carry 4") == 0)
     let text = try folder.read(path)
     #expect(
       text.hasSuffix(
@@ -154,14 +153,14 @@ import Testing
         """))
     #expect(
       folder.output.text.contains("\n  helpers: hasWon() and majority\n"))
-    #expect(await folder.type("carry 4") == 0)
+    #expect(await folder.run("carry 4") == 0)
     #expect(try folder.read(path) == text)
   }
 
   @Test func `a property that functions need is named, and they stay behind until it is there`()
     async throws
   {
-    let folder = try Carried.folder([
+    let folder = try CarryFixture.folder([
       ("    votes = [id]\n", "    votes = [id]\n    asked += 1\n"),
       (
         "  var votes: Set<ServerID> = []",
@@ -170,10 +169,10 @@ import Testing
     ])
     defer { folder.remove() }
     let before = try folder.read(path)
-    #expect(await folder.type("carry 4") == 0)
+    #expect(await folder.run("carry 4") == 0)
     #expect(try folder.read(path) == before)
     let line = try #require(
-      try Carried.learner().split(separator: "\n", omittingEmptySubsequences: false)
+      try CarryFixture.learner().split(separator: "\n", omittingEmptySubsequences: false)
         .firstIndex { $0.contains("var votes") })
     let said = folder.output.text.split(separator: "\n").joined(separator: " ")
       .replacingOccurrences(of: "     ", with: " ")
@@ -186,7 +185,7 @@ import Testing
       try folder.read(replication.statePath)
         .replacingOccurrences(of: "  var votedFor: ", with: "  var asked = 0\n  var votedFor: "),
       to: replication.statePath)
-    #expect(await folder.type("carry 4") == 0)
+    #expect(await folder.run("carry 4") == 0)
     #expect(try body("becomeCandidate", in: try folder.read(path)).contains("    asked += 1"))
   }
 
@@ -198,26 +197,26 @@ import Testing
     _ name: String, _ sentence: String
   ) async throws {
     let isTaken = name == "applyCommitted"
-    let folder = try Carried.folder([
+    let folder = try CarryFixture.folder([
       ("    votes.insert(peer)\n", "    votes.insert(peer)\n    \(name)()\n"),
       ("  // MARK: - Conversations", "  func \(name)() { votes = votes }\n"),
     ])
     defer { folder.remove() }
-    #expect(await folder.type("carry 4") == 0)
+    #expect(await folder.run("carry 4") == 0)
     #expect(folder.output.text.contains(sentence) == isTaken)
     #expect(try folder.read(path).contains("votes = votes") == !isTaken)
   }
 }
 
 /// The reference of chapter 3 as a learner's file, with changes, and a folder that holds it.
-enum Carried {
+enum CarryFixture {
   static let elections = Curriculum.chapters[2]
   static let path = "Chapters/04-Replication/Elections.swift"
   static let backup =
     ".workbook/backups/04-Replication/Elections.2026-11-20T21-15-07.swift"
 
   static func learner(_ changes: [(String, String)] = []) throws -> String {
-    var text = try MarkedSource(try Folder.solution(of: elections)).stripped
+    var text = try MarkedSource(try TestWorkbook.solution(of: elections)).stripped
     for (old, new) in changes {
       #expect(text.components(separatedBy: old).count == 2, "\(old)")
       text = text.replacingOccurrences(of: old, with: new)
@@ -225,8 +224,8 @@ enum Carried {
     return text
   }
 
-  static func folder(_ changes: [(String, String)] = []) throws -> Folder {
-    let folder = try Folder()
+  static func folder(_ changes: [(String, String)] = []) throws -> TestWorkbook {
+    let folder = try TestWorkbook()
     try folder.write(try learner(changes), to: elections.statePath)
     return folder
   }

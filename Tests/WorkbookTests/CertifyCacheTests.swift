@@ -1,10 +1,11 @@
 import Curriculum
 import Foundation
-import Lab
+import Grading
+import SwiftSource
 import Testing
 
-@testable import Commands
-@testable import tools
+@testable import CLI
+@testable import MutationTesting
 
 /// What lets `certify` skip work without missing anything.
 @Suite(.concurrent) struct CertifyCacheTests {
@@ -14,7 +15,8 @@ import Testing
   }
 
   @Test func `a chapter's graders include what they import, and no other chapter`() throws {
-    let sources = GraderSources(surroundings: Surroundings(root: Folder.real, screen: .silent))
+    let sources = GraderSources(
+      surroundings: CommandContext(root: TestWorkbook.repositoryRoot, screen: .silent))
     let (tasks, replication) = (Curriculum.chapters[0], Curriculum.chapters[3])
     let roots = try sources.roots(of: replication)
     #expect(roots.contains("Sources/RaftLab") && roots.contains("Sources/Curriculum/03-Elections"))
@@ -23,7 +25,7 @@ import Testing
   }
 
   @Test func `results survive a torn write, and belong to one version`() throws {
-    let folder = try Folder()
+    let folder = try TestWorkbook()
     defer { folder.remove() }
     let place = folder.url.appendingPathComponent("cache")
     try ResultCache<Int>(in: place, version: "a").store(1, for: "one")
@@ -57,7 +59,7 @@ import Testing
 
   @Test func `a change is attributed to its step where that's possible`() throws {
     let tasks = Curriculum.chapters[0]
-    let (all, solution) = (tasks.steps.map(\.number), try Folder.solution(of: tasks))
+    let (all, solution) = (tasks.steps.map(\.number), try TestWorkbook.solution(of: tasks))
     let grader = "Sources/Curriculum/01-Tasks/Graders/A.swift"
     #expect(changed(grader, "Check(\"1.10.a\") {}", "Check(\"1.10.a\") { b }") == [["1.10"], []])
     #expect(changed(grader, "Check(\"1.3.a\")", "// Why.\nCheck(\"1.3.a\")") == [[], []])
@@ -67,7 +69,7 @@ import Testing
     let edited = solution.replacing("// END 1.3", with: "_ = 1\n// END 1.3")
     #expect(changed(tasks.solutionPath, solution, edited) == [["1.3"], []])
     #expect(changed(tasks.solutionPath, solution, solution + "let a = 1") == [[], all])
-    let (catalog, entry) = (Catalogue.path(of: tasks), "### a: 1.2.r\n```diff f\n+ x\n```\n")
+    let (catalog, entry) = (Catalog.path(of: tasks), "### a: 1.2.r\n```diff f\n+ x\n```\n")
     #expect(changed(catalog, "## Mutants\n", "## Mutants\n" + entry) == [["1.2"], []])
     #expect(changed(catalog, "## Mutants\n" + entry, "Text.\n## Mutants\n" + entry) == [[], []])
   }
@@ -79,12 +81,12 @@ import Testing
     ("- run: check 1\n- says: x\n- exit: one", "M.md:5: 'one' isn't an exit code"),
   ])
   func `an experiment that wouldn't check anything is an error`(_ facts: String, _ error: String) {
-    let catalog = Catalogue("## Mutants\n### a: 1.1.r\n\(facts)\n```diff f\n+ x\n```", file: "M.md")
+    let catalog = Catalog("## Mutants\n### a: 1.1.r\n\(facts)\n```diff f\n+ x\n```", file: "M.md")
     #expect(catalog.errors.map(\.description) == [error])
   }
 
   @Test func `an experiment compares the exit code, phrases and quoted lines`() {
-    var experiment = Experiment(command: "check 1", place: Place(file: "M.md", line: 1))
+    var experiment = Experiment(command: "check 1", place: SourcePosition(file: "M.md", line: 1))
     experiment.phrases = ["two words"]
     func passes(_ code: Int32, _ output: String) -> Bool {
       experiment.mismatch(exitCode: code, output: output, quotedLines: ["  a line"]) == nil

@@ -1,10 +1,7 @@
 import Curriculum
 import Foundation
-import Lab
+import Grading
 import Testing
-
-@testable import Commands
-@testable import tools
 
 /// `certify` from end to end, on small catalogs.
 @Suite(.concurrent, .fastPath) struct CertifyTests {
@@ -18,7 +15,7 @@ import Testing
   }
 
   @Test func `a second run compiles nothing, until a grader's code changes`() async throws {
-    let folder = try Folder()
+    let folder = try TestWorkbook()
     defer { folder.remove() }
     let surroundings = try folder.withProducts()
     try folder.write(
@@ -27,7 +24,7 @@ import Testing
     func librariesNeeded(withGrader code: String) async throws -> Int {
       try folder.write(code, to: "Sources/Lab/Grader.swift")
       try? FileManager.default.removeItem(at: folder.url.appendingPathComponent(libraries))
-      #expect(await folder.type("certify 1.1", in: surroundings) == 0, "\(folder.output.text)")
+      #expect(await folder.run("certify 1.1", in: surroundings) == 0, "\(folder.output.text)")
       return folder.list(libraries).count { $0.hasSuffix(".so") }
     }
     // The reference is always compiled, to see whether the fast path works.
@@ -38,17 +35,17 @@ import Testing
   }
 
   @Test func `a shared stub doesn't hide a bug that an earlier step catches`() async throws {
-    let folder = try Folder()
+    let folder = try TestWorkbook()
     defer { folder.remove() }
     let surroundings = try folder.withProducts()
     let entries = (1...3).map { mutant("m\($0): 1.2.contents", in: "readInTurn", "[\"\($0)\"]") }
     try folder.write("## Mutants\n" + entries.joined(), to: catalog)
-    #expect(await folder.type("certify 1 --sample 3", in: surroundings) == 1)
+    #expect(await folder.run("certify 1 --sample 3", in: surroundings) == 1)
     #expect(folder.output.text.components(separatedBy: "blamed on 1.1, ").count == 4)
   }
 
   @Test func `an experiment fails if its command prints something else`() async throws {
-    let folder = try Folder()
+    let folder = try TestWorkbook()
     defer { folder.remove() }
     let surroundings = try folder.withProducts()
     let before = try folder.read(Curriculum.chapters[0].statePath)
@@ -57,7 +54,7 @@ import Testing
         "empty: 1.1.contents", in: "readInTurn", "- run: check 1.1", "- exit: 1",
         "- says: \(phrase)", "return []")
       try folder.write("## Mutants\n" + entry, to: catalog)
-      #expect(await folder.type("certify 1 --only empty", in: surroundings) == code)
+      #expect(await folder.run("certify 1 --only empty", in: surroundings) == code)
     }
     #expect(folder.output.text.contains("everything.'"))
     #expect(try folder.read(Curriculum.chapters[0].statePath) == before)

@@ -1,21 +1,21 @@
 import Curriculum
 import Foundation
-import Lab
+import Grading
 import Testing
 
-@testable import Commands
+@testable import CLI
 
 @Suite(.concurrent) struct ChapterBoardTests {
   private let tasks = Curriculum.chapters[0]
 
-  private func verdicts(_ statuses: [Verdict.Status]) -> [Verdict] {
+  private func verdicts(_ statuses: [StepResult.Status]) -> [StepResult] {
     zip(tasks.steps, statuses).map { step, status in
       let rule = Rule("\(step.number).rule", "The rule.", section: "§1")
-      return Verdict(
+      return StepResult(
         step: step, status: status,
-        finding: [.passed, .todo].contains(status) ? nil : Finding(rule, "It happened."),
-        place: status == .passed ? nil : Place(file: tasks.statePath, line: 32),
-        unwritten: status == .todo ? step.heading : nil)
+        violation: [.passed, .todo].contains(status) ? nil : RuleViolation(rule, "It happened."),
+        position: status == .passed ? nil : SourcePosition(file: tasks.statePath, line: 32),
+        unimplementedStep: status == .todo ? step.heading : nil)
     }
   }
 
@@ -35,17 +35,17 @@ import Testing
   }
 
   @Test func `a mistake that has only one line is cut between words`() {
-    let long = Finding(
+    let long = RuleViolation(
       Rule("1.3.rule", "The rule.", section: "§1"), "This sentence is longer than the line.")
     let verdicts =
       verdicts([.passed, .failed]) + [
-        Verdict(
-          step: tasks.steps[2], status: .failed, finding: long,
-          place: Place(file: tasks.statePath, line: 32))
+        StepResult(
+          step: tasks.steps[2], status: .failed, violation: long,
+          position: SourcePosition(file: tasks.statePath, line: 32))
       ]
     func last(width: Int) -> String? {
       ChapterBoard(
-        chapter: tasks, result: .graded(verdicts), style: Style(width: width, isColoured: false)
+        chapter: tasks, result: .graded(verdicts), style: TextStyle(width: width, usesColor: false)
       ).lines.last
     }
     #expect(last(width: 60) == "  ✗ 1.3  Many: This sentence is longer … (State.swift:32)")
@@ -55,9 +55,10 @@ import Testing
   @Test func `a step that waits for another one names it`() {
     let verdicts =
       verdicts([.todo]) + [
-        Verdict(
-          step: tasks.steps[1], status: .todo, place: Place(file: tasks.statePath, line: 32),
-          unwritten: tasks.steps[0].heading)
+        StepResult(
+          step: tasks.steps[1], status: .todo,
+          position: SourcePosition(file: tasks.statePath, line: 32),
+          unimplementedStep: tasks.steps[0].heading)
       ]
     let board = ChapterBoard(chapter: tasks, result: .graded(verdicts), style: .plain)
     #expect(
@@ -68,10 +69,11 @@ import Testing
   }
 
   @Test func `the board has the steps of one chapter`() {
-    func lines(_ statuses: [Verdict.Status]) -> [String] {
+    func lines(_ statuses: [StepResult.Status]) -> [String] {
       let boards = zip(Curriculum.chapters, statuses).map { chapter, status in
         let verdicts = chapter.steps.map { step in
-          Verdict(step: step, status: status, unwritten: status == .todo ? step.heading : nil)
+          StepResult(
+            step: step, status: status, unimplementedStep: status == .todo ? step.heading : nil)
         }
         return ChapterBoard(chapter: chapter, result: .graded(verdicts), style: .plain)
       }
@@ -105,10 +107,10 @@ import Testing
   }
 
   @Test func `what is next is one sentence and what to type`() {
-    func next(_ statuses: [Verdict.Status], isPart: Bool = false) -> [String] {
+    func next(_ statuses: [StepResult.Status], isPart: Bool = false) -> [String] {
       let board = ChapterBoard(
         chapter: tasks, result: .graded(verdicts(statuses)), style: .plain, isPart: isPart)
-      return board.next
+      return board.nextSteps
     }
     #expect(
       next([.passed, .failed]) == [
@@ -143,14 +145,14 @@ import Testing
 
   @Test func `an extra step is counted apart, and keeps no chapter open`() {
     let chapter = Curriculum.chapters[3]
-    func board(_ last: Verdict.Status, isPart: Bool = false) -> ChapterBoard {
+    func board(_ last: StepResult.Status, isPart: Bool = false) -> ChapterBoard {
       let verdicts = chapter.steps.map { step in
-        let status = step.isExtra ? last : .passed
-        return Verdict(
+        let status = step.isOptional ? last : .passed
+        return StepResult(
           step: step, status: status,
-          finding: status == .failed
-            ? Finding(Rule("4.11.rule", "The rule.", section: "§1"), "It happened.") : nil,
-          unwritten: status == .todo ? step.heading : nil)
+          violation: status == .failed
+            ? RuleViolation(Rule("4.11.rule", "The rule.", section: "§1"), "It happened.") : nil,
+          unimplementedStep: status == .todo ? step.heading : nil)
       }
       return ChapterBoard(
         chapter: chapter, result: .graded(isPart ? Array(verdicts.suffix(1)) : verdicts),
@@ -159,16 +161,16 @@ import Testing
     #expect(board(.todo).isDone)
     #expect(board(.todo).lines[0].hasSuffix("   10 of 10 steps"))
     #expect(
-      board(.todo).lines.last == "  ○ 4.11 Fewer round trips: extra, not written yet")
-    #expect(board(.todo).next[0].hasPrefix("Chapter 4 is done."))
+      board(.todo).lines.last == "  ○ 4.11 Fast log backtracking: extra, not written yet")
+    #expect(board(.todo).nextSteps[0].hasPrefix("Chapter 4 is done."))
     #expect(
-      board(.todo).next.contains {
+      board(.todo).nextSteps.contains {
         $0.hasPrefix("  swift run workbook hint 4.11 ")
           && $0.hasSuffix("   extra: Fewer round trips")
       })
     #expect(board(.passed).lines[0].hasSuffix("   10 of 10 steps, 1 extra"))
     #expect(!board(.failed).isDone)
-    #expect(board(.failed).next[0] == "Next: 4.11 Fewer round trips.")
+    #expect(board(.failed).nextSteps[0] == "Next: 4.11 Fast log backtracking.")
     #expect(!board(.todo, isPart: true).isDone)
   }
 
@@ -203,7 +205,7 @@ import Testing
   }
 
   @Test func `what the code of a passed step prints is shown, or where to read it`() {
-    let verdict = Verdict(step: tasks.steps[0], status: .passed, printed: ["reading a"])
+    let verdict = StepResult(step: tasks.steps[0], status: .passed, printed: ["reading a"])
     func lines(isPart: Bool) -> [String] {
       ChapterBoard(
         chapter: tasks, result: .graded([verdict]), style: .plain, isPart: isPart
@@ -215,10 +217,10 @@ import Testing
   }
 
   @Test func `a long line goes on in the next one`() {
-    let narrow = Style(width: 40, isColoured: true)
-    let line = "  " + narrow.bad("✗") + " 1.1  In turn — not written yet (a/b/c:32)"
+    let narrow = TextStyle(width: 40, usesColor: true)
+    let line = "  " + narrow.failure("✗") + " 1.1  In turn — not written yet (a/b/c:32)"
     #expect(
       narrow.fitted(line) == ["  ✗ 1.1  In turn — not written yet", "    (a/b/c:32)"])
-    #expect(Style.plain.fitted(line) == [line])
+    #expect(TextStyle.plain.fitted(line) == [line])
   }
 }

@@ -1,9 +1,9 @@
 import Curriculum
 import Foundation
-import Lab
+import Grading
 import Testing
 
-@testable import Commands
+@testable import CLI
 
 @Suite(.concurrent) struct CommandLineTests {
   /// What stands on the error side after a command line that is not understood.
@@ -59,7 +59,7 @@ import Testing
     ),
     (
       "simulate 2 --live",
-      "--live is for \(Curriculum.withFaults.names).\n  swift run workbook help simulate\n"
+      "--live is for \(Curriculum.withFaults.listDescription).\n  swift run workbook help simulate\n"
     ),
     (
       "simulate 3 --live --diagram",
@@ -67,7 +67,7 @@ import Testing
     ),
     (
       "simulate 1 --by-hand heal",
-      "--by-hand is for \(Curriculum.withFaults.names).\n  swift run workbook help simulate\n"
+      "--by-hand is for \(Curriculum.withFaults.listDescription).\n  swift run workbook help simulate\n"
     ),
     (
       "simulate 3 --lose 9-7",
@@ -97,17 +97,17 @@ import Testing
   func `a line that is not understood says why and where to read on`(
     _ line: String, _ message: String
   ) async throws {
-    let folder = try Folder()
+    let folder = try TestWorkbook()
     defer { folder.remove() }
-    #expect(await folder.type(line) == 2)
+    #expect(await folder.run(line) == 2)
     #expect(folder.errors.text == message)
     #expect(folder.output.text == "")
   }
 
   @Test func `a chapter that is not there is told with those that are`() async throws {
-    let folder = try Folder()
+    let folder = try TestWorkbook()
     defer { folder.remove() }
-    #expect(await folder.type("check 70") == 2)
+    #expect(await folder.run("check 70") == 2)
     let chapters = Curriculum.chapters.map { "\($0.number) \($0.title)" }.joined(separator: ", ")
     #expect(
       folder.errors.text.replacingOccurrences(of: "\n", with: " ")
@@ -115,9 +115,9 @@ import Testing
   }
 
   @Test func `help names every command`() async throws {
-    let folder = try Folder()
+    let folder = try TestWorkbook()
     defer { folder.remove() }
-    for line in ["help", "--help", "-h"] { #expect(await folder.type(line) == 0) }
+    for line in ["help", "--help", "-h"] { #expect(await folder.run(line) == 0) }
     for command in Subcommand.all where !command.name.isEmpty {
       #expect(folder.output.text.contains("\n  \(command.name) "))
       #expect(folder.output.text.contains(command.summary))
@@ -128,9 +128,9 @@ import Testing
   @Test(arguments: Subcommand.all.map(\.name).filter { !$0.isEmpty })
   func `every command explains itself`(_ name: String) async throws {
     for line in ["help \(name)", "\(name) --help", "\(name) -h", "--help \(name)"] {
-      let folder = try Folder()
+      let folder = try TestWorkbook()
       defer { folder.remove() }
-      #expect(await folder.type(line) == 0)
+      #expect(await folder.run(line) == 0)
       for part in ["Usage: swift run workbook \(name)", "Options\n", "Examples\n", "Exit codes\n"] {
         #expect(folder.output.text.contains(part), "\(line) shows \(part)")
       }
@@ -138,7 +138,7 @@ import Testing
   }
 
   @Test func `a help text fits a narrow screen`() throws {
-    let style = Style(width: 40, isColoured: false)
+    let style = TextStyle(width: 40, usesColor: false)
     for command in Subcommand.all {
       for line in command.help(style: style) + Subcommand.overview(style: style) {
         #expect(line.count <= 40, "\(line)")
@@ -151,43 +151,44 @@ import Testing
     let spaced = try Arguments(["1.1", "--level", "2"], for: command)
     let joined = try Arguments(["--level=2", "1.1"], for: command)
     #expect(spaced == joined)
-    #expect(try spaced.number("--level", in: 1...3) == 2)
-    #expect(try spaced.target().step?.number == "1.1")
+    #expect(try spaced.integer("--level", in: 1...3) == 2)
+    #expect(try spaced.selection().step?.number == "1.1")
   }
 
   @Test(arguments: [
     ("chekc", "check"), ("hnit", "hint"), ("rest", "reset"), ("dif", "diff"), ("wacth", "watch"),
   ])
   func `a suggestion forgives two letters`(_ word: String, _ meant: String) {
-    #expect(word.nearest(among: Subcommand.all.map(\.name) + ["help"]) == meant)
+    #expect(word.closestMatch(among: Subcommand.all.map(\.name) + ["help"]) == meant)
   }
 
   @Test func `a suggestion does not guess`() {
-    #expect("x".nearest(among: ["check"]) == nil)
-    #expect("simulation".nearest(among: ["check", "hint"]) == nil)
+    #expect("x".closestMatch(among: ["check"]) == nil)
+    #expect("simulation".closestMatch(among: ["check", "hint"]) == nil)
   }
 }
 
 @Suite(.concurrent) struct RootTests {
   @Test func `the root is found from below it`() throws {
-    let folder = try Folder()
+    let folder = try TestWorkbook()
     defer { folder.remove() }
     let below = folder.url.appendingPathComponent("Chapters/01-Tasks")
-    #expect(try Surroundings.root(from: below, executable: nil).path == folder.url.path)
-    #expect(try Surroundings.root(from: folder.url, executable: nil).path == folder.url.path)
+    #expect(try CommandContext.findRoot(from: below, executable: nil).path == folder.url.path)
+    #expect(try CommandContext.findRoot(from: folder.url, executable: nil).path == folder.url.path)
   }
 
   @Test func `or from the program`() throws {
-    let folder = try Folder()
+    let folder = try TestWorkbook()
     defer { folder.remove() }
     let program = folder.url.appendingPathComponent(".build/debug/workbook")
     let elsewhere = URL(fileURLWithPath: "/")
-    #expect(try Surroundings.root(from: elsewhere, executable: program).path == folder.url.path)
+    #expect(
+      try CommandContext.findRoot(from: elsewhere, executable: program).path == folder.url.path)
   }
 
   @Test func `or not at all`() {
-    let error = #expect(throws: Trouble.self) {
-      try Surroundings.root(from: URL(fileURLWithPath: "/"), executable: nil)
+    let error = #expect(throws: WorkbookError.self) {
+      try CommandContext.findRoot(from: URL(fileURLWithPath: "/"), executable: nil)
     }
     #expect(
       error?.description

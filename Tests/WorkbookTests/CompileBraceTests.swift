@@ -1,15 +1,16 @@
 import Curriculum
 import Foundation
-import Lab
+import Grading
+import SwiftSource
 import Testing
 
-@testable import Commands
+@testable import CLI
 
 /// A brace that is missing, or one too many, is named where it is, and nothing else is blamed.
 @Suite(.concurrent) struct CompileBraceTests {
   private func solution(_ path: String) throws -> String {
     try MarkedSource(
-      String(contentsOf: Folder.real.appendingPathComponent(path), encoding: .utf8)
+      String(contentsOf: TestWorkbook.repositoryRoot.appendingPathComponent(path), encoding: .utf8)
     ).stripped
   }
 
@@ -19,19 +20,20 @@ import Testing
     var removed = 0
     for path in chapter.solutionPaths {
       let text = try solution(path)
-      #expect(Braces(in: text, like: text) == nil)
+      #expect(BraceMismatch(in: text, comparedTo: text) == nil)
       let source = SourceFile(text)
       for (index, line) in source.lines.enumerated()
       where line.trimmingCharacters(in: .whitespaces) == "}" {
         guard let function = source.function(around: index) else { continue }
         var lines = source.lines
         lines.remove(at: index)
-        let braces = try #require(Braces(in: lines.joined(separator: "\n"), like: text))
+        let braces = try #require(
+          BraceMismatch(in: lines.joined(separator: "\n"), comparedTo: text))
         // A function inside of another one is a part of it.
         let name = function.hasPrefix("goOn(") ? "order" : function.prefix { $0 != "(" }
         #expect(
-          braces.sentence.contains(", in `\(name)`")
-            || braces.sentence.contains("ends `\(name)`"))
+          braces.message.contains(", in `\(name)`")
+            || braces.message.contains("ends `\(name)`"))
         #expect(braces.line >= index)
         removed += 1
       }
@@ -41,7 +43,7 @@ import Testing
 
   /// What is wrong with chapter 1 or 3, as the screen says it, with `code` in place of a `todo`.
   private func screen(_ todo: String, _ code: String) async throws -> [String] {
-    let folder = try Folder()
+    let folder = try TestWorkbook()
     defer { folder.remove() }
     let chapter = try #require(Curriculum.chapter(todo.first?.wholeNumberValue ?? 0))
     let text = try folder.read(chapter.statePath)
@@ -51,13 +53,14 @@ import Testing
     try folder.write(
       text.replacingCharacters(in: place.lowerBound..<end, with: lines), to: chapter.statePath)
     let log = BuildLog(
-      lines: try await Compiler().complaints(
-        about: [folder.url.appendingPathComponent(chapter.statePath)], module: "Chapter"),
+      lines: try await TestCompiler().diagnostics(
+        for: [folder.url.appendingPathComponent(chapter.statePath)], module: "Chapter"),
       root: folder.url)
-    let errors = CompileErrors(log: log, chapter: chapter, surroundings: folder.surroundings).all
+    let errors = CompileErrorAnalyzer(log: log, chapter: chapter, surroundings: folder.context)
+      .errors
     try #require(!errors.isEmpty)
     let problem = ChapterProblem.doesNotCompile(errors)
-    return problem.lines(for: chapter, style: Style(width: 200, isColoured: false))
+    return problem.lines(for: chapter, style: TextStyle(width: 200, usesColor: false))
       .dropFirst().map { $0.trimmingCharacters(in: .whitespaces) }
   }
 

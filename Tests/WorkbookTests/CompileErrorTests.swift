@@ -1,19 +1,20 @@
 import Curriculum
 import Foundation
-import Lab
+import Grading
 import Testing
 
-@testable import Commands
+@testable import CLI
 
 @Suite(.concurrent) struct CompileErrorTests {
   private let tasks = Curriculum.chapters[0]
 
   /// A workbook in which some text of a chapter's files is another.
-  private func folder(_ changes: [(path: String, old: String, new: String)]) throws -> Folder {
-    let folder = try Folder()
+  private func folder(_ changes: [(path: String, old: String, new: String)]) throws -> TestWorkbook
+  {
+    let folder = try TestWorkbook()
     try FileManager.default.createSymbolicLink(
       at: folder.url.appendingPathComponent("Sources"),
-      withDestinationURL: Folder.real.appendingPathComponent("Sources"))
+      withDestinationURL: TestWorkbook.repositoryRoot.appendingPathComponent("Sources"))
     for change in changes {
       let text = try folder.read(change.path)
       try #require(text.contains(change.old))
@@ -24,26 +25,27 @@ import Testing
 
   /// What the screen says when the files of a chapter's folder are compiled.
   private func screen(
-    _ chapter: Chapter, _ folder: Folder, style: String = "swift"
+    _ chapter: Chapter, _ folder: TestWorkbook, style: String = "swift"
   ) async throws -> [String] {
-    let files = folder.surroundings.files(in: "Chapters/\(chapter.folder)")
-    let lines = try await Compiler().complaints(
-      about: files.map { folder.url.appendingPathComponent($0) }, module: "Chapter", style: style)
+    let files = folder.context.swiftFiles(in: "Chapters/\(chapter.folder)")
+    let lines = try await TestCompiler().diagnostics(
+      for: files.map { folder.url.appendingPathComponent($0) }, module: "Chapter", style: style)
     // A build reports most things twice.
     let log = BuildLog(lines: lines + lines, root: folder.url)
-    let errors = CompileErrors(log: log, chapter: chapter, surroundings: folder.surroundings).all
+    let errors = CompileErrorAnalyzer(log: log, chapter: chapter, surroundings: folder.context)
+      .errors
     try #require(!errors.isEmpty)
     let problem = ChapterProblem.doesNotCompile(errors)
-    return problem.lines(for: chapter, style: Style(width: 300, isColoured: false)).dropFirst()
+    return problem.lines(for: chapter, style: TextStyle(width: 300, usesColor: false)).dropFirst()
       .map { $0.trimmingCharacters(in: .whitespaces) }
   }
 
-  private func errors(_ log: String, in folder: Folder) -> [String] {
+  private func errors(_ log: String, in folder: TestWorkbook) -> [String] {
     let lines = log.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
-    return CompileErrors(
+    return CompileErrorAnalyzer(
       log: BuildLog(lines: lines, root: URL(fileURLWithPath: "/home/me/workbook")),
-      chapter: tasks, surroundings: folder.surroundings
-    ).all.map { "\($0.place.line): \($0.sentence)" }
+      chapter: tasks, surroundings: folder.context
+    ).errors.map { "\($0.position.line): \($0.message)" }
   }
 
   @Test(arguments: [
@@ -165,12 +167,12 @@ import Testing
     let text = try folder.read(tasks.statePath)
     try FileManager.default.removeItem(at: folder.url.appendingPathComponent(tasks.statePath))
     #expect(
-      try ChapterProblem.find(in: tasks, of: folder.surroundings) == .missing(tasks.statePath))
+      try ChapterProblem.find(in: tasks, of: folder.context) == .missing(tasks.statePath))
     try folder.write(text, to: "Chapters/01-Tasks/Tasks.swift")
-    let problem = try ChapterProblem.find(in: tasks, of: folder.surroundings)
+    let problem = try ChapterProblem.find(in: tasks, of: folder.context)
     #expect(problem == .renamed("Chapters/01-Tasks/Tasks.swift"))
     let board = ChapterBoard(chapter: tasks, result: .problem(try #require(problem)), style: .plain)
-    #expect(board.next == ["Next: rename Tasks.swift to State.swift."])
+    #expect(board.nextSteps == ["Next: rename Tasks.swift to State.swift."])
   }
 
   @Test(arguments: [String.Encoding.utf16, .utf16LittleEndian, .isoLatin1])
@@ -183,7 +185,7 @@ import Testing
       try data.write(to: file)
       defer { try? FileManager.default.removeItem(at: file) }
       #expect {
-        _ = try ChapterProblem.find(in: tasks, of: folder.surroundings)
+        _ = try ChapterProblem.find(in: tasks, of: folder.context)
       } throws: {
         "\($0)".hasPrefix(
           "Chapters/01-Tasks/\(name) is not saved as UTF-8, which shows in line "
@@ -197,7 +199,7 @@ import Testing
 
   @Test func `of a long line the words around the caret are shown`() {
     let line = "\tlet texts = try await readAll(names).map { text in text.uppercased() }"
-    func shown(_ column: Int) -> [String] { PointedLine(line, column: column).lines(width: 40) }
+    func shown(_ column: Int) -> [String] { SourceExcerpt(line, column: column).lines(width: 40) }
     #expect(shown(2) == ["let texts = try await …", "^"])
     #expect(
       shown(24) == [
@@ -213,9 +215,9 @@ import Testing
 
   @Test func `the caret stands under its letter, whatever stands before it`() {
     #expect(
-      PointedLine("  let größe = x", column: 17).lines(width: 40) == [
+      SourceExcerpt("  let größe = x", column: 17).lines(width: 40) == [
         "let größe = x", "            ^",
       ])
-    #expect(PointedLine("  }", column: 9).lines(width: 40) == ["}", " ^"])
+    #expect(SourceExcerpt("  }", column: 9).lines(width: 40) == ["}", " ^"])
   }
 }

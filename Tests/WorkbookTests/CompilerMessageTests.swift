@@ -1,9 +1,9 @@
 import Curriculum
 import Foundation
-import Lab
+import Grading
 import Testing
 
-@testable import Commands
+@testable import CLI
 
 /// What the workbook says of the compiler's messages.
 @Suite(.concurrent) struct CompilerMessageTests {
@@ -18,7 +18,8 @@ import Testing
   /// The mistakes of a chapter, from Tests/Mutants/not-compiling.md.
   private func mistakes(in chapter: Chapter) throws -> [Mistake] {
     let text = try String(
-      contentsOf: Folder.real.appendingPathComponent("Tests/Mutants/not-compiling.md"),
+      contentsOf: TestWorkbook.repositoryRoot.appendingPathComponent(
+        "Tests/Mutants/not-compiling.md"),
       encoding: .utf8)
     let part = try #require(
       text.components(separatedBy: "\n## Chapter ").first { $0.hasPrefix("\(chapter.number)\n") })
@@ -57,11 +58,11 @@ import Testing
   @Test(arguments: Curriculum.chapters.map(\.number))
   func `code that does not compile is explained`(_ number: Int) async throws {
     let chapter = try #require(Curriculum.chapter(number))
-    let folder = try Folder()
+    let folder = try TestWorkbook()
     defer { folder.remove() }
     try FileManager.default.createSymbolicLink(
       at: folder.url.appendingPathComponent("Sources"),
-      withDestinationURL: Folder.real.appendingPathComponent("Sources"))
+      withDestinationURL: TestWorkbook.repositoryRoot.appendingPathComponent("Sources"))
     let mistakes = try mistakes(in: chapter)
     #expect(mistakes.count > 2)
     var open: [String: Mistake] = [:]
@@ -73,20 +74,20 @@ import Testing
     }
     // Some errors are found only where there are no others.
     for _ in 1...2 where !open.isEmpty {
-      let lines = try await Compiler().complaints(
-        about: (chapter.paths + open.keys.sorted()).map { folder.url.appendingPathComponent($0) },
+      let lines = try await TestCompiler().diagnostics(
+        for: (chapter.paths + open.keys.sorted()).map { folder.url.appendingPathComponent($0) },
         module: "Chapter")
-      let errors = CompileErrors(
+      let errors = CompileErrorAnalyzer(
         log: BuildLog(lines: lines, root: folder.url), chapter: chapter,
-        surroundings: folder.surroundings
-      ).all
+        surroundings: folder.context
+      ).errors
       for (path, mistake) in open {
-        guard let error = errors.first(where: { $0.place.file == path }) else { continue }
+        guard let error = errors.first(where: { $0.position.file == path }) else { continue }
         open[path] = nil
-        let meaning = (error.meaning ?? "").replacing(/\.swift:\d+/, with: ".swift")
+        let meaning = (error.explanation ?? "").replacing(/\.swift:\d+/, with: ".swift")
         #expect(
           meaning == mistake.explanation,
-          "\(mistake.function.joined(separator: " ")):\n\(mistake.code)\n\(error.sentence)")
+          "\(mistake.function.joined(separator: " ")):\n\(mistake.code)\n\(error.message)")
       }
     }
     #expect(open.values.map(\.code) == [], "This compiles.")

@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-@testable import Commands
+@testable import CLI
 
 @Suite(.concurrent) struct DiagnosticLabelTests {
   @Test(arguments: ["SendingRisksDataRace", "RegionIsolation::SendingRisksDataRace"])

@@ -1,15 +1,16 @@
 import Curriculum
 import Foundation
-import Lab
+import Grading
+import SwiftSource
 import Testing
 
-@testable import Commands
+@testable import CLI
 
 @Suite(.concurrent) struct DiffTests {
   private let tasks = Curriculum.chapters[0]
 
   private func changed(_ changes: [(String, String)]) throws -> String {
-    var text = try MarkedSource(try Folder.solution(of: tasks)).stripped
+    var text = try MarkedSource(try TestWorkbook.solution(of: tasks)).stripped
     for (old, new) in changes {
       #expect(text.contains(old))
       text = text.replacingOccurrences(of: old, with: new)
@@ -18,16 +19,16 @@ import Testing
   }
 
   @Test func `the solution itself differs nowhere`() async throws {
-    let folder = try Folder()
+    let folder = try TestWorkbook()
     defer { folder.remove() }
     for chapter in Curriculum.chapters {
       try folder.write(
-        try MarkedSource(try Folder.solution(of: chapter)).stripped, to: chapter.statePath)
-      #expect(await folder.type("diff \(chapter.number)") == 0)
+        try MarkedSource(try TestWorkbook.solution(of: chapter)).stripped, to: chapter.statePath)
+      #expect(await folder.run("diff \(chapter.number)") == 0)
     }
     let lines = Curriculum.chapters.flatMap { chapter in
       chapter.steps.map { "\($0.heading): same" }
-        + chapter.inherited.map { "\($0.file): same" } + [
+        + chapter.inheritedFiles.map { "\($0.file): same" } + [
           "Elsewhere: same", "", "To differ is no mistake. Whether it is right, the grader says:",
           "  swift run workbook check \(chapter.number)   grade it",
         ]
@@ -36,9 +37,9 @@ import Testing
   }
 
   @Test func `a skeleton is not written yet`() async throws {
-    let folder = try Folder()
+    let folder = try TestWorkbook()
     defer { folder.remove() }
-    #expect(await folder.type("diff 1") == 0)
+    #expect(await folder.run("diff 1") == 0)
     for step in tasks.steps {
       #expect(folder.output.text.contains("\(step.heading): not written yet\n"))
     }
@@ -46,12 +47,12 @@ import Testing
   }
 
   @Test func `a changed line is shown in its step`() async throws {
-    let folder = try Folder()
+    let folder = try TestWorkbook()
     defer { folder.remove() }
     try folder.write(
       try changed([("contents.append(try await files.read(name))", "contents += []")]),
       to: tasks.statePath)
-    #expect(await folder.type("diff 1.1") == 0)
+    #expect(await folder.run("diff 1.1") == 0)
     #expect(
       folder.output.text == """
         - Chapters/01-Tasks/State.swift   + Solutions/01-Tasks/State.swift
@@ -78,7 +79,7 @@ import Testing
     ])
     let diff = ChapterDiff(
       chapter: tasks, learner: text,
-      solution: try MarkedSource(try Folder.solution(of: tasks)))
+      solution: try MarkedSource(try TestWorkbook.solution(of: tasks)))
     #expect(diff.steps.allSatisfy { $0.state == .same })
     #expect(
       diff.lines(of: nil, style: .plain).suffix(9) == [
@@ -90,7 +91,7 @@ import Testing
   }
 
   @Test func `it reads files that do not compile`() throws {
-    let solution = try MarkedSource(try Folder.solution(of: tasks))
+    let solution = try MarkedSource(try TestWorkbook.solution(of: tasks))
     let text = try changed([("public func readAll(_ names", "public func readAl(_ names")])
     let renamed = ChapterDiff(chapter: tasks, learner: text, solution: solution)
     #expect(renamed.report(of: nil).steps.filter(\.differs).map(\.step) == ["1.3"])
@@ -114,17 +115,17 @@ import Testing
     ])
     let diff = ChapterDiff(
       chapter: tasks, learner: text,
-      solution: try MarkedSource(try Folder.solution(of: tasks)))
+      solution: try MarkedSource(try TestWorkbook.solution(of: tasks)))
     #expect(diff.steps.allSatisfy { $0.state == .same })
     #expect(diff.elsewhere.isEmpty)
   }
 
   @Test func `the JSON has every step and elsewhere`() async throws {
-    let folder = try Folder()
+    let folder = try TestWorkbook()
     defer { folder.remove() }
     try folder.write(
       try changed([("try Task.checkCancellation()", "// on and on")]), to: tasks.statePath)
-    #expect(await folder.type("diff 1 --json") == 0)
+    #expect(await folder.run("diff 1 --json") == 0)
     let steps = tasks.steps.map { "{\"differs\":\($0.number == "1.5"),\"step\":\"\($0.number)\"}" }
     #expect(
       folder.output.text
@@ -135,7 +136,7 @@ import Testing
   func `a file that is not there is named with its remedy`(_ chapter: Int, _ what: String)
     async throws
   {
-    let folder = try Folder()
+    let folder = try TestWorkbook()
     defer { folder.remove() }
     let path = try #require(Curriculum.chapter(chapter)).statePath
     if what == "empty" {
@@ -143,7 +144,7 @@ import Testing
     } else {
       try FileManager.default.removeItem(at: folder.url.appendingPathComponent(path))
     }
-    #expect(await folder.type("diff \(chapter)") == 1)
+    #expect(await folder.run("diff \(chapter)") == 1)
     #expect(
       folder.errors.text.replacingOccurrences(of: "\n", with: " ")
         == "\(path) is \(what). `swift run workbook reset \(chapter)` puts the skeleton there. ")

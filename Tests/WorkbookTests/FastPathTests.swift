@@ -1,10 +1,11 @@
 import Curriculum
 import Foundation
-import Lab
+import Grading
 import Platform
+import SwiftSource
 import Testing
 
-@testable import Commands
+@testable import CLI
 
 /// Compiling only a chapter's files and loading them, and falling back to `swift build`.
 @Suite(.concurrent) struct FastPathTests {
@@ -13,9 +14,9 @@ import Testing
 
   /// Runs `body` in a workbook whose first build is done.
   private func withBuiltWorkbook(
-    omitting omitted: [String] = [], _ body: (Folder, Surroundings) async throws -> Void
+    omitting omitted: [String] = [], _ body: (TestWorkbook, CommandContext) async throws -> Void
   ) async throws {
-    let folder = try Folder()
+    let folder = try TestWorkbook()
     defer { folder.remove() }
     let surroundings = try folder.withProducts(omitting: omitted)
     _ = try await ChapterBuilder(surroundings).runner(for: tasks).get()
@@ -24,19 +25,21 @@ import Testing
   }
 
   /// Answers step 1.1, and returns the answer's place.
-  @discardableResult private func answer(_ code: String, in folder: Folder) throws -> Place {
-    let skeleton = try folder.surroundings.solution(of: tasks).skeleton
+  @discardableResult private func answer(_ code: String, in folder: TestWorkbook) throws
+    -> SourcePosition
+  {
+    let skeleton = try folder.context.solution(of: tasks).skeleton
     let index = try #require(
       skeleton.components(separatedBy: "\n").firstIndex { $0.contains(todo) })
     try folder.write(skeleton.replacing(todo, with: code), to: tasks.statePath)
-    return Place(file: tasks.statePath, line: index + 1)
+    return SourcePosition(file: tasks.statePath, line: index + 1)
   }
 
-  private func grade(_ surroundings: Surroundings) async throws -> ChapterResult {
+  private func grade(_ surroundings: CommandContext) async throws -> ChapterResult {
     try await Grader(surroundings).grade(tasks, step: tasks.steps[0])
   }
 
-  private func build(_ surroundings: Surroundings) async throws -> ChapterProgram {
+  private func build(_ surroundings: CommandContext) async throws -> ChapterProgram {
     try await ChapterBuilder(surroundings).build(Submission(of: tasks, in: surroundings)).get()
   }
 
@@ -94,7 +97,7 @@ import Testing
       try answer("return []", in: folder)
       let wrong = try #require(try await build(surroundings).plugin)
       let stamp = FileStamp.of(wrong.path)
-      #expect(try await grade(surroundings).verdicts.map(\.status) == [.failed])
+      #expect(try await grade(surroundings).stepResults.map(\.status) == [.failed])
       try answer("try await inTurn(names)", in: folder)
       try folder.write(
         """
@@ -107,7 +110,7 @@ import Testing
         }
         """, to: "Chapters/01-Tasks/My helpers/In turn.swift")
       try folder.write("not Swift", to: "Chapters/01-Tasks/._State.swift")
-      #expect(try await grade(surroundings).verdicts.map(\.status) == [.passed])
+      #expect(try await grade(surroundings).stepResults.map(\.status) == [.passed])
       #expect(stamp != nil && FileStamp.of(wrong.path) == stamp)
       #expect(folder.builds.count == 1)
     }
@@ -116,19 +119,19 @@ import Testing
   @Test(
     .fastPath,
     arguments: [
-      ("return [names[99]]", Verdict.Status.crashed), ("fatalError(\"no\")", .crashed),
+      ("return [names[99]]", StepResult.Status.crashed), ("fatalError(\"no\")", .crashed),
       ("var x = 1; while x != 0 { x |= 1 }; return []", .timeout), ("todo(\"1.1 In turn\")", .todo),
     ])
   func `a loaded chapter's trouble is reported at its line`(
-    _ code: String, _ status: Verdict.Status
+    _ code: String, _ status: StepResult.Status
   ) async throws {
     try await withBuiltWorkbook { folder, surroundings in
       let place = try answer(code, in: folder)
-      let verdict = try #require(try await grade(surroundings).verdicts.first)
+      let verdict = try #require(try await grade(surroundings).stepResults.first)
       // A loop may be interrupted at an instruction without a line. Then its function is named.
-      let function = Place(file: place.file, line: place.line - 1)
+      let function = SourcePosition(file: place.file, line: place.line - 1)
       #expect(verdict.status == status)
-      #expect(verdict.place == place || status == .timeout && verdict.place == function)
+      #expect(verdict.position == place || status == .timeout && verdict.position == function)
       #expect(folder.builds.count == 1)
     }
   }
@@ -137,11 +140,11 @@ import Testing
     async throws
   {
     try await withBuiltWorkbook { folder, surroundings in
-      let other = try Folder()
+      let other = try TestWorkbook()
       defer { other.remove() }
       let place = try answer("return nonsense(3)", in: other)
       let before = other.list("")
-      #expect(await folder.type("check 1.1 --of \(other.url.path)", in: surroundings) == 1)
+      #expect(await folder.run("check 1.1 --of \(other.url.path)", in: surroundings) == 1)
       #expect(folder.output.text.contains("\(place): error: cannot find 'nonsense' in scope"))
       #expect(folder.builds.count == 1 && !folder.exists(".build/copy"))
       #expect(other.list("") == before)

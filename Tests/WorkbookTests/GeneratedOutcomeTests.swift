@@ -1,32 +1,31 @@
 import Curriculum
-import Lab
+import Grading
 import Testing
 
-@testable import Commands
-@testable import tools
+@testable import MutationTesting
 
 @Suite(.concurrent) struct GeneratedOutcomeTests {
   private let tasks = Curriculum.chapters[0]
 
-  private func verdicts(_ statuses: [Verdict.Status]) -> Certifier.Grade {
-    .verdicts(zip(tasks.steps, statuses).map { Verdict(step: $0, status: $1) })
+  private func grade(_ statuses: [StepResult.Status]) -> Certifier.Grade {
+    .results(zip(tasks.steps, statuses).map { StepResult(step: $0, status: $1) })
   }
 
   @Test func `any step kills, and what is listed as right may not be killed`() {
     let (first, second) = (tasks.steps[0], tasks.steps[1])
-    #expect(GeneratedOutcome(verdicts([.failed]), reason: nil) == .killed(first))
-    #expect(GeneratedOutcome(verdicts([.passed, .timeout]), reason: nil) == .killed(second))
-    #expect(GeneratedOutcome(verdicts([.passed, .passed]), reason: nil) == .survived)
-    #expect(GeneratedOutcome(verdicts([.passed]), reason: "why") == .equivalent("why"))
-    #expect(GeneratedOutcome(verdicts([.crashed]), reason: "why") == .belied(first))
+    #expect(GeneratedOutcome(grade([.failed]), reason: nil) == .killed(first))
+    #expect(GeneratedOutcome(grade([.passed, .timeout]), reason: nil) == .killed(second))
+    #expect(GeneratedOutcome(grade([.passed, .passed]), reason: nil) == .survived)
+    #expect(GeneratedOutcome(grade([.passed]), reason: "why") == .equivalent("why"))
+    #expect(GeneratedOutcome(grade([.crashed]), reason: "why") == .notEquivalent(first))
     #expect(GeneratedOutcome(.doesNotCompile("x"), reason: nil) == .stillborn)
-    #expect(GeneratedOutcome.survived.isGood == false)
-    #expect(GeneratedOutcome.belied(first).isGood == false)
-    #expect(GeneratedOutcome.equivalent("why").isGood)
+    #expect(GeneratedOutcome.survived.isSuccess == false)
+    #expect(GeneratedOutcome.notEquivalent(first).isSuccess == false)
+    #expect(GeneratedOutcome.equivalent("why").isSuccess)
   }
 
   @Test func `the table counts each step's outcomes`() throws {
-    let mutants = try GeneratedMutant.all(of: tasks, solution: Folder.solution(of: tasks))
+    let mutants = try GeneratedMutant.all(of: tasks, solution: TestWorkbook.solution(of: tasks))
     let own = mutants.filter { $0.step.number == "1.5" }
     let outcomes: [GeneratedOutcome] = [
       .killed(tasks.steps[4]), .killed(tasks.steps[3]), .stillborn, .equivalent("why"), .survived,
@@ -43,9 +42,9 @@ import Testing
   }
 
   @Test func `a survivor is shown with its change and what to do about it`() throws {
-    let mutants = try GeneratedMutant.all(of: tasks, solution: Folder.solution(of: tasks))
+    let mutants = try GeneratedMutant.all(of: tasks, solution: TestWorkbook.solution(of: tasks))
     let mutant = try #require(mutants.first { $0.id == "1.6-boolean-f832" })
-    let complaint = try #require(GeneratedOutcome.survived.complaint)
+    let complaint = try #require(GeneratedOutcome.survived.problem)
     #expect(
       mutant.lines(complaint, style: .plain) == [
         "Solutions/01-Tasks/State.swift:97: 1.6-boolean-f832 survived: no check refuses it. Add one, or say",
@@ -54,17 +53,17 @@ import Testing
         "    + guard fulfilled == nil else { return true }",
       ])
     #expect(
-      GeneratedOutcome.belied(tasks.steps[2]).complaint
+      GeneratedOutcome.notEquivalent(tasks.steps[2]).problem
         == "is listed as right, and step 1.3 refused it: take it out of "
         + "Tests/Mutants/equivalent.md.")
-    #expect(GeneratedOutcome.killed(tasks.steps[2]).complaint == nil)
+    #expect(GeneratedOutcome.killed(tasks.steps[2]).problem == nil)
   }
 
   @Test func `the list shows every mutant and grades none`() async throws {
-    let folder = try Folder()
+    let folder = try TestWorkbook()
     defer { folder.remove() }
-    try folder.write("# Right\n\n- `1.6-boolean-f832`: Because.\n", to: Equivalents.path)
-    #expect(await folder.type("certify 1 --generate --list --only 1.6-boolean-f832") == 0)
+    try folder.write("# Right\n\n- `1.6-boolean-f832`: Because.\n", to: EquivalentMutants.path)
+    #expect(await folder.run("certify 1 --generate --list --only 1.6-boolean-f832") == 0)
     #expect(
       folder.output.text == """
         Solutions/01-Tasks/State.swift:97: 1.6-boolean-f832 is right: Because.

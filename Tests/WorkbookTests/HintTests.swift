@@ -1,8 +1,5 @@
 import Foundation
-import Lab
 import Testing
-
-@testable import Commands
 
 @Suite(.concurrent) struct HintTests {
   private static let book = """
@@ -37,8 +34,8 @@ import Testing
 
     """
 
-  private func folder() throws -> Folder {
-    let folder = try Folder()
+  private func folder() throws -> TestWorkbook {
+    let folder = try TestWorkbook()
     try folder.write(Self.book, to: "Chapters/01-Tasks/Hints.md")
     return folder
   }
@@ -74,7 +71,7 @@ import Testing
   @Test func `hints come one at a time and then all again`() async throws {
     let folder = try folder()
     defer { folder.remove() }
-    for _ in 1...5 { #expect(await folder.type("hint 1.1") == 0) }
+    for _ in 1...5 { #expect(await folder.run("hint 1.1") == 0) }
     let all = Self.first + Self.second + Self.third + Self.end
     #expect(
       folder.output.text
@@ -85,7 +82,7 @@ import Testing
   @Test func `a level can be named`() async throws {
     let folder = try folder()
     defer { folder.remove() }
-    #expect(await folder.type("hint 1.1 --level 2") == 0)
+    #expect(await folder.run("hint 1.1 --level 2") == 0)
     #expect(
       folder.output.text == Self.second + """
         If that is not enough:
@@ -97,7 +94,7 @@ import Testing
   @Test func `a chapter means its first unwritten step`() async throws {
     let folder = try folder()
     defer { folder.remove() }
-    #expect(await folder.type("hint 1") == 0)
+    #expect(await folder.run("hint 1") == 0)
     #expect(folder.output.text == Self.first + Self.more)
   }
 
@@ -105,7 +102,7 @@ import Testing
     let folder = try folder()
     defer { folder.remove() }
     try folder.write("public actor State {}", to: "Chapters/01-Tasks/State.swift")
-    #expect(await folder.type("hint 1") == 0)
+    #expect(await folder.run("hint 1") == 0)
     #expect(
       folder.output.text == """
         Every step of chapter 1 has something written in it. Which one needs a hint?
@@ -119,7 +116,7 @@ import Testing
     defer { folder.remove() }
     // A file where the folder would be: so the folder cannot be made, even by root.
     try folder.write("", to: ".workbook")
-    #expect(await folder.type("hint 1.1") == 0)
+    #expect(await folder.run("hint 1.1") == 0)
     #expect(
       folder.output.text == Self.first + """
         The workbook cannot remember which hints you have seen: .workbook/hints.json cannot be \
@@ -132,7 +129,7 @@ import Testing
   @Test func `a step without its three hints is said to have none`() async throws {
     let folder = try folder()
     defer { folder.remove() }
-    #expect(await folder.type("hint 1.2") == 1)
+    #expect(await folder.run("hint 1.2") == 1)
     #expect(
       folder.errors.text == "Chapters/01-Tasks/Hints.md needs three hints for 1.2 At once.\n")
   }
@@ -142,7 +139,7 @@ import Testing
     defer { folder.remove() }
     try FileManager.default.removeItem(
       at: folder.url.appendingPathComponent("Chapters/01-Tasks/State.swift"))
-    #expect(await folder.type("hint 1") == 1)
+    #expect(await folder.run("hint 1") == 1)
     #expect(
       folder.errors.text
         == "Chapters/01-Tasks/State.swift is missing. `swift run workbook reset 1` puts the skeleton "

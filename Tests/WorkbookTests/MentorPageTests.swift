@@ -1,15 +1,17 @@
 import Curriculum
 import Foundation
-import Lab
+import Grading
 import Testing
 
-@testable import Commands
-@testable import tools
+@testable import CLI
+@testable import MutationTesting
 
 /// What mentors read in `Solutions`.
 @Suite(.concurrent) struct MentorPageTests {
   private func page(_ name: String) throws -> [String] {
-    let text = try String(savedIn: Folder.real.appendingPathComponent("Solutions/\(name)"))
+    let text = try String(
+      normalizingContentsOf: TestWorkbook.repositoryRoot.appendingPathComponent("Solutions/\(name)")
+    )
     return text.split(separator: "\n").map(String.init)
   }
 
@@ -19,10 +21,11 @@ import Testing
     var entries: [String: Mutant] = [:]
     for chapter in Curriculum.chapters {
       let path = "Tests/Mutants/\(chapter.folder).md"
-      let text = try String(savedIn: Folder.real.appendingPathComponent(path))
-      for mutant in Catalogue(text, file: path).mutants {
+      let text = try String(
+        normalizingContentsOf: TestWorkbook.repositoryRoot.appendingPathComponent(path))
+      for mutant in Catalog(text, file: path).mutants {
         // A heading's address is the heading without its signs.
-        let rule = (mutant.breaks ?? mutant.step.number).replacing(".", with: "")
+        let rule = (mutant.brokenRule ?? mutant.step.number).replacing(".", with: "")
         entries["../\(path)#\(mutant.name)-\(rule)"] = mutant
       }
     }
@@ -36,7 +39,7 @@ import Testing
         continue
       }
       let entry = try #require(entries[String(match.3)], "\(row)")
-      #expect(entry.breaks == match.1.map(String.init), "\(row)")
+      #expect(entry.brokenRule == match.1.map(String.init), "\(row)")
       #expect(match.2 == nil || entry.step.number == match.2.map(String.init), "\(row)")
     }
   }
@@ -57,7 +60,7 @@ import Testing
     let parts = lines.split { $0 == "### With elections on Saturday" }
     try #require(parts.count == 2)
     for (lines, chapters) in [
-      (parts[0], Curriculum.chapters), (parts[1], Array(Curriculum.shortWay.prefix(4))),
+      (parts[0], Curriculum.chapters), (parts[1], Array(Curriculum.shortTrack.prefix(4))),
     ] {
       var planned: [String] = []
       var last: (day: Substring, end: Int) = ("", 0)

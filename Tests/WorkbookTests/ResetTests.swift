@@ -1,20 +1,19 @@
 import Curriculum
 import Foundation
-import Lab
+import Grading
+import SwiftSource
 import Testing
-
-@testable import Commands
 
 @Suite(.concurrent) struct ResetTests {
   private let tasks = Curriculum.chapters[0]
   private let backups = ".workbook/backups/01-Tasks"
 
   @Test func `a reset keeps the file and says how to get it back`() async throws {
-    let folder = try Folder()
+    let folder = try TestWorkbook()
     defer { folder.remove() }
     let skeleton = try folder.read(tasks.statePath)
     try folder.write("my own work", to: tasks.statePath)
-    #expect(await folder.type("reset 1") == 0)
+    #expect(await folder.run("reset 1") == 0)
     let backup = "\(backups)/State.2026-11-20T21-15-07.swift"
     #expect(try folder.read(tasks.statePath) == skeleton)
     #expect(try folder.read(backup) == "my own work")
@@ -30,11 +29,11 @@ import Testing
   }
 
   @Test func `no backup is ever overwritten`() async throws {
-    let folder = try Folder()
+    let folder = try TestWorkbook()
     defer { folder.remove() }
     for work in ["first", "second", "third"] {
       try folder.write(work, to: tasks.statePath)
-      #expect(await folder.type("reset 1 --yes") == 0)
+      #expect(await folder.run("reset 1 --yes") == 0)
     }
     let names = folder.list(backups)
     #expect(
@@ -46,9 +45,9 @@ import Testing
   }
 
   @Test func `a skeleton is left alone`() async throws {
-    let folder = try Folder()
+    let folder = try TestWorkbook()
     defer { folder.remove() }
-    #expect(await folder.type("reset 1") == 0)
+    #expect(await folder.run("reset 1") == 0)
     #expect(
       folder.output.text == """
         Chapters/01-Tasks/State.swift is the skeleton already. Nothing was changed.
@@ -60,24 +59,24 @@ import Testing
   }
 
   @Test func `a missing or empty file comes back without a backup`() async throws {
-    let folder = try Folder()
+    let folder = try TestWorkbook()
     defer { folder.remove() }
     let skeleton = try folder.read(tasks.statePath)
     try FileManager.default.removeItem(at: folder.url.appendingPathComponent("Chapters/01-Tasks"))
-    #expect(await folder.type("reset 1") == 0)
+    #expect(await folder.run("reset 1") == 0)
     #expect(try folder.read(tasks.statePath) == skeleton)
     try folder.write("", to: tasks.statePath)
-    #expect(await folder.type("reset 1") == 0)
+    #expect(await folder.run("reset 1") == 0)
     #expect(try folder.read(tasks.statePath) == skeleton)
     #expect(!folder.exists(".workbook"))
   }
 
   @Test func `one step is cut back and the others stay`() async throws {
-    let folder = try Folder()
+    let folder = try TestWorkbook()
     defer { folder.remove() }
-    let solution = try MarkedSource(try Folder.solution(of: tasks)).stripped
+    let solution = try MarkedSource(try TestWorkbook.solution(of: tasks)).stripped
     try folder.write(solution, to: tasks.statePath)
-    #expect(await folder.type("reset 1.6") == 0)
+    #expect(await folder.run("reset 1.6") == 0)
     let text = try folder.read(tasks.statePath)
     #expect(text.components(separatedBy: "    todo(\"1.6 A value handed over\")\n").count == 3)
     #expect(text.components(separatedBy: "todo(").count == 3)
@@ -90,21 +89,21 @@ import Testing
 
   @Test func `cutting every step back makes the skeleton`() async throws {
     for chapter in Curriculum.chapters {
-      let folder = try Folder()
+      let folder = try TestWorkbook()
       defer { folder.remove() }
       let skeleton = try folder.read(chapter.statePath)
       try folder.write(
-        try MarkedSource(try Folder.solution(of: chapter)).stripped, to: chapter.statePath)
-      for step in chapter.steps { #expect(await folder.type("reset \(step.number)") == 0) }
+        try MarkedSource(try TestWorkbook.solution(of: chapter)).stripped, to: chapter.statePath)
+      for step in chapter.steps { #expect(await folder.run("reset \(step.number)") == 0) }
       #expect(try folder.read(chapter.statePath) == skeleton)
     }
   }
 
   @Test func `a step whose function is gone is not guessed at`() async throws {
-    let folder = try Folder()
+    let folder = try TestWorkbook()
     defer { folder.remove() }
     try folder.write("public actor State {", to: tasks.statePath)
-    #expect(await folder.type("reset 1.1") == 1)
+    #expect(await folder.run("reset 1.1") == 1)
     #expect(
       folder.errors.text.split(separator: "\n").joined(separator: " ")
         == "Chapters/01-Tasks/State.swift has no function readInTurn(_:) that could be cut back. "
@@ -114,10 +113,10 @@ import Testing
   }
 
   @Test func `a solution with crossed markers is named with its line`() async throws {
-    let folder = try Folder()
+    let folder = try TestWorkbook()
     defer { folder.remove() }
     try folder.write("a\n// BEGIN 1.1 In turn\n// END 1.2\n", to: tasks.solutionPath)
-    #expect(await folder.type("reset 1") == 1)
+    #expect(await folder.run("reset 1") == 1)
     #expect(
       folder.errors.text
         == "Solutions/01-Tasks/State.swift, line 3: END 1.2 does not match BEGIN 1.1 of line 2\n")
@@ -175,13 +174,13 @@ import Testing
     ("// BEGIN 1.1 A\n// BEGIN 1.2 B\n", "line 2: BEGIN 1.2 B stands inside 1.1 A, of line 1"),
   ])
   func `markers that do not match are named with their line`(_ text: String, _ problem: String) {
-    let error = #expect(throws: Trouble.self) { try MarkedSource(text).skeleton }
+    let error = #expect(throws: WorkbookError.self) { try MarkedSource(text).skeleton }
     #expect(error?.description == problem)
   }
 
   @Test func `every marked body is a function's, and every step that is written has one`() throws {
     for chapter in Curriculum.chapters {
-      let text = try Folder.solution(of: chapter)
+      let text = try TestWorkbook.solution(of: chapter)
       let source = try MarkedSource(text)
       let file = SourceFile(text)
       for region in source.regions { #expect(region.function != nil) }

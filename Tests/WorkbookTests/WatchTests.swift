@@ -1,27 +1,27 @@
 import Curriculum
 import Foundation
-import Lab
+import Grading
 import Testing
 
-@testable import Commands
+@testable import CLI
 
 @Suite(.concurrent) struct WatchTests {
   private let tasks = Curriculum.chapters[0]
 
-  private func lines(_ verdicts: [Verdict], rows: Int) throws -> [String] {
-    let screen = Screen(style: .plain, height: { rows }, output: { _ in }, errors: { _ in })
-    return try screen.lines(watching: Target("1"), .graded(verdicts))
+  private func lines(_ verdicts: [StepResult], rows: Int) throws -> [String] {
+    let screen = Console(style: .plain, height: { rows }, output: { _ in }, errors: { _ in })
+    return try screen.lines(watching: ChapterSelection("1"), .graded(verdicts))
   }
 
   /// A mistake in 1.1 with so many facts, and nothing else is written yet.
-  private func verdicts(facts: Int) -> [Verdict] {
-    let finding = Finding(
+  private func verdicts(facts: Int) -> [StepResult] {
+    let finding = RuleViolation(
       Rule("1.1.rule", "The rule.", section: "§1"), "It happened.",
       facts: (0..<facts).map { Fact("\($0)", "so") })
     return tasks.steps.enumerated().map { place, step in
       place == 0
-        ? Verdict(step: step, status: .failed, finding: finding)
-        : Verdict(step: step, status: .todo, unwritten: step.heading)
+        ? StepResult(step: step, status: .failed, violation: finding)
+        : StepResult(step: step, status: .todo, unimplementedStep: step.heading)
     }
   }
 

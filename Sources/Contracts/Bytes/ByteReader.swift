@@ -44,7 +44,9 @@ package struct ByteReader {
   package mutating func readInt() throws(MalformedDataError) -> Int {
     let bits = try readUnsigned()
     let number = Int(bits >> 1) ^ -Int(bits & 1)
-    guard number.magnitude <= Self.maxMagnitude else { throw MalformedDataError("a number is too large") }
+    guard number.magnitude <= Self.maxMagnitude else {
+      throw MalformedDataError("a number is too large")
+    }
     return number
   }
 
@@ -65,7 +67,9 @@ package struct ByteReader {
     }
   }
 
-  package mutating func readBytes() throws(MalformedDataError) -> [UInt8] { Array(try readLengthPrefixed()) }
+  package mutating func readBytes() throws(MalformedDataError) -> [UInt8] {
+    Array(try readLengthPrefixed())
+  }
 
   package mutating func readString() throws(MalformedDataError) -> String {
     guard let text = String(validating: try readLengthPrefixed(), as: UTF8.self) else {

@@ -1,7 +1,7 @@
 internal import Chapter01
 internal import Contracts
 internal import Curriculum01
-internal import Running
+internal import RunnerCore
 internal import Solution01
 
 @main struct Runner: ChapterRunner {

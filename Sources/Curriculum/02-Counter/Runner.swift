@@ -1,7 +1,7 @@
 internal import Chapter02
 internal import Contracts
 internal import Curriculum02
-internal import Running
+internal import RunnerCore
 internal import Solution02
 
 @main struct Runner: ChapterRunner {

@@ -1,8 +1,8 @@
 internal import Chapter03
 internal import Contracts
 internal import Curriculum03
-internal import Live
-internal import Running
+internal import RunnerCore
+internal import ServerRunner
 internal import Solution03
 
 @main struct Runner: ClusterRunner {

@@ -1,8 +1,8 @@
 internal import Chapter04
 internal import Contracts
 internal import Curriculum04
-internal import Live
-internal import Running
+internal import RunnerCore
+internal import ServerRunner
 internal import Solution04
 
 @main struct Runner: ClusterRunner {

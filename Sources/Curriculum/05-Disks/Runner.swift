@@ -1,8 +1,8 @@
 internal import Chapter05
 internal import Contracts
 internal import Curriculum05
-internal import Live
-internal import Running
+internal import RunnerCore
+internal import ServerRunner
 internal import Solution05
 
 @main struct Runner: ClusterRunner {

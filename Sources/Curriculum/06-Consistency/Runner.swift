@@ -1,8 +1,8 @@
 internal import Chapter06
 internal import Contracts
 internal import Curriculum06
-internal import Live
-internal import Running
+internal import RunnerCore
+internal import ServerRunner
 internal import Solution06
 
 @main struct Runner: ClusterRunner {

@@ -1,8 +1,8 @@
 internal import Chapter07
 internal import Contracts
 internal import Curriculum07
-internal import Live
-internal import Running
+internal import RunnerCore
+internal import ServerRunner
 internal import Solution07
 
 @main struct Runner: ClusterRunner {

@@ -1,8 +1,8 @@
 internal import Chapter08
 internal import Contracts
 internal import Curriculum08
-internal import Live
-internal import Running
+internal import RunnerCore
+internal import ServerRunner
 internal import Solution08
 
 @main struct Runner: ClusterRunner {

@@ -1,8 +1,8 @@
 internal import Chapter09
 internal import Contracts
 internal import Curriculum09
-internal import Live
-internal import Running
+internal import RunnerCore
+internal import ServerRunner
 internal import Solution09
 
 @main struct Runner: ClusterRunner {

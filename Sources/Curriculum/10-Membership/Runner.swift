@@ -1,8 +1,8 @@
 internal import Chapter10
 internal import Contracts
 internal import Curriculum10
-internal import Live
-internal import Running
+internal import RunnerCore
+internal import ServerRunner
 internal import Solution10
 
 @main struct Runner: ClusterRunner {

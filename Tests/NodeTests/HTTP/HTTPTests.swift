@@ -1,28 +1,28 @@
 import Testing
 
-@testable import Live
+@testable import Server
 
 /// As much of HTTP/1.1 as `curl` speaks, and a sentence for everything else.
 @Suite(.concurrent) struct HTTPTests {
-  private func all(_ text: String, pieces: Int = .max) throws -> [HTTPRequest] {
+  private func parse(_ text: String, chunkSize: Int = .max) throws -> [HTTPRequest] {
     var parser = HTTPParser()
     var requests: [HTTPRequest] = []
     let bytes = Array(text.utf8)
-    for start in stride(from: 0, to: bytes.count, by: min(pieces, bytes.count)) {
-      parser.add(bytes[start..<min(start + min(pieces, bytes.count), bytes.count)])
+    for start in stride(from: 0, to: bytes.count, by: min(chunkSize, bytes.count)) {
+      parser.add(bytes[start..<min(start + min(chunkSize, bytes.count), bytes.count)])
       while let request = try parser.next() { requests.append(request) }
     }
     return requests
   }
 
-  private static let three =
+  private static let threeRequests =
     "PUT /kv/a%20b?expect=x%26y&fast HTTP/1.1\r\nHost: localhost:8001\r\nContent-Length: 5\r\n\r\n"
     + "12\r\n5GET /status HTTP/1.1\r\nhOsT:here \r\nX: 1\r\nx: 2\r\n\r\n"
     + "\r\nDELETE /kv/z HTTP/1.0\nConnection: close\n\n"
 
   @Test(arguments: [1, 2, 3, 7, 50, 1000])
   func `requests come out whole, in whatever pieces they come`(_ size: Int) throws {
-    let requests = try all(Self.three, pieces: size)
+    let requests = try parse(Self.threeRequests, chunkSize: size)
     try #require(requests.count == 3)
     #expect(requests[0].method == "PUT")
     #expect(requests[0].path == "/kv/a b")
@@ -40,7 +40,7 @@ import Testing
       ("1.0", false), ("1.0\r\nConnection: Keep-Alive", true),
     ]
     for (rest, keepsAlive) in cases {
-      #expect(try all("GET / HTTP/\(rest)\r\n\r\n").first?.keepsAlive == keepsAlive)
+      #expect(try parse("GET / HTTP/\(rest)\r\n\r\n").first?.keepsAlive == keepsAlive)
     }
   }
 
@@ -60,7 +60,7 @@ import Testing
     #expect(atOnce != nil && !isTold)
   }
 
-  private static let wrong: [(String, HTTPStatus)] = [
+  private static let invalidRequests: [(String, HTTPStatus)] = [
     ("GET\r\n\r\n", .badRequest),
     ("GET /\r\n\r\n", .badRequest),
     ("GET / HTTP/1.1 x\r\n\r\n", .badRequest),
@@ -96,12 +96,12 @@ import Testing
     ),
   ]
 
-  @Test(arguments: wrong.indices)
+  @Test(arguments: invalidRequests.indices)
   func `what is wrong is shown with its status`(_ number: Int) {
-    let (text, status) = Self.wrong[number]
+    let (text, status) = Self.invalidRequests[number]
     for pieces in [1, 1_000_000] {
       let error = #expect(throws: HTTPResponse.self, "\(text.prefix(60))") {
-        try all(text, pieces: pieces)
+        try parse(text, chunkSize: pieces)
       }
       #expect(error?.status == status, "\(text.prefix(60))")
     }
@@ -109,32 +109,35 @@ import Testing
 
   @Test(arguments: 1...8 as ClosedRange<UInt64>)
   func `no bytes make the parser trap, and what it holds is bounded`(_ seed: UInt64) {
-    var chance = Chance(seed)
+    var chance = SplitMix64(seed)
     for _ in 0..<Fuzz.inputs / 8 {
       var parser = HTTPParser()
-      for _ in 0...chance.pick(3) {
+      for _ in 0...chance.int(below: 3) {
         parser.add(Self.fuzz(&chance))
         while let request = try? parser.next() { #expect(!request.method.isEmpty) }
         _ = parser.takeContinue()
       }
-      #expect(parser.count <= HTTPParser.mostOfHead + HTTPParser.mostOfBody)
+      #expect(parser.count <= HTTPParser.maxHeadSize + HTTPParser.maxBodySize)
     }
   }
 
-  static func fuzz(_ chance: inout Chance) -> [UInt8] {
-    var bytes = Array(three.utf8)
-    switch chance.pick(4) {
-    case 0: bytes = (0..<chance.pick(200)).map { _ in UInt8(chance.pick(256)) }
-    case 1: bytes.removeLast(chance.pick(bytes.count))
-    case 2: bytes.insert(UInt8(chance.pick(256)), at: chance.pick(bytes.count))
-    default: for _ in 0...chance.pick(6) { bytes[chance.pick(bytes.count)] ^= 1 << chance.pick(8) }
+  static func fuzz(_ chance: inout SplitMix64) -> [UInt8] {
+    var bytes = Array(threeRequests.utf8)
+    switch chance.int(below: 4) {
+    case 0: bytes = (0..<chance.int(below: 200)).map { _ in UInt8(chance.int(below: 256)) }
+    case 1: bytes.removeLast(chance.int(below: bytes.count))
+    case 2: bytes.insert(UInt8(chance.int(below: 256)), at: chance.int(below: bytes.count))
+    default:
+      for _ in 0...chance.int(below: 6) {
+        bytes[chance.int(below: bytes.count)] ^= 1 << chance.int(below: 8)
+      }
     }
     return bytes
   }
 
   @Test func `an answer`() {
     let response = HTTPResponse(
-      .notFound, .object([("error", .text("There is no \"x\"."))]), headers: ["X-Term: 3"])
+      .notFound, .object([("error", .string("There is no \"x\"."))]), headers: ["X-Term: 3"])
     #expect(
       String(decoding: response.bytes(keepsAlive: true), as: UTF8.self)
         == "HTTP/1.1 404 Not Found\r\nContent-Type: application/json\r\nContent-Length: 31\r\n"
@@ -146,8 +149,8 @@ import Testing
 
   @Test func `JSON`() {
     let value: JSON = .object([
-      ("role", .text("leader")), ("term", .number(-3)), ("up", .bool(true)), ("none", .null),
-      ("log", .list([.text("a\nb\u{1}\\"), .text("zwölf 👩‍👩‍👧")])),
+      ("role", .string("leader")), ("term", .number(-3)), ("up", .bool(true)), ("none", .null),
+      ("log", .array([.string("a\nb\u{1}\\"), .string("zwölf 👩‍👩‍👧")])),
     ])
     #expect(
       value.description

@@ -2,18 +2,18 @@ import Foundation
 import Raft
 import Testing
 
-@testable import Live
+@testable import Server
 
 /// Whatever clients send, they get an answer or are cut off, and other clients notice nothing.
 @Suite(.concurrent) struct BadClientTests {
-  private func alone(_ limits: NodeLimits = .patient) async throws -> TestCluster {
+  private func singleServerCluster(_ limits: NodeLimits = .relaxed) async throws -> TestCluster {
     let cluster = try TestCluster.replication(1, limits)
     try cluster.start()
     try await cluster.put("x", "1")
     return cluster
   }
 
-  private static let wrong: [(String, Int, String)] = [
+  private static let invalidRequests: [(String, Int, String)] = [
     ("GET /", 404, "There is nothing here: try /status. The store is for redis-cli."),
     ("PUT /kv/x", 404, "There is nothing here: try /status. The store is for redis-cli."),
     ("PATCH /status", 405, "The status can only be read: GET /status."),
@@ -28,16 +28,16 @@ import Testing
 
   @Test func `what cannot be done is shown in a sentence, and the connection goes on`() async throws
   {
-    let cluster = try await alone()
+    let cluster = try await singleServerCluster()
     let client = try await RawClient(cluster.address(1))
-    for (head, status, sentence) in Self.wrong {
-      let answer = try await client.ask(head)
+    for (head, status, sentence) in Self.invalidRequests {
+      let answer = try await client.request(head)
       #expect(answer.status == status && answer.error == sentence, "\(head.prefix(60))")
     }
-    #expect(try await client.ask("GET /status\r\nOrigin: http://127.0.0.1:9000").status == 200)
+    #expect(try await client.request("GET /status\r\nOrigin: http://127.0.0.1:9000").status == 200)
   }
 
-  private static let broken: [(String, Int)] = [
+  private static let malformedRequests: [(String, Int)] = [
     ("NONSENSE HTTP/1.1\r\n\r\n", 400), ("GET /status HTTP/2.0\r\nHost: a\r\n\r\n", 505),
     ("GET /status HTTP/1.1\r\n\r\n", 400), ("GET /%zz HTTP/1.1\r\nHost: a\r\n\r\n", 400),
     ("PUT /status HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n", 411),
@@ -48,74 +48,74 @@ import Testing
   ]
 
   @Test func `what is no request is answered, and the connection ends`() async throws {
-    let cluster = try await alone()
-    for (text, status) in Self.broken {
+    let cluster = try await singleServerCluster()
+    for (text, status) in Self.malformedRequests {
       let client = try await RawClient(cluster.address(1))
       client.send(text)
-      let answer = try await client.answer()
+      let answer = try await client.nextResponse()
       #expect(answer.status == status && answer.error != nil, "\(text.prefix(40))")
-      #expect(await client.everything().isEmpty)
+      #expect(await client.readToEnd().isEmpty)
     }
     #expect(try await cluster.get("x") == "1")
   }
 
   @Test func `requests that do not wait for answers are answered in order`() async throws {
-    let cluster = try await alone()
+    let cluster = try await singleServerCluster()
     let client = try await RawClient(cluster.address(1))
     let both = ["/status?entries=0", "/nothing"].map { "GET \($0) HTTP/1.1\r\nHost: a\r\n\r\n" }
     client.send(String(repeating: both.joined(), count: 200))
     for _ in 1...200 {
-      #expect(try await client.answer().status == 200)
-      #expect(try await client.answer().status == 404)
+      #expect(try await client.nextResponse().status == 200)
+      #expect(try await client.nextResponse().status == 404)
     }
   }
 
   @Test func `who has said his last is still answered`() async throws {
-    let cluster = try await alone()
+    let cluster = try await singleServerCluster()
     let client = try await RawClient(cluster.address(1))
     client.send("GET /status HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n")
-    #expect(try await client.answer().object["lastIndex"] as? Int == 1)
-    #expect(await client.everything().isEmpty)
+    #expect(try await client.nextResponse().object["lastIndex"] as? Int == 1)
+    #expect(await client.readToEnd().isEmpty)
   }
 
   @Test func `HEAD has the head of GET and no body, and OPTIONS says no`() async throws {
-    let cluster = try await alone()
+    let cluster = try await singleServerCluster()
     let client = try await RawClient(cluster.address(1))
     client.send("HEAD /status HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n")
-    let head = String(decoding: await client.everything(), as: UTF8.self)
+    let head = String(decoding: await client.readToEnd(), as: UTF8.self)
     #expect(head.hasPrefix("HTTP/1.1 200 ") && head.hasSuffix("\r\n\r\n"))
     #expect(head.contains("\r\nContent-Length: ") && !head.contains("\r\nContent-Length: 0\r\n"))
     let other = try await RawClient(cluster.address(1))
     other.send("OPTIONS /status HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n")
-    let answer = String(decoding: await other.everything(), as: UTF8.self)
+    let answer = String(decoding: await other.readToEnd(), as: UTF8.self)
     #expect(answer.hasPrefix("HTTP/1.1 405 ") && answer.contains("\r\nAllow: GET, HEAD\r\n"))
   }
 
   @Test func `a request that does not end is ended`() async throws {
-    var limits = NodeLimits.patient
-    limits.request = 300_000_000
-    let cluster = try await alone(limits)
+    var limits = NodeLimits.relaxed
+    limits.requestTimeout = 300_000_000
+    let cluster = try await singleServerCluster(limits)
     let slow = try await RawClient(cluster.address(1))
     slow.send("PUT /status HTTP/1.1\r\nHost: a\r\nContent-Length: 100\r\n\r\nabc")
-    #expect(try await slow.answer().status == 408)
-    #expect(await slow.everything().isEmpty)
+    #expect(try await slow.nextResponse().status == 408)
+    #expect(await slow.readToEnd().isEmpty)
     #expect(try await cluster.get("x") == "1")
   }
 
   @Test func `a connection that is not used is ended`() async throws {
-    var limits = NodeLimits.patient
+    var limits = NodeLimits.relaxed
     // Long enough for a client on a busy machine, which has to write "x" first.
-    limits.idle = 3_000_000_000
-    let cluster = try await alone(limits)
+    limits.idleTimeout = 3_000_000_000
+    let cluster = try await singleServerCluster(limits)
     let idle = try await RawClient(cluster.address(1))
-    #expect(await idle.everything().isEmpty)
+    #expect(await idle.readToEnd().isEmpty)
     #expect(try await cluster.get("x") == "1")
   }
 
   @Test func `who reads no answers is shown out`() async throws {
-    var limits = NodeLimits.patient
-    limits.stall = 3_000_000_000
-    let cluster = try await alone(limits)
+    var limits = NodeLimits.relaxed
+    limits.stallTimeout = 3_000_000_000
+    let cluster = try await singleServerCluster(limits)
     try await cluster.put("large", String(repeating: "x", count: 1 << 20))
     let client = try await RawClient(cluster.address(1))
     client.stopReading()
@@ -129,7 +129,7 @@ import Testing
   }
 
   @Test func `a hundred idle clients are in no other client's way`() async throws {
-    let cluster = try await alone()
+    let cluster = try await singleServerCluster()
     var idle: [RawClient] = []
     // Both ends are in this process, which also starts children. With more than 1,350 descriptors
     // open, Foundation of Swift 6.3 reads beyond the end of their list there, and may crash
@@ -137,26 +137,26 @@ import Testing
     for _ in 0..<100 { idle.append(try await RawClient(cluster.address(1))) }
     try await cluster.put("y", "2")
     #expect(try await cluster.get("y") == "2")
-    #expect(try await idle[99].type("GET", "y").text == "2")
+    #expect(try await idle[99].execute("GET", "y").text == "2")
     for client in idle { client.close() }
   }
 
   @Test func `more clients than there may be are refused`() async throws {
-    var limits = NodeLimits.patient
-    limits.clients = 2
-    let cluster = try await alone(limits)
+    var limits = NodeLimits.relaxed
+    limits.maxClients = 2
+    let cluster = try await singleServerCluster(limits)
     // The connections of earlier clients may take a moment to be gone.
     func client() async throws -> RawClient {
       try await eventually("a place") {
         let client = try await RawClient(cluster.address(1))
-        return try await client.type("PING") == .word("PONG") ? client : nil
+        return try await client.execute("PING") == .simpleString("PONG") ? client : nil
       }
     }
     let first = try await client()
     let second = try await client()
     let third = try await RawClient(cluster.address(1))
     #expect(
-      try await third.value()
+      try await third.nextValue()
         == .error("ERR max number of clients reached: 2 clients are connected: try later."))
     first.close()
     _ = try await client()

@@ -1,81 +1,84 @@
 import Foundation
-import Platform
+import Networking
 import Raft
 import Testing
 
-@testable import Live
+@testable import Server
 
 /// Clients of others go on when the leader is gone. They follow MOVED, and repeat a command after
 /// CLUSTERDOWN.
 @Suite(.concurrent) struct FailoverTests {
   /// A leader notices soon that it is cut off, and never waits for an answer by itself.
-  private static let watchful: NodeLimits = {
-    var limits = NodeLimits.patient
-    limits.silence = 500_000_000
+  private static let fastDetectionLimits: NodeLimits = {
+    var limits = NodeLimits.relaxed
+    limits.unreachableTimeout = 500_000_000
     return limits
   }()
 
   /// The server that `id` names as the master of all slots.
-  private func master(_ cluster: TestCluster, by id: ServerID) async throws -> RedisValue? {
-    guard case .list(let ranges) = try await cluster.type(id, "CLUSTER", "SLOTS"),
-      case .list(let range)? = ranges.first, case .list(let master) = range[2]
+  private func masterPort(_ cluster: TestCluster, reportedBy id: ServerID) async throws
+    -> RedisValue?
+  {
+    guard case .array(let ranges) = try await cluster.execute(id, "CLUSTER", "SLOTS"),
+      case .array(let range)? = ranges.first, case .array(let master) = range[2]
     else { return nil }
     return master[1]
   }
 
-  private func state(_ cluster: TestCluster, by id: ServerID) async throws -> String? {
-    let info = try await cluster.type(id, "CLUSTER", "INFO").text
+  private func clusterState(_ cluster: TestCluster, reportedBy id: ServerID) async throws -> String?
+  {
+    let info = try await cluster.execute(id, "CLUSTER", "INFO").text
     return info?.split(separator: "\r\n").first.map(String.init)
   }
 
   @Test func `a leader that is cut off takes nothing, and sends its clients to the others`()
     async throws
   {
-    let cluster = try await TestCluster.led(3, Self.watchful)
+    let cluster = try await TestCluster.withStableLeader(3, Self.fastDetectionLimits)
     try await cluster.put("x", "before")
-    try await cluster.cut(1, from: [2, 3])
+    try await cluster.partition(1, from: [2, 3])
     try await eventually("a server that knows that it is alone") {
-      try await state(cluster, by: 1) == "cluster_state:fail" ? true : nil
+      try await clusterState(cluster, reportedBy: 1) == "cluster_state:fail" ? true : nil
     }
     let last = try #require(try await cluster.status(1)["lastIndex"] as? Int)
     let others = cluster.ids.dropFirst().map { cluster.address($0) }
     for words in [["SET", "colour", "lost"], ["GET", "colour"]] {
       let client = try await RawClient(cluster.address(1))
       client.send(RedisValue.command(words.map { Array($0.utf8) }).bytes)
-      let answer = try await client.value()
+      let answer = try await client.nextValue()
       #expect(others.map { RedisValue.error("MOVED 9502 \($0)") }.contains(answer))
     }
-    let named = try await master(cluster, by: 1)
-    #expect(others.contains { named == .number($0.port) })
+    let named = try await masterPort(cluster, reportedBy: 1)
+    #expect(others.contains { named == .integer($0.port) })
     #expect(try await cluster.status(1)["lastIndex"] as? Int == last)
-    try await cluster.cut(1, from: [])
+    try await cluster.partition(1, from: [])
     try await eventually("a server that is no longer alone") {
-      try await cluster.type(1, "SET", "x", "after") == .ok ? true : nil
+      try await cluster.execute(1, "SET", "x", "after") == .ok ? true : nil
     }
-    #expect(try await state(cluster, by: 1) == "cluster_state:ok")
+    #expect(try await clusterState(cluster, reportedBy: 1) == "cluster_state:ok")
   }
 
   @Test func `without a majority on any side, no client is sent to and fro without end`()
     async throws
   {
-    var limits = Self.watchful
-    limits.guesses = 1
-    let cluster = try await TestCluster.led(3, limits)
-    for id in cluster.ids { try await cluster.cut(id, from: cluster.ids.filter { $0 != id }) }
+    var limits = Self.fastDetectionLimits
+    limits.maxBlindRedirectsPerSecond = 1
+    let cluster = try await TestCluster.withStableLeader(3, limits)
+    for id in cluster.ids { try await cluster.partition(id, from: cluster.ids.filter { $0 != id }) }
     let client = try await RawClient(cluster.address(1))
     try await eventually("the end of the way") {
-      try await client.type("GET", "x").code == "CLUSTERDOWN" ? true : nil
+      try await client.execute("GET", "x").code == "CLUSTERDOWN" ? true : nil
     }
   }
 
   @Test func `where the others are down, no client is sent to them`() async throws {
-    let cluster = try await TestCluster.led(3, Self.watchful)
+    let cluster = try await TestCluster.withStableLeader(3, Self.fastDetectionLimits)
     for id in cluster.ids.dropFirst() { cluster.stop(id) }
     try await eventually("a server that knows that it is alone") {
-      try await state(cluster, by: 1) == "cluster_state:fail" ? true : nil
+      try await clusterState(cluster, reportedBy: 1) == "cluster_state:fail" ? true : nil
     }
     #expect(
-      try await cluster.type(1, "SET", "x", "lost")
+      try await cluster.execute(1, "SET", "x", "lost")
         == .error("CLUSTERDOWN No leader is known at the moment: try again soon."))
   }
 
@@ -83,18 +86,18 @@ import Testing
     async throws
   {
     // Long enough that both commands are in the log before the leader notices.
-    var limits = NodeLimits.patient
-    limits.silence = 2_000_000_000
-    limits.patienceAlone = 1_000_000
-    let cluster = try await TestCluster.led(3, limits)
+    var limits = NodeLimits.relaxed
+    limits.unreachableTimeout = 2_000_000_000
+    limits.isolatedResponseTimeout = 1_000_000
+    let cluster = try await TestCluster.withStableLeader(3, limits)
     try await eventually("both answers") { () async throws -> Bool? in
-      try await cluster.cut(1, from: [])
+      try await cluster.partition(1, from: [])
       try await cluster.put("x", "before", among: [1])
-      try await cluster.cut(1, from: [2, 3])
+      try await cluster.partition(1, from: [2, 3])
       let last = try await cluster.status(1)["lastIndex"] as? Int ?? 0
       let address = cluster.address(1)
-      async let write = RawClient(address).type("SET", "x", "lost?")
-      async let read = RawClient(address).type("GET", "x")
+      async let write = RawClient(address).execute("SET", "x", "lost?")
+      async let read = RawClient(address).execute("GET", "x")
       let codes = (try await write.code, try await read.code)
       // On a busy machine the leader may have been quicker than a client.
       guard try await cluster.status(1)["lastIndex"] as? Int == last + 2 else { return nil }
@@ -105,14 +108,14 @@ import Testing
   }
 
   @Test func `a command waits for the next leader where the last one has fallen`() async throws {
-    var limits = NodeLimits.patient
-    limits.election = 300_000_000_000
-    let cluster = try await TestCluster.led(3, limits)
+    var limits = NodeLimits.relaxed
+    limits.leaderWaitTimeout = 300_000_000_000
+    let cluster = try await TestCluster.withStableLeader(3, limits)
     cluster.stop(1)
     try await eventually("a server that notices") {
-      try await state(cluster, by: 2) == "cluster_state:fail" ? true : nil
+      try await clusterState(cluster, reportedBy: 2) == "cluster_state:fail" ? true : nil
     }
-    #expect(try await master(cluster, by: 2) == .number(cluster.address(3).port))
+    #expect(try await masterPort(cluster, reportedBy: 2) == .integer(cluster.address(3).port))
     // The next leader, and its follower. Neither is asked to send its clients to S1, which both of
     // them still take for the leader.
     var clients: [RawClient] = []
@@ -123,8 +126,8 @@ import Testing
     }
     #expect(try await cluster.elect(2).status == 200)
     let moved = RedisValue.error("MOVED 9502 \(cluster.address(2))")
-    for client in clients { #expect(try await client.value() == moved) }
-    #expect(try await clients[0].type("SET", "colour", "1") == .ok)
-    #expect(try await master(cluster, by: 3) == .number(cluster.address(2).port))
+    for client in clients { #expect(try await client.nextValue() == moved) }
+    #expect(try await clients[0].execute("SET", "colour", "1") == .ok)
+    #expect(try await masterPort(cluster, reportedBy: 3) == .integer(cluster.address(2).port))
   }
 }

@@ -2,27 +2,27 @@ import Foundation
 import Raft
 import Testing
 
-@testable import Live
+@testable import Server
 
 /// What a cluster promises holds while connections are cut and servers fall.
 @Suite(.concurrent) struct FaultTests {
   @Test func `the majority goes on without a leader that is cut off`() async throws {
-    var limits = NodeLimits.patient
-    limits.patience = 300_000_000
-    let cluster = try await TestCluster.led(3, limits)
+    var limits = NodeLimits.relaxed
+    limits.responseTimeout = 300_000_000
+    let cluster = try await TestCluster.withStableLeader(3, limits)
     try await cluster.put("x", "before")
     let old = try await cluster.leader()
     let others = cluster.ids.filter { $0 != old }
-    try await cluster.cut(old, from: others)
+    try await cluster.partition(old, from: others)
     let status = try await cluster.status(old)
     #expect(
       status["peers"] as? [String: String]
         == Dictionary(uniqueKeysWithValues: others.map { ("\($0.number)", "cut") }))
-    #expect(try await cluster.type(old, "SET", "x", "lost").code == "UNKNOWN")
+    #expect(try await cluster.execute(old, "SET", "x", "lost").code == "UNKNOWN")
     #expect(try await cluster.elect(others[0]).status == 200)
     try await cluster.put("x", "after", among: others)
     #expect(try await cluster.get("x", among: others) == "after")
-    try await cluster.cut(old, from: [])
+    try await cluster.partition(old, from: [])
     let leader = try await cluster.leader()
     #expect(leader != old)
     #expect(try await cluster.get("x") == "after")
@@ -40,24 +40,24 @@ import Testing
   }
 
   @Test func `a client of a leader that falls hears "unknown"`() async throws {
-    var limits = NodeLimits.patient
-    limits.patience = 300_000_000_000
-    let cluster = try await TestCluster.led(3, limits)
+    var limits = NodeLimits.relaxed
+    limits.responseTimeout = 300_000_000_000
+    let cluster = try await TestCluster.withStableLeader(3, limits)
     let old = try await cluster.leader()
     let others = cluster.ids.filter { $0 != old }
-    try await cluster.cut(old, from: others)
+    try await cluster.partition(old, from: others)
     // No majority confirms it. When the old leader hears of the later term, it answers that the
     // outcome is unknown.
     let last = try #require(try await cluster.status(old)["lastIndex"] as? Int)
     let waiting = Task { [address = cluster.address(old)] in
-      try await RawClient(address).type("SET", "x", "1")
+      try await RawClient(address).execute("SET", "x", "1")
     }
     try await eventually("the write in the old leader's log") {
       try await cluster.status(old)["lastIndex"] as? Int == last + 1 ? true : nil
     }
     #expect(try await cluster.elect(others[0]).status == 200)
     try await cluster.put("y", "2", among: others)
-    try await cluster.cut(old, from: [])
+    try await cluster.partition(old, from: [])
     #expect(
       try await waiting.value
         == .error(
@@ -83,7 +83,7 @@ import Testing
 
   @Test func `whose timer runs out stands for election, and a leader has none`() async throws {
     // A heartbeat is always under way, and takes nothing back.
-    let cluster = try await TestCluster.led(3, heartbeatInterval: 1)
+    let cluster = try await TestCluster.withStableLeader(3, heartbeatInterval: 1)
     for _ in 1...100 {
       let old = try await cluster.leader()
       let term = try #require(try await cluster.status(old)["term"] as? Int)
@@ -101,10 +101,10 @@ import Testing
 
   @Test(.exclusive)
   func `what a slow server sends comes late, in its order, and none is lost`() async throws {
-    let cluster = try await TestCluster.led(2)
+    let cluster = try await TestCluster.withStableLeader(2)
     let leader = try await cluster.leader()
     func slow(_ milliseconds: Int) async throws {
-      let answer = try await cluster.ask(
+      let answer = try await cluster.request(
         leader, "POST /faults/slow\r\nX-Workbook: cut", #"{"milliseconds":\#(milliseconds)}"#)
       #expect(answer.status == 200)
     }
@@ -112,13 +112,13 @@ import Testing
     // Longer than the test may take: nothing arrives before `heal` lets it go.
     try await slow(10_000)
     let waiting = Task { [address = cluster.address(leader)] in
-      try await RawClient(address).type("SET", "x", "late")
+      try await RawClient(address).execute("SET", "x", "late")
     }
     try await eventually("a write that waits") {
       try await cluster.status(leader)["lastIndex"] as? Int == 1 ? true : nil
     }
     #expect(try await cluster.status(follower)["lastIndex"] as? Int == 0)
-    let answer = try await cluster.ask(leader, "POST /faults/heal\r\nX-Workbook: cut")
+    let answer = try await cluster.request(leader, "POST /faults/heal\r\nX-Workbook: cut")
     #expect(answer.status == 200)
     #expect(try await waiting.value == .ok)
     try await cluster.put("x", "1")
@@ -129,7 +129,7 @@ import Testing
     let cluster = try TestCluster.replication(2)
     try cluster.start()
     func ask(_ head: String, _ body: String) async throws -> String {
-      let answer = try await cluster.ask(1, head, body)
+      let answer = try await cluster.request(1, head, body)
       return "\(answer.status) \(answer.error ?? "")"
     }
     let own = "\r\nX-Workbook: cut"
@@ -151,6 +151,6 @@ import Testing
     }
     let client = try await RawClient(cluster.address(1))
     client.send("POST /faults/heal HTTP/1.1\r\nHost: example.org\r\nX-Workbook: cut\r\n\r\n")
-    #expect(try await client.answer().status == 403)
+    #expect(try await client.nextResponse().status == 403)
   }
 }

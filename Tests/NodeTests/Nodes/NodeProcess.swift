@@ -3,7 +3,7 @@ import Platform
 import Raft
 import Testing
 
-@testable import Live
+@testable import Server
 
 /// A node as a process of its own.
 final class NodeProcess: Sendable {
@@ -19,10 +19,10 @@ final class NodeProcess: Sendable {
     return products.appendingPathComponent("Runner" + "0\(words[1])".suffix(2))
   }
 
-  private let child = Shared<RunningChild?>(nil)
-  private let lines = Shared<[String]>([])
-  private let hasEnded = Shared(false)
-  private let running: Task<ChildEnd, any Error>
+  private let child = Locked<RunningChild?>(nil)
+  private let lines = Locked<[String]>([])
+  private let hasEnded = Locked(false)
+  private let running: Task<ExitStatus, any Error>
 
   /// - Parameter fileSize: the most that a file of it may hold, in the shell's blocks.
   init(_ words: [String], fileSize: Int? = nil) {
@@ -46,13 +46,15 @@ final class NodeProcess: Sendable {
   deinit { running.cancel() }
 
   /// What it has printed, and said.
-  var text: [String] { lines.withLock { $0 } }
+  var output: [String] { lines.withLock { $0 } }
 
   /// Waits until it serves.
-  func ready() async throws {
+  func waitUntilReady() async throws {
     try await eventually("a node that is ready") {
-      if text.contains(where: { $0.hasPrefix(#"{"ready":1,"#) }) { return true }
-      if hasEnded.withLock({ $0 }) { throw TooLate(description: "a node ended, and said \(text)") }
+      if output.contains(where: { $0.hasPrefix(#"{"ready":1,"#) }) { return true }
+      if hasEnded.withLock({ $0 }) {
+        throw TestFailure(description: "a node ended, and said \(output)")
+      }
       return nil
     }
   }
@@ -64,22 +66,22 @@ final class NodeProcess: Sendable {
   }
 
   /// Asks it to end.
-  func terminate() async throws -> ChildEnd {
-    let process = child.withLock { $0 }?.process ?? 0
+  func terminate() async throws -> ExitStatus {
+    let process = child.withLock { $0 }?.pid ?? 0
     _ = try await ChildProcess(
       executable: URL(fileURLWithPath: "/bin/kill"), arguments: ["-TERM", "\(process)"]
     ).run { _ in }
     return try await running.value
   }
 
-  var end: ChildEnd {
+  var exitStatus: ExitStatus {
     get async throws { try await running.value }
   }
 }
 
 extension TestCluster {
   /// What starts one of the servers as a process.
-  func words(for id: ServerID, chapter: Int = 4) -> [String] {
+  func arguments(for id: ServerID, chapter: Int = 4) -> [String] {
     let peers = ids.map { id in
       let addresses = settings[id]!.servers[id]!
       return "\(id.number)=\(addresses.peer)/\(addresses.client!)"

@@ -2,7 +2,7 @@ import Foundation
 import Raft
 import Testing
 
-@testable import Live
+@testable import Server
 
 /// What ran in the simulator runs on sockets, a clock and a disk.
 @Suite(.concurrent) struct NodeTests {
@@ -19,7 +19,7 @@ import Testing
       return roles.sorted() == ["follower", "follower", "leader"] ? true : nil
     }
     #expect(
-      try await cluster.type(1, "GET", "x")
+      try await cluster.execute(1, "GET", "x")
         == .error(
           "ERR Servers of chapter 3 elect leaders and keep no store: that is chapter 4."))
   }
@@ -49,7 +49,7 @@ import Testing
     try cluster.start()
     for number in 1...12 { try await cluster.put("k", "\(number)") }
     func log(_ query: String) async throws -> [String] {
-      let entries = try await cluster.ask(1, "GET /status\(query)").object["log"]
+      let entries = try await cluster.request(1, "GET /status\(query)").object["log"]
       return (entries as? [[String: Any]] ?? []).compactMap { $0["command"] as? String }
     }
     #expect(try await log("") == (3...12).map { "put k \($0)" })

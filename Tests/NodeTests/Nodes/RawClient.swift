@@ -1,7 +1,7 @@
 import Foundation
-import Platform
+import Networking
 
-@testable import Live
+@testable import Server
 
 /// A connection that a test sends whatever it likes over.
 final class RawClient: @unchecked Sendable {
@@ -14,8 +14,8 @@ final class RawClient: @unchecked Sendable {
   private let address: SocketAddress
   private let connection: Connection
   private let arrivals: AsyncStream<[UInt8]>
-  private var reader = HTTPAnswerReader()
-  private var values = RedisReader()
+  private var reader = HTTPResponseReader()
+  private var redisReader = RedisReader()
 
   /// Connects; five minutes later whatever has not been answered by then ends.
   init(_ address: SocketAddress) async throws {
@@ -24,7 +24,7 @@ final class RawClient: @unchecked Sendable {
     self.arrivals = arrivals
     connection = try await withCheckedThrowingContinuation { opening in
       Self.loop.execute {
-        Connection.begin(to: address, on: Self.loop) { result in
+        Connection.connect(to: address, on: Self.loop) { result in
           guard case .success(let connection) = result else {
             return opening.resume(with: result)
           }
@@ -32,7 +32,7 @@ final class RawClient: @unchecked Sendable {
           connection.onEnd = { _ in
             arrived.finish()
             connection.close()
-            opening.resume(throwing: TooLate(description: "\(address) does not answer"))
+            opening.resume(throwing: TestFailure(description: "\(address) does not answer"))
           }
           connection.onOpen = {
             connection.onEnd = { _ in
@@ -59,46 +59,46 @@ final class RawClient: @unchecked Sendable {
   func stopReading() { Self.loop.execute { [connection] in connection.isReading = false } }
 
   /// Everything that has come and still comes, up to the end of the connection.
-  func everything() async -> [UInt8] {
+  func readToEnd() async -> [UInt8] {
     var bytes: [UInt8] = []
     for await more in arrivals { bytes += more }
     return bytes
   }
 
   /// The next answer of HTTP; throws where the connection ends before.
-  func answer() async throws -> HTTPAnswer {
+  func nextResponse() async throws -> ReceivedResponse {
     if let answer = try reader.next() { return answer }
     for await more in arrivals {
       reader.add(more)
       if let answer = try reader.next() { return answer }
     }
-    throw TooLate(description: "\(address) has ended the connection")
+    throw TestFailure(description: "\(address) has ended the connection")
   }
 
   /// Sends a request; `head` is its first line without the version, and may go on with headers.
-  func ask(_ head: String, _ body: String = "") async throws -> HTTPAnswer {
+  func request(_ head: String, _ body: String = "") async throws -> ReceivedResponse {
     let lines = head.components(separatedBy: "\r\n")
     let headers = lines.dropFirst().map { $0 + "\r\n" }.joined()
     send(
       "\(lines[0]) HTTP/1.1\r\nHost: \(address)\r\n" + headers
         + "Content-Length: \(body.utf8.count)\r\n\r\n" + body)
-    return try await answer()
+    return try await nextResponse()
   }
 
   /// The next answer in the protocol of Redis; throws where the connection ends before.
-  func value() async throws -> RedisValue {
-    if let value = try values.next() { return value }
+  func nextValue() async throws -> RedisValue {
+    if let value = try redisReader.next() { return value }
     for await more in arrivals {
-      values.add(more)
-      if let value = try values.next() { return value }
+      redisReader.add(more)
+      if let value = try redisReader.next() { return value }
     }
-    throw TooLate(description: "\(address) has ended the connection")
+    throw TestFailure(description: "\(address) has ended the connection")
   }
 
   /// Sends a command of Redis.
-  func type(_ words: String...) async throws -> RedisValue {
+  func execute(_ words: String...) async throws -> RedisValue {
     send(RedisValue.command(words.map { Array($0.utf8) }).bytes)
-    return try await value()
+    return try await nextValue()
   }
 
   /// The next messages of a server, until so many have come or the connection has ended.

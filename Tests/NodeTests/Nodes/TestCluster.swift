@@ -1,14 +1,14 @@
 import Contracts
 import Foundation
-import Platform
+import Networking
 import Raft
-import RaftLab
+import RaftTesting
 import Testing
 
-@testable import Live
+@testable import Server
 
 /// Something that a test has waited for long enough.
-struct TooLate: Error, CustomStringConvertible {
+struct TestFailure: Error, CustomStringConvertible {
   let description: String
 }
 
@@ -22,42 +22,42 @@ func eventually<Value>(
     if let value = try await condition() { return value }
     try await Task.sleep(for: .milliseconds(5))
   }
-  throw TooLate(description: "\(what): not within five minutes")
+  throw TestFailure(description: "\(what): not within five minutes")
 }
 
 extension NodeLimits {
   /// For a machine that is busy with other tests: what is not tried is never in the way.
-  static let patient: NodeLimits = {
+  static let relaxed: NodeLimits = {
     var limits = NodeLimits()
-    limits.greeting = 300_000_000_000
-    limits.stall = 300_000_000_000
-    limits.request = 300_000_000_000
-    limits.patience = 300_000_000_000
-    limits.silence = 300_000_000_000
+    limits.handshakeTimeout = 300_000_000_000
+    limits.stallTimeout = 300_000_000_000
+    limits.requestTimeout = 300_000_000_000
+    limits.responseTimeout = 300_000_000_000
+    limits.unreachableTimeout = 300_000_000_000
     return limits
   }()
 }
 
 /// Servers on loopback in this process, each with an event loop and a folder of its own.
 final class TestCluster {
-  let scratch: Scratch
+  let scratch: ScratchFolder
   var limits: NodeLimits
   let ids: [ServerID]
   private(set) var settings: [ServerID: NodeSettings] = [:]
   /// What the nodes have said.
-  let notices = Shared<[String]>([])
+  let notices = Locked<[String]>([])
   private var running: [ServerID: (node: RaftNode, loop: EventLoop)] = [:]
   private let chapter: Int
 
   /// Servers of chapter 4.
-  static func replication(_ servers: Int, _ limits: NodeLimits = .patient) throws -> TestCluster {
+  static func replication(_ servers: Int, _ limits: NodeLimits = .relaxed) throws -> TestCluster {
     try TestCluster(servers, limits, chapter: 4)
   }
 
   /// Servers of chapter 4 that run, led by S1 as long as the test may take: no timer runs out by
   /// itself, however busy the machine is.
-  static func led(
-    _ servers: Int, _ limits: NodeLimits = .patient, heartbeatInterval: Int = 30
+  static func withStableLeader(
+    _ servers: Int, _ limits: NodeLimits = .relaxed, heartbeatInterval: Int = 30
   ) async throws -> TestCluster {
     let cluster = try replication(servers, limits)
     for id in cluster.ids {
@@ -76,11 +76,11 @@ final class TestCluster {
 
   /// Servers of chapter 3.
   static func elections(_ servers: Int) throws -> TestCluster {
-    try TestCluster(servers, .patient, chapter: 3)
+    try TestCluster(servers, .relaxed, chapter: 3)
   }
 
   private init(_ servers: Int, _ limits: NodeLimits, chapter: Int) throws {
-    scratch = try Scratch()
+    scratch = try ScratchFolder()
     self.limits = limits
     self.chapter = chapter
     ids = (1...servers).map { ServerID($0) }
@@ -96,7 +96,7 @@ final class TestCluster {
         id: id, servers: addresses, client: addresses[id]!.client!,
         folder: scratch.folder.appendingPathComponent("\(id)"))
       own.heartbeatInterval = 30
-      own.takesFaults = true
+      own.allowsFaultInjection = true
       settings[id] = own
     }
   }
@@ -104,7 +104,7 @@ final class TestCluster {
   deinit { for id in ids { stop(id) } }
 
   /// The port that the next cluster looks at first: no two clusters get the same.
-  private static let nextPort = Shared(Int.random(in: 10_000..<18_000))
+  private static let nextPort = Locked(Int.random(in: 10_000..<18_000))
 
   /// Ports below those that the system gives to connections on their way out, and those that
   /// `cluster` takes: a server that was down must find its port free, whatever a thousand other
@@ -123,15 +123,15 @@ final class TestCluster {
   }
 
   /// Has the servers that start from now on say what becomes of them.
-  func tellRoles() { for id in ids { settings[id]?.tellsRoles = true } }
+  func enableRoleLogging() { for id in ids { settings[id]?.logsRoleChanges = true } }
 
   func start(_ ids: [ServerID]? = nil) throws {
     for id in ids ?? self.ids where running[id] == nil {
       let loop = try EventLoop()
       let say = { @Sendable [notices] (line: String) in notices.withLock { $0.append(line) } }
-      let world = try HostWorld(
-        settings[id]!, limits, on: loop, chapter: chapter, chance: Chance(UInt64(id.number)),
-        say: say, fail: { say("\($0)") })
+      let world = try HostEnvironment(
+        settings[id]!, limits, on: loop, chapter: chapter, rng: SplitMix64(UInt64(id.number)),
+        log: say, fail: { say("\($0)") })
       let commands: Commands<ModelNode>? = chapter > 3 ? Commands() : nil
       let node = try RaftNode(ModelNode.self, of: chapter, commands, nil, in: world) { _, _ in }
       running[id] = (node, loop)
@@ -154,22 +154,23 @@ final class TestCluster {
 
   func address(_ id: ServerID) -> SocketAddress { settings[id]!.client }
 
-  func ask(_ id: ServerID, _ head: String, _ body: String = "") async throws -> HTTPAnswer {
+  func request(_ id: ServerID, _ head: String, _ body: String = "") async throws -> ReceivedResponse
+  {
     let client = try await RawClient(address(id))
     defer { client.close() }
-    return try await client.ask(head, body)
+    return try await client.request(head, body)
   }
 
   /// Sends a command of Redis to one server.
-  func type(_ id: ServerID, _ words: String...) async throws -> RedisValue {
+  func execute(_ id: ServerID, _ words: String...) async throws -> RedisValue {
     let client = try await RawClient(address(id))
     defer { client.close() }
     client.send(RedisValue.command(words.map { Array($0.utf8) }).bytes)
-    return try await client.value()
+    return try await client.nextValue()
   }
 
   func status(_ id: ServerID) async throws -> [String: Any] {
-    try await ask(id, "GET /status").object
+    try await request(id, "GET /status").object
   }
 
   /// The leader that these servers agree on.
@@ -192,7 +193,7 @@ final class TestCluster {
   func put(_ key: String, _ value: String, among ids: [ServerID]? = nil) async throws {
     try await eventually("a write of \(key)") {
       for id in ids ?? self.ids {
-        if (try? await type(id, "SET", key, value)) == .ok { return true }
+        if (try? await execute(id, "SET", key, value)) == .ok { return true }
       }
       return nil
     }
@@ -201,7 +202,7 @@ final class TestCluster {
   func get(_ key: String, among ids: [ServerID]? = nil) async throws -> String? {
     let answer = try await eventually("a read of \(key)") {
       for id in ids ?? self.ids {
-        let answer = try? await type(id, "GET", key)
+        let answer = try? await execute(id, "GET", key)
         if let answer, answer.code == nil { return answer }
       }
       return nil as RedisValue?
@@ -210,15 +211,15 @@ final class TestCluster {
   }
 
   /// Lets the election timer of a server run out.
-  func elect(_ id: ServerID) async throws -> HTTPAnswer {
-    try await ask(id, "POST /faults/elect\r\nX-Workbook: cut")
+  func elect(_ id: ServerID) async throws -> ReceivedResponse {
+    try await request(id, "POST /faults/elect\r\nX-Workbook: cut")
   }
 
   /// Cuts the connections of `id` to `peers`, in both directions; heals them for no peers.
-  func cut(_ id: ServerID, from peers: [ServerID]) async throws {
+  func partition(_ id: ServerID, from peers: [ServerID]) async throws {
     let body = peers.isEmpty ? "" : #"{"peers":\#(peers.map(\.number))}"#
     let path = peers.isEmpty ? "heal" : "cut"
-    let answer = try await ask(id, "POST /faults/\(path)\r\nX-Workbook: cut", body)
+    let answer = try await request(id, "POST /faults/\(path)\r\nX-Workbook: cut", body)
     #expect(answer.status == 200)
   }
 }
@@ -235,7 +236,7 @@ extension RedisValue {
   }
 }
 
-extension HTTPAnswer {
+extension ReceivedResponse {
   var text: String { String(decoding: body, as: UTF8.self) }
 
   var object: [String: Any] {

@@ -1,10 +1,10 @@
 import Foundation
-import Lab
 import Platform
 import Raft
 import Testing
+import Tracing
 
-@testable import Live
+@testable import Server
 
 /// What a node reports of its messages and of its election timer, for pages that show them.
 @Suite(.concurrent) struct TrafficTests {
@@ -12,38 +12,39 @@ import Testing
 
   @Test(arguments: [0, 123_456_789, 86_400_000_000_000])
   func `the last messages are kept, in order`(_ start: Int64) {
-    let traffic = Traffic(of: 1, since: start)
-    let first = traffic.last
-    for _ in 1...150 { traffic.sent(Self.vote, traffic.nextQuestion(), to: 2, nil) }
-    #expect(traffic.last == first + 150)
+    let traffic = TrafficRecorder(of: 1, since: start)
+    let first = traffic.lastSequence
+    for _ in 1...150 { traffic.recordSent(Self.vote, traffic.nextRequestID(), to: 2, nil) }
+    #expect(traffic.lastSequence == first + 150)
     let all = traffic.messages(after: 0)
-    #expect(all.map(\.place) == Array(first + 87...first + 150))
-    #expect(Set(all.map(\.number)).count == Traffic.most)
-    #expect(traffic.messages(after: first + 148).map(\.place) == [first + 149, first + 150])
+    #expect(all.map(\.sequence) == Array(first + 87...first + 150))
+    #expect(Set(all.map(\.number)).count == TrafficRecorder.capacity)
+    #expect(traffic.messages(after: first + 148).map(\.sequence) == [first + 149, first + 150])
     #expect(traffic.messages(after: first + 150).isEmpty)
   }
 
   @Test func `a message has one number for both ends, and a reply another`() {
-    let (asker, asked) = (Traffic(of: 1, since: 0), Traffic(of: 2, since: 0))
-    asker.sent(Self.vote, 7, to: 2, .cut)
+    let (asker, asked) = (TrafficRecorder(of: 1, since: 0), TrafficRecorder(of: 2, since: 0))
+    asker.recordSent(Self.vote, 7, to: 2, .cut)
     let reply = AnyMessage(RequestVote.Reply(term: 3, voteGranted: true))
-    asked.sent(reply, 7, to: 1, nil)
+    asked.recordSent(reply, 7, to: 1, nil)
     let question = asker.messages(after: 0)[0]
-    #expect(question.number == Traffic.number(7, from: 1, isReply: false))
+    #expect(question.number == TrafficRecorder.messageID(7, from: 1, isReply: false))
     #expect(question.loss == .cut && !question.kind.isReply)
     let answer = asked.messages(after: 0)[0]
-    #expect(answer.number == Traffic.number(7, from: 1, isReply: true))
+    #expect(answer.number == TrafficRecorder.messageID(7, from: 1, isReply: true))
     #expect(answer.loss == nil && answer.kind.isReply && answer.term == 3)
-    let later = Traffic(of: 1, since: 1_000_000_000)
-    #expect(later.nextQuestion() > 7)
+    let later = TrafficRecorder(of: 1, since: 1_000_000_000)
+    #expect(later.nextRequestID() > 7)
   }
 
   @Test func `the status tells what was sent since, and what was lost`() async throws {
-    let cluster = try await TestCluster.led(3)
+    let cluster = try await TestCluster.withStableLeader(3)
     let leader = try await cluster.leader()
     let others = cluster.ids.filter { $0 != leader }
     func messages(_ query: String) async throws -> [[String: Any]] {
-      try await cluster.ask(leader, "GET /status\(query)").object["messages"] as? [[String: Any]]
+      try await cluster.request(leader, "GET /status\(query)").object["messages"]
+        as? [[String: Any]]
         ?? []
     }
     #expect(try await messages("").isEmpty)
@@ -56,13 +57,13 @@ import Testing
       return peers == Set(others.map(\.number)) ? true : nil
     }
     #expect(try await messages("?since=0").count <= 64)
-    try await cluster.cut(leader, from: [others[0]])
+    try await cluster.partition(leader, from: [others[0]])
     try await eventually("a message that is lost") {
       try await messages("?since=\(sent)").contains { message in
         message["to"] as? Int == others[0].number && message["lost"] as? Bool == true
       } ? true : nil
     }
-    let answer = try await cluster.ask(leader, "GET /status?since=x")
+    let answer = try await cluster.request(leader, "GET /status?since=x")
     #expect(answer.error == "since is a number from 0 to \(1 << 60).")
   }
 

@@ -1,9 +1,8 @@
 import Foundation
+import Networking
 import Platform
 import Raft
 import Testing
-
-@testable import Live
 
 /// The programs and libraries that others use with Redis, where this machine has them.
 @Suite(.exclusive) struct RealClientTests {
@@ -15,11 +14,11 @@ import Testing
 
   private static func run(
     _ program: String, _ words: [String], onLine: @escaping @Sendable (String) -> Void = { _ in }
-  ) async throws -> (ChildEnd, [String]) {
-    let lines = Shared<[String]>([])
+  ) async throws -> (ExitStatus, [String]) {
+    let lines = Locked<[String]>([])
     let child = ChildProcess(
       executable: find(program) ?? URL(fileURLWithPath: "/nowhere/\(program)"), arguments: words)
-    let end = try await child.run(limit: .seconds(300)) { line in
+    let end = try await child.run(timeout: .seconds(300)) { line in
       lines.withLock { $0.append(line) }
       onLine(line)
     }
@@ -31,7 +30,7 @@ import Testing
     "There are no redis-cli and redis-benchmark on the PATH: Debian's package is redis-tools.")
 
   @Test(hasTools) func `redis-cli finds the leader`() async throws {
-    let cluster = try await TestCluster.led(3)
+    let cluster = try await TestCluster.withStableLeader(3)
     for id in cluster.ids {
       let port = "\(cluster.address(id).port)"
       func type(_ words: String...) async throws -> [String] {
@@ -48,8 +47,8 @@ import Testing
   @Test(hasTools, arguments: [4, 5])
   func `redis-benchmark gets an answer to everything`(_ chapter: Int) async throws {
     let cluster = try TestCluster.replication(1)
-    let node = NodeProcess(cluster.words(for: 1, chapter: chapter))
-    try await node.ready()
+    let node = NodeProcess(cluster.arguments(for: 1, chapter: chapter))
+    try await node.waitUntilReady()
     try await cluster.put("x", "1")
     let (end, lines) = try await Self.run(
       "redis-benchmark",
@@ -71,7 +70,7 @@ import Testing
   }
 
   /// What both programs begin with: a client that finds the leader, and repeats what has failed.
-  private static let beginning = """
+  private static let preamble = """
     import redis, sys, time
     from redis.cluster import ClusterNode, RedisCluster
     from redis.exceptions import RedisError
@@ -105,7 +104,7 @@ import Testing
 
   /// Counts with commands that have numbers: it asks until it has an answer, and the counter is
   /// right in the end.
-  private static let counting = """
+  private static let counterProgram = """
     def register():
         for port in sys.argv[1:]:
             try:
@@ -130,17 +129,17 @@ import Testing
     print("all", flush=True)
     """
 
-  @Test(hasPython, arguments: [(4, program), (5, program), (7, program), (7, counting)])
+  @Test(hasPython, arguments: [(4, program), (5, program), (7, program), (7, counterProgram)])
   func `a program in Python loses nothing when the leader is killed`(
     _ chapter: Int, _ program: String
   ) async throws {
     let cluster = try TestCluster.replication(3)
-    let nodes = cluster.ids.map { NodeProcess(cluster.words(for: $0, chapter: chapter)) }
-    for node in nodes { try await node.ready() }
+    let nodes = cluster.ids.map { NodeProcess(cluster.arguments(for: $0, chapter: chapter)) }
+    for node in nodes { try await node.waitUntilReady() }
     _ = try await cluster.leader()
-    let hasBegun = Shared(false)
+    let hasBegun = Locked(false)
     let ports = cluster.ids.map { "\(cluster.address($0).port)" }
-    async let client = Self.run("python3", ["-c", Self.beginning + program] + ports) { line in
+    async let client = Self.run("python3", ["-c", Self.preamble + program] + ports) { line in
       if line == "a third" { hasBegun.withLock { $0 = true } }
     }
     try await eventually("some writes") { hasBegun.withLock { $0 } ? true : nil }

@@ -1,39 +1,39 @@
 import Foundation
-import Platform
+import Networking
 import Raft
 import Testing
 
-@testable import Live
+@testable import Server
 
 /// Servers answer clients of Redis as a server of a Redis cluster would.
 @Suite(.concurrent) struct RedisPortTests {
-  private func alone(_ limits: NodeLimits = .patient) async throws -> TestCluster {
+  private func singleServerCluster(_ limits: NodeLimits = .relaxed) async throws -> TestCluster {
     let cluster = try TestCluster.replication(1, limits)
     try cluster.start()
     try await cluster.put("x", "1")
     return cluster
   }
 
-  private static let long = String(repeating: "k", count: 4_097)
+  private static let longKey = String(repeating: "k", count: 4_097)
 
   /// In this order, at a store where "x" is "1".
-  private static let store: [(String, RedisValue)] = [
-    ("GET x", .text("1")), ("get y", .null), ("EXISTS x", .number(1)), ("EXISTS y", .number(0)),
+  private static let storeCommands: [(String, RedisValue)] = [
+    ("GET x", .text("1")), ("get y", .null), ("EXISTS x", .integer(1)), ("EXISTS y", .integer(0)),
     ("SET x 2", .ok), ("SET x 3 NX", .null), ("SET y 3 nx", .ok), ("GET x", .text("2")),
     ("SET x 4 IFEQ 1", .null), ("SET x 4 IFEQ 2", .ok), ("GET x", .text("4")),
-    ("SET z 1 IFEQ 1", .null), ("DEL x", .number(1)), ("DEL x", .number(0)), ("GET x", .null),
+    ("SET z 1 IFEQ 1", .null), ("DEL x", .integer(1)), ("DEL x", .integer(0)), ("GET x", .null),
     ("SET x 5 EX 10", .error("ERR syntax error: it is SET key value [NX | IFEQ value]")),
     ("SET x 5 XX", .error("ERR syntax error: it is SET key value [NX | IFEQ value]")),
-    ("SET x", wrongCount("set", "SET key value [NX | IFEQ value]")),
-    ("GET", wrongCount("get", "GET key")), ("DEL", wrongCount("del", "DEL key [key ...]")),
-    ("SET {t}a 1", .ok), ("SET {t}b 1", .ok), ("EXISTS {t}a {t}b {t}c {t}a", .number(3)),
-    ("DEL {t}a {t}b {t}c {t}a", .number(2)), ("EXISTS {t}a {t}b", .number(0)),
+    ("SET x", arityError("set", "SET key value [NX | IFEQ value]")),
+    ("GET", arityError("get", "GET key")), ("DEL", arityError("del", "DEL key [key ...]")),
+    ("SET {t}a 1", .ok), ("SET {t}b 1", .ok), ("EXISTS {t}a {t}b {t}c {t}a", .integer(3)),
+    ("DEL {t}a {t}b {t}c {t}a", .integer(2)), ("EXISTS {t}a {t}b", .integer(0)),
     ("DEL x y", .error("CROSSSLOT Keys in request don't hash to the same slot")),
-    ("DEL {k}x {k}\(long)", .error("ERR A key has at most 4096 bytes.")),
-    ("GET \(long)", .error("ERR A key has at most 4096 bytes.")), ("GET x", .null),
+    ("DEL {k}x {k}\(longKey)", .error("ERR A key has at most 4096 bytes.")),
+    ("GET \(longKey)", .error("ERR A key has at most 4096 bytes.")), ("GET x", .null),
   ]
 
-  private static func wrongCount(_ name: String, _ usage: String) -> RedisValue {
+  private static func arityError(_ name: String, _ usage: String) -> RedisValue {
     .error("ERR wrong number of arguments for '\(name)' command: it is \(usage)")
   }
 
@@ -42,30 +42,30 @@ import Testing
   }
 
   @Test func `every command has its answer, also where none waits for another`() async throws {
-    let cluster = try await alone()
+    let cluster = try await singleServerCluster()
     let client = try await RawClient(cluster.address(1))
-    client.send(Self.store.flatMap { Self.bytes($0.0) })
-    for (line, answer) in Self.store {
-      #expect(try await client.value() == answer, "\(line.prefix(40))")
+    client.send(Self.storeCommands.flatMap { Self.bytes($0.0) })
+    for (line, answer) in Self.storeCommands {
+      #expect(try await client.nextValue() == answer, "\(line.prefix(40))")
     }
-    let unknown = try await client.type("INCR", "x")
+    let unknown = try await client.execute("INCR", "x")
     guard case .error(let text) = unknown else { return #expect(unknown.code != nil) }
     #expect(text.hasPrefix("ERR unknown command 'INCR': this server knows GET, SET, DEL, "))
   }
 
-  private static let forgotten = RedisValue.error(
+  private static let expired = RedisValue.error(
     "EXPIRED The servers do not know this client or its command any more. They have done nothing "
       + "now.")
 
   /// In this order, at servers of chapter 7.
-  private static let numbered: [(String, RedisValue)] = [
-    ("REGISTER", .number(1)), ("ONCE 1 1 1 SET x 1", .ok), ("GET x", .text("1")),
+  private static let sessionCommands: [(String, RedisValue)] = [
+    ("REGISTER", .integer(1)), ("ONCE 1 1 1 SET x 1", .ok), ("GET x", .text("1")),
     ("SET x 2", .ok), ("once 1 1 1 set x 1", .ok), ("GET x", .text("2")),
     ("ONCE 1 2 1 SET x 3 IFEQ 2", .ok), ("ONCE 1 2 1 SET x 3 IFEQ 2", .ok),
-    ("SET x 3 IFEQ 2", .null), ("ONCE 1 3 3 EXISTS x", .number(1)),
-    ("ONCE 1 4 4 GET x", .text("3")), ("ONCE 1 2 2 SET x 4", forgotten),
-    ("ONCE 9 1 1 DEL x", forgotten), ("ONCE 1 5 5 DEL x", .number(1)),
-    ("ONCE 1 5 5 DEL x", .number(1)), ("DEL x", .number(0)), ("REGISTER", .number(3)),
+    ("SET x 3 IFEQ 2", .null), ("ONCE 1 3 3 EXISTS x", .integer(1)),
+    ("ONCE 1 4 4 GET x", .text("3")), ("ONCE 1 2 2 SET x 4", expired),
+    ("ONCE 9 1 1 DEL x", expired), ("ONCE 1 5 5 DEL x", .integer(1)),
+    ("ONCE 1 5 5 DEL x", .integer(1)), ("DEL x", .integer(0)), ("REGISTER", .integer(3)),
     (
       "ONCE 1 x 1 SET x 1",
       .error(
@@ -74,46 +74,48 @@ import Testing
     ),
     ("ONCE 1 6 6 PING x", .error("ERR ONCE is for GET, SET, DEL, EXISTS")),
     ("ONCE 1 6 6 DEL x x", .error("ERR ONCE is for one key: each has a number of its own.")),
-    ("ONCE 1 6 6 SET x", wrongCount("set", "SET key value [NX | IFEQ value]")),
-    ("ONCE 1 6 6 GET", wrongCount("once", "ONCE client number awaited command key [word ...]")),
+    ("ONCE 1 6 6 SET x", arityError("set", "SET key value [NX | IFEQ value]")),
+    ("ONCE 1 6 6 GET", arityError("once", "ONCE client number awaited command key [word ...]")),
   ]
 
   @Test func `a command with a number is carried out once, however often it comes`() async throws {
     let cluster = try TestCluster.replication(1)
-    let node = NodeProcess(cluster.words(for: 1, chapter: 7))
-    try await node.ready()
+    let node = NodeProcess(cluster.arguments(for: 1, chapter: 7))
+    try await node.waitUntilReady()
     _ = try await cluster.leader()
     let client = try await RawClient(cluster.address(1))
-    client.send(Self.numbered.flatMap { Self.bytes($0.0) })
-    for (line, answer) in Self.numbered { #expect(try await client.value() == answer, "\(line)") }
+    client.send(Self.sessionCommands.flatMap { Self.bytes($0.0) })
+    for (line, answer) in Self.sessionCommands {
+      #expect(try await client.nextValue() == answer, "\(line)")
+    }
     try await node.kill()
   }
 
   @Test func `servers without sessions say which ones have them`() async throws {
-    let cluster = try await alone()
+    let cluster = try await singleServerCluster()
     let client = try await RawClient(cluster.address(1))
     let answer = RedisValue.error(
       "ERR This store does not know the command. REGISTER and ONCE are for chapter 7.")
-    #expect(try await client.type("REGISTER") == answer)
-    #expect(try await client.type("ONCE", "1", "1", "1", "SET", "x", "5") == answer)
-    #expect(try await client.type("GET", "x") == .text("1"))
+    #expect(try await client.execute("REGISTER") == answer)
+    #expect(try await client.execute("ONCE", "1", "1", "1", "SET", "x", "5") == answer)
+    #expect(try await client.execute("GET", "x") == .text("1"))
   }
 
   @Test func `commands that do not wait for each other enter the log in their order`() async throws
   {
-    let cluster = try await TestCluster.led(3)
+    let cluster = try await TestCluster.withStableLeader(3)
     let client = try await RawClient(cluster.address(1))
     client.send((1...2_000).flatMap { Self.bytes("SET n \($0)") + Self.bytes("GET n") })
     for number in 1...2_000 {
-      #expect(try await client.value() == .ok)
-      #expect(try await client.value() == .text("\(number)"))
+      #expect(try await client.nextValue() == .ok)
+      #expect(try await client.nextValue() == .text("\(number)"))
     }
   }
 
   @Test func `clients with more than the server takes at once wait in line`() async throws {
-    var limits = NodeLimits.patient
-    limits.atOnce = 2
-    let cluster = try await alone(limits)
+    var limits = NodeLimits.relaxed
+    limits.maxCommandsInFlight = 2
+    let cluster = try await singleServerCluster(limits)
     let address = cluster.address(1)
     try await withThrowingTaskGroup(of: Void.self) { group in
       for name in 1...20 {
@@ -124,8 +126,8 @@ import Testing
           // A client that is gone leaves no place taken.
           if name % 4 == 0 { return client.close() }
           for number in 1...300 {
-            #expect(try await client.value() == .ok)
-            #expect(try await client.value() == .text("\(number)"))
+            #expect(try await client.nextValue() == .ok)
+            #expect(try await client.nextValue() == .text("\(number)"))
           }
         }
       }
@@ -138,14 +140,14 @@ import Testing
     async throws
   {
     let cluster = try TestCluster.replication(1)
-    let node = NodeProcess(cluster.words(for: 1, chapter: 8))
-    try await node.ready()
+    let node = NodeProcess(cluster.arguments(for: 1, chapter: 8))
+    try await node.waitUntilReady()
     try await cluster.put("n", "0")
     let client = try await RawClient(cluster.address(1))
     client.send((1...500).flatMap { Self.bytes("GET n") + Self.bytes("SET n \($0)") })
     for number in 1...500 {
-      #expect(try await client.value() == .text("\(number - 1)"))
-      #expect(try await client.value() == .ok)
+      #expect(try await client.nextValue() == .text("\(number - 1)"))
+      #expect(try await client.nextValue() == .ok)
     }
     try await node.kill()
   }
@@ -153,13 +155,13 @@ import Testing
   @Test func `in chapter 8, every server answers a read, and never with an old value`() async throws
   {
     let cluster = try TestCluster.replication(3)
-    let nodes = cluster.ids.map { NodeProcess(cluster.words(for: $0, chapter: 8)) }
-    for node in nodes { try await node.ready() }
+    let nodes = cluster.ids.map { NodeProcess(cluster.arguments(for: $0, chapter: 8)) }
+    for node in nodes { try await node.waitUntilReady() }
     try await cluster.put("n", "0")
     for id in cluster.ids {
       // Until it has heard a leader, it cannot know.
       try await eventually("\(id) answers") {
-        try await cluster.type(id, "GET", "n") == .text("0") ? true : nil
+        try await cluster.execute(id, "GET", "n") == .text("0") ? true : nil
       }
     }
     for number in 1...100 {
@@ -167,7 +169,7 @@ import Testing
       for id in cluster.ids {
         // On a busy machine there may be an election meanwhile.
         let answer = try await eventually("\(id) answers") {
-          let answer = try await cluster.type(id, "GET", "n")
+          let answer = try await cluster.execute(id, "GET", "n")
           return answer.code == nil ? answer : nil
         }
         #expect(answer == .text("\(number)"))
@@ -177,17 +179,18 @@ import Testing
   }
 
   @Test func `where answers wait to be read, no more commands are`() async throws {
-    var limits = NodeLimits.patient
-    limits.backlog = 10_000
+    var limits = NodeLimits.relaxed
+    limits.maxUnsentBytes = 10_000
     let loop = try EventLoop()
     let listener = try Listener(at: #require(SocketAddress("127.0.0.1:0")), on: loop)
-    let (clients, isReading) = (Shared<[RedisClient]>([]), Shared<Bool?>(nil))
+    let (clients, isReading) = (Locked<[RedisClient]>([]), Locked<Bool?>(nil))
     listener.onConnection = { [limits] connection in
-      let client = RedisClient(connection, limits, Gate(most: 1_000)) { words, _, answer in
+      let client = RedisClient(connection, limits, AdmissionLimiter(maxCount: 1_000)) {
+        words, _, answer in
         answer(.bytes(words[1]))
         // This runs when all that has arrived is taken, and before the answers leave.
         loop.execute {
-          guard connection.unsent >= limits.backlog else { return }
+          guard connection.unsentByteCount >= limits.maxUnsentBytes else { return }
           isReading.withLock { $0 = $0 ?? connection.isReading }
         }
       }
@@ -206,14 +209,14 @@ import Testing
   }
 
   @Test func `bytes that are no text come back, and are keys of their own`() async throws {
-    let cluster = try await alone()
+    let cluster = try await singleServerCluster()
     let client = try await RawClient(cluster.address(1))
     let keys: [[UInt8]] = [
       [255], [254], Array("\u{E9}".utf8), Array("e\u{301}".utf8), [0, 13, 10],
     ]
     for key in keys + keys {
       client.send(RedisValue.command([Array("SET".utf8), key, key + [37, 0]]).bytes)
-      #expect(try await client.value() == .ok)
+      #expect(try await client.nextValue() == .ok)
     }
     // What they are in the log outlives the server.
     try await cluster.restart(1)
@@ -221,61 +224,62 @@ import Testing
     let again = try await RawClient(cluster.address(1))
     for key in keys {
       again.send(RedisValue.command([Array("GET".utf8), key]).bytes)
-      #expect(try await again.value() == .bytes(key + [37, 0]))
+      #expect(try await again.nextValue() == .bytes(key + [37, 0]))
     }
   }
 
   @Test func `a value of a megabyte is kept, whatever its bytes are`() async throws {
-    var limits = NodeLimits.patient
-    limits.replyDeadline = 30_000_000_000
-    let cluster = try await TestCluster.led(3, limits)
+    var limits = NodeLimits.relaxed
+    limits.replyTimeout = 30_000_000_000
+    let cluster = try await TestCluster.withStableLeader(3, limits)
     let client = try await RawClient(cluster.address(1))
     // Blanks take three bytes each in a command, and what is no text takes four.
     for byte in [32, 255] as [UInt8] {
       let value = [UInt8](repeating: byte, count: 1 << 20)
       for condition in [[], [Array("IFEQ".utf8), value]] {
         client.send(RedisValue.command([Array("SET".utf8), [1], value] + condition).bytes)
-        #expect(try await client.value() == .ok)
+        #expect(try await client.nextValue() == .ok)
       }
-      #expect(try await client.type("GET", "\u{1}") == .bytes(value))
+      #expect(try await client.execute("GET", "\u{1}") == .bytes(value))
     }
   }
 
   @Test func `what is no command is answered after those before it, and the connection ends`()
     async throws
   {
-    let cluster = try await alone()
+    let cluster = try await singleServerCluster()
     let client = try await RawClient(cluster.address(1))
     client.send(Self.bytes("GET x") + Array("*1\r\n:5\r\n".utf8) + Self.bytes("GET x"))
-    let said = String(decoding: await client.everything(), as: UTF8.self)
+    let said = String(decoding: await client.readToEnd(), as: UTF8.self)
     #expect(said == "$1\r\n1\r\n-ERR Protocol error: expected '$', got ':'\r\n")
   }
 
   @Test func `who says goodbye gets the answers to what came before`() async throws {
-    let cluster = try await alone()
+    let cluster = try await singleServerCluster()
     let client = try await RawClient(cluster.address(1))
     client.send(Self.bytes("GET x") + Self.bytes("QUIT") + Self.bytes("GET x"))
-    #expect(String(decoding: await client.everything(), as: UTF8.self) == "$1\r\n1\r\n+OK\r\n")
+    #expect(String(decoding: await client.readToEnd(), as: UTF8.self) == "$1\r\n1\r\n+OK\r\n")
   }
 
   @Test func `who does not lead names the leader, and all name the same`() async throws {
-    let cluster = try await TestCluster.led(3)
+    let cluster = try await TestCluster.withStableLeader(3)
     let leader = cluster.address(1)
     for id in cluster.ids.dropFirst() {
-      #expect(try await cluster.type(id, "SET", "colour", "red") == .error("MOVED 9502 \(leader)"))
+      #expect(
+        try await cluster.execute(id, "SET", "colour", "red") == .error("MOVED 9502 \(leader)"))
     }
     for id in cluster.ids {
-      guard case .list(let ranges) = try await cluster.type(id, "CLUSTER", "SLOTS"),
-        case .list(let range) = try #require(ranges.first), case .list(let master) = range[2]
-      else { throw TooLate(description: "no slots") }
+      guard case .array(let ranges) = try await cluster.execute(id, "CLUSTER", "SLOTS"),
+        case .array(let range) = try #require(ranges.first), case .array(let master) = range[2]
+      else { throw TestFailure(description: "no slots") }
       #expect(ranges.count == 1 && range.count == 5)
-      #expect(Array(range[..<2]) == [.number(0), .number(16_383)])
-      #expect(Array(master[..<2]) == [.text("127.0.0.1"), .number(leader.port)])
-      let nodes = try #require(try await cluster.type(id, "CLUSTER", "NODES").text)
+      #expect(Array(range[..<2]) == [.integer(0), .integer(16_383)])
+      #expect(Array(master[..<2]) == [.text("127.0.0.1"), .integer(leader.port)])
+      let nodes = try #require(try await cluster.execute(id, "CLUSTER", "NODES").text)
       let masters = nodes.split(separator: "\n").filter { $0.contains("master") }
       #expect(masters.count == 1 && masters[0].contains("\(leader)@"))
       #expect(masters[0].hasSuffix(" connected 0-16383"))
-      let info = try #require(try await cluster.type(id, "INFO").text)
+      let info = try #require(try await cluster.execute(id, "INFO").text)
       #expect(info.contains("\r\nrole:\(id == 1 ? "master" : "slave")\r\n"))
     }
   }
@@ -284,9 +288,9 @@ import Testing
     let cluster = try TestCluster.replication(3)
     try cluster.start([1])
     #expect(
-      try await cluster.type(1, "SET", "x", "1")
+      try await cluster.execute(1, "SET", "x", "1")
         == .error("CLUSTERDOWN No leader is known at the moment: try again soon."))
-    let info = try #require(try await cluster.type(1, "CLUSTER", "INFO").text)
+    let info = try #require(try await cluster.execute(1, "CLUSTER", "INFO").text)
     #expect(info.hasPrefix("cluster_state:fail\r\n"))
     let status = try await cluster.status(1)
     #expect(status["lastIndex"] as? Int == 0)

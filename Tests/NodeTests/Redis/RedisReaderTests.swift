@@ -1,14 +1,14 @@
 import Contracts
 import Testing
 
-@testable import Live
+@testable import Server
 
 /// A value in the protocol of Redis arrives as it was sent, and what is none is refused.
 @Suite(.concurrent) struct RedisReaderTests {
   private static let values: [RedisValue] = [
-    .command([Array("SET".utf8), [], [0, 13, 10, 255]]), .ok, .error("ERR it is so"), .number(-7),
-    .bytes(Array("*1\r\n".utf8)), .null, .list([]),
-    .list([.list([.number(1)]), .null, .text("é")]),
+    .command([Array("SET".utf8), [], [0, 13, 10, 255]]), .ok, .error("ERR it is so"), .integer(-7),
+    .bytes(Array("*1\r\n".utf8)), .null, .array([]),
+    .array([.array([.integer(1)]), .null, .text("é")]),
   ]
   private static let stream = values.flatMap(\.bytes)
 
@@ -24,7 +24,7 @@ import Testing
     #expect(reader.count == 0)
   }
 
-  private static let wrong: [(String, String)] = [
+  private static let invalidInputs: [(String, String)] = [
     ("PING\r\n", "expected '*', got 'P'"), ("\r\n", "expected '*', got ''"),
     ("*x\r\n", "invalid multibulk length"), ("*\r\n", "invalid multibulk length"),
     ("*1025\r\n", "invalid multibulk length: a command has at most 1024 words"),
@@ -40,11 +40,11 @@ import Testing
     ("+" + String(repeating: "x", count: 5_000), "a line is too long"),
   ]
 
-  @Test(arguments: wrong.indices)
+  @Test(arguments: invalidInputs.indices)
   func `what is wrong is refused with its reason, as soon as it is seen`(_ number: Int) {
-    let (text, reason) = Self.wrong[number]
+    let (text, reason) = Self.invalidInputs[number]
     for size in [1, text.utf8.count] {
-      #expect(throws: Malformed(reason)) {
+      #expect(throws: MalformedDataError(reason)) {
         var reader = RedisReader()
         for start in stride(from: 0, to: text.utf8.count, by: size) {
           reader.add(Array(text.utf8)[start..<start + size])
@@ -63,18 +63,19 @@ import Testing
     }
     #expect(try reader.next() == whole)
     reader.add(RedisValue.command([large, large, large]).bytes)
-    #expect(throws: Malformed("invalid bulk length: a command has at most 2162688 bytes")) {
+    #expect(throws: MalformedDataError("invalid bulk length: a command has at most 2162688 bytes"))
+    {
       try reader.next()
     }
   }
 
   @Test(arguments: 1...8 as ClosedRange<UInt64>)
   func `no bytes make the reader trap`(_ seed: UInt64) {
-    var chance = Chance(seed)
+    var chance = SplitMix64(seed)
     for _ in 0..<Fuzz.inputs / 8 {
       var reader = RedisReader()
-      for _ in 0...chance.pick(3) {
-        reader.add(FuzzTests.spoil(Self.stream, &chance))
+      for _ in 0...chance.int(below: 3) {
+        reader.add(FuzzTests.mutate(Self.stream, &chance))
         while let value = try? reader.next() { #expect(value.bytes.count > 2) }
       }
     }
@@ -98,19 +99,19 @@ import Testing
     ("123456789", 0x31C3), ("colour", 9_502), ("a{colour}b", 9_502), ("{colour}{x}", 9_502),
   ])
   func `a key is in the slot in which every client looks for it`(_ key: String, _ slot: Int) {
-    #expect(HashSlot.number(of: Array(key.utf8)) == slot)
+    #expect(HashSlot.slot(forKey: Array(key.utf8)) == slot)
   }
 
   @Test func `braces without anything between them are no tag`() {
-    let slots = ["{}a", "{}b", "{a", "}{b"].map { HashSlot.number(of: Array($0.utf8)) }
+    let slots = ["{}a", "{}b", "{a", "}{b"].map { HashSlot.slot(forKey: Array($0.utf8)) }
     #expect(Set(slots).count == 4)
   }
 }
 
 /// Keys and values are bytes to clients, and texts to the store.
-@Suite(.concurrent) struct StoredTextTests {
+@Suite(.concurrent) struct BinarySafeStringTests {
   /// Each of these is another key to a client.
-  private static let all: [[UInt8]] = [
+  private static let distinctKeys: [[UInt8]] = [
     [], Array("colour".utf8), Array("zwölf 日本語 🎈".utf8), [0], [13, 10], [255], [254],
     [0xC3], [0xC3, 0x28], [0xE2, 0x82], [0xED, 0xA0, 0x80], [0xC0, 0x80],
     // "é" as one sign and as two; the sign for Ångström, and the letter.
@@ -120,25 +121,25 @@ import Testing
   ]
 
   @Test func `bytes come back as they were, and other bytes are another text`() {
-    for bytes in Self.all {
-      #expect(StoredText.bytes(of: StoredText.text(of: bytes)) == bytes)
+    for bytes in Self.distinctKeys {
+      #expect(BinarySafeString.decode(BinarySafeString.encode(bytes)) == bytes)
     }
-    #expect(Set(Self.all.map(StoredText.text)).count == Self.all.count)
+    #expect(Set(Self.distinctKeys.map(BinarySafeString.encode)).count == Self.distinctKeys.count)
   }
 
   @Test func `a text stays as a person can read it`() {
     for text in ["colour", "zwölf 日本語 🎈", "100 %"] {
-      #expect(StoredText.text(of: Array(text.utf8)) == text)
+      #expect(BinarySafeString.encode(Array(text.utf8)) == text)
     }
   }
 
   @Test(arguments: 1...8 as ClosedRange<UInt64>)
   func `whatever a client sends comes back`(_ seed: UInt64) {
-    var chance = Chance(seed)
+    var chance = SplitMix64(seed)
     for _ in 0..<Fuzz.inputs / 80 {
-      let start = Self.all[chance.pick(Self.all.count)]
-      let bytes = start + (0..<chance.pick(6)).map { _ in UInt8(chance.pick(256)) }
-      #expect(StoredText.bytes(of: StoredText.text(of: bytes)) == bytes)
+      let start = Self.distinctKeys[chance.int(below: Self.distinctKeys.count)]
+      let bytes = start + (0..<chance.int(below: 6)).map { _ in UInt8(chance.int(below: 256)) }
+      #expect(BinarySafeString.decode(BinarySafeString.encode(bytes)) == bytes)
     }
   }
 }

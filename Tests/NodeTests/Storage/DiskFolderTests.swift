@@ -1,22 +1,21 @@
 import Contracts
 import Foundation
-import Platform
 import Raft
 import Testing
 
-@testable import Live
+@testable import Server
 
 /// The folder of a server that saves by itself.
 @Suite(.concurrent) struct DiskFolderTests {
-  private let scratch: Scratch
-  private let losses = Shared<[String]>([])
-  private let failures = Shared<[String]>([])
+  private let scratch: ScratchFolder
+  private let losses = Locked<[String]>([])
+  private let failures = Locked<[String]>([])
 
-  init() throws { scratch = try Scratch() }
+  init() throws { scratch = try ScratchFolder() }
 
   private func open(_ owner: String = "S1", losesPower: Bool = false) throws -> DiskFolder {
     let tell = { [losses] (sentence: String) in losses.withLock { $0.append(sentence) } }
-    return try DiskFolder(scratch.folder, of: owner, tellsOfLoss: losesPower ? tell : nil) {
+    return try DiskFolder(scratch.folder, of: owner, onDataLoss: losesPower ? tell : nil) {
       [failures] error in failures.withLock { $0.append("\(error)") }
     }
   }
@@ -33,7 +32,7 @@ import Testing
   }
 
   /// What is in each file, once the power has failed on all that `body` did.
-  private func afterPowerCut(
+  private func filesAfterPowerFailure(
     _ body: (DiskFolder) async throws -> Void
   ) async throws -> [String: String] {
     do { try await body(open(losesPower: true)) }
@@ -65,7 +64,7 @@ import Testing
     try await folder.append([7], to: "log")
     #expect(try await folder.read("log") == [6, 7])
     #expect(try await folder.read("new") == nil)
-    #expect(folder.figures.fsyncs == 1)
+    #expect(folder.statistics.fsyncs == 1)
   }
 
   /// Calls as a server makes them that does not wait for one before the next.
@@ -95,7 +94,9 @@ import Testing
   @Test(arguments: ["", "a/b", "..", ".", ".owner", "/etc/hosts", "a\0b"])
   func `a name is a plain name`(_ name: String) async throws {
     let folder = try open()
-    await #expect(throws: StorageError.noPlainName(name)) { try await folder.append([1], to: name) }
+    await #expect(throws: StorageError.invalidFileName(name)) {
+      try await folder.append([1], to: name)
+    }
     #expect(folder.hasFailed)
   }
 
@@ -116,8 +117,8 @@ import Testing
 
   @Test func `a server has so many files and no more`() async throws {
     let folder = try open()
-    for number in 1...DiskFolder.mostOfFiles { try await folder.cut("\(number)", to: 0) }
-    await #expect(throws: StorageError.tooMany(folder: scratch.folder.path)) {
+    for number in 1...DiskFolder.maxFileCount { try await folder.cut("\(number)", to: 0) }
+    await #expect(throws: StorageError.tooManyFiles(folder: scratch.folder.path)) {
       try await folder.cut("one more", to: 0)
     }
   }
@@ -130,12 +131,12 @@ import Testing
     }
     _ = try await reopen()
     await #expect(
-      throws: StorageError.ofAnother(folder: scratch.folder.path, owner: "S1", asked: "S2")
+      throws: StorageError.wrongFolderOwner(folder: scratch.folder.path, owner: "S1", asked: "S2")
     ) { try await reopen("S2") }
-    let other = try Scratch()
-    _ = try LogFile(other.folder, of: 1)
+    let other = try ScratchFolder()
+    _ = try WriteAheadLog(other.folder, of: 1)
     let bytes = try other.bytes()
-    #expect(throws: StorageError.foreign(file: other.log.path, asked: "S1")) {
+    #expect(throws: StorageError.foreignFile(file: other.log.path, asked: "S1")) {
       try DiskFolder(other.folder, of: "S1") { _ in }
     }
     #expect(try other.bytes() == bytes)
@@ -159,7 +160,7 @@ import Testing
   // MARK: - Power cuts
 
   @Test func `a power cut keeps what was synced, and tears what was not`() async throws {
-    let files = try await afterPowerCut { folder in
+    let files = try await filesAfterPowerFailure { folder in
       try await folder.append(Array("synced".utf8), to: "log")
       try await folder.sync("log")
       try await folder.syncFolder()
@@ -171,7 +172,7 @@ import Testing
   }
 
   @Test func `what was cut off does not come back`() async throws {
-    let files = try await afterPowerCut { folder in
+    let files = try await filesAfterPowerFailure { folder in
       try await folder.append(Array("synced".utf8), to: "log")
       try await folder.sync("log")
       try await folder.syncFolder()
@@ -182,7 +183,7 @@ import Testing
   }
 
   @Test func `a new file needs its folder synced`() async throws {
-    let files = try await afterPowerCut { folder in
+    let files = try await filesAfterPowerFailure { folder in
       try await folder.append(Array("old".utf8), to: "log")
       try await folder.sync("log")
       try await folder.syncFolder()
@@ -194,7 +195,7 @@ import Testing
 
   @Test(arguments: [false, true])
   func `a new name needs its folder synced`(_ isSynced: Bool) async throws {
-    let files = try await afterPowerCut { folder in
+    let files = try await filesAfterPowerFailure { folder in
       try await folder.append(Array("old".utf8), to: "log")
       try await folder.sync("log")
       try await folder.append(Array("new".utf8), to: "draft")

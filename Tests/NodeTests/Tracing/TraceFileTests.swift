@@ -1,23 +1,23 @@
 import Foundation
-import Lab
 import Raft
 import Testing
+import Tracing
 
-@testable import Live
+@testable import Server
 
 /// A trace that is written while a node runs.
 @Suite(.concurrent) struct TraceFileTests {
   private let header = Trace.Header(chapter: 4, servers: 3, seed: nil, scenario: "S2")
 
-  private let scratch: Scratch
+  private let scratch: ScratchFolder
   private var url: URL { scratch.folder.appendingPathComponent("trace") }
 
-  init() throws { scratch = try Scratch() }
+  init() throws { scratch = try ScratchFolder() }
 
   /// What stands there once so many events do.
   private func trace(_ url: URL, of count: Int) async throws -> Trace {
     try await eventually("\(count) events") {
-      let trace = try Trace(lines: try Data(contentsOf: url))
+      let trace = try Trace(jsonLines: try Data(contentsOf: url))
       return trace.events.count >= count ? trace : nil
     }
   }
@@ -33,10 +33,10 @@ import Testing
   }
 
   @Test func `a trace that is full says so, and takes no more`() async throws {
-    let file = try TraceFile(url, of: 2, header: header, since: 0, mostOfBytes: 1_000)
+    let file = try TraceFile(url, of: 2, header: header, since: 0, maxBytes: 1_000)
     for _ in 1...100 { file.add { Trace.Event(at: $0, .crashed, 2) } }
     let last = try await eventually("an end") {
-      let trace = try Trace(lines: try Data(contentsOf: url))
+      let trace = try Trace(jsonLines: try Data(contentsOf: url))
       return trace.events.last.flatMap { $0.kind == .untold ? $0 : nil }
     }
     #expect(last.sentence == "S2 tells no more of itself: its trace is 1000 bytes long")
@@ -44,7 +44,7 @@ import Testing
   }
 
   @Test func `what the disk cannot keep up with ends a trace`() async throws {
-    let file = try TraceFile(url, of: 2, header: header, since: 0, mostOfWaiting: 0)
+    let file = try TraceFile(url, of: 2, header: header, since: 0, maxPendingEvents: 0)
     for _ in 1...3 { file.add { Trace.Event(at: $0, .crashed, 2) } }
     let trace = try await trace(url, of: 1)
     #expect(trace.events.map(\.kind) == [.untold])

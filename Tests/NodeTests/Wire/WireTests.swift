@@ -3,12 +3,12 @@ import Foundation
 import Raft
 import Testing
 
-@testable import Live
+@testable import Server
 
 /// A message arrives as it was sent, and bytes that are no message are refused.
 @Suite(.concurrent) struct WireTests {
   static let messages: [PeerMessage] = [
-    .hello(Hello(from: 1, to: 2, servers: 3)), .welcome, .refusal("S2 is not S3."),
+    .hello(Hello(from: 1, to: 2, servers: 3)), .welcome, .rejection("S2 is not S3."),
     .raft(
       number: 7,
       AnyMessage(RequestVote(term: 3, candidateID: 2, lastLogIndex: 900, lastLogTerm: 2))),
@@ -60,26 +60,26 @@ import Testing
   }
 
   /// What a later chapter may put into a message.
-  private struct Parts: Codable, Equatable {
+  private struct SampleMessage: Codable, Equatable {
     struct Inner: Codable, Equatable { var servers: [ServerID] }
     var number: Int?, flag: Bool?, text: String?, term: Term?
     var lists: [[Inner]]
   }
 
   @Test(arguments: [nil, 7]) func `whatever a message is made of arrives`(_ number: Int?) throws {
-    let parts = Parts(
+    let parts = SampleMessage(
       number: number, flag: number.map { $0 > 3 }, text: number.map { "\($0)" },
       term: number.map { Term($0) },
-      lists: [[], [Parts.Inner(servers: [1, 2]), Parts.Inner(servers: [])]])
-    let encoder = PartsEncoder()
+      lists: [[], [SampleMessage.Inner(servers: [1, 2]), SampleMessage.Inner(servers: [])]])
+    let encoder = BinaryEncoder()
     try parts.encode(to: encoder)
     let bytes = encoder.writer.bytes
-    let decoder = PartsDecoder(ByteReader(bytes[...]))
-    #expect(try Parts(from: decoder) == parts)
+    let decoder = BinaryDecoder(ByteReader(bytes[...]))
+    #expect(try SampleMessage(from: decoder) == parts)
     #expect(decoder.reader.count == 0)
     for count in bytes.indices {
-      #expect(throws: Malformed.self) {
-        try Parts(from: PartsDecoder(ByteReader(bytes[..<count])))
+      #expect(throws: MalformedDataError.self) {
+        try SampleMessage(from: BinaryDecoder(ByteReader(bytes[..<count])))
       }
     }
   }
@@ -96,25 +96,25 @@ import Testing
     for message in Self.messages {
       let body = message.frame!.dropFirst(PeerMessage.lengthSize)
       for count in 0..<body.count {
-        #expect(throws: Malformed.self) { try PeerMessage(body.prefix(count)) }
+        #expect(throws: MalformedDataError.self) { try PeerMessage(body.prefix(count)) }
       }
-      #expect(throws: Malformed("1 bytes too many")) { try PeerMessage(body + [0]) }
+      #expect(throws: MalformedDataError("1 bytes too many")) { try PeerMessage(body + [0]) }
     }
   }
 
   @Test func `a length that is too large is refused before the message comes`() throws {
-    var reader = FrameReader(limit: PeerMessage.mostOfHello)
+    var reader = FrameReader(limit: PeerMessage.maxHelloSize)
     reader.add([1, 1, 0])
     let unfinished = try reader.next()
     #expect(unfinished == nil)
     reader.add([0])
-    #expect(throws: Malformed("a message of 257 bytes, and 256 are allowed")) {
+    #expect(throws: MalformedDataError("a message of 257 bytes, and 256 are allowed")) {
       try reader.next()
     }
   }
 
   @Test func `a message that is too long has no frame`() {
-    let long = Self.snapshot([UInt8](repeating: 7, count: PeerMessage.most))
+    let long = Self.snapshot([UInt8](repeating: 7, count: PeerMessage.maxSize))
     #expect(PeerMessage.raft(number: 1, long).frame == nil)
   }
 
@@ -136,7 +136,7 @@ import Testing
     #expect(
       try PeerMessage(frame[PeerMessage.lengthSize...])
         == .hello(Hello(version: 9, from: 0, to: 0, servers: 0)))
-    #expect(throws: Malformed("it is no server of this workbook")) {
+    #expect(throws: MalformedDataError("it is no server of this workbook")) {
       try PeerMessage([1] + Array("raff".utf8) + [2, 2, 4, 6])
     }
   }
@@ -144,7 +144,7 @@ import Testing
   @Test func `more entries than there are bytes are refused before there is room for them`() {
     // The kind, five small numbers, and a count of two to the sixtieth.
     let claim: [UInt8] = [6, 0, 0, 0, 0, 0] + [UInt8](repeating: 0x80, count: 8) + [0x10]
-    #expect(throws: Malformed("it says that more follows than there is")) {
+    #expect(throws: MalformedDataError("it says that more follows than there is")) {
       try PeerMessage(claim[...])
     }
   }
@@ -152,10 +152,10 @@ import Testing
   /// Random bytes, cut frames, flipped bits, wrong lengths: refused, or read as some message.
   @Test(arguments: 1...8 as ClosedRange<UInt64>)
   func `no bytes make the reader trap, or take more room than they have`(_ seed: UInt64) {
-    var chance = Chance(seed)
+    var chance = SplitMix64(seed)
     for _ in 0..<Fuzz.inputs / 8 {
       var reader = FrameReader()
-      for _ in 0...chance.pick(3) {
+      for _ in 0...chance.int(below: 3) {
         reader.add(Fuzz.frame(Self.messages, &chance))
         while let message = try? reader.next() { #expect(message.frame != nil) }
       }
@@ -170,14 +170,17 @@ enum Fuzz {
   static let inputs =
     ProcessInfo.processInfo.environment["FUZZ"].flatMap(Int.init) ?? 50_000
 
-  static func frame(_ messages: [PeerMessage], _ chance: inout Chance) -> [UInt8] {
-    var bytes = messages[chance.pick(messages.count)].frame ?? []
-    switch chance.pick(5) {
-    case 0: bytes = (0..<chance.pick(64)).map { _ in UInt8(chance.pick(256)) }
-    case 1: bytes.removeLast(chance.pick(bytes.count))
-    case 2: bytes[chance.pick(4)] = UInt8(chance.pick(256))
-    case 3: bytes.insert(UInt8(chance.pick(256)), at: chance.pick(bytes.count))
-    default: for _ in 0...chance.pick(4) { bytes[chance.pick(bytes.count)] ^= 1 << chance.pick(8) }
+  static func frame(_ messages: [PeerMessage], _ chance: inout SplitMix64) -> [UInt8] {
+    var bytes = messages[chance.int(below: messages.count)].frame ?? []
+    switch chance.int(below: 5) {
+    case 0: bytes = (0..<chance.int(below: 64)).map { _ in UInt8(chance.int(below: 256)) }
+    case 1: bytes.removeLast(chance.int(below: bytes.count))
+    case 2: bytes[chance.int(below: 4)] = UInt8(chance.int(below: 256))
+    case 3: bytes.insert(UInt8(chance.int(below: 256)), at: chance.int(below: bytes.count))
+    default:
+      for _ in 0...chance.int(below: 4) {
+        bytes[chance.int(below: bytes.count)] ^= 1 << chance.int(below: 8)
+      }
     }
     return bytes
   }

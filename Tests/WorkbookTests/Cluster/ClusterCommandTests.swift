@@ -1,10 +1,10 @@
 import Contracts
 import Foundation
-import Lab
+import Grading
 import Testing
 
-@testable import Commands
-@testable import tools
+@testable import CLI
+@testable import ClusterTools
 
 @Suite(.concurrent) struct ClusterCommandTests {
   @Test(arguments: [
@@ -14,9 +14,9 @@ import Testing
     ("restart 3", .restart(.servers([3]))),
     ("pause leader", .pause(.leader)),
     ("resume 1 2", .resume(.servers([1, 2]))),
-    ("cut 1,2 | 3,4,5", .cut([.servers([1, 2]), .servers([3, 4, 5])])),
-    ("cut 1,2|3", .cut([.servers([1, 2]), .servers([3])])),
-    ("cut leader", .cut([.leader])),
+    ("cut 1,2 | 3,4,5", .partition([.servers([1, 2]), .servers([3, 4, 5])])),
+    ("cut 1,2|3", .partition([.servers([1, 2]), .servers([3])])),
+    ("cut leader", .partition([.leader])),
     ("heal", .heal),
     ("slow 3 200", .slow(.servers([3]), milliseconds: 200)),
     ("slow S3, 4 0", .slow(.servers([3, 4]), milliseconds: 0)),
@@ -62,29 +62,31 @@ import Testing
   func `a line that is not understood says what would be`(
     _ line: String, _ message: String
   ) throws {
-    #expect(throws: Trouble(message)) { try ClusterCommand(line, servers: 1...5) }
+    #expect(throws: WorkbookError(message)) { try ClusterCommand(line, servers: 1...5) }
   }
 
   @Test func `every command of the list is one`() throws {
-    for line in ClusterCommand.all {
-      #expect(try ClusterCommand(line.head, servers: 1...5) != nil, "\(line.head)")
+    for line in ClusterCommand.helpLines {
+      #expect(try ClusterCommand(line.term, servers: 1...5) != nil, "\(line.term)")
     }
   }
 
   @Test func `a script is read to its end before anything is started`() {
     let script = ClusterScript(name: "play", text: "# first\nwait leader\n\n  kill 9\nklil 2\n")
     #expect(
-      throws: Trouble("play, line 4, `kill 9`: '9' is no server. They are numbered from 1 to 5.")
-    ) { try script.check(servers: 1...5) }
+      throws: WorkbookError(
+        "play, line 4, `kill 9`: '9' is no server. They are numbered from 1 to 5.")
+    ) { try script.validate(servers: 1...5) }
     #expect(
-      throws: Trouble("play, line 5, `klil 2`: There is no command `klil`. Did you mean `kill`?")
-    ) { try script.check(servers: 1...9) }
+      throws: WorkbookError(
+        "play, line 5, `klil 2`: There is no command `klil`. Did you mean `kill`?")
+    ) { try script.validate(servers: 1...9) }
   }
 
   @Test func `a script that is not there is reported`() async throws {
-    let folder = try Folder()
+    let folder = try TestWorkbook()
     defer { folder.remove() }
-    #expect(await folder.type("cluster --script \(folder.url.path)/none") == 1)
+    #expect(await folder.run("cluster --script \(folder.url.path)/none") == 1)
     #expect(folder.errors.text.contains("/none cannot be read"))
   }
 
@@ -92,9 +94,9 @@ import Testing
   func `a file that cannot be written is reported before anything is started`(
     _ line: String
   ) async throws {
-    let folder = try Folder()
+    let folder = try TestWorkbook()
     defer { folder.remove() }
-    #expect(await folder.type("\(line) /nowhere/file") == 1)
+    #expect(await folder.run("\(line) /nowhere/file") == 1)
     #expect(
       folder.errors.text.contains(
         "/nowhere/file cannot be written: the folder is missing, or read-only."))
@@ -112,9 +114,9 @@ import Testing
     ("compose many", "'many' is no number of servers from 1 to 9."),
   ])
   func `an option that makes no sense is refused`(_ line: String, _ message: String) async throws {
-    let folder = try Folder()
+    let folder = try TestWorkbook()
     defer { folder.remove() }
-    #expect(await folder.type(line) == 2)
+    #expect(await folder.run(line) == 2)
     let command = line.prefix { $0 != " " }
     #expect(folder.errors.text == "\(message)\n  swift run workbook help \(command)\n")
   }

@@ -1,18 +1,16 @@
 import Curriculum
 import Foundation
-import Lab
-import Live
-import Platform
+import Grading
+import Networking
 import Raft
+import Server
 import Testing
-
-@testable import Commands
 
 @Suite(.concurrent) struct ComposeTests {
   @Test func `there is a service, a port, a name and a volume for each server`() async throws {
-    let folder = try Folder()
+    let folder = try TestWorkbook()
     defer { folder.remove() }
-    #expect(await folder.type("compose 5 --solution") == 0)
+    #expect(await folder.run("compose 5 --solution") == 0)
     #expect(folder.output.text.contains("Nothing was built or run."))
     let lines = try folder.read(".workbook/compose/compose.yaml").components(separatedBy: "\n")
     #expect(lines.count { $0 == "    image: raft-workbook" } == 5)
@@ -37,11 +35,11 @@ import Testing
   }
 
   @Test func `what a room has stored stays, and other chapters store elsewhere`() async throws {
-    let folder = try Folder()
+    let folder = try TestWorkbook()
     defer { folder.remove() }
     var volumes: [Int: String] = [:]
     for chapter in Curriculum.withClusters {
-      #expect(await folder.type("compose 1 --chapter \(chapter.number)") == 0)
+      #expect(await folder.run("compose 1 --chapter \(chapter.number)") == 0)
       let file = try folder.read(".workbook/compose/compose.yaml")
       let used = try #require(file.firstMatch(of: /volumes: \["([\w-]+):\/data"\]/)).1
       #expect(file.contains("\nvolumes:\n  \(used):\n"))
@@ -52,9 +50,9 @@ import Testing
   }
 
   @Test func `a server understands what it is started with`() async throws {
-    let folder = try Folder()
+    let folder = try TestWorkbook()
     defer { folder.remove() }
-    #expect(await folder.type("compose 3") == 0)
+    #expect(await folder.run("compose 3") == 0)
     let file = try folder.read(".workbook/compose/compose.yaml")
     let commands = file.split(separator: "\n").filter { $0.hasPrefix("    command: ") }
     try #require(commands.count == 3)
@@ -65,7 +63,7 @@ import Testing
       let settings = try NodeSettings(arguments: Array(words.dropFirst(4)))
       #expect(settings.id.number == place + 1)
       #expect(settings.isOpen)
-      #expect(!settings.takesFaults)
+      #expect(!settings.allowsFaultInjection)
       #expect(settings.servers[settings.id]?.peer.description == "node\(place + 1):7100")
       #expect(settings.servers.count == 3)
     }
@@ -74,9 +72,9 @@ import Testing
   @Test func `chapter 10 has spares, which aren't founders and don't start by default`()
     async throws
   {
-    let folder = try Folder()
+    let folder = try TestWorkbook()
     defer { folder.remove() }
-    #expect(await folder.type("compose 3 --chapter 10") == 0)
+    #expect(await folder.run("compose 3 --chapter 10") == 0)
     #expect(folder.output.text.contains("redis-cli -c -p 8101 servers 2 3 4\n"))
     let file = try folder.read(".workbook/compose/compose.yaml")
     let services = file.split(separator: "    command: ").dropFirst()
@@ -91,9 +89,9 @@ import Testing
 
   /// The build goes from the workbook's folder, and does not see what is not part of it.
   @Test func `the image is built from the workbook's folder`() async throws {
-    let folder = try Folder()
+    let folder = try TestWorkbook()
     defer { folder.remove() }
-    #expect(await folder.type("compose 3 --chapter 3") == 0)
+    #expect(await folder.run("compose 3 --chapter 3") == 0)
     let file = try folder.read(".workbook/compose/compose.yaml")
     #expect(file.contains("      context: \"../..\"\n"))
     #expect(file.contains("      dockerfile: \".workbook/compose/Dockerfile\"\n"))
@@ -105,11 +103,11 @@ import Testing
   }
 
   @Test func `another folder finds the workbook by its path`() async throws {
-    let folder = try Folder()
+    let folder = try TestWorkbook()
     defer { folder.remove() }
     let other = folder.url.path + "-compose"
     defer { try? FileManager.default.removeItem(atPath: other) }
-    #expect(await folder.type("compose 1 --output \(other)") == 0)
+    #expect(await folder.run("compose 1 --output \(other)") == 0)
     let file = try String(contentsOfFile: other + "/compose.yaml", encoding: .utf8)
     #expect(file.contains("      context: \"\(folder.url.path)\"\n"))
     #expect(file.contains("      dockerfile: \"\(other)/Dockerfile\"\n"))
@@ -117,25 +115,25 @@ import Testing
 
   @Test(arguments: ["", "/Sources/compose", "/compose"])
   func `nothing of it goes among the workbook's own files`(_ path: String) async throws {
-    let folder = try Folder()
+    let folder = try TestWorkbook()
     defer { folder.remove() }
     let before = folder.list("")
-    #expect(await folder.type("compose 3 --output \(folder.url.path)\(path)") == 1)
+    #expect(await folder.run("compose 3 --output \(folder.url.path)\(path)") == 1)
     let said = folder.errors.text.replacing("\n", with: " ")
     #expect(said.contains("is among the workbook's own files"))
     #expect(folder.list("") == before)
   }
 
   @Test func `nor by way of a link to them`() async throws {
-    let folder = try Folder()
+    let folder = try TestWorkbook()
     defer { folder.remove() }
     let link = folder.url.path + "-link"
     defer { try? FileManager.default.removeItem(atPath: link) }
     try FileManager.default.createSymbolicLink(
       atPath: link, withDestinationPath: folder.url.path)
-    #expect(await folder.type("compose 3 --output \(link)/Sources/new/folder") == 1)
+    #expect(await folder.run("compose 3 --output \(link)/Sources/new/folder") == 1)
     #expect(!folder.exists("Sources/new"))
-    #expect(await folder.type("compose 3 --output \(link)/.workbook/new/folder") == 0)
+    #expect(await folder.run("compose 3 --output \(link)/.workbook/new/folder") == 0)
     let file = try folder.read(".workbook/new/folder/compose.yaml")
     #expect(file.contains("      context: \"../../..\"\n"))
   }

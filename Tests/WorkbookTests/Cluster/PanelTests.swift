@@ -1,20 +1,20 @@
-import Lab
+import Grading
 import Testing
 
-@testable import Commands
+@testable import CLI
 
 /// The table at the top of a terminal, while commands are typed below.
 @Suite(.concurrent) struct PanelTests {
-  private let output = Recorder()
+  private let output = OutputRecorder()
 
-  private func screen(height: Int?, isInteractive: Bool = true) -> Screen {
-    Screen(
+  private func console(height: Int?, isInteractive: Bool = true) -> Console {
+    Console(
       style: .plain, isInteractive: isInteractive, height: { height },
       output: { [output] in output.add($0) }, errors: { _ in })
   }
 
   @Test func `what is typed below stays where it is`() {
-    let screen = screen(height: 12)
+    let screen = console(height: 12)
     #expect(screen.showPanel(["one", "two"]))
     let first = output.text
     // What was there scrolls away, the lower ten rows become a screen, and the cursor comes back.
@@ -35,7 +35,7 @@ import Testing
   func `where there is no room, or no terminal, nothing is drawn`(
     _ height: Int?, _ isInteractive: Bool
   ) {
-    let screen = screen(height: height, isInteractive: isInteractive)
+    let screen = console(height: height, isInteractive: isInteractive)
     #expect(!screen.showPanel(["one", "two"]))
     screen.endPanel()
     #expect(output.text == "")

@@ -3,7 +3,7 @@ import Foundation
 import Simulator
 import Testing
 
-@testable import tools
+@testable import ClusterTools
 
 @Suite(.concurrent) struct SoakTests {
   @Test(arguments: [
@@ -46,27 +46,27 @@ import Testing
     ),
   ])
   func `an operation is one line of JSON`(_ operation: ClientOperation, _ line: String) {
-    #expect(ClientHistory([operation]).file == line + "\n")
+    #expect(ClientHistory([operation]).jsonLines == line + "\n")
   }
 
   @Test func `a history is in order of the calls`() {
     let operations = [5, 2, 9].map {
       ClientOperation(client: 1, .get(key: "k"), called: $0, returned: 10, ending: .unknown)
     }
-    let calls = ClientHistory(operations).file.split(separator: "\n")
+    let calls = ClientHistory(operations).jsonLines.split(separator: "\n")
       .map { $0.prefix { $0 != "," } }
     #expect(calls == [#"{"call":2"#, #"{"call":5"#, #"{"call":9"#])
   }
 
   @Test func `a seed does the same every time, and another one something else`() {
-    let plan = SoakRound.drawn(seed: 7, servers: 5, time: .seconds(60))
-    #expect(plan == SoakRound.drawn(seed: 7, servers: 5, time: .seconds(60)))
-    #expect(plan != SoakRound.drawn(seed: 8, servers: 5, time: .seconds(60)))
+    let plan = SoakRound.generate(seed: 7, servers: 5, duration: .seconds(60))
+    #expect(plan == SoakRound.generate(seed: 7, servers: 5, duration: .seconds(60)))
+    #expect(plan != SoakRound.generate(seed: 8, servers: 5, duration: .seconds(60)))
   }
 
   @Test func `the story of a failure is told around the operations that it is about`() {
-    let story = SoakStory(start: 0)
-    for second in 1...6 { story.note("trouble \(second)", at: Int64(second) * 1_000_000_000) }
+    let story = SoakHistory(start: 0)
+    for second in 1...6 { story.record("trouble \(second)", at: Int64(second) * 1_000_000_000) }
     #expect(story.lines.count == 6)
     story.add([
       ClientOperation(
@@ -84,14 +84,14 @@ import Testing
   @Test func `trouble never lasts, and everything there is happens`() {
     var seen: Set<String> = []
     for seed in 1...20 {
-      let plan = SoakRound.drawn(seed: UInt64(seed), servers: 5, time: .seconds(60))
+      let plan = SoakRound.generate(seed: UInt64(seed), servers: 5, duration: .seconds(60))
       for round in plan {
-        #expect(round.length <= .seconds(1.5))
-        #expect(round.calm >= .milliseconds(300))
+        #expect(round.faultTime <= .seconds(1.5))
+        #expect(round.quietTime >= .milliseconds(300))
         #expect((1...2).contains(round.faults.count))
         for fault in round.faults { seen.insert("\(fault)".prefix { $0 != "(" }.description) }
       }
-      let time = plan.reduce(Duration.zero) { $0 + $1.calm + $1.length }
+      let time = plan.reduce(Duration.zero) { $0 + $1.quietTime + $1.faultTime }
       #expect((Duration.seconds(60)..<Duration.seconds(63)).contains(time))
     }
     #expect(seen == ["kill", "killAll", "pause", "cut", "slow"])

@@ -1,5 +1,5 @@
 internal import Contracts
-internal import Lab
+internal import Grading
 internal import Platform
 internal import Simulator
 
@@ -12,24 +12,24 @@ final class Ledger: Sendable {
   }
 
   let simulation: Simulation
-  private let access: Duration
-  private let amounts: Shared<[Int: Int]>
+  private let accessTime: Duration
+  private let storedBalances: Locked<[Int: Int]>
   /// Which task holds which account: account, then task.
-  let holders = Shared<[Int: Int]>([:])
+  let holders = Locked<[Int: Int]>([:])
   /// In the order of arrival.
-  private let waiters = Shared<[Waiter]>([])
+  private let waiters = Locked<[Waiter]>([])
   /// The first use of an account without its lock.
-  private let misuse = Shared<String?>(nil)
-  private let ring = Shared<[Fact]>([])
+  private let firstMisuse = Locked<String?>(nil)
+  private let ring = Locked<[Fact]>([])
 
   /// - Parameter access: how long each reading and each writing takes.
-  init(_ simulation: Simulation, balances: [Int: Int], access: Duration = .zero) {
+  init(_ simulation: Simulation, balances: [Int: Int], accessTime: Duration = .zero) {
     self.simulation = simulation
-    self.access = access
-    amounts = Shared(balances)
+    self.accessTime = accessTime
+    storedBalances = Locked(balances)
   }
 
-  var balances: [Int: Int] { amounts.value }
+  var balances: [Int: Int] { storedBalances.value }
 
   /// Which task holds and wants which account, once some wait for each other in a ring.
   var deadlock: [Fact] { ring.value }
@@ -40,13 +40,13 @@ final class Ledger: Sendable {
   }
 
   /// After a deadlock nothing is recorded: what follows only brings the run to its end.
-  func tell(_ task: Int, _ text: String) {
+  func record(_ task: Int, _ text: String) {
     if deadlock.isEmpty { simulation.record("task \(task)", text) }
   }
 
   /// A task that holds an account for the first ten seconds.
-  func occupy(_ number: Int, by task: Int) -> Entrance {
-    Entrance(0) { [self] in
+  func hold(_ number: Int, by task: Int) -> ScheduledTask {
+    ScheduledTask(0) { [self] in
       let account = account(number, for: task)
       try? await account.acquire()
       await simulation.sleep(untilSecond: 10)
@@ -54,11 +54,11 @@ final class Ledger: Sendable {
     }
   }
 
-  func judgeMisuse(_ runs: CheckRuns) throws {
-    if let misuse = misuse.value { throw runs.broken(misuse) }
+  func expectNoMisuse(_ runs: CheckContext) throws {
+    if let misuse = firstMisuse.value { throw runs.violation(misuse) }
   }
 
-  func judgeHeld(_ runs: CheckRuns, _ happened: String) throws {
+  func expectNoLocksHeld(_ runs: CheckContext, _ happened: String) throws {
     let held = holders.value.sorted { $0.key < $1.key }
     try runs.expect(
       held.isEmpty, happened, held.map { Fact("account \($0.key)", "is held by task \($0.value)") },
@@ -88,32 +88,32 @@ extension Ledger {
       try await withUnsafeThrowingContinuation {
         (continuation: UnsafeContinuation<Void, any Error>) in
         if Task.isCancelled { return continuation.resume(throwing: CancellationError()) }
-        take(Waiter(task: task, account: number, continuation: continuation))
+        grantOrEnqueue(Waiter(task: task, account: number, continuation: continuation))
       }
     } onCancel: {
       removeWaiter { $0.account == number && $0.task == task }?
         .continuation.resume(throwing: CancellationError())
     }
-    tell(task, "has account \(number)")
+    record(task, "has account \(number)")
   }
 
-  private func take(_ waiter: Waiter) {
+  private func grantOrEnqueue(_ waiter: Waiter) {
     if deadlock.isEmpty, holders.value[waiter.account] == nil {
       holders.value[waiter.account] = waiter.task
       return waiter.continuation.resume()
     }
-    tell(waiter.task, "waits for account \(waiter.account)")
+    record(waiter.task, "waits for account \(waiter.account)")
     waiters.value.append(waiter)
-    if deadlock.isEmpty { ring.value = ring(from: waiter) }
+    if deadlock.isEmpty { ring.value = waitCycle(from: waiter) }
     if deadlock.isEmpty { return }
     // No other task can help. All that wait get an error, so that the run comes to an end.
     let stuck = waiters.value.sorted { $0.account < $1.account }
     waiters.value = []
-    for waiter in stuck { waiter.continuation.resume(throwing: Trouble("Deadlock")) }
+    for waiter in stuck { waiter.continuation.resume(throwing: WorkbookError("Deadlock")) }
   }
 
   /// The tasks that wait for each other in a ring, one line for each; empty if they do not.
-  private func ring(from first: Waiter) -> [Fact] {
+  private func waitCycle(from first: Waiter) -> [Fact] {
     var facts: [Fact] = []
     var waiter = first
     while let holder = holders.value[waiter.account] {
@@ -135,9 +135,9 @@ extension Ledger {
   }
 
   fileprivate func release(_ number: Int, _ task: Int) {
-    tell(task, "releases account \(number)")
+    record(task, "releases account \(number)")
     guard holders.value[number] == task else {
-      return note("Task \(task) released account \(number), which it did not hold.")
+      return recordMisuse("Task \(task) released account \(number), which it did not hold.")
     }
     let next = removeWaiter { $0.account == number }
     holders.value[number] = next?.task
@@ -145,25 +145,27 @@ extension Ledger {
   }
 
   fileprivate func read(_ number: Int, _ task: Int) async -> Int {
-    if access > .zero { try? await simulation.clock.sleep(for: access) }
-    use(number, task, "read")
+    if accessTime > .zero { try? await simulation.clock.sleep(for: accessTime) }
+    requireLock(number, task, "read")
     let balance = balances[number] ?? 0
-    tell(task, "reads account \(number): \(balance)")
+    record(task, "reads account \(number): \(balance)")
     return balance
   }
 
   fileprivate func write(_ balance: Int, to number: Int, _ task: Int) async {
-    if access > .zero { try? await simulation.clock.sleep(for: access) }
-    use(number, task, "wrote")
-    amounts.value[number] = balance
-    tell(task, "writes account \(number): \(balance)")
+    if accessTime > .zero { try? await simulation.clock.sleep(for: accessTime) }
+    requireLock(number, task, "wrote")
+    storedBalances.value[number] = balance
+    record(task, "writes account \(number): \(balance)")
   }
 
-  private func use(_ number: Int, _ task: Int, _ verb: String) {
+  private func requireLock(_ number: Int, _ task: Int, _ verb: String) {
     if holders.value[number] != task {
-      note("Task \(task) \(verb) account \(number) without holding its lock.")
+      recordMisuse("Task \(task) \(verb) account \(number) without holding its lock.")
     }
   }
 
-  private func note(_ happened: String) { misuse.value = misuse.value ?? happened }
+  private func recordMisuse(_ happened: String) {
+    firstMisuse.value = firstMisuse.value ?? happened
+  }
 }

@@ -1,5 +1,5 @@
 internal import Contracts
-internal import Lab
+internal import Grading
 internal import Platform
 internal import Raft
 internal import Simulator
@@ -7,35 +7,37 @@ internal import Simulator
 /// A network whose answers are settled beforehand, and a record of what was sent.
 final class ScriptedNetwork: Network {
   /// What comes back from one peer, and after how long; nil where the message is lost.
-  struct Line: Sendable {
+  struct PeerScript: Sendable {
     let delay: Duration
     let reply: Int?
   }
 
-  struct Sending: Sendable {
+  struct SentRequest: Sendable {
     let request: Count
     let peer: ServerID
     let time: Duration
   }
 
   private let simulation: Simulation
-  private let lines: [ServerID: Line]
-  private let log = Shared<[Sending]>([])
+  private let scripts: [ServerID: PeerScript]
+  private let log = Locked<[SentRequest]>([])
 
-  init(_ simulation: Simulation, _ lines: [ServerID: Line]) {
+  init(_ simulation: Simulation, _ lines: [ServerID: PeerScript]) {
     self.simulation = simulation
-    self.lines = lines
+    self.scripts = lines
   }
 
-  var sendings: [Sending] { log.value }
+  var sentRequests: [SentRequest] { log.value }
 
-  var receivers: Fact { Fact("sent to", sendings.map(\.peer.description).joined(separator: ", ")) }
+  var recipients: Fact {
+    Fact("sent to", sentRequests.map(\.peer.description).joined(separator: ", "))
+  }
 
   func send<R: Request>(_ request: R, to peer: ServerID) async throws -> R.Reply {
     guard let count = request as? Count else { throw Unreachable(peer) }
-    log.value.append(Sending(request: count, peer: peer, time: simulation.now))
+    log.value.append(SentRequest(request: count, peer: peer, time: simulation.now))
     simulation.record("\(count.sender)", "sends \(count.value) to \(peer)")
-    guard let line = lines[peer] else { throw Unreachable(peer) }
+    guard let line = scripts[peer] else { throw Unreachable(peer) }
     try await simulation.clock.sleep(for: line.delay)
     guard let value = line.reply, let reply = Count.Reply(value: value) as? R.Reply else {
       simulation.record("\(peer)", "is out of reach")

@@ -12,20 +12,20 @@ struct SimulatedWait: Pause, Permission {
   var duration = Duration.zero
   var answer = true
   /// How often the task waited for it.
-  let calls = Shared(0)
+  let callCount = Locked(0)
 
   func record(_ text: String) { simulation.record("task \(task)", text) }
 
   // These two share no async function: each further call would be one more job in the schedule.
   func callAsFunction() async {
-    calls.value += 1
+    callCount.value += 1
     record("pauses")
     if duration > .zero { try? await simulation.clock.sleep(for: duration) }
     record("goes on")
   }
 
   func ask() async -> Bool {
-    calls.value += 1
+    callCount.value += 1
     record("asks")
     if duration > .zero { try? await simulation.clock.sleep(for: duration) }
     record(answer ? "may" : "may not")

@@ -1,11 +1,12 @@
 internal import Foundation
-internal import Lab
+internal import Grading
+internal import Platform
 internal import Synchronization
 
 /// Real threads on real cores. Shown and not graded: no two runs are the same.
 public enum RealThreads {
-  private static let threads = 4
-  private static let increments = 1_000_000
+  private static let threadCount = 4
+  private static let incrementsPerThread = 1_000_000
 
   /// What four threads make of a counter without protection, and of one behind a mutex.
   ///
@@ -24,9 +25,9 @@ public enum RealThreads {
     } reading: {
       guarded.withLock { $0 }
     }
-    let due = threads * increments
+    let due = threadCount * incrementsPerThread
     return [
-      "\(threads) real threads add one to a counter, \(grouped(increments)) times each.",
+      "\(threadCount) real threads add one to a counter, \(grouped(incrementsPerThread)) times each.",
       "",
       line("load, then store", looseEnd, due),
       line("Mutex.withLock", guardedEnd, due),
@@ -54,12 +55,12 @@ public enum RealThreads {
   ) -> Int {
     let running = DispatchGroup()
     let arrived = Atomic(0)
-    for _ in 0..<threads {
+    for _ in 0..<threadCount {
       running.enter()
       Thread {
         arrived.add(1, ordering: .relaxed)
-        while arrived.load(ordering: .relaxed) < threads {}
-        for _ in 0..<increments { increment() }
+        while arrived.load(ordering: .relaxed) < threadCount {}
+        for _ in 0..<incrementsPerThread { increment() }
         running.leave()
       }.start()
     }

@@ -1,7 +1,7 @@
 package import Contracts
 internal import Curriculum
-package import Lab
-internal import RaftLab
+package import Grading
+internal import RaftTesting
 internal import Simulator
 
 extension ElectionsChapter {
@@ -12,22 +12,24 @@ extension ElectionsChecks {
   /// Runs so many clusters for so many virtual seconds each, with every invariant checked.
   ///
   /// - Throws: where a run finds a mistake, since it ends early then, and did less work.
-  static func pace(_ options: RunOptions) throws -> ShownRun? {
+  static func benchmark(_ options: RunOptions) throws -> RunOutput? {
     var hosts = ClusterOptions()
     hosts.isTraced = options["trace"] == "all"
-    for seed in 1...max(options.number("runs", or: 1 as UInt64), 1) {
+    for seed in 1...max(options.number("runs", default: 1 as UInt64), 1) {
       let run = ClusterRun(
-        Array(repeating: State.self, count: options.number("servers", or: 5)), seed: seed,
-        duration: .seconds(options.number("seconds", or: 10)), options: hosts,
-        limits: Limits(steps: .max))
-      if let broken = try run.outcome().broken.first { throw Rule.safe.broken(broken.sentence) }
+        Array(repeating: State.self, count: options.number("servers", default: 5)), seed: seed,
+        duration: .seconds(options.number("seconds", default: 10)), options: hosts,
+        limits: SimulationLimits(maxSteps: .max))
+      if let broken = try run.outcome().violations.first {
+        throw Rule.safe.violation(broken.summary)
+      }
     }
     return .lines([])
   }
 
-  static func search(
-    _ options: RunOptions, clock: @escaping @Sendable () -> Int64, tell: (String) -> Void
+  static func modelCheck(
+    _ options: RunOptions, clock: @escaping @Sendable () -> Int64, report: (String) -> Void
   ) throws -> Bool? {
-    try search(SearchStart.elections, rules: .elections, options, clock: clock, tell: tell)
+    try search(SearchSetup.elections, rules: .elections, options, clock: clock, tell: report)
   }
 }

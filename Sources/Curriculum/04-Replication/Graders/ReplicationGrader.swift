@@ -1,8 +1,8 @@
 package import Contracts
 internal import Curriculum
-package import Lab
+package import Grading
 internal import Platform
-internal import RaftLab
+internal import RaftTesting
 internal import Simulator
 
 extension ReplicationChapter {
@@ -12,23 +12,23 @@ extension ReplicationChapter {
 extension ReplicationChecks {
   /// So many commands, the picture of so many events, or else so many runs with clients and
   /// faults; says how much memory it took, in bytes.
-  static func pace(_ options: RunOptions) throws -> ShownRun? {
-    let servers = options.number("servers", or: 5)
+  static func benchmark(_ options: RunOptions) throws -> RunOutput? {
+    let servers = options.number("servers", default: 5)
     if let commands = options["commands"].flatMap(Int.init) {
       try replicate(commands, servers: servers)
     } else if let events = options["events"].flatMap(Int.init) {
       return .trace(try trace(events: events))
     } else {
       try churn(
-        options.number("runs", or: 1), servers: servers,
-        seconds: options.number("seconds", or: 10))
+        options.number("runs", default: 1), servers: servers,
+        seconds: options.number("seconds", default: 10))
     }
     return .lines(["\(ProcessGuard.peakMemory)"])
   }
 
-  static func search(
-    _ options: RunOptions, clock: @escaping @Sendable () -> Int64, tell: (String) -> Void
+  static func modelCheck(
+    _ options: RunOptions, clock: @escaping @Sendable () -> Int64, report: (String) -> Void
   ) throws -> Bool? {
-    try search(SearchStart.replication, rules: .replication, options, clock: clock, tell: tell)
+    try search(SearchSetup.replication, rules: .replication, options, clock: clock, tell: report)
   }
 }

@@ -1,35 +1,34 @@
 internal import Contracts
 internal import Curriculum
-internal import Lab
 internal import Raft
-internal import RaftLab
+internal import RaftTesting
 
 extension ReplicationScenario: ClusterScenario {
   static let chapter = 4
-  static let promises = Promises(
-    elects: .elects, agrees: .agrees, catchesUp: .catchesUp, linearizable: .linearizable,
-    safe: .safe, manners: .manners)
+  static let properties = ClusterProperties(
+    election: .elects, agreement: .agrees, recovery: .catchesUp, linearizability: .linearizable,
+    safety: .safe, hostContract: .manners)
 
-  func adjust(_ options: inout ClusterOptions, servers count: Int, seed: UInt64) {
+  func configure(_ options: inout ClusterOptions, servers count: Int, seed: UInt64) {
     switch self {
     case .rpcBytes: options.isTraced = true
-    case .unreliable, .figure8Unreliable: options.conditions = .rough
+    case .unreliable, .figure8Unreliable: options.conditions = .unreliable
     case .figure7: options.disks = PaperLogs.figure7(seed: seed)
     case .figure8: options.disks = PaperLogs.figure8
     default: break
     }
   }
 
-  func plan(servers count: Int, seed: UInt64) -> FaultPlan {
+  func faultPlan(servers count: Int, seed: UInt64) -> FaultPlan {
     guard self == .random else { return .none }
     let down = seed.isMultiple(of: 2) ? (count - 1) / 2 : 0
     return FaultPlan.seeded(
       seed, servers: count, until: .seconds(2), kinds: [.all, .consumers], leavingDown: down)
   }
 
-  func play(in scene: ClusterScene, _ plan: FaultPlan) async throws -> [String] {
+  func run(in scene: ClusterHarness, _ plan: FaultPlan) async throws -> [String] {
     switch self {
-    case .none: return try await scene.calm()
+    case .none: return try await scene.noFaults()
     case .unreliable: return try await scene.unreliable()
     case .random: return try await scene.churn(plan)
     case .minorityDown: try await scene.minorityDown()

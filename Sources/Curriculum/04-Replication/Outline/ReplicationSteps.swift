@@ -1,4 +1,4 @@
-internal import Lab
+internal import Grading
 
 extension Chapter {
   static let replication = Chapter(
@@ -7,27 +7,28 @@ extension Chapter {
       Step(
         "4.1", "The election restriction",
         ["isUpToDate", "requestForVotes", "receive(_: RequestVote)", "becomeCandidate"]),
-      Step("4.2", "A command arrives", ["propose"]),
+      Step("4.2", "Accepting commands", ["propose"]),
       Step(
-        "4.3", "What a peer is missing",
+        "4.3", "Sending entries",
         ["entries", "leadershipWon", "becomeLeader", "heartbeatIntervalElapsed"]),
       Step("4.4", "The consistency check", ["takeEntries", "receive(_: AppendEntries)"]),
       Step(
-        "4.5", "What a reply says",
+        "4.5", "Handling replies",
         ["receive(_: AppendEntries.Reply, from: ServerID, to: AppendEntries)"]),
       Step("4.6", "The commit rule", ["advanceCommitIndex"]),
-      Step("4.7", "Applying", ["applyCommitted"]),
+      Step("4.7", "Applying entries", ["applyCommitted"]),
       Step("4.8", "The key-value store", ["apply"]),
-      Step("4.9", "Telling a client", ["submit", "leadershipLost"]),
+      Step("4.9", "Responding to clients", ["submit", "leadershipLost"]),
       Step("4.10", "The cluster", []),
       Step(
-        "4.11", "Fewer round trips", ["conflict", "backingUp"], isExtra: true, field: "conflict"),
+        "4.11", "Fast log backtracking", ["conflict", "backingUp"], isOptional: true,
+        field: "conflict"),
     ],
-    inheriting: [Inheritance(file: "Elections.swift", chapter: 3)],
+    inheriting: [InheritedFile(file: "Elections.swift", chapter: 3)],
     simulation: .init(
       .clusters(ReplicationScenario.allCases.map { .init($0.rawValue, servers: $0.sizes) }),
       "your cluster of chapter 4: its clients, and the log on every server"),
-    play: [
+    suggestions: [
       .init("simulate 4 --faults random --seed 3", "your store in bad weather"),
       .init("finale", "the end of the weekend: your servers as processes, killed and back"),
     ])

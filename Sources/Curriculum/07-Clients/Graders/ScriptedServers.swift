@@ -1,35 +1,36 @@
 internal import Contracts
-internal import Lab
+internal import Grading
 internal import Raft
-internal import RaftLab
+internal import RaftTesting
 internal import Simulator
 internal import Synchronization
 
 /// Servers that answer a client as a script says, and a record of what they were asked.
 final class ScriptedServers: ClientNetwork {
-  struct Asked: Sendable {
+  struct ReceivedRequest: Sendable {
     let request: ClientRequest
     let server: ServerID
     let time: Duration
   }
 
   /// What a server says; nil where the client hears nothing.
-  typealias Script = @Sendable (_ asked: Asked, _ before: [Asked]) -> Contracts.Outcome?
+  typealias Script =
+    @Sendable (_ asked: ReceivedRequest, _ before: [ReceivedRequest]) -> Contracts.Outcome?
 
   private let simulation: Simulation
   private let script: Script
-  private let log = Mutex<[Asked]>([])
+  private let log = Mutex<[ReceivedRequest]>([])
 
   init(_ simulation: Simulation, _ script: @escaping Script) {
     self.simulation = simulation
     self.script = script
   }
 
-  var asked: [Asked] { log.withLock { $0 } }
+  var received: [ReceivedRequest] { log.withLock { $0 } }
 
   /// The servers in the order in which they were asked.
-  var order: String {
-    let names = asked.map(\.server.description)
+  var contactOrder: String {
+    let names = received.map(\.server.description)
     return names.isEmpty
       ? "no server"
       : names.prefix(12).joined(separator: ", ") + (names.count > 12 ? ", …" : "")
@@ -37,7 +38,7 @@ final class ScriptedServers: ClientNetwork {
 
   func send(_ request: ClientRequest, to server: ServerID) async throws -> Contracts.Outcome {
     try Task.checkCancellation()
-    let next = Asked(request: request, server: server, time: simulation.now)
+    let next = ReceivedRequest(request: request, server: server, time: simulation.now)
     let before = log.withLock { log in
       log.append(next)
       return Array(log.dropLast())
@@ -49,7 +50,7 @@ final class ScriptedServers: ClientNetwork {
       throw Unreachable(server)
     }
     try await wait(.milliseconds(2))
-    simulation.record("\(server)", outcome.told)
+    simulation.record("\(server)", outcome.shortDescription)
     return outcome
   }
 
@@ -69,7 +70,7 @@ final class ScriptedServers: ClientNetwork {
 }
 
 /// The learner's client among scripted servers: S1 and so on, or others that follow each other.
-struct ClientScene<State: ClientsChapter>: Sendable {
+struct ClientHarness<State: ClientsChapter>: Sendable {
   let simulation: Simulation
   let servers: ScriptedServers
   let client: State
@@ -88,7 +89,7 @@ struct ClientScene<State: ClientsChapter>: Sendable {
   func outcome(
     of call: @escaping @Sendable (State) async -> KeyValue.Answer?
   ) async -> KeyValue.Answer?? {
-    let answers = Answers<KeyValue.Answer?>()
+    let answers = TaskResults<KeyValue.Answer?>()
     let task = simulation.spawn { [client] in answers[1] = await call(client) }
     await wait(atMost: .seconds(60)) { answers[1] != nil }
     task.cancel()
@@ -108,11 +109,11 @@ struct ClientScene<State: ClientsChapter>: Sendable {
 
 extension KeyValue.Answer?? {
   /// "done", "nil" or "nothing yet".
-  var told: String {
+  var resultDescription: String {
     switch self {
     case nil: "nothing yet"
     case .some(nil): "nil"
-    case .some(let answer?): answer.told
+    case .some(let answer?): answer.shortDescription
     }
   }
 }

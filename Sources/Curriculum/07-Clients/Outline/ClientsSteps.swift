@@ -1,20 +1,20 @@
-internal import Lab
+internal import Grading
 
 extension Chapter {
   static let clients = Chapter(
     7, "07-Clients", "Clients",
     [
-      Step("7.1", "Once", ["apply(_: NumberedCommand)", "register"]),
-      Step("7.2", "Forgetting answers", ["forgetAnswers", "apply(_: NumberedCommand)"]),
-      Step("7.3", "Forgetting clients", ["forgetClient", "register", "apply(_: NumberedCommand)"]),
-      Step("7.4", "Asking again", ["ask"]),
-      Step("7.5", "A number for each command", ["call"]),
+      Step("7.1", "Deduplicating commands", ["apply(_: NumberedCommand)", "register"]),
+      Step("7.2", "Discarding responses", ["forgetAnswers", "apply(_: NumberedCommand)"]),
+      Step("7.3", "Evicting sessions", ["forgetClient", "register", "apply(_: NumberedCommand)"]),
+      Step("7.4", "Retrying", ["ask"]),
+      Step("7.5", "Sequence numbers", ["call"]),
       Step("7.6", "The cluster", []),
     ],
     simulation: .init(
       .clusters(ClientsScenario.allCases.map { .init($0.rawValue, servers: $0.sizes) }),
       "your clients of chapter 7, and servers that carry out each command at most once"),
-    play: [
+    suggestions: [
       .init("simulate 7 --faults lost-answers", "your clients ask again, and nothing happens twice")
     ])
 }

@@ -1,35 +1,35 @@
-internal import Lab
+internal import Grading
 
 extension Chapter {
   static let snapshots = Chapter(
     9, "09-Snapshots", "Snapshots",
     [
-      Step("9.1", "The store as bytes", ["makeContents", "init(contents:)"]),
+      Step("9.1", "Serializing the store", ["makeContents", "init(contents:)"]),
       Step("9.2", "Taking a snapshot", ["takeSnapshot"]),
-      Step("9.3", "When", ["isSnapshotDue"]),
-      Step("9.4", "A log that begins later", ["withoutCompacted"]),
-      Step("9.5", "Saved first, cut afterwards", ["save"]),
-      Step("9.6", "Starting from two files", ["open", "replay"]),
+      Step("9.3", "When to compact", ["isSnapshotDue"]),
+      Step("9.4", "Appending after compaction", ["withoutCompacted"]),
+      Step("9.5", "Persisting a snapshot", ["save"]),
+      Step("9.6", "Recovering from a snapshot", ["open", "replay"]),
       Step(
-        "9.7", "What a peer is missing", ["snapshot(for: ServerID)", "heartbeatIntervalElapsed"]),
-      Step("9.8", "The leader's snapshot", ["receive(_: InstallSnapshot)"]),
+        "9.7", "Sending a snapshot", ["snapshot(for: ServerID)", "heartbeatIntervalElapsed"]),
+      Step("9.8", "Installing a snapshot", ["receive(_: InstallSnapshot)"]),
       Step(
-        "9.9", "Its reply",
+        "9.9", "Handling the snapshot reply",
         ["receive(_: InstallSnapshot.Reply, from: ServerID, to: InstallSnapshot)"]),
       Step("9.10", "The cluster", []),
     ],
     inheriting: [
-      Inheritance(file: "Given.swift", chapter: nil),
-      Inheritance(file: "Elections.swift", chapter: 3),
-      Inheritance(file: "Replication.swift", chapter: 4),
-      Inheritance(file: "Store.swift", chapter: 4, isRecent: true),
-      Inheritance(file: "Sessions.swift", chapter: 7, isRecent: true),
-      Inheritance(file: "Disks.swift", chapter: 5),
+      InheritedFile(file: "Given.swift", chapter: nil),
+      InheritedFile(file: "Elections.swift", chapter: 3),
+      InheritedFile(file: "Replication.swift", chapter: 4),
+      InheritedFile(file: "Store.swift", chapter: 4, isAddedAfterRelease: true),
+      InheritedFile(file: "Sessions.swift", chapter: 7, isAddedAfterRelease: true),
+      InheritedFile(file: "Disks.swift", chapter: 5),
     ],
     simulation: .init(
       .clusters(SnapshotsScenario.allCases.map { .init($0.rawValue, servers: $0.sizes) }),
       "your servers of chapter 9, and logs that are cut"),
-    play: [
+    suggestions: [
       .init(
         "simulate 9 --faults follower-away --open",
         "a server was away, and the log that it lacks is gone"),

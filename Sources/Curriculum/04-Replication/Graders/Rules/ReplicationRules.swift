@@ -1,101 +1,110 @@
 package import Contracts
 internal import Curriculum03
 internal import Raft
-package import RaftLab
+package import RaftTesting
 package import Simulator
 
 /// The rules of chapter 4: 4.1 to 4.7.
-package enum ReplicationRules<Server: ReplicationChapter>: RuleChapter {
+package enum ReplicationRules<Server: ReplicationChapter>: HandlerChapter {
   package static var specification: Specification<Server> {
     // The commit rule is judged by itself, before other rules are judged by what they commit.
     Specification(of: 4)
-      .with(ReplicationClauses.advancing, step: 6) { _, server in server.advanceCommitIndex() }
-      .with(ReplicationClauses.comparing, step: 1) { $1.isUpToDate($0.request) }
-      .with(ReplicationClauses.voting, step: 1) { $1.receive($0) }
+      .with(ReplicationTransitions.advancingCommitIndex, step: 6) { _, server in
+        server.advanceCommitIndex()
+      }
+      .with(ReplicationTransitions.comparingLogs, step: 1) { $1.isUpToDate($0.request) }
+      .with(ReplicationTransitions.voting, step: 1) { $1.receive($0) }
       .with(
-        ReplicationClauses.standing, step: { $0.isAlone ? 3 : 1 },
+        ReplicationTransitions.startingElection, step: { $0.isSingleServer ? 3 : 1 },
         in: ["requestForVotes", "leadershipWon"]
       ) { $1.becomeCandidate() }
-      .with(ReplicationClauses.proposing, step: 2) { $1.propose($0) }
+      .with(ReplicationTransitions.proposing, step: 2) { $1.propose($0) }
       // Counting votes is chapter 3's step. Winning is not.
-      .with(ReplicationClauses.counting, step: { $0.wins ? 3 : 0 }, in: ["leadershipWon"]) {
+      .with(
+        ReplicationTransitions.countingVotes, step: { $0.winsElection ? 3 : 0 },
+        in: ["leadershipWon"]
+      ) {
         $1.receive($0.reply, from: $0.peer, to: $0.request)
       }
-      .with(ReplicationClauses.sending, step: 3) { $1.entries(for: $0.peer) }
-      .with(ReplicationClauses.following, step: 4) { $1.receive($0) }
-      .with(ReplicationClauses.learning, step: 5) {
+      .with(ReplicationTransitions.buildingRequests, step: 3) { $1.entries(for: $0.peer) }
+      .with(ReplicationTransitions.receivingEntries, step: 4) { $1.receive($0) }
+      .with(ReplicationTransitions.handlingReplies, step: 5) {
         $1.receive($0.reply, from: $0.peer, to: $0.request)
       }
   }
 
   package static var lastStep: Int { 7 }
 
-  package static var beginnings: [Start] {
-    Start.withLogs.flatMap { starts in (0..<3).map { starts[starts.count * $0 / 3] } }
+  package static var randomWalkStarts: [InitialState] {
+    InitialState.withLogs.flatMap { starts in (0..<3).map { starts[starts.count * $0 / 3] } }
   }
 
-  package static func search(_ situations: inout Situations<Server>) {
-    var search = ReplicationSearch(situations)
-    for starts in Start.withLogs {
-      for (offset, start) in starts.enumerated() { search.go(from: start, at: offset) }
+  package static func generateCases(_ situations: inout TestCaseGenerator<Server>) {
+    var search = ReplicationExplorer(situations)
+    for starts in InitialState.withLogs {
+      for (offset, start) in starts.enumerated() { search.explore(from: start, at: offset) }
     }
-    situations = search.situations
+    situations = search.stateSpace
   }
 
   /// First a rule is drawn, then an event, since there are far more messages than anything else.
-  package static func draw(
-    at place: Played, upTo last: Int, from generator: inout SeededGenerator
-  ) -> Event? {
+  package static func randomEvent(
+    after place: ExecutionPrefix, upTo last: Int, using generator: inout SeededGenerator
+  ) -> HandlerEvent? {
     let step = Int.random(in: 0...last, using: &generator)
     let (server, history) = (place.report, place.history)
     let term = server.currentTerm
     guard let peer = history.peers.indices.randomElement(using: &generator) else {
       // Without peers, a server that stands leads.
-      let alone: [(step: Int, event: Event)] = [(3, .stand), (2, .propose()), (6, .advance)]
+      let alone: [(step: Int, event: HandlerEvent)] = [
+        (3, .electionTimeout), (2, .propose()), (6, .advanceCommit),
+      ]
       return alone.filter { $0.step <= last }.randomElement(using: &generator)?.event
     }
     switch step {
     case 0:
       // Votes can make the server a leader, and its rule for that is written in the third step.
       guard last >= 3, let election = history.elections.keys.max() else { return nil }
-      let ballots: [Event.Ballot] = [
-        .granted, .granted, .granted, .refused(election), .refused(max(election, term).next),
+      let ballots: [HandlerEvent.ReplyKind] = [
+        .granted, .granted, .granted, .rejected(election), .rejected(max(election, term).next),
       ]
-      return .poll(peer, in: election, ballots.randomElement(using: &generator) ?? .granted)
+      return .voteReply(peer, in: election, ballots.randomElement(using: &generator) ?? .granted)
     case 1:
-      if server.role == .follower, Bool.random(using: &generator) { return .stand }
-      return .ask(peer, in: Bool.random(using: &generator) ? term : term.next)
+      if server.role == .follower, Bool.random(using: &generator) { return .electionTimeout }
+      return .requestVote(peer, in: Bool.random(using: &generator) ? term : term.next)
     case 2: return .propose()
     case 3: return .send(peer, arrives: Int.random(in: 0..<4, using: &generator) > 0)
-    case 4: return message(from: peer, in: term, history, drawn: &generator)
+    case 4: return randomMessage(from: peer, in: term, history, using: &generator)
     case 5:
-      let manners: [Event.Manner] = [.plain, .plain, .plain, .hinted, .ofLaterTerm]
-      return .reply(
+      let manners: [HandlerEvent.ReplyVariant] = [
+        .plain, .plain, .plain, .withConflictHint, .higherTerm,
+      ]
+      return .appendReply(
         peer, back: Int.random(in: 0...2, using: &generator),
         manners.randomElement(using: &generator) ?? .plain)
-    default: return .advance
+    default: return .advanceCommit
     }
   }
 
   /// A message of a present leader, or of one that could be elected now or in the next term.
-  private static func message(
-    from peer: Int, in term: Term, _ history: History, drawn generator: inout SeededGenerator
-  ) -> Event? {
+  private static func randomMessage(
+    from peer: Int, in term: Term, _ history: ClusterHistory, using generator: inout SeededGenerator
+  ) -> HandlerEvent? {
     var term = Bool.random(using: &generator) ? term : term.next
     var with = history.cluster
-    if let past = with.reigns.keys.sorted().randomElement(using: &generator),
+    if let past = with.leaderTerms.keys.sorted().randomElement(using: &generator),
       Bool.random(using: &generator)
     {
       term = past
     }
-    let leader = with.reigns[term].map { history.peers.firstIndex(of: $0.leader) } ?? peer
+    let leader = with.leaderTerms[term].map { history.peers.firstIndex(of: $0.leader) } ?? peer
     let fresh = Int.random(in: 0...2, using: &generator)
     guard let leader, with.elect(history.peers[leader], in: term, asking: history.peers),
-      with.propose(fresh, in: term), let last = with.reigns[term]?.log.lastIndex.number
+      with.propose(fresh, in: term), let last = with.leaderTerms[term]?.log.lastIndex.number
     else { return nil }
     let previous = Int.random(in: 0...last, using: &generator)
-    let commits: [Event.Commit] = [.nothing, .known, .all]
-    return .message(
+    let commits: [HandlerEvent.LeaderCommit] = [.nothing, .known, .all]
+    return .appendEntries(
       leader: leader, term: term, fresh: fresh, previous: LogIndex(previous),
       count: Int.random(in: 0...last - previous, using: &generator),
       commit: commits.randomElement(using: &generator) ?? .known)
@@ -104,30 +113,30 @@ package enum ReplicationRules<Server: ReplicationChapter>: RuleChapter {
 
 // MARK: - Pasts of small clusters
 
-extension Start {
+extension InitialState {
   /// Clusters with up to two leaders before the learner's server was started, and logs of up to
   /// four entries: those of one server first.
   static let withLogs = (1...5).map(withLogs)
 
-  private static func withLogs(servers: Int) -> [Start] {
-    let none = [Start(servers: servers)]
+  private static func withLogs(servers: Int) -> [InitialState] {
+    let none = [InitialState(servers: servers)]
     guard servers <= 3 else {
-      return none + few(servers: servers) + (servers == 5 ? figure7 + figure8 : [])
+      return none + largeClusters(servers: servers) + (servers == 5 ? figure7 + figure8 : [])
     }
-    let first = reigns(in: 1, servers: servers)
-    let second = reigns(in: 2, servers: servers) + votes(in: 2, servers: servers)
+    let first = leaderships(in: 1, servers: servers)
+    let second = leaderships(in: 2, servers: servers) + votes(in: 2, servers: servers)
     var seen: Set<[ServerReport]> = []
     let pasts =
       votes(in: 1, servers: servers).map { [$0] } + first.map { [$0] }
       + first.flatMap { one in second.map { [one, $0] } }
     return none
       + pasts.filter { past in
-        ModelCluster(size: servers, past: past).map { seen.insert($0.disks).inserted } ?? false
-      }.map { Start(servers: servers, past: $0) }
+        ModelCluster(size: servers, pastTerms: past).map { seen.insert($0.disks).inserted } ?? false
+      }.map { InitialState(servers: servers, pastTerms: $0) }
   }
 
   /// What may happen in a term: S1 or a peer leads, and others get its entries or do not.
-  private static func reigns(in term: Term, servers: Int) -> [PastTerm] {
+  private static func leaderships(in term: Term, servers: Int) -> [PastTerm] {
     var reaches: [(Int, [[Int: LogIndex]])] = [(1, [[:]])]
     if servers >= 2 {
       reaches = [(1, [[:], [2: 9]]), (2, [[:], [1: 1], [1: 9]])]
@@ -141,7 +150,7 @@ extension Start {
     return reaches.flatMap { leader, reaches in
       reaches.flatMap { reach in
         (1...2).map { commands in
-          .reign(term, of: leader, commands: commands, reaching: reach)
+          .led(term, of: leader, commands: commands, reaching: reach)
         }
       }
     }
@@ -152,41 +161,41 @@ extension Start {
   }
 
   /// Larger clusters, where it is their size that matters.
-  private static func few(servers: Int) -> [Start] {
+  private static func largeClusters(servers: Int) -> [InitialState] {
     let all = Dictionary(uniqueKeysWithValues: (3...servers).map { ($0, LogIndex(9)) })
     let pasts: [[PastTerm]] = [
       [.vote(1, for: 2)],
-      [.reign(1, of: 1, commands: 1, reaching: [:])],
-      [.reign(1, of: 1, commands: 2, reaching: all)],
-      [.reign(1, of: 2, commands: 2, reaching: [1: 9])],
-      [.reign(1, of: 2, commands: 2, reaching: all.merging([1: 9]) { one, _ in one })],
+      [.led(1, of: 1, commands: 1, reaching: [:])],
+      [.led(1, of: 1, commands: 2, reaching: all)],
+      [.led(1, of: 2, commands: 2, reaching: [1: 9])],
+      [.led(1, of: 2, commands: 2, reaching: all.merging([1: 9]) { one, _ in one })],
       [
-        .reign(1, of: 1, commands: 2, reaching: [2: 1]),
-        .reign(2, of: 3, commands: 1, reaching: [4: 9]),
+        .led(1, of: 1, commands: 2, reaching: [2: 1]),
+        .led(2, of: 3, commands: 1, reaching: [4: 9]),
       ],
       [
-        .reign(1, of: 2, commands: 1, reaching: all.merging([1: 9]) { one, _ in one }),
-        .reign(2, of: 1, commands: 1, reaching: [2: 9]),
+        .led(1, of: 2, commands: 1, reaching: all.merging([1: 9]) { one, _ in one }),
+        .led(2, of: 1, commands: 1, reaching: [2: 9]),
       ],
     ]
-    return pasts.map { Start(servers: servers, past: $0) }.filter(\.isPossible)
+    return pasts.map { InitialState(servers: servers, pastTerms: $0) }.filter(\.isReachable)
   }
 }
 
 // MARK: - Figures of the paper
 
-extension Start {
+extension InitialState {
   /// The term in which a new leader stands, where it is not simply the one after S1's.
   var nextTerm: Term { name == nil ? 0 : 8 }
 
   /// Six followers of the leader of term 8, whose log is 1 1 1 4 4 5 5 6 6 6 (Figure 7).
-  static let figure7: [Start] = {
-    let first = PastTerm.reign(1, of: 2, commands: 3, reaching: [1: 99, 3: 99, 4: 99, 5: 99])
+  static let figure7: [InitialState] = {
+    let first = PastTerm.led(1, of: 2, commands: 3, reaching: [1: 99, 3: 99, 4: 99, 5: 99])
     func reign(
       _ term: Term, _ commands: Int, of leader: Int = 2, _ reach: [Int: LogIndex] = [:]
     ) -> PastTerm {
       let others: [Int: LogIndex] = leader == 1 ? [:] : [3: 99, 4: 99]
-      return .reign(
+      return .led(
         term, of: leader, commands: commands,
         reaching: others.merging(reach) { _, reached in reached })
     }
@@ -201,17 +210,17 @@ extension Start {
         "f", [first, reign(2, 3, of: 1), reign(3, 5, of: 1), reign(4, 2), reign(5, 2), reign(6, 3)]
       ),
     ]
-    return pasts.map { Start(servers: 5, past: $1, name: "Figure 7 (\($0))") }
+    return pasts.map { InitialState(servers: 5, pastTerms: $1, name: "Figure 7 (\($0))") }
   }()
 
   /// S1 led term 2, reached S2 alone, and is back after S5 has led term 3 (Figure 8).
   static let figure8 = [
-    Start(
+    InitialState(
       servers: 5,
-      past: [
-        .reign(1, of: 1, commands: 1, reaching: [2: 9, 3: 9, 4: 9, 5: 9]),
-        .reign(2, of: 1, commands: 1, reaching: [2: 9]),
-        .reign(3, of: 5, commands: 1, reaching: [:]),
+      pastTerms: [
+        .led(1, of: 1, commands: 1, reaching: [2: 9, 3: 9, 4: 9, 5: 9]),
+        .led(2, of: 1, commands: 1, reaching: [2: 9]),
+        .led(3, of: 5, commands: 1, reaching: [:]),
       ], name: "Figure 8")
   ]
 }

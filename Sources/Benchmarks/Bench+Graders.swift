@@ -1,0 +1,59 @@
+internal import CLI
+internal import Curriculum
+internal import Foundation
+internal import Grading
+internal import Platform
+internal import Simulator
+
+/// Measures the explorer and the grading processes.
+extension Bench {
+  func graders() async throws -> [Metric] {
+    [try explorerThroughput(), try await gradingMemory(), try await linearizabilityCheck()]
+  }
+
+  /// Measures the explorer on jobs that do no work, as the median of five runs.
+  private func explorerThroughput() throws -> Metric {
+    let paces = try (0..<5).map { _ -> Double in
+      var jobs = 0
+      let time = try ContinuousClock().measure {
+        jobs = try SchedulerBenchmark.jobs(calls: 300_000)
+      }
+      return Double(jobs) / time.inSeconds
+    }
+    return Metric(
+      "explorer throughput",
+      .init(number: paces.sorted()[2] / 1_000_000, unit: "M jobs/s", digits: 2))
+  }
+
+  /// Finds the step whose grading process uses the most memory on the reference solution.
+  private func gradingMemory() async throws -> Metric {
+    var most = (bytes: 0, step: "")
+    for chapter in Curriculum.chapters {
+      let examiner = StepRunner(
+        program: ChapterProgram(executable: try await runner(of: chapter)), root: context.root)
+      let progress = ProgressIndicator("grading chapter \(chapter.number) …", on: context.console)
+      defer { progress.end() }
+      for verdict in try await examiner.grade(chapter, target: .solution)
+      where verdict.peakMemory ?? 0 > most.bytes {
+        most = (verdict.peakMemory ?? 0, verdict.step.number)
+      }
+    }
+    guard most.bytes > 0 else { throw WorkbookError("No grading process reported its memory use.") }
+    // The target is in whole megabytes, so a few extra pages shouldn't count as a miss.
+    let megabytes = Metric.Value.megabytes(most.bytes).number.rounded()
+    return Metric(
+      "peak memory of a grading process (step \(most.step))", .init(number: megabytes, unit: "MB"),
+      target: .atMost(67))
+  }
+
+  /// Times chapter 6's linearizability checker in an unoptimized build.
+  private func linearizabilityCheck() async throws -> Metric {
+    let (_, lines) = try await timeRunner(chapter: 6, ["--operations", "1000"])
+    guard let milliseconds = lines.last.flatMap({ Double($0) }) else {
+      throw WorkbookError("The runner didn't report how long the linearizability check took.")
+    }
+    return Metric(
+      "linearizability check, 1,000 operations by 10 clients",
+      .init(number: milliseconds, unit: "ms"))
+  }
+}

@@ -1,0 +1,61 @@
+internal import Grading
+internal import Platform
+internal import Simulator
+
+/// Measures how the work scales with the number of tasks, servers and commands.
+extension Bench {
+  private typealias Cost = (microseconds: Double, memory: Int)
+
+  func scaling() async throws -> [Metric] {
+    var figures = try [2, 3, 4].map { tasks in
+      var coverage = Coverage(schedules: 0, isComplete: false)
+      let time = try ContinuousClock().measure {
+        coverage = try SchedulerBenchmark.schedules(tasks: tasks)
+      }
+      return Metric("explorer, \(tasks) increments, \(coverage)", .milliseconds(time))
+    }
+    for servers in [3, 7] {
+      let cost = try await replicate(10_000, on: servers)
+      figures.append(metric(for: cost, commands: 10_000, servers: servers))
+    }
+    return figures + (try await logGrowth())
+  }
+
+  /// Checks that a command doesn't get more expensive as the log grows.
+  private func logGrowth() async throws -> [Metric] {
+    let counts = [1_000, 10_000, 50_000]
+    var best = [Cost](repeating: (.infinity, 0), count: counts.count)
+    // Taking the best of three keeps one slow run from missing a target.
+    for _ in 1...3 {
+      for (index, count) in counts.enumerated() {
+        let cost = try await replicate(count, on: 5)
+        if cost.microseconds < best[index].microseconds { best[index] = cost }
+      }
+    }
+    let ratios = [1, 2].map { index in
+      Metric(
+        "time per command, \(counts[index]) vs. \(counts[index - 1]) commands",
+        .ratio(best[index].microseconds / best[index - 1].microseconds, digits: 2),
+        target: .under(1.5))
+    }
+    return zip(best, counts).map { metric(for: $0, commands: $1, servers: 5) } + ratios + [
+      Metric("peak memory for 50000 commands", .megabytes(best[2].memory), target: .under(200))
+    ]
+  }
+
+  private func metric(for cost: Cost, commands: Int, servers: Int) -> Metric {
+    Metric(
+      "time per command, \(commands) commands on \(servers) servers",
+      .init(number: cost.microseconds, unit: "µs"))
+  }
+
+  /// Replicates commands in the simulator and returns the time per command and the peak memory.
+  private func replicate(_ commands: Int, on servers: Int) async throws -> Cost {
+    let (time, lines) = try await timeRunner(
+      chapter: 4, ["--commands", "\(commands)", "--servers", "\(servers)"])
+    guard let memory = lines.last.flatMap({ Int($0) }) else {
+      throw WorkbookError("The runner didn't report its memory use.")
+    }
+    return (time.inSeconds / Double(commands) * 1_000_000, memory)
+  }
+}

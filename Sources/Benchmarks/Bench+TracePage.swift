@@ -1,0 +1,49 @@
+internal import CLI
+internal import Foundation
+internal import Grading
+internal import Platform
+
+/// What the page of a long run costs.
+extension Bench {
+  /// The page of 50,000 events: how big it is, and how soon a browser shows it, where there is one.
+  func tracePage() async throws -> [Metric] {
+    try await withTemporaryFolder { folder in
+      let page = folder.appendingPathComponent("run.html")
+      _ = try await timeRunner(chapter: 4, ["--events", "50000", "--html", page.path])
+      let html = try String(contentsOf: page, encoding: .utf8)
+      let size = Metric("page with 50,000 events", .megabytes(html.utf8.count), target: .under(10))
+      guard let browser = findProgram("chromium", "chromium-browser", "google-chrome")
+      else {
+        context.console.writeError(
+          "Chromium isn't installed, so the page's load time is skipped.")
+        return [size]
+      }
+      // `performance.now()` counts from the request for the page. This script is the last, so it
+      // runs after all others.
+      let last = """
+        <script>
+        draw(); tell(); document.body.append("\\nopened: " + performance.now() + "\\n");
+        </script></body>
+        """
+      try html.replacingOccurrences(of: "</body>", with: last)
+        .write(to: page, atomically: true, encoding: .utf8)
+      let lines = try await run(
+        browser,
+        [
+          "--headless", "--no-sandbox", "--disable-gpu", "--no-first-run",
+          "--window-size=1200,900", "--user-data-dir=\(folder.path)/profile", "--dump-dom",
+          page.absoluteString,
+        ])
+      guard
+        let time = lines.lazy.compactMap({ $0.wholeMatch(of: /opened: ([0-9.]+)/) }).first,
+        let milliseconds = Double(time.1)
+      else { throw WorkbookError("The browser didn't report the page's load time.") }
+      return [
+        size,
+        Metric(
+          "time to load and render it in a browser",
+          .init(number: milliseconds / 1_000, unit: "s", digits: 2)),
+      ]
+    }
+  }
+}

@@ -1,0 +1,153 @@
+package import CLI
+internal import Curriculum
+internal import Foundation
+internal import Grading
+internal import MutationTesting
+internal import Platform
+internal import Synchronization
+
+/// The measurements behind `bench`.
+final class Bench: Sendable {
+  let context: CommandContext
+  /// The runners built so far, by chapter number.
+  private let runners = Mutex<[Int: URL]>([:])
+
+  init(context: CommandContext) { self.context = context }
+
+  /// Returns the chapter's runner, building it on first use.
+  func runner(of chapter: Chapter) async throws -> URL {
+    if let runner = runners.withLock({ $0[chapter.number] }) { return runner }
+    let runner = try await Grader(context).runner(for: chapter, target: .solution).get()
+      .executable
+    runners.withLock { $0[chapter.number] = runner }
+    return runner
+  }
+
+  /// Chapter 4, whose reference solution most measurements use.
+  static var replication: Chapter { Curriculum.chapters[3] }
+
+  /// Measures what `bench` shows without any options.
+  func defaultParts() async throws -> [BenchReport.Part] {
+    [
+      .init(title: "graders", figures: try await graders()),
+      .init(title: "simulator", figures: try await simulatorSpeed()),
+      .init(title: "trace viewer", figures: try await tracePage()),
+      .init(title: "scaling", figures: try await scaling()),
+    ]
+  }
+
+  /// Measures servers that run as real processes.
+  func clusterParts(includingSnapshots: Bool) async throws -> [BenchReport.Part] {
+    var parts = [BenchReport.Part(title: "real servers", figures: try await realServers())]
+    guard hasRedisBenchmark else {
+      context.console.writeError(
+        "redis-benchmark isn't installed, so the rows that need it are skipped.")
+      return parts
+    }
+    parts.append(
+      .init(
+        title: "throughput with `redis-benchmark -c 1000 -d 3 -n 100000`",
+        figures: try await writeThroughput() + readThroughput()))
+    if includingSnapshots {
+      parts.append(.init(title: "snapshots", figures: try await snapshots()))
+    }
+    return parts
+  }
+
+  /// The compiler that builds here, such as "Swift 6.3.1".
+  func toolchain() async throws -> String {
+    let lines = try await run("swift", ["--version"])
+    let version = lines.lazy.compactMap { $0.firstMatch(of: /Swift version (\S+)/) }.first
+    guard let version else { throw WorkbookError("swift does not say which version it is.") }
+    return "Swift \(version.1)"
+  }
+
+  /// How long a child takes for so much work of the reference, its start included; what it says.
+  func timeRunner(chapter number: Int, _ work: [String]) async throws -> (Duration, [String]) {
+    guard let chapter = Curriculum.chapter(number) else { return (.zero, []) }
+    let runner = try await runner(of: chapter)
+    let start = ContinuousClock.now
+    let lines = try await run(
+      runner.path, ["pace", "\(number)", "--subject", "solution"] + work)
+    return (ContinuousClock.now - start, lines)
+  }
+
+  /// Runs a program to completion and returns its output.
+  ///
+  /// - Throws: `WorkbookError` with the relevant lines of output if the program fails.
+  @discardableResult
+  func run(
+    _ program: String, _ words: [String], in folder: URL? = nil
+  ) async throws -> [String] {
+    let command = ([URL(fileURLWithPath: program).lastPathComponent] + words).joined(separator: " ")
+    let progress = ProgressIndicator("\(command) …", on: context.console)
+    defer { progress.end() }
+    let child = makeProcess(program, words, in: folder)
+    let (lines, end) = try await child.output()
+    guard end == .exited(0) else {
+      throw WorkbookError(
+        "`\(command)` failed:\n" + Self.relevantLines(lines).joined(separator: "\n"))
+    }
+    return lines
+  }
+
+  /// Prepares a program to run in the environment that a learner would have.
+  func makeProcess(_ program: String, _ words: [String], in folder: URL?) -> ChildProcess {
+    var child = context.program(program, words, in: folder)
+    // SwiftPM's build plan depends on the environment, so these would change what's measured.
+    for name in ["CHAPTER", "OWN_TESTS", "NO_COLOR"] { child.environment[name] = nil }
+    return child
+  }
+
+  /// The lines of a program that failed which tell why: the errors and the tests that failed, or
+  /// the last lines where it names none. At most 20.
+  static func relevantLines(_ lines: [String]) -> [String] {
+    let errors = lines.filter { $0.contains("error:") || $0.contains("✘") }
+    return errors.isEmpty ? lines.suffix(20) : Array(errors.prefix(20))
+  }
+
+  /// Hands `body` an empty folder that is gone afterwards.
+  func withTemporaryFolder<Result>(_ body: (URL) async throws -> Result) async throws -> Result {
+    let folder = FileManager.default.temporaryDirectory
+      .appendingPathComponent("workbook-bench-\(UUID().uuidString)")
+    try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
+    defer { try? FileManager.default.removeItem(at: folder) }
+    return try await body(folder)
+  }
+}
+
+package enum BenchCommand {
+  package static func bench(
+    _ arguments: Arguments, _ surroundings: CommandContext
+  ) async throws -> Int32 {
+    let selection = ["--cluster", "--feedback", "--all"].filter(arguments.has)
+    guard selection.count <= 1 else {
+      throw UsageError("Choose only one of --cluster, --feedback and --all.")
+    }
+    let isAll = arguments.has("--all")
+    let bench = Bench(context: surroundings)
+    var parts: [BenchReport.Part] = []
+    if isAll || arguments.has("--feedback") {
+      parts.append(.init(title: "feedback loop", figures: try await bench.feedbackLoop()))
+    }
+    if isAll || selection.isEmpty { parts += try await bench.defaultParts() }
+    if isAll || arguments.has("--cluster") {
+      parts += try await bench.clusterParts(includingSnapshots: isAll)
+    }
+    let report = BenchReport(
+      machine: .current, toolchain: try await bench.toolchain(), build: BenchReport.currentBuild,
+      parts: parts)
+    let screen = surroundings.console
+    if arguments.has("--json") {
+      screen.write(try report.json)
+    } else {
+      screen.write(report.lines(style: screen.style))
+    }
+    if arguments.has("--record") {
+      let old = try RecordedTable.figures.lines(in: surroundings)
+      try RecordedTable.figures.write(report.markdown(keeping: old), in: surroundings)
+    }
+    if arguments.has("--strict") { try report.requireTargets() }
+    return 0
+  }
+}

@@ -1,0 +1,211 @@
+internal import CLI
+internal import Curriculum
+internal import Foundation
+internal import Grading
+internal import Platform
+internal import SwiftSource
+
+/// Measures how long learners and maintainers wait for a result after an edit.
+extension Bench {
+  func feedbackLoop() async throws -> [Metric] {
+    try await withTemporaryFolder { try await FeedbackLoop(bench: self, folder: $0).figures() }
+  }
+}
+
+/// Times the workbook's commands in a fresh clone and compares them with a baseline.
+struct FeedbackLoop {
+  /// The grader that's edited before `certify 4.5` is timed.
+  static let graderPath = "Sources/Curriculum/04-Replication/Graders/AppendReplies.swift"
+
+  private static let baselineCommand = "swiftc main.swift -o m && ./m"
+  private static let baselineProgram = """
+    func answer() async -> Int { 42 }
+    let task = Task { await answer() }
+    let value = await task.value
+    print(value)
+
+    """
+
+  let bench: Bench
+  /// An empty directory for the baseline program and the clone.
+  let folder: URL
+
+  private var clone: URL { folder.appendingPathComponent("workbook") }
+  private var workbook: URL { clone.appendingPathComponent(".build/debug/workbook") }
+
+  func figures() async throws -> [Metric] {
+    try write(Self.baselineProgram, to: folder.appendingPathComponent("main.swift"))
+    // The first compilation may have to fill the module cache.
+    _ = try await timeBaseline()
+    let baseline = try await median(of: 5, timeBaseline)
+    let first = try await timeFirstResult()
+    let (tasks, replication) = (Curriculum.chapters[0], Bench.replication)
+    return [
+      Metric("baseline: `\(Self.baselineCommand)`", .seconds(baseline)),
+      Metric("clone to first result", .ratio(first / baseline, digits: 0), .seconds(first)),
+      try await compare("`swift run workbook check 1.1`", rounds: 5, target: 6) {
+        try edit(step: "1.1", of: tasks)
+        return try await timeWorkbook("check", "1.1")
+      },
+      try await watch(step: "1.1", of: tasks, target: 3.5),
+      try await watch(step: "4.4", of: replication, target: 8),
+      try await compare("`.build/debug/workbook check 4`", rounds: 3, target: 25) {
+        try edit(step: "4.4", of: replication)
+        return try await time(workbook.path, ["check", "4"], in: clone)
+      },
+      try await certify(),
+    ]
+  }
+
+  // MARK: - Measurements
+
+  private func timeFirstResult() async throws -> Duration {
+    let root = bench.context.root
+    let cloning = try await time("git", ["clone", "--quiet", root.path, clone.path], in: folder)
+    try edit(step: "1.1", of: Curriculum.chapters[0])
+    return try await cloning + timeWorkbook("check", "1.1")
+  }
+
+  /// Warms up, then alternates between the baseline and `measure` and compares their medians.
+  ///
+  /// Alternating means that a change in the machine's load affects both sides of the ratio.
+  private func compare(
+    _ command: String, rounds: Int, target: Double, _ measure: () async throws -> Duration
+  ) async throws -> Metric {
+    _ = try await measure()
+    var baselines: [Duration] = []
+    let time = try await median(of: rounds) {
+      baselines.append(try await timeBaseline())
+      return try await measure()
+    }
+    return Metric(
+      "edit to result: \(command)", .ratio(time / Self.median(baselines)), .seconds(time),
+      target: .atMost(target))
+  }
+
+  /// Measures the time from a save until a running `watch` reports that the step passed.
+  private func watch(step: String, of chapter: Chapter, target: Double) async throws -> Metric {
+    let progress = ProgressIndicator("workbook watch \(step) …", on: bench.context.console)
+    defer { progress.end() }
+    try edit(step: step, of: chapter)
+    let (output, continuation) = AsyncStream<String>.makeStream()
+    // Not through `swift run`: while that child ran, the baseline never returned on Linux.
+    let child = bench.makeProcess(workbook.path, ["watch", step], in: clone)
+    let watcher = Task {
+      defer { continuation.finish() }
+      // Without a limit, a save that `watch` misses would hang the benchmark.
+      return try await child.run(timeout: .seconds(900)) { continuation.yield($0) }
+    }
+    let figure = await Result {
+      var lines = output.makeAsyncIterator()
+      try await Self.waitUntilPassed(step, in: &lines)
+      return try await compare("`watch \(step)`", rounds: 5, target: target) {
+        try edit(step: step, of: chapter)
+        let start = ContinuousClock.now
+        try await Self.waitUntilPassed(step, in: &lines)
+        return ContinuousClock.now - start
+      }
+    }
+    // If it were still running, it would also grade the next measurement's edits.
+    watcher.cancel()
+    _ = await watcher.result
+    return try figure.get()
+  }
+
+  /// Reads the output of `watch` up to the end of its next result.
+  ///
+  /// - Throws: `WorkbookError` unless the step passed. A compile error arrives sooner than a grade, so it
+  ///   must not count as a fast result.
+  static func waitUntilPassed(
+    _ step: String, in lines: inout AsyncStream<String>.Iterator
+  ) async throws {
+    var seen: [String] = []
+    while let line = await lines.next() {
+      seen.append(line)
+      guard line.hasPrefix("Watching ") else { continue }
+      if seen.contains(where: { $0.contains("✓ \(step) ") }) { return }
+      break
+    }
+    try Task.checkCancellation()
+    throw WorkbookError(
+      "`watch \(step)` didn't report a pass:\n" + Bench.relevantLines(seen).joined(separator: "\n"))
+  }
+
+  /// Compares certifying one step after a change to its grader with grading the whole chapter.
+  private func certify() async throws -> Metric {
+    // These two runs build the tools and warm the cache.
+    _ = try await timeWorkbook("certify", "4.5")
+    _ = try await timeWorkbook("check", "4", "--solution")
+    let check = try await median(of: 3) { try await timeWorkbook("check", "4", "--solution") }
+    let grader = clone.appendingPathComponent(Self.graderPath)
+    let number = Self.uniqueNumber()
+    try write(read(grader) + "\nfunc edit\(number)() -> Int { \(number) }\n", to: grader)
+    let time = try await timeWorkbook("certify", "4.5")
+    return Metric(
+      "grader edit to result: `certify 4.5` vs. `check 4 --solution`", .ratio(time / check),
+      .seconds(time), target: .atMost(15))
+  }
+
+  // MARK: - Edits
+
+  /// Saves the reference solution as the learner's file, with a new statement in `step`.
+  private func edit(step: String, of chapter: Chapter) throws {
+    let solution = try read(clone.appendingPathComponent(chapter.solutionPath))
+    try write(
+      Self.editing(step: step, in: solution), to: clone.appendingPathComponent(chapter.statePath))
+  }
+
+  /// Returns the solution without its markers and with a unique statement at the start of `step`.
+  ///
+  /// - Throws: `WorkbookError` if the solution has no marker for the step.
+  static func editing(step: String, in solution: String) throws -> String {
+    let source = try MarkedSource(solution)
+    guard let edited = source.regions.first(where: { $0.step == step }) else {
+      throw WorkbookError("Can't edit step \(step): the solution has no `// BEGIN \(step)` marker.")
+    }
+    return source.replacing { region in
+      (region == edited ? ["\(region.indent)_ = String(\(uniqueNumber()))"] : [])
+        + source.lines[region.body]
+    }
+  }
+
+  /// Returns a number that makes an edit miss every cache, including one left by an earlier run.
+  private static func uniqueNumber() -> Int { .random(in: 0...Int.max) }
+
+  private func read(_ file: URL) throws -> String {
+    guard let text = try? String(contentsOf: file, encoding: .utf8) else {
+      throw WorkbookError("Can't read \(file.path), which the benchmark needs for an edit.")
+    }
+    return text
+  }
+
+  private func write(_ text: String, to file: URL) throws {
+    try Data(text.utf8).write(to: file, options: .atomic)
+  }
+
+  // MARK: - Timing
+
+  private func timeBaseline() async throws -> Duration {
+    try await time("sh", ["-c", Self.baselineCommand], in: folder)
+  }
+
+  private func timeWorkbook(_ words: String...) async throws -> Duration {
+    try await time("swift", ["run", "workbook"] + words, in: clone)
+  }
+
+  private func time(_ program: String, _ words: [String], in folder: URL) async throws -> Duration {
+    let start = ContinuousClock.now
+    try await bench.run(program, words, in: folder)
+    return ContinuousClock.now - start
+  }
+
+  private func median(of count: Int, _ measure: () async throws -> Duration) async throws
+    -> Duration
+  {
+    var times: [Duration] = []
+    for _ in 0..<count { times.append(try await measure()) }
+    return Self.median(times)
+  }
+
+  private static func median(_ times: [Duration]) -> Duration { times.sorted()[times.count / 2] }
+}

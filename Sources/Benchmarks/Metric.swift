@@ -1,0 +1,81 @@
+internal import Foundation
+
+/// One row of the report: a measurement and its target, if it has one.
+struct Metric: Encodable {
+  /// A number, with its unit.
+  struct Value: Encodable {
+    let number: Double
+    let unit: String
+    /// Which one it is, where a figure has several.
+    var label: String?
+    /// How many digits are shown behind the point.
+    var digits = 0
+
+    private enum CodingKeys: String, CodingKey {
+      case label
+      case number = "value"
+      case unit
+    }
+  }
+
+  /// A target for the first value, in that value's unit.
+  ///
+  /// Only sizes and ratios get targets, because times and rates depend on the machine.
+  enum Target: Hashable {
+    case under(Double)
+    case atMost(Double)
+  }
+
+  let name: String
+  let values: [Value]
+  /// The target in words, and whether it was met. Both are nil if there is no target.
+  private(set) var wanted: String?
+  private(set) var isMet: Bool?
+
+  init(_ name: String, _ values: Value..., target limit: Target? = nil) {
+    self.name = name
+    self.values = values
+    guard let limit, let first = values.first else { return }
+    let (words, number, isMet) =
+      switch limit {
+      case .under(let most): ("under", most, first.number < most)
+      case .atMost(let most): ("at most", most, first.number <= most)
+      }
+    wanted = "\(words) \(Value(number: number, unit: first.unit, digits: first.digits))"
+    self.isMet = isMet
+  }
+
+  var formattedValues: String { values.map(\.description).joined(separator: ", ") }
+}
+
+extension Metric.Value: CustomStringConvertible {
+  var description: String {
+    (label.map { "\($0): " } ?? "") + String(format: "%.\(digits)f", number)
+      + (unit.hasPrefix("×") ? unit : " \(unit)")
+  }
+
+  /// Returns a ratio such as "4.5×", or "0.4× Redis" if the `reference` is named.
+  static func ratio(_ number: Double, to reference: String? = nil, digits: Int = 1) -> Self {
+    Self(number: number, unit: reference.map { "× \($0)" } ?? "×", digits: digits)
+  }
+
+  static func rate(_ perSecond: Double) -> Self { Self(number: perSecond, unit: "per second") }
+
+  static func seconds(_ time: Duration) -> Self {
+    Self(number: time.inSeconds, unit: "s", digits: 2)
+  }
+
+  static func milliseconds(_ number: Double, label: String? = nil) -> Self {
+    Self(number: number, unit: "ms", label: label, digits: 1)
+  }
+
+  static func megabytes(_ bytes: Int) -> Self {
+    Self(number: Double(bytes) / 1_000_000, unit: "MB")
+  }
+
+  static func milliseconds(_ time: Duration) -> Self { milliseconds(time.inSeconds * 1_000) }
+}
+
+extension Duration {
+  var inSeconds: Double { self / .seconds(1) }
+}

@@ -1,0 +1,129 @@
+public import Grading
+internal import Platform
+public import SwiftSource
+
+/// A learner's `State.swift` from an earlier chapter, as a source of functions to carry.
+public struct CarrySource: Sendable {
+  let chapter: Chapter
+  let file: SourceFile
+  let declarations: [Declaration]
+  /// What that chapter's skeleton declares.
+  let skeleton: [Declaration]
+  /// What the learner has added to it.
+  let additions: [Declaration]
+  private let skeletonLines: [String]
+
+  /// Returns nil if the braces don't match, because then a function has no recognizable end.
+  public init?(_ text: String, of chapter: Chapter, skeleton: String) {
+    file = SourceFile(text)
+    guard file.hasBalancedBraces else { return nil }
+    self.chapter = chapter
+    declarations = file.declarations
+    let skeleton = SourceFile(skeleton)
+    (self.skeleton, skeletonLines) = (skeleton.declarations, skeleton.lines)
+    let known = Set(self.skeleton.map(\.key))
+    additions = declarations.filter { !known.contains($0.key) }
+  }
+
+  /// Returns the step in which a function is written, or nil if the skeleton provides it.
+  func step(of key: String) -> String? {
+    guard let function = skeleton.first(where: { $0.key == key }), function.isFunction else {
+      return nil
+    }
+    let todo = skeletonLines[function.lines].joined().split(separator: "todo(\"").dropFirst().first
+    return todo.map { String($0.prefix { $0 != " " }) }
+  }
+
+  /// Returns the learner's version of a function.
+  func function(_ key: String) throws(FunctionCarrier.SkipReason) -> Declaration {
+    guard let found = declarations.first(where: { $0.key == key && $0.isMovable }) else {
+      throw .missing
+    }
+    guard !found.isUnimplemented else { throw .unimplemented }
+    return found
+  }
+
+  /// Whether a type still has exactly the stored properties and nested types of the skeleton.
+  func keepsLayout(of type: String) -> Bool {
+    let given = skeleton.filter { $0.owner == type && !$0.isFunction }
+    return !additions.contains { $0.owner == type && !$0.isMovable && !$0.isFunction }
+      && given.allSatisfy { member in
+        declarations.contains { $0.key == member.key && $0.code == member.code }
+      }
+  }
+
+  /// Returns a declaration and its comments, without the markers of a solution.
+  func lines(of declaration: Declaration) -> [String] {
+    file.lines[declaration.lines].withoutMarkers
+  }
+
+  /// The file's `import` lines.
+  var imports: [String] { file.lines.filter { $0.hasPrefix("import ") } }
+}
+
+extension InheritedFile {
+  /// Returns where a function of this file came from, if it's listed in `origins`.
+  func origin(of function: Declaration) -> Origin? {
+    function.isFunction ? origins.first { $0.function == function.name } : nil
+  }
+
+  /// Returns the key that a function of this file had in its earlier chapter.
+  func earlierKey(of function: Declaration) -> String {
+    guard let name = origin(of: function)?.formerName else { return function.key }
+    return function.key.replacing(".\(function.name)(", with: ".\(name)(")
+  }
+}
+
+extension SourceFile {
+  /// Whether every brace has a partner.
+  public var hasBalancedBraces: Bool {
+    var depth = 0
+    for token in tokens {
+      if token.text == "{" { depth += 1 }
+      if token.text == "}" { depth -= 1 }
+      if depth < 0 { return false }
+    }
+    return depth == 0
+  }
+
+  /// Puts the reference's code back wherever this file has a learner's function exactly as it is in
+  /// the earlier chapter. Whatever still differs from the reference was edited here.
+  public func undoingCarry(
+    from sources: [CarrySource], to reference: SourceFile, _ inheritance: InheritedFile
+  ) -> (steps: [String], lines: [String]) {
+    guard hasBalancedBraces else { return ([], lines) }
+    let solved = reference.declarations
+    var (steps, result) = ([String](), lines)
+    for function in declarations.reversed() where function.isMovable {
+      let key = inheritance.earlierKey(of: function)
+      let source = sources.first { source in
+        source.declarations.contains { $0.key == key && source.file.body($0) == body(function) }
+      }
+      guard let source else { continue }
+      guard let original = solved.first(where: { $0.key == function.key }) else {
+        // A helper, and the blank line that was inserted with it.
+        let start = function.lines.lowerBound
+        result.removeSubrange(
+          (lines[start - 1].isEmpty ? start - 1 : start)...function.lines.upperBound)
+        continue
+      }
+      if reference.body(original) != body(function), let step = source.step(of: key) {
+        steps.insert(step, at: 0)
+      }
+      result.replaceSubrange(function.lines, with: reference.lines[original.lines])
+    }
+    return (steps.unique, result)
+  }
+
+  /// Returns what follows a declaration's name, without indentation or markers.
+  private func body(_ declaration: Declaration) -> [String] {
+    let all = lines[declaration.line - 1...declaration.lines.upperBound].withoutMarkers
+    return [String(all[0].drop { $0 != "(" && $0 != ":" })] + all.dropFirst().map(\.trimmed)
+  }
+}
+
+extension ArraySlice<String> {
+  fileprivate var withoutMarkers: [String] {
+    filter { !$0.trimmed.hasPrefix("// BEGIN ") && !$0.trimmed.hasPrefix("// END ") }
+  }
+}

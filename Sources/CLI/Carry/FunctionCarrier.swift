@@ -1,0 +1,229 @@
+public import Grading
+internal import Platform
+internal import SwiftSource
+
+/// Copies a learner's functions from earlier chapters into the files of a later one.
+///
+/// The later chapter starts out with the reference's functions. Each is replaced by the learner's
+/// function with the same signature, along with the helpers that it calls. A function that wouldn't
+/// compile there stays the reference's, with a reason.
+public struct FunctionCarrier: Sendable {
+  /// Why a function stays the reference's.
+  public enum SkipReason: Error, Hashable {
+    case missing
+    case unimplemented
+    /// It doesn't call a function that the earlier chapter provides and the later one rewrites.
+    case bypasses(String)
+    /// It needs a declaration that can't be moved: its name, line (from 1) and source text.
+    case needs(String, line: Int, text: String)
+    /// It needs a helper whose name the later chapter uses for something else.
+    case nameConflict(String, line: Int)
+    /// It uses a member of the earlier skeleton that the later chapter doesn't have.
+    case uses(String)
+    /// Its type has other stored properties than in the skeleton.
+    case redesigned(String)
+    /// Another function of its type can't be carried, and they only work together.
+    case incomplete(String)
+    /// The later chapter changes it, so the learner has to ask for it and adapt it.
+    case changed
+  }
+
+  /// What became of one function.
+  public struct Function: Sendable {
+    public let file: String
+    public let step: String
+    public let name: String
+    /// Nil if the function is now the learner's.
+    public fileprivate(set) var reason: SkipReason?
+  }
+
+  /// The later chapter's files by name, with the learner's functions in them.
+  public private(set) var files: [String: String]
+  public private(set) var functions: [Function] = []
+  /// The titles of the learner's helpers that came along.
+  public private(set) var helpers: [String] = []
+
+  private let sources: [Int: CarrySource]
+  private let solved: [String: SourceFile]
+  private let adaptedStep: String?
+  /// The keys of everything that the reference declares, and of what its `State.swift` does.
+  private let reserved, rewritten: Set<String>
+  /// The keys of what the learner's `State.swift` declares in the later chapter.
+  private let state: Set<String>
+  /// The helpers in the files that are finished.
+  private var placedHelpers: [(helper: Declaration, isPrivate: Bool)] = []
+
+  /// - Parameters:
+  ///   - current: the learner's files by name, without those that are missing or empty.
+  ///   - solved: the reference's files by name.
+  ///   - sources: the learner's earlier chapters by number.
+  ///   - adaptedStep: if given, only the changed functions of this step are carried.
+  public init(
+    into chapter: Chapter, current: [String: String], solved: [String: String],
+    from sources: [Int: CarrySource], adapting adaptedStep: String? = nil
+  ) {
+    (files, self.sources, self.adaptedStep) = (current, sources, adaptedStep)
+    self.solved = solved.mapValues(SourceFile.init)
+    let keys = self.solved.mapValues { Set($0.declarations.map(\.key)) }
+    (reserved, rewritten) = (Set(keys.values.joined()), keys["State.swift"] ?? [])
+    state = Set(SourceFile(current["State.swift"] ?? "").declarations.map(\.key))
+    // Changed.swift comes last, so that shared helpers end up in a file that's regenerated.
+    let inherited = chapter.inheritedFiles
+    for file in inherited.filter(\.origins.isEmpty) + inherited.filter({ !$0.origins.isEmpty }) {
+      if files[file.file] == nil { files[file.file] = solved[file.file] }
+      if adaptedStep == nil || !file.origins.isEmpty {
+        carry(into: file)
+      } else {
+        recordHelpers(SourceFile(files[file.file] ?? ""))
+      }
+    }
+  }
+
+  /// A function to replace, and what replaces it.
+  private struct Move {
+    let target: Declaration
+    let source: CarrySource
+    let function: Declaration
+    let helpers: [Declaration]
+  }
+
+  private mutating func carry(into inheritance: InheritedFile) {
+    let name = inheritance.file
+    guard let reference = solved[name] else { return }
+    // A file with changed functions is edited in place, to keep what the learner has adapted.
+    let file = inheritance.origins.isEmpty ? reference : SourceFile(files[name] ?? "")
+    guard file.hasBalancedBraces else { return }
+    let originals = reference.declarations
+    var results: [(target: Declaration, outcome: Function, move: Move?)] = []
+    for target in file.declarations {
+      let (origin, key) = (inheritance.origin(of: target), inheritance.earlierKey(of: target))
+      guard let source = (origin?.chapter ?? inheritance.chapter).flatMap({ sources[$0] }),
+        let step = source.step(of: key), adaptedStep == nil || origin?.needsAdapting == true,
+        step == adaptedStep ?? step, let original = originals.first(where: { $0.key == target.key })
+      else { continue }
+      var outcome = Function(file: name, step: step, name: target.name)
+      var move: Move?
+      do throws(SkipReason) {
+        let needsAdapting = origin?.needsAdapting == true && adaptedStep == nil
+        if needsAdapting, target.code != original.code {
+          results.append((target, outcome, nil))
+          continue
+        }
+        let function = try source.function(key)
+        if needsAdapting { throw .changed }
+        let helpers = try helpers(of: function, like: original, in: source, inheritance)
+        move = Move(target: target, source: source, function: function, helpers: helpers)
+      } catch {
+        outcome.reason = error
+      }
+      results.append((target, outcome, move))
+    }
+    // The functions of a state machine share a format or an invariant, so they move together.
+    let stuck = Set(results.filter { $0.outcome.reason != nil }.compactMap(\.target.owner))
+    for index in results.indices where results[index].outcome.reason == nil {
+      guard let type = results[index].target.owner, type != "State", stuck.contains(type) else {
+        continue
+      }
+      (results[index].outcome.reason, results[index].move) = (.incomplete(type), nil)
+    }
+    functions += results.map(\.outcome)
+    let moves = results.compactMap(\.move)
+    if !moves.isEmpty { files[name] = applying(moves, to: file, inheritance) }
+    recordHelpers(SourceFile(files[name] ?? ""))
+  }
+
+  private mutating func recordHelpers(_ file: SourceFile) {
+    placedHelpers += file.declarations.filter { !reserved.contains($0.key) }
+      .map { ($0, file.lines[$0.line - 1].contains("private ")) }
+  }
+
+  /// Returns the learner's own declarations that have to be copied with a function.
+  private func helpers(
+    of function: Declaration, like original: Declaration, in source: CarrySource,
+    _ inheritance: InheritedFile
+  ) throws(SkipReason) -> [Declaration] {
+    if let type = function.owner, type != "State", !source.keepsLayout(of: type) {
+      throw .redesigned(type)
+    }
+    let visible = source.additions.filter { [nil, function.owner, "State"].contains($0.owner) }
+    let hooks = source.skeleton.filter {
+      $0.isMovable && !$0.isUnimplemented && rewritten.contains($0.key)
+    }
+    var missed = adaptedStep == nil ? hooks.used(in: original.tokens) : []
+    var (helpers, open) = ([Declaration](), [function])
+    while let next = open.popLast() {
+      if let name = inheritance.missingNames.first(where: next.code.contains) { throw .uses(name) }
+      let called = missed.used(in: next.tokens).map(\.key)
+      missed.removeAll { called.contains($0.key) }
+      for helper in visible.used(in: next.tokens)
+      where !helpers.contains(where: { $0.key == helper.key }) {
+        guard helper.owner == function.owner || helper.owner == nil || function.owner == "Door",
+          try needsCopy(helper, from: source)
+        else { continue }
+        helpers.append(helper)
+        open.append(helper)
+      }
+    }
+    if let hook = missed.first { throw .bypasses(hook.title) }
+    return helpers
+  }
+
+  /// Returns whether a helper has to be copied, or false if the later chapter already has it.
+  private func needsCopy(_ helper: Declaration, from source: CarrySource) throws(SkipReason) -> Bool
+  {
+    let text = source.file.lines[helper.line - 1].trimmed
+    if helper.isMovable, reserved.contains(helper.key) {
+      throw .nameConflict(helper.title, line: helper.line)
+    }
+    if state.contains(helper.key) { return false }
+    guard helper.isMovable else { throw .needs(helper.title, line: helper.line, text: text) }
+    guard let twin = placedHelpers.first(where: { $0.helper.key == helper.key }),
+      !twin.isPrivate || !text.contains("private ")
+    else { return true }
+    guard !twin.isPrivate, twin.helper.code == helper.code else {
+      throw .nameConflict(helper.title, line: helper.line)
+    }
+    return false
+  }
+
+  /// Returns the file's text with the functions replaced, and their helpers and imports added.
+  private mutating func applying(
+    _ moves: [Move], to file: SourceFile, _ inheritance: InheritedFile
+  ) -> String {
+    var lines = file.lines.map { [$0] }
+    func replace(_ range: ClosedRange<Int>, with new: [String]) {
+      for index in range { lines[index] = [] }
+      lines[range.lowerBound] = new
+    }
+    for move in moves {
+      let (target, function) = (move.target, move.function)
+      var new = move.source.lines(of: function)
+      guard !inheritance.origins.isEmpty else {
+        replace(target.lines, with: new)
+        continue
+      }
+      // Keep this chapter's comment, which says what to change.
+      new.removeFirst(function.line - 1 - function.lines.lowerBound)
+      new[0] = new[0].replacing("func \(function.name)", with: "func \(target.name)")
+      replace(target.line - 1...target.lines.upperBound, with: new)
+    }
+    let declarations = file.declarations
+    var seen: Set<String> = []
+    let needed = moves.flatMap { move in move.helpers.map { (helper: $0, move: move) } }
+    for (helper, move) in needed.sorted(by: { $0.helper.line < $1.helper.line })
+    where seen.insert(helper.key).inserted {
+      helpers.append(helper.title)
+      let new = move.source.lines(of: helper)
+      if let old = declarations.first(where: { $0.key == helper.key }) {
+        replace(old.lines, with: new)
+      } else if let last = declarations.last(where: { $0.block == move.target.block })
+        .flatMap({ $0.owner == helper.owner ? $0 : nil })
+        ?? declarations.last(where: { $0.owner == helper.owner })
+      {
+        lines[last.lines.upperBound] += [""] + new
+      }
+    }
+    let imports = moves.flatMap(\.source.imports).unique.filter { !file.lines.contains($0) }
+    return (imports + lines.joined()).joined(separator: "\n")
+  }
+}

@@ -1,0 +1,37 @@
+extension Subcommand {
+  /// The syntax and help of `bench`, which is implemented in `tools`.
+  static let bench = Subcommand(
+    name: "bench", summary: "Measures how fast the workbook is on this machine.",
+    usage: ["[--cluster | --feedback | --all] [--strict] [--record] [--json]"],
+    options: [
+      .init("--cluster", "measure only real servers: throughput, failover, restarts and memory"),
+      .init("--feedback", "measure only the feedback loop: the time from an edit to its result"),
+      .init("--all", "measure everything, including snapshots"),
+      .init("--strict", "exit with 1 if a target is missed"),
+      .init("--record", "write the results to Solutions/FIGURES.md"),
+      .json,
+    ],
+    examples: [
+      .init("bench", "measure the graders and the simulator"),
+      .init("bench --feedback --strict", "check that the feedback loop meets its targets"),
+      .init("bench --all --record", "measure everything and update the published table"),
+    ],
+    exitCodes: [
+      .init("0", "the measurements finished; with --strict, none missed its target"),
+      .init("1", "a measurement failed or, with --strict, missed its target"),
+      .usageError, .interrupted,
+    ],
+    notes: [
+      "Times and rates depend on the machine, so they have no targets. Every target is either a "
+        + "size or a ratio of two measurements from the same run.",
+      "The feedback loop is measured in a fresh clone of the last commit, so uncommitted changes "
+        + "don't count. Its baseline is the time to compile and run a four-line program.",
+      "Rows that need Chromium, `redis-benchmark` or `redis-server` are skipped if that program "
+        + "isn't installed, even with --strict. Debian's packages are chromium, redis-tools and "
+        + "redis-server.",
+      "--record keeps the parts of the table that weren't measured this time, as long as they "
+        + "come from the same machine and build.",
+    ],
+    maxPositionals: 0
+  )
+}

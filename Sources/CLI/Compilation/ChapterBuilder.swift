@@ -1,0 +1,121 @@
+package import Foundation
+package import Grading
+internal import Platform
+
+/// Turns a submission into a program that can grade and run it, as quickly as possible.
+///
+/// If the chapter's runner is up to date, only the submission is compiled. Otherwise, or if that
+/// fails for any reason but a mistake in the submission, `swift build` links it into the runner.
+package struct ChapterBuilder: Sendable {
+  private let context: CommandContext
+  private let builder: PackageBuilder
+
+  package init(_ surroundings: CommandContext) {
+    self.context = surroundings
+    builder = PackageBuilder(
+      root: surroundings.root, console: surroundings.console, environment: surroundings.environment,
+      executable: surroundings.executable)
+  }
+
+  /// Returns a program that has the submission as the learner's code, or the compiler's errors.
+  func build(_ submission: Submission) async throws -> Result<ChapterProgram, BuildLog> {
+    let chapter = submission.chapter
+    let isOwn = context.learnerRoot == nil
+    // Building the runner links in this workbook's own chapter, which may be all that's needed.
+    let runner =
+      isOwn || context.wantsFullBuild
+      ? upToDateRunner(for: chapter) : try? await runner(for: chapter).get()
+    // Any failure here, such as a full disk, is reported properly by the full build.
+    if let runner, let result = try? await load(submission, into: runner) { return result }
+    let built = isOwn ? try await buildRunner(for: chapter) : try await buildInCopy(submission)
+    return built.map { ChapterProgram(executable: $0) }
+  }
+
+  /// Returns the chapter's runner, building it only if the workbook itself has changed.
+  ///
+  /// The learner's code that is linked into it may be out of date.
+  package func runner(for chapter: Chapter) async throws -> Result<URL, BuildLog> {
+    if let runner = upToDateRunner(for: chapter) { return .success(runner) }
+    return try await buildRunner(for: chapter)
+  }
+
+  /// Links a submission into the runner of a scratch copy of the workbook.
+  ///
+  /// The next call for the same chapter overwrites that runner.
+  package func buildInCopy(_ submission: Submission) async throws -> Result<URL, BuildLog> {
+    let copy = try ScratchCopy.shared(of: context.root)
+    try copy.install(submission)
+    return try await ChapterBuilder(context.withRoot(copy.folder))
+      .buildRunner(for: submission.chapter)
+  }
+
+  /// Builds the program with the commands that `workbook` hands over to.
+  func buildTools() async throws -> Result<URL, BuildLog> {
+    if let tools = upToDateProduct("tools") { return .success(tools) }
+    return try await build("tools", activity: "building what this command needs")
+  }
+
+  /// Takes the fast path. Returns nil if it doesn't give a result that can be trusted.
+  private func load(
+    _ submission: Submission, into runner: URL
+  ) async throws -> Result<ChapterProgram, BuildLog>? {
+    guard let compiler = SubmissionCompiler(runner: runner, in: context) else { return nil }
+    let chapter = submission.chapter
+    let progress = ProgressIndicator("building chapter \(chapter.number) …", on: context.console)
+    defer { progress.end() }
+    switch try await compiler.compile(submission) {
+    case .success(let program): return .success(program)
+    case .failure(let log):
+      // The errors are the submission's fault only if the same commands can build the reference.
+      guard log.errors.contains(where: { submission.files[$0.file] != nil }),
+        case .success = try await compiler.compile(
+          Submission(chapter.solvedSources(in: context), of: chapter))
+      else { return nil }
+      return .failure(log)
+    }
+  }
+
+  private func buildRunner(for chapter: Chapter) async throws -> Result<URL, BuildLog> {
+    try await build(chapter.runnerName, activity: "building chapter \(chapter.number)")
+  }
+
+  /// Returns the chapter's runner if it doesn't need to be built.
+  func upToDateRunner(for chapter: Chapter) -> URL? { upToDateProduct(chapter.runnerName) }
+
+  // MARK: - Skipping `swift build`
+
+  /// Builds a product, and records which sources it was built from.
+  private func build(
+    _ product: String, activity: String
+  ) async throws -> Result<URL, BuildLog> {
+    // Taken first, so that an edit during the build makes the product stale.
+    let stamp = sourceStamp
+    let result = try await builder.build(product, activity: activity)
+    if case .success(let program) = result {
+      try? stamp.write(to: program.appendingPathExtension("sources"), options: .atomic)
+    }
+    return result
+  }
+
+  /// Returns the product, if none of the workbook's own sources has changed since it was built.
+  private func upToDateProduct(_ product: String) -> URL? {
+    guard !context.wantsFullBuild,
+      let program = builder.products?.appendingPathComponent(product),
+      FileManager.default.isExecutableFile(atPath: program.path),
+      (try? Data(contentsOf: program.appendingPathExtension("sources"))) == sourceStamp
+    else { return nil }
+    return program
+  }
+
+  /// Changes with everything that goes into a product, except the learner's files.
+  ///
+  /// The module `Raft` stands for the toolchain: `swift run` rebuilds it when that changes.
+  private var sourceStamp: Data {
+    let root = context.root.path
+    let raft = (builder.products?.path).map { SubmissionCompiler.stamps(of: "Raft", in: $0) }
+    let stamps =
+      FileStamp.ofFiles(in: "\(root)/Sources") + FileStamp.ofFiles(in: "\(root)/Solutions")
+      + [FileStamp.of("\(root)/Package.swift") ?? ""] + (raft ?? [])
+    return Data(stamps.joined(separator: "\n").utf8)
+  }
+}

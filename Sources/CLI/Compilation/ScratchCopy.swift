@@ -1,0 +1,86 @@
+internal import Curriculum
+internal import Foundation
+internal import Grading
+internal import Platform
+internal import Synchronization
+
+/// A copy of the workbook in which `swift build` can link someone else's code into a runner.
+///
+/// It's kept between runs, and unchanged files aren't rewritten, so its builds stay incremental.
+struct ScratchCopy: Sendable {
+  let folder: URL
+
+  /// Each copy has its own build folder, which takes disk space.
+  private static let maxCount = 6
+  private static let claimed = Mutex<[URL: ScratchCopy]>([:])
+
+  /// Returns this process's copy of the workbook at `root`, brought up to date.
+  static func shared(of root: URL) throws -> ScratchCopy {
+    try claimed.withLock { claimed in
+      let copy = try claimed[root] ?? ScratchCopy(claimingIn: root)
+      claimed[root] = copy
+      try copy.synchronize(with: root)
+      return copy
+    }
+  }
+
+  /// Claims a copy until this process ends.
+  ///
+  /// - Throws: `WorkbookError` if all copies are in use.
+  init(claimingIn root: URL) throws {
+    let folders = (1...Self.maxCount).map { number in
+      root.appendingPathComponent(".build/copy" + (number == 1 ? "" : "-\(number)"))
+    }
+    let free = try folders.first { folder in
+      try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
+      return FileLock.holdUntilExit(folder.appendingPathComponent("lock"))
+    }
+    guard let free else {
+      throw WorkbookError(
+        "\(Self.maxCount) other commands are already building learners' code in this workbook. "
+          + "Stop one of them first.")
+    }
+    folder = free
+  }
+
+  /// Replaces the Swift files of the submission's chapter.
+  func install(_ submission: Submission) throws {
+    for path in Self.files(in: "Chapters/\(submission.chapter.folder)", below: folder)
+    where Self.isLearnerFile(path) && submission.files[path] == nil {
+      try FileManager.default.removeItem(at: folder.appendingPathComponent(path))
+    }
+    try submission.write(below: folder)
+  }
+
+  /// Copies everything but the learner's files.
+  private func synchronize(with root: URL) throws {
+    func files(below root: URL) -> [String] {
+      ["Sources", "Solutions", "Chapters", "Tests"].flatMap { Self.files(in: $0, below: root) }
+        .filter { !Self.isLearnerFile($0) }
+    }
+    let wanted = Set(files(below: root) + ["Package.swift"])
+    for path in wanted {
+      try Data(contentsOf: root.appendingPathComponent(path))
+        .writeIfChanged(to: folder.appendingPathComponent(path))
+    }
+    for path in files(below: folder) where !wanted.contains(path) {
+      try FileManager.default.removeItem(at: folder.appendingPathComponent(path))
+    }
+    // SwiftPM rejects a package in which any target has no source file.
+    for chapter in Curriculum.chapters {
+      let paths = Self.files(in: "Chapters/\(chapter.folder)", below: folder)
+      guard !paths.contains(where: Self.isLearnerFile) else { continue }
+      try Data().writeIfChanged(to: folder.appendingPathComponent(chapter.statePath))
+    }
+  }
+
+  private static func files(in name: String, below root: URL) -> [String] {
+    let paths = try? FileManager.default.subpathsOfDirectory(atPath: "\(root.path)/\(name)")
+    return (paths ?? []).map { "\(name)/\($0)" }
+      .filter { FileStamp.of("\(root.path)/\($0)") != nil }
+  }
+
+  private static func isLearnerFile(_ path: String) -> Bool {
+    path.hasPrefix("Chapters/") && path.hasSuffix(".swift")
+  }
+}

@@ -1,0 +1,87 @@
+internal import Foundation
+package import Grading
+internal import Platform
+internal import SwiftSource
+
+/// A snapshot of the code to grade for one chapter: a learner's files, a mutant or the reference.
+package struct Submission: Hashable, Sendable {
+  package let chapter: Chapter
+  /// The Swift files, by their paths from the workbook's root.
+  let files: [String: Data]
+
+  package init(_ texts: [String: String], of chapter: Chapter) {
+    self.chapter = chapter
+    files = texts.mapValues { Data($0.utf8) }
+  }
+
+  /// Reads the files that the compiler would: all Swift files in the chapter's folder and its
+  /// subfolders, except hidden ones such as the `._State.swift` that macOS leaves on USB drives.
+  init(of chapter: Chapter, in surroundings: CommandContext) {
+    self.chapter = chapter
+    let folder = "Chapters/\(chapter.folder)"
+    let names = try? FileManager.default.subpathsOfDirectory(atPath: surroundings.url(folder).path)
+    var files: [String: Data] = [:]
+    for name in names ?? [] where name.hasSuffix(".swift") && !"/\(name)".contains("/.") {
+      files["\(folder)/\(name)"] = try? Data(contentsOf: surroundings.url("\(folder)/\(name)"))
+    }
+    self.files = files
+  }
+
+  /// The files' contents as strings, by path.
+  var sources: [String: String] { files.mapValues { String(decoding: $0, as: UTF8.self) } }
+
+  /// Returns a hash of the files and of `context`.
+  func digest(context: String) -> String {
+    var hash = ContentHash()
+    hash.add(Array(context.utf8))
+    for (path, data) in files.sorted(by: { $0.key < $1.key }) {
+      hash.add(Array(path.utf8))
+      hash.add(Array(data))
+    }
+    return hash.digest
+  }
+
+  /// Writes the files below `root`.
+  func write(below root: URL) throws {
+    for (path, data) in files { try data.writeIfChanged(to: root.appendingPathComponent(path)) }
+  }
+}
+
+extension Data {
+  /// Writes the file atomically, unless it already has this content, so builds stay incremental.
+  func writeIfChanged(to file: URL) throws {
+    guard (try? Data(contentsOf: file)) != self else { return }
+    try FileManager.default.createDirectory(
+      at: file.deletingLastPathComponent(), withIntermediateDirectories: true)
+    try write(to: file, options: .atomic)
+  }
+}
+
+extension Chapter {
+  /// Returns the learner's files as they look when the chapter is solved, by path.
+  package func solvedSources(in surroundings: CommandContext) throws -> [String: String] {
+    var files = [statePath: try surroundings.solution(of: self).stripped]
+    for inheritance in inheritedFiles {
+      files[path(of: inheritance)] = try surroundings.read(solutionPath(of: inheritance))
+    }
+    return files
+  }
+}
+
+extension CommandContext {
+  /// Runs `body` as if `submissions` were the learner's files. Whatever it writes to `.workbook` is
+  /// discarded afterward.
+  package func substituting<Result>(
+    _ submissions: [Submission], on screen: Console? = nil,
+    _ body: (CommandContext) async throws -> Result
+  ) async throws -> Result {
+    let folder = FileManager.default.temporaryDirectory
+      .appendingPathComponent("workbook-\(UUID().uuidString)")
+    defer { try? FileManager.default.removeItem(at: folder) }
+    for submission in submissions { try submission.write(below: folder) }
+    var substituted = self
+    substituted.console = screen ?? self.console
+    (substituted.learnerRoot, substituted.outputRoot) = (folder, folder)
+    return try await body(substituted)
+  }
+}

@@ -1,0 +1,141 @@
+package import Foundation
+package import Grading
+internal import Platform
+
+/// The fast path: compiles only a submission's files, into a library that a built runner loads.
+///
+/// Libraries are cached by content. This bypasses SwiftPM and depends on the toolchain's layout, so
+/// a library is used only after the runner has shown that it can load it.
+package struct SubmissionCompiler: Sendable {
+  private let runner: URL
+  private let toolchain: Toolchain
+  private let context: CommandContext
+  private let products: URL
+  private let cache: URL
+  private let capacity: Int
+
+  /// Returns nil if the fast path is unavailable or turned off.
+  ///
+  /// - Parameters:
+  ///   - runner: the chapter's runner, in the folder where it was built.
+  ///   - copy: a copy of that runner to use instead.
+  ///   - cache: the cache's name, and how many libraries it keeps per chapter.
+  package init?(
+    runner: URL, copy: URL? = nil, cache: (name: String, capacity: Int) = ("learner", 50),
+    in surroundings: CommandContext
+  ) {
+    products = runner.deletingLastPathComponent()
+    // In a release build, the learner's code should be optimized along with everything else.
+    guard !surroundings.wantsFullBuild, products.lastPathComponent.lowercased().hasPrefix("debug"),
+      let toolchain = Toolchain()
+    else { return nil }
+    self.runner = copy ?? runner
+    self.toolchain = toolchain
+    self.context = surroundings
+    self.cache = products.appendingPathComponent(
+      "Submissions/\(cache.name)/\(runner.lastPathComponent)")
+    capacity = cache.capacity
+  }
+
+  /// Compiles a submission, or finds it in the cache.
+  ///
+  /// A failure of the compiler, the linker or the loader may not be the submission's fault.
+  package func compile(_ submission: Submission) async throws -> Result<ChapterProgram, BuildLog> {
+    let folder = cache.appendingPathComponent(submission.digest(context: moduleStamps))
+    let library = folder.appendingPathComponent("chapter.so")
+    let program = ChapterProgram(executable: runner, plugin: library)
+    let manager = FileManager.default
+    if manager.fileExists(atPath: library.path) {
+      try? manager.setAttributes(
+        [.modificationDate: context.clock.now], ofItemAtPath: folder.path)
+      return .success(program)
+    }
+    evictLeastRecentlyUsed()
+    // Other processes may be compiling the same submission, so each works in its own folder.
+    let work = folder.appendingPathComponent(UUID().uuidString)
+    defer { try? manager.removeItem(at: work) }
+    try submission.write(below: work)
+    try Data(Self.holder(for: submission.chapter).utf8)
+      .write(to: work.appendingPathComponent(Self.holderFile))
+    let built = work.appendingPathComponent(library.lastPathComponent)
+    let commands = toolchain.commands(compiling: arguments(for: submission), into: built)
+    // The compiler driver leaves a temporary directory behind each time.
+    let environment = context.environment.merging(["TMPDIR": work.path]) { $1 }
+    let children = commands.map {
+      ChildProcess(
+        executable: URL(fileURLWithPath: $0[0]), arguments: Array($0.dropFirst()),
+        environment: environment, directory: work)
+    }
+    let loadTest = ChapterProgram(executable: runner, plugin: built)
+      .process([], environment: environment)
+    for child in children + [loadTest] {
+      let (lines, end) = try await child.output()
+      guard end == .exited(0) else { return .failure(BuildLog(lines: lines, root: work)) }
+    }
+    guard rename(built.path, library.path) == 0 else {
+      throw WorkbookError("Can't write \(library.path).")
+    }
+    return .success(program)
+  }
+
+  /// The compiler's arguments, which match those that SwiftPM uses for a chapter in a debug build.
+  ///
+  /// The paths are relative, so that messages and backtraces name the learner's own files.
+  private func arguments(for submission: Submission) -> [String] {
+    [
+      "-module-name", ChapterProgram.pluginModule, "-package-name", "submission",
+      "-swift-version", "6", "-parse-as-library", "-whole-module-optimization", "-Onone",
+      "-gline-tables-only", "-file-compilation-dir", context.root.path, "-DSWIFT_PACKAGE",
+      "-DDEBUG", "-Xcc", "-fPIC", "-Xcc", "-g", "-Xcc", "-fno-omit-frame-pointer",
+      "-module-cache-path", products.appendingPathComponent("ModuleCache").realPath.path,
+    ] + Self.moduleFolders(in: products.path).flatMap { ["-I", $0] }
+      + submission.files.keys.sorted() + [Self.holderFile]
+  }
+
+  /// Everything besides the submission that a library depends on. Graders aren't part of it.
+  private var moduleStamps: String {
+    ["Raft", "Contracts"].flatMap { Self.stamps(of: $0, in: products.path) }.joined()
+  }
+
+  /// Returns the stamps of a built module, which is one file or a folder of files.
+  static func stamps(of module: String, in products: String) -> [String] {
+    moduleFolders(in: products).map { "\($0)/\(module).swiftmodule" }
+      .flatMap { FileStamp.of($0).map { [$0] } ?? FileStamp.ofFiles(in: $0) }
+  }
+
+  /// Returns where the native build system and Swift Build put their modules.
+  private static func moduleFolders(in products: String) -> [String] {
+    ["\(products)/Modules", products]
+  }
+
+  private static let holderFile = "\(ChapterProgram.holderClass).swift"
+
+  /// Returns the code that exposes `State`. Like the linked runner, it compiles only if `State` is
+  /// public and conforms to the chapter's contract.
+  private static func holder(for chapter: Chapter) -> String {
+    """
+    import Contracts
+
+    public final class \(ChapterProgram.holderClass): StateHolder {
+      public typealias PublicState = State
+      public static var state: Any { State.self as any \(chapter.contractName).Type }
+    }
+
+    """
+  }
+
+  /// Makes room for one more library.
+  private func evictLeastRecentlyUsed() {
+    let manager = FileManager.default
+    guard let names = try? manager.contentsOfDirectory(atPath: cache.path), names.count >= capacity
+    else { return }
+    let dated = names.map { name -> (path: String, date: Date) in
+      let path = "\(cache.path)/\(name)"
+      let date = (try? manager.attributesOfItem(atPath: path))?[.modificationDate] as? Date
+      return (path, date ?? .distantPast)
+    }
+    for old in dated.sorted(by: { $0.date > $1.date }).dropFirst(capacity * 4 / 5) {
+      try? manager.removeItem(atPath: old.path)
+    }
+  }
+}

@@ -1,0 +1,155 @@
+internal import Grading
+internal import Platform
+internal import SwiftSource
+
+/// A learner's file beside the solution, step by step.
+struct ChapterDiff {
+  /// The bodies of one step.
+  struct StepDiff {
+    enum State: Hashable { case same, differs, unwritten }
+
+    let step: Step
+    let state: State
+    /// For each function that differs: its name, and how.
+    let functions: [(name: String, diff: LineDiff, isMissing: Bool)]
+  }
+
+  /// A file with code from earlier chapters.
+  struct InheritedFileDiff {
+    let name: String
+    /// The steps whose functions are the learner's, exactly as in the earlier chapter.
+    let carriedSteps: [String]
+    /// All other differences from the reference.
+    let edits: LineDiff
+  }
+
+  let chapter: Chapter
+  let steps: [StepDiff]
+  /// Everything outside of the steps' bodies.
+  let elsewhere: LineDiff
+  let inherited: [InheritedFileDiff]
+
+  init(
+    chapter: Chapter, learner: String, solution: MarkedSource, inherited: [InheritedFileDiff] = []
+  ) {
+    self.chapter = chapter
+    self.inherited = inherited
+    var learnerRest = SourceFile(learner)
+    let learnerSource = learnerRest
+    steps = chapter.steps.map { step in
+      let regions = solution.regions.filter { $0.step == step.number }
+      let functions = regions.map { region in
+        let name = region.function ?? region.heading
+        let body = learnerSource.body(of: name)
+        let diff = LineDiff(from: body ?? [], to: Array(solution.lines[region.body]))
+        let isWritten = body.map { !Self.isUnwritten($0, region) } ?? false
+        return (name: name, diff: diff, isMissing: body == nil, isWritten: isWritten)
+      }
+      let written = functions.filter(\.isWritten)
+      let different = functions.filter { !$0.diff.isEmpty || $0.isMissing }
+      return StepDiff(
+        step: step, state: different.isEmpty ? .same : written.isEmpty ? .unwritten : .differs,
+        functions: different.map { ($0.name, $0.diff, $0.isMissing) })
+    }
+    for region in solution.regions {
+      guard let name = region.function else { continue }
+      learnerRest.replaceBody(of: name, with: [Self.placeholder(region)])
+    }
+    let rest = solution.replacing { [Self.placeholder($0)] }
+    elsewhere = LineDiff(
+      from: learnerRest.lines,
+      to: rest.split(separator: "\n", omittingEmptySubsequences: false).map(String.init))
+  }
+
+  private static func isUnwritten(_ body: [String], _ region: MarkedSource.Region) -> Bool {
+    body.contains { $0.contains("todo(\"\(region.step) ") || $0.trimmed == region.todo.trimmed }
+  }
+
+  /// What stands for a body outside of which is compared.
+  private static func placeholder(_ region: MarkedSource.Region) -> String {
+    "\(region.indent)// \(region.heading)"
+  }
+
+  // MARK: - On a screen
+
+  func lines(of only: Step?, style: TextStyle) -> [String] {
+    var lines: [String] = []
+    let shown = steps.filter { only == nil || $0.step == only }
+    if shown.contains(where: { $0.state == .differs }) || (only == nil && hasOtherEdits) {
+      lines += style.wrapped(
+        "\(style.failure("-")) \(chapter.statePath)   \(style.success("+")) \(chapter.solutionPath)",
+        indent: 0)
+      lines.append("")
+    }
+    for step in shown { lines += self.lines(of: step, isAlone: only != nil, style: style) }
+    guard only == nil else { return lines }
+    lines += inherited.flatMap { self.lines(of: $0, style: style) }
+    if elsewhere.isEmpty { return lines + ["Elsewhere: same"] }
+    return lines + [style.bold("Elsewhere: differs")]
+      + Self.render(elsewhere.lines(context: 2), style: style)
+  }
+
+  private var hasOtherEdits: Bool { !elsewhere.isEmpty || inherited.contains { !$0.edits.isEmpty } }
+
+  private func lines(of file: InheritedFileDiff, style: TextStyle) -> [String] {
+    let own = "your own \(file.carriedSteps.joined(separator: ", "))"
+    guard !file.edits.isEmpty else {
+      return style.wrapped("\(file.name): \(file.carriedSteps.isEmpty ? "same" : own)", indent: 0)
+    }
+    let heading = "\(file.name): \(file.carriedSteps.isEmpty ? "" : "\(own); ")edited here"
+    return style.wrapped(heading, indent: 0).map(style.bold)
+      + Self.render(file.edits.lines(context: 2), style: style)
+  }
+
+  private func lines(of diff: StepDiff, isAlone: Bool, style: TextStyle) -> [String] {
+    let heading = diff.step.heading
+    switch diff.state {
+    case .same: return ["\(heading): same"]
+    case .unwritten where !isAlone: return ["\(heading): not written yet"]
+    case .unwritten, .differs:
+      let state = diff.state == .differs ? "differs" : "not written yet"
+      return [style.bold("\(heading): \(state)")]
+        + diff.functions.flatMap { name, diff, isMissing -> [String] in
+          let note = isMissing ? " (your file has none, or its braces do not match)" : ""
+          return style.wrapped(name + note, indent: 2)
+            + Self.render(diff.lines(context: 100), style: style)
+        } + [""]
+    }
+  }
+
+  private static func render(
+    _ lines: [(sign: Character, text: String)], style: TextStyle
+  ) -> [String] {
+    let margin =
+      lines.filter { !$0.text.isEmpty && $0.text != "…" }
+      .map { $0.text.prefix { $0 == " " }.count }.min() ?? 0
+    return lines.flatMap { sign, text -> [String] in
+      let code = text == "…" ? text : String(text.dropFirst(margin))
+      let set = style.hardWrapped("\(sign) \(code)", indent: 4)
+      return set.map { sign == "-" ? style.failure($0) : sign == "+" ? style.success($0) : $0 }
+    }
+  }
+
+  // MARK: - For a program
+
+  struct Report: Encodable {
+    struct StepSummary: Encodable {
+      let step: String
+      let differs: Bool
+    }
+    let chapter: Int
+    let steps: [StepSummary]
+    let elsewhere: Bool
+    /// The inherited files that were edited in this chapter; omitted if there are none.
+    let edited: [String]?
+  }
+
+  func report(of only: Step?) -> Report {
+    let edited = inherited.filter { !$0.edits.isEmpty }.map(\.name)
+    return Report(
+      chapter: chapter.number,
+      steps: steps.filter { only == nil || $0.step == only }
+        .map { .init(step: $0.step.number, differs: $0.state != .same) },
+      elsewhere: !elsewhere.isEmpty, edited: edited.isEmpty ? nil : edited)
+  }
+}

@@ -1,0 +1,42 @@
+internal import Grading
+internal import Platform
+
+/// The membership changes of `soak --chapter 10`, which start together with a round's faults.
+extension Soak {
+  /// Starts the change for a round, if it has one. The task returns a description of the change.
+  ///
+  /// Additions and removals alternate, and are spread out so that the spare names last.
+  func startChange(inRound number: Int) async throws -> Task<String, any Error>? {
+    let spares = cluster.plan.spares
+    guard spares > 0, number.isMultiple(of: rounds.count / (2 * spares) + 1) else { return nil }
+    guard cluster.members.count > cluster.plan.servers else {
+      let server = try await cluster.startSpare()
+      return Task {
+        try await cluster.addToConfiguration(server)
+        return "S\(server) has joined"
+      }
+    }
+    // Every other removal is the leader's.
+    let leader = cluster.servers.count.isMultiple(of: 2) ? cluster.leader?.server : nil
+    let server = leader ?? cluster.members[0]
+    return Task {
+      try await cluster.removeFromConfiguration(server)
+      return "S\(server) has been removed"
+    }
+  }
+
+  /// Waits for a change to finish now that the faults are over, and stops any removed server.
+  func finish(_ change: Task<String, any Error>) async throws -> String {
+    do {
+      let description = try await withTaskCancellationHandler {
+        try await change.value
+      } onCancel: {
+        change.cancel()
+      }
+      try await cluster.kill(cluster.running.filter(cluster.isRemoved))
+      return description
+    } catch let trouble as WorkbookError {
+      throw cluster.violation("\(trouble)", "A change that's retried is soon made.", "§6")
+    }
+  }
+}

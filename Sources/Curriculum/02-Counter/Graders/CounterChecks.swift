@@ -1,0 +1,34 @@
+package import Contracts
+package import Grading
+internal import Raft
+internal import Simulator
+
+extension CounterChapter {
+  package static var grader: any ChapterGrader.Type { CounterChecks<Self>.self }
+}
+
+/// The checks of chapter 2, on any `State` that keeps its contract.
+enum CounterChecks<State: CounterChapter>: ChapterGrader {
+  /// The checks of one step, in the order in which they are made.
+  static func checks(for step: String, extraRuns: Int = 0) -> [Check] {
+    switch step {
+    case "2.1": racePredictionChecks
+    case "2.2": atomicUpdateChecks
+    case "2.3": reentrancyChecks
+    case "2.4": asyncLockChecks
+    case "2.5": ticketChecks
+    case "2.6": transferChecks
+    case "2.7": peerCounterChecks
+    case "2.8": contentionChecks
+    default: []
+    }
+  }
+
+  /// A fresh `State`; objects that a step does not use can be left out.
+  static func makeState(
+    id: ServerID = 1, peers: [ServerID] = [], network: any Network = NoNetwork(),
+    tickets: any Guarded = SimulatedMutex()
+  ) -> State {
+    State(id: id, peers: peers, network: network, tickets: tickets)
+  }
+}

@@ -1,0 +1,33 @@
+package import Contracts
+internal import Curriculum
+package import Grading
+internal import RaftTesting
+
+extension DisksChapter {
+  package static var grader: any ChapterGrader.Type { DisksChecks<Self>.self }
+}
+
+/// The checks of chapter 5, on any `State` that keeps its contract.
+enum DisksChecks<State: DisksChapter>: ClusterGrader {
+  typealias Server = State
+  typealias Scenario = DisksScenario
+
+  /// - Parameter runs: how many more clusters step 5.10 plays than it always does.
+  static func checks(for step: String, extraRuns runs: Int) -> [Check] {
+    switch step {
+    case "5.1": encodingChecks
+    case "5.2": decodingChecks
+    case "5.3": changeChecks
+    case "5.4": replayChecks
+    case "5.5": saveChecks
+    case "5.6": recoveryChecks
+    case "5.7": persistBeforeSendChecks
+    case "5.8": leaderDiskChecks
+    case "5.9": rewriteChecks
+    case "5.10":
+      clusterChecks + extraRuns(runs, of: [(.random, servers: 1...5), (.powerCut, servers: 2...5)])
+    case "5.11": groupCommitChecks
+    default: []
+    }
+  }
+}

@@ -1,0 +1,27 @@
+package import Contracts
+internal import Curriculum
+package import Grading
+internal import RaftTesting
+
+extension ClientsChapter {
+  package static var grader: any ChapterGrader.Type { ClientsChecks<Self>.self }
+}
+
+/// The checks of chapter 7, on any `State` that keeps its contract.
+enum ClientsChecks<State: ClientsChapter>: ClusterGrader {
+  typealias Server = VariantNode<SessionVariant<State>>
+  typealias Scenario = ClientsScenario
+
+  /// - Parameter runs: how many more clusters the last step plays than it always does.
+  static func checks(for step: String, extraRuns runs: Int) -> [Check] {
+    switch step {
+    case "7.1": deduplicationChecks
+    case "7.2": responseDiscardChecks
+    case "7.3": evictionChecks
+    case "7.4": retryChecks
+    case "7.5": sequenceNumberChecks
+    case "7.6": clusterChecks + extraRuns(runs, of: [(.random, servers: 1...5)])
+    default: []
+    }
+  }
+}

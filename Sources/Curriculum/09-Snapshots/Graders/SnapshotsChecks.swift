@@ -1,0 +1,31 @@
+package import Contracts
+internal import Curriculum
+package import Grading
+internal import RaftTesting
+
+extension SnapshotsChapter {
+  package static var grader: any ChapterGrader.Type { SnapshotsChecks<Self>.self }
+}
+
+/// The checks of chapter 9, on any `State` that keeps its contract.
+enum SnapshotsChecks<State: SnapshotsChapter>: ClusterGrader {
+  typealias Server = State
+  typealias Scenario = SnapshotsScenario
+
+  /// - Parameter runs: how many more clusters step 9.10 plays than it always does.
+  static func checks(for step: String, extraRuns runs: Int) -> [Check] {
+    switch step {
+    case "9.1": serialization
+    case "9.2": takingSnapshots
+    case "9.3": compactionPolicy
+    case "9.4": appendAfterCompaction
+    case "9.5": persistingSnapshots + [State.keepsUpWithSlowDisk(rule: "9.5.at-once")]
+    case "9.6": recovery
+    case "9.7": sendingSnapshots
+    case "9.8": installingSnapshots
+    case "9.9": snapshotReplies
+    case "9.10": cluster + extraRuns(runs, of: [(.random, servers: 1...5)])
+    default: []
+    }
+  }
+}

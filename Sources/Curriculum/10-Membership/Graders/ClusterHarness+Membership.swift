@@ -1,0 +1,84 @@
+internal import Contracts
+internal import Grading
+internal import Raft
+internal import RaftTesting
+
+/// The scripted scenarios of chapter 10.
+extension ClusterHarness {
+  /// Isolates a follower for several election timeouts. Its return must not start a new term.
+  func isolateFollower() async throws {
+    let leader = try await waitForLeader("after the start")
+    let follower = others(than: leader)[Int(seed) % (servers.count - 1)]
+    let term = cluster.liveness.highestTerm
+    cluster.apply(.isolate(follower))
+    await cluster.run(for: .seconds(1))
+    cluster.apply(.heal)
+    await cluster.run(for: .milliseconds(500))
+    guard cluster.state(of: leader)?.currentTerm != term else { return }
+    throw Rule.undisturbed.violation(
+      "\(follower) was isolated for a second. When it returned, it deposed \(leader), the healthy "
+        + "leader of term \(term).", serverFacts)
+  }
+
+  /// Plays two competing changes whose quorums don't overlap.
+  ///
+  /// The first leader adds S5 and reaches only S5. A second leader tries to remove the first one,
+  /// and reaches only one other server. Then the first one is elected again, by S5 and the server
+  /// that knows of neither change.
+  func runCompetingChanges() async throws -> [String] {
+    let first = try await waitForLeader("after the start")
+    let founders = Array(servers.prefix(4))
+    let others = founders.filter { $0 != first }
+    // With nothing committed, S5 would count as caught up and join before the partition.
+    try await replicate("put x 1", on: founders)
+    await cluster.propose(Command(servers: founders + [5]), at: first)
+    await cluster.run(for: .milliseconds(200))
+    cluster.apply(.partition([[first, 5], others]))
+    await cluster.propose(Command(servers: founders + [5]), at: first)
+    await cluster.wait(atMost: .seconds(3)) { $0.latestLeader.map(others.contains) == true }
+    guard let second = cluster.latestLeader, others.contains(second) else {
+      throw Rule.elects.violation(
+        "Three of four servers reach each other, and none leads.", serverFacts)
+    }
+    let rest = others.filter { $0 != second }
+    cluster.apply(.partition([[first, 5], [second, rest[0]], [rest[1]]]))
+    await cluster.propose(Command(servers: others), at: second)
+    _ = await cluster.submit("put x 2", at: second, timeout: .milliseconds(100))
+    cluster.apply(.partition([[first, 5, rest[1]], [second, rest[0]]]))
+    await cluster.wait(atMost: .seconds(3)) { $0.latestLeader.map { $0 == first } == true }
+    await cluster.run(for: .milliseconds(100))
+    cluster.apply(.heal)
+    await cluster.run(for: .milliseconds(300))
+    return []
+  }
+
+  /// Makes a server the only voter after it has begun to catch up S3 in an earlier term.
+  ///
+  /// It wins without sending RequestVote, so nothing has made it persist its term. If it sends S3
+  /// entries anyway and loses power, it leads the same term twice, with different entries.
+  func runSoleLeader() async throws -> [String] {
+    let first = try await waitForLeader("after the start")
+    let second: ServerID = first == 1 ? 2 : 1
+    try await replicate("put x 1", on: [1, 2])
+    await cluster.propose(Command(servers: [1, 2, 3]), at: first)
+    for _ in 1...10 where cluster.latestLeader != second {
+      cluster.apply(.partition([[first, 3], [second]]))
+      await cluster.run(for: .milliseconds(700))
+      cluster.apply(.heal)
+      cluster.apply(.forceElection(second))
+      await cluster.run(for: .milliseconds(60))
+    }
+    for _ in 1...50 where cluster.latestLeader == second {
+      await cluster.propose(Command(servers: [first]), at: second)
+      await cluster.run(for: .milliseconds(20))
+    }
+    // Its disk is idle by then. The next two operations write the new term and sync it.
+    await cluster.run(for: .milliseconds(50))
+    cluster.apply(.powerFailureAt(first, operation: 2))
+    await cluster.wait(atMost: .seconds(1)) { $0.server(first) == nil }
+    cluster.apply(.restart(first))
+    try await change(to: [first, 3])
+    try await replicate("put x 2", on: [first, 3])
+    return []
+  }
+}

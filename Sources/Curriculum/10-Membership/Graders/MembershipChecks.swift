@@ -1,0 +1,32 @@
+package import Contracts
+internal import Curriculum
+package import Grading
+internal import RaftTesting
+
+extension MembershipChapter {
+  package static var grader: any ChapterGrader.Type { MembershipChecks<Self>.self }
+}
+
+/// The checks of chapter 10, on any `State` that keeps its contract.
+enum MembershipChecks<State: MembershipChapter>: ClusterGrader {
+  typealias Server = State
+  typealias Scenario = MembershipScenario
+
+  /// - Parameter runs: how many more clusters step 10.9 plays than it always does.
+  static func checks(for step: String, extraRuns runs: Int) -> [Check] {
+    switch step {
+    case "10.1": currentConfiguration
+    case "10.2": quorums
+    case "10.3": singleServerChanges
+    case "10.4": catchUp + catchUpRounds
+    case "10.5": joiningAndLeaving
+    case "10.6": grantingPreVotes
+    case "10.7": requestingPreVotes
+    case "10.8": electionTimeouts
+    case "10.9": cluster + extraRuns(runs, of: [(.random, servers: 2...6)])
+    case "10.10": jointConsensus
+    case "10.11": reads
+    default: []
+    }
+  }
+}

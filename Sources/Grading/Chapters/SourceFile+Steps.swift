@@ -1,0 +1,47 @@
+package import SwiftSource
+
+extension SourceFile {
+  /// Returns the line of the step's first function, or of its field if the functions were renamed.
+  package func line(of step: Step) -> Int? {
+    step.functions.lazy.compactMap { line(of: $0) }.first ?? step.field.flatMap(line(ofField:))
+  }
+
+  /// Returns the line of the step's function that was called, falling back to the step's own line.
+  ///
+  /// - Parameter calls: Function names as a step lists them, or calls such as `stopTimer()`.
+  package func line(of step: Step, calling calls: [String]) -> Int? {
+    let candidates = functions(of: step)
+    let called =
+      candidates.first { calls.contains(where: $0.matches) }
+      ?? candidates.first { function in
+        calls.contains { $0.prefix { $0 != "(" } == function.name }
+      }
+    return called?.line ?? line(of: step)
+  }
+
+  /// Returns whether the learner has yet to start the step.
+  ///
+  /// That's the case if each of its functions still contains a `todo`, or if the functions of an
+  /// optional step were deleted rather than renamed.
+  package func isUnimplemented(_ step: Step) -> Bool {
+    guard !step.functions.isEmpty else { return false }
+    let present = functions(of: step)
+    guard !present.isEmpty else {
+      return step.isOptional && step.field.flatMap(line(ofField:)) == nil
+    }
+    return present.allSatisfy { $0.tokens.contains { $0.text == "todo" } }
+  }
+
+  private func functions(of step: Step) -> [Function] {
+    functions.filter { step.functions.contains(where: $0.matches) }
+  }
+
+  /// Returns the first line that reads a message's field or passes it as an argument.
+  private func line(ofField name: String) -> Int? {
+    tokens.indices.first { index in
+      guard index > 0, index + 1 < tokens.count, tokens[index].text == name else { return false }
+      let isArgument = ["(", ","].contains(tokens[index - 1].text) && tokens[index + 1].text == ":"
+      return isArgument || tokens[index - 1].text == "."
+    }.map { tokens[$0].line }
+  }
+}

@@ -1,0 +1,108 @@
+public import Simulator
+public import Tracing
+
+/// A requirement that a step's code must meet.
+public struct Rule: Hashable, Codable, Sendable {
+  /// The step number and a name, such as "1.3.order". Mutants refer to rules by this ID.
+  public let id: String
+  /// The sentence that a learner reads. It describes the correct behavior, not the bug.
+  public let statement: String
+  /// The rule's source in the paper or the workbook, such as "§5.2".
+  public let section: String
+
+  public init(_ id: String, _ statement: String, section: String) {
+    self.id = id
+    self.statement = statement
+    self.section = section
+  }
+
+  /// Returns a violation of this rule.
+  package func violation(
+    _ summary: String, _ facts: [Fact] = [], expected: String, actual: String,
+    at time: Duration? = nil, isAboutClients: Bool = false
+  ) -> RuleViolation {
+    var violation = RuleViolation(self, summary, facts: facts, expected: expected, actual: actual)
+    (violation.time, violation.isAboutClients) = (time, isAboutClients)
+    return violation
+  }
+}
+
+/// A labeled line of context in a failure message, such as the request that a server received.
+public struct Fact: Hashable, Codable, Sendable {
+  public let label: String
+  public let value: String
+
+  public init(_ label: String, _ value: String) {
+    self.label = label
+    self.value = value
+  }
+}
+
+/// What a rule required, and what the code did instead.
+public struct Mismatch: Hashable, Codable, Sendable {
+  public let expected: String
+  public let actual: String
+}
+
+/// A named value to compare, which appears in a failure message only if it's wrong.
+package struct ComparedValue {
+  /// The name with each of the two values; nil if they're equal.
+  let mismatch: Mismatch?
+
+  package init<Value: Equatable>(
+    _ name: String, expected: Value, actual: Value, describe: (Value) -> String = { "\($0)" }
+  ) {
+    mismatch =
+      expected == actual
+      ? nil
+      : Mismatch(expected: "\(name) \(describe(expected))", actual: "\(name) \(describe(actual))")
+  }
+}
+
+/// A failure of one rule, with everything needed to explain and replay it.
+public struct RuleViolation: Error, Hashable, Codable, Sendable {
+  public var rule: Rule
+  /// One sentence about what happened in this particular run.
+  public var summary: String
+  public var facts: [Fact] = []
+  /// The values that differ. Nil only if the process crashed or hung, so there's no value to show.
+  public let mismatch: Mismatch?
+  /// The learner's functions that may be at fault, if the check doesn't call them directly.
+  public var functions: [String] = []
+  /// The task events that led to the failure.
+  public var trace: [TaskEvent] = []
+  /// The end of a cluster's run.
+  public var diagram: SequenceDiagram?
+  /// The HTML page that shows the run, relative to the workbook's root.
+  public var pagePath: String?
+  /// The command that repeats this exact run.
+  public var replayCommand: String?
+
+  // These are used to draw the run, and aren't sent to the parent process.
+  /// The complete run.
+  public var recording: Trace?
+  /// When the rule was violated, if that was before the run ended.
+  public var time: Duration?
+  /// Whether the diagram should show client operations instead of messages between servers.
+  public var isAboutClients = false
+
+  private enum CodingKeys: String, CodingKey {
+    case rule, summary, facts, mismatch, functions, trace, diagram, pagePath, replayCommand
+  }
+
+  public init(
+    _ rule: Rule, _ summary: String, facts: [Fact] = [], expected: String, actual: String
+  ) {
+    self.rule = rule
+    self.summary = summary
+    self.facts = facts
+    mismatch = Mismatch(expected: expected, actual: actual)
+  }
+
+  /// Creates the report of a crash or hang that interrupted the check of a rule.
+  init(interrupting rule: Rule, _ summary: String) {
+    self.rule = rule
+    self.summary = summary
+    mismatch = nil
+  }
+}

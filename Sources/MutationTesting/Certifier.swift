@@ -1,0 +1,116 @@
+internal import CLI
+internal import Foundation
+internal import Grading
+internal import Platform
+
+/// Grades mutants and variants as if each were a learner's code, on all cores.
+final class Certifier {
+  enum Grade: Sendable {
+    case results([StepResult])
+    case doesNotCompile(String)
+  }
+
+  /// Holds the lock, the cached results and a copy of each runner.
+  static let folder = ".build/certify"
+
+  private let context: CommandContext
+  private let lock: FileLock
+  private let toolchain: String
+  /// When to stop; nil to grade everything.
+  private let deadline: ContinuousClock.Instant?
+  private var chapters: [Chapter: ChapterCertifier] = [:]
+  private var experiments: ExperimentRunner?
+
+  /// - Throws: `WorkbookError` if another `certify` is running in this workbook.
+  init(_ surroundings: CommandContext, timeLimit: Duration? = nil) async throws {
+    self.context = surroundings
+    deadline = timeLimit.map { .now + $0 }
+    let folder = surroundings.url(Self.folder)
+    try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
+    guard let lock = try FileLock(folder.appendingPathComponent("lock")) else {
+      throw WorkbookError("Another 'certify' is running in this workbook. Wait for it, or stop it.")
+    }
+    self.lock = lock
+    toolchain = try await surroundings.program("swiftc", ["--version"]).output().lines.joined()
+  }
+
+  var isOutOfTime: Bool { deadline.map { $0 <= .now } ?? false }
+
+  /// Grades catalog entries and runs their experiments. Leaves out those that time didn't allow.
+  func certify(_ items: [(mutant: Mutant, entry: GradingJob)]) async throws -> [Certificate] {
+    var certificates: [Certificate] = []
+    for (item, grade) in zip(items, try await grade(items.map(\.entry))) {
+      guard let grade else { continue }
+      var certificate = Certificate(of: item.mutant, graded: grade)
+      // Some experiments start real servers, so they run one at a time on an idle machine.
+      if certificate.isSuccess, !item.mutant.experiments.isEmpty {
+        guard !isOutOfTime else { continue }
+        let runner = try experiments ?? ExperimentRunner(toolchain: toolchain, in: context)
+        experiments = runner
+        certificate.experimentFailure = try await runner.firstFailure(
+          of: item.mutant.experiments, with: item.entry)
+      }
+      certificates.append(certificate)
+    }
+    return certificates
+  }
+
+  /// Returns the entries' grades in the same order, with nil for those that time didn't allow.
+  ///
+  /// - Parameter onGrade: called with each entry's index and grade as it arrives.
+  func grade(
+    _ entries: [GradingJob], onGrade: (Int, Grade) -> Void = { _, _ in }
+  ) async throws -> [Grade?] {
+    var grades = [Grade?](repeating: nil, count: entries.count)
+    var count = 0
+    defer { context.console.endProgress() }
+    let byChapter = Dictionary(grouping: entries.indices) { entries[$0].chapter }
+    for (chapter, indices) in byChapter.sorted(by: { $0.key.number < $1.key.number }) {
+      guard !isOutOfTime else { break }
+      if chapters[chapter] == nil {
+        chapters[chapter] = try await ChapterCertifier(
+          chapter, toolchain: toolchain, in: context)
+      }
+      guard let certifier = chapters[chapter] else { continue }
+      try await grade(indices.map { entries[$0] }, with: certifier) { offset, grade in
+        grades[indices[offset]] = grade
+        onGrade(indices[offset], grade)
+        count += 1
+        context.console.showProgress(
+          "certifying chapter \(chapter.number) … \(count) of \(entries.count)",
+          isMilestone: count == 1 || count % 100 == 0)
+      }
+    }
+    return grades
+  }
+
+  private func grade(
+    _ entries: [GradingJob], with certifier: ChapterCertifier, onGrade: (Int, Grade) -> Void
+  ) async throws {
+    let stubs = certifier.sharedStubs(of: entries)
+    // The few entries with extra cluster runs take minutes, so they mustn't start last.
+    var waiting =
+      (entries.indices.filter { entries[$0].extraRuns > 0 }
+      + entries.indices.filter { entries[$0].extraRuns == 0 })[...]
+    // A nil result means that the time is up.
+    try await withThrowingTaskGroup(of: (index: Int, grade: Grade)?.self) { group in
+      defer { group.cancelAll() }
+      if let deadline {
+        group.addTask {
+          try await Task.sleep(until: deadline)
+          return nil
+        }
+      }
+      var running = 0
+      while running > 0 || !waiting.isEmpty {
+        while running < certifier.maxConcurrency, let index = waiting.popFirst() {
+          group.addTask { (index, try await certifier.grade(entries[index], stub: stubs[index])) }
+          running += 1
+        }
+        guard let result = try await group.next() ?? nil else { return }
+        running -= 1
+        onGrade(result.index, result.grade)
+      }
+    }
+  }
+}

@@ -1,0 +1,123 @@
+internal import CLI
+internal import Curriculum
+internal import Foundation
+internal import Grading
+internal import Platform
+internal import SwiftSource
+
+/// The steps whose graders, solution or mutants differ from an earlier commit, ignoring comments.
+struct ChangedSteps {
+  /// A file's text before and after; empty where it doesn't exist.
+  struct Change {
+    let path: String
+    let old: String
+    let new: String
+  }
+
+  /// Steps that a change can be attributed to.
+  private(set) var direct: Set<Step> = []
+  /// Other steps that may be affected, because code that several steps share has changed.
+  private(set) var indirect: Set<Step> = []
+
+  /// - Parameter graderRoots: the folders and files that each chapter's graders are built from.
+  init(_ changes: [Change], graderRoots: [Chapter: [String]]) {
+    let changes = changes.filter { $0.old.withoutCommentLines != $0.new.withoutCommentLines }
+    for (chapter, roots) in graderRoots {
+      for change in changes {
+        guard let steps = Self.steps(of: chapter, affectedBy: change, graderRoots: roots) else {
+          continue
+        }
+        if steps.isEmpty { indirect.formUnion(chapter.steps) } else { direct.formUnion(steps) }
+      }
+    }
+    indirect.subtract(direct)
+  }
+
+  /// Returns nil if the change doesn't concern the chapter, and no steps if it may concern any.
+  private static func steps(
+    of chapter: Chapter, affectedBy change: Change, graderRoots: [String]
+  ) -> [Step]? {
+    let path = change.path
+    if path == Catalog.path(of: chapter) {
+      let (old, new) = (entries(in: change.old), entries(in: change.new))
+      let added = new.subtracting(old)
+      return added.isEmpty
+        ? nil : chapter.steps.filter { step in added.contains { $0.step == step } }
+    }
+    if path == chapter.solutionPath {
+      let (old, new) = (bodies(in: change.old), bodies(in: change.new))
+      return chapter.steps.filter { old[$0.number] != new[$0.number] }
+    }
+    if path.hasPrefix("Sources/Curriculum/\(chapter.folder)/Graders/") {
+      // A grader names its step in the IDs of its rules.
+      return chapter.steps.filter { (change.old + change.new).contains("\"\($0.number).") }
+    }
+    let isWholeEntry =
+      path.hasPrefix("Tests/Mutants/") && path.contains("/\(chapter.folder.prefix(3))")
+    let isShared = (graderRoots + ["Solutions/\(chapter.folder)"]).contains {
+      path == $0 || path.hasPrefix($0 + "/")
+    }
+    return path.hasSuffix(".swift") && (isShared || isWholeEntry) ? [] : nil
+  }
+
+  /// What a catalog entry does, apart from its description and its position in the file.
+  private struct EntryContent: Hashable {
+    let step: Step
+    let parts: [[String]]
+  }
+
+  private static func entries(in catalog: String) -> Set<EntryContent> {
+    Set(
+      Catalog(catalog, file: "").mutants.map { mutant in
+        let edits = mutant.patches.flatMap { edit in
+          [[edit.function ?? ""]] + edit.hunks.flatMap { [$0.old, $0.new] }
+        }
+        let experiments = mutant.experiments.map {
+          [$0.command, "\($0.exitCode)"] + $0.input + $0.phrases + $0.transcripts.map(\.firstLine)
+        }
+        let options = [
+          mutant.brokenRule ?? "", mutant.replacementFolder ?? "", "\(mutant.extraRuns)",
+        ]
+        return EntryContent(step: mutant.step, parts: [options] + edits + experiments)
+      })
+  }
+
+  /// Returns the code between a solution's markers, by step number.
+  private static func bodies(in solution: String) -> [String: String] {
+    guard let marked = try? MarkedSource(solution) else { return [:] }
+    let bodies = marked.regions.map {
+      ($0.step, marked.lines[$0.body].joined(separator: "\n").withoutCommentLines)
+    }
+    return Dictionary(bodies, uniquingKeysWith: +)
+  }
+}
+
+/// The workbook's git repository.
+struct Repository {
+  let context: CommandContext
+
+  /// Returns the abbreviated hash of `HEAD`, or nil outside a repository.
+  func head() async throws -> String? { try await git(["rev-parse", "--short", "HEAD"])?.first }
+
+  /// Returns the changes to sources, solutions and mutants since a commit, committed or not.
+  /// Returns nil if the repository doesn't have that commit.
+  func changes(since commit: String) async throws -> [ChangedSteps.Change]? {
+    let scope = ["--", "Package.swift", "Sources", "Solutions/*.swift", "Tests/Mutants"]
+    guard let tracked = try await git(["diff", "--name-only", "--no-renames", commit] + scope),
+      let untracked = try await git(["ls-files", "--others", "--exclude-standard"] + scope)
+    else { return nil }
+    var changes: [ChangedSteps.Change] = []
+    for path in tracked + untracked {
+      let old = try await git(["show", "\(commit):\(path)"]) ?? []
+      changes.append(
+        .init(
+          path: path, old: old.joined(separator: "\n"), new: (try? context.read(path)) ?? ""))
+    }
+    return changes
+  }
+
+  private func git(_ arguments: [String]) async throws -> [String]? {
+    let (lines, end) = try await context.program("git", arguments).output()
+    return end == .exited(0) ? lines : nil
+  }
+}

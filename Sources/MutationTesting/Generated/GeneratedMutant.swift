@@ -1,0 +1,102 @@
+internal import CLI
+internal import Grading
+internal import Platform
+internal import SwiftSource
+
+/// A solution with one small change that an operator makes, which some check ought to refuse.
+struct GeneratedMutant: Sendable {
+  /// The step, the operator, and a number made from the lines: `4.5-drop-conjunct-1f3a`. It stays
+  /// as long as the code that it changes does, wherever that moves.
+  let id: String
+  let chapter: Chapter
+  let step: Step
+  /// The first line that it changes.
+  let position: SourcePosition
+  /// The lines that it changes, before and after.
+  let diff: LineDiff
+  /// The chapter's whole file.
+  let source: String
+
+  /// - Parameter solved: the chapter's files, by path.
+  func job(in solved: [String: String]) -> GradingJob {
+    var files = solved
+    files[chapter.statePath] = source
+    // Its own step judges first: most mutants are killed there, and the table shows what it misses.
+    let steps = [step] + chapter.steps.filter { $0 != step }
+    return GradingJob(name: id, files: files, chapter: chapter, steps: steps)
+  }
+
+  /// Its place, its id, a sentence about it, and its change.
+  func lines(_ sentence: String, style: TextStyle) -> [String] {
+    style.wrapped("\(position): \(id) \(sentence)".trimmed, indent: 0, hanging: 2)
+      + diff.lines(context: 0).map { sign, text in
+        let line = "    \(sign) \(text.trimmed)"
+        return sign == "+" ? style.success(line) : sign == "-" ? style.failure(line) : line
+      }
+  }
+
+  /// Every mutant of a chapter's marked bodies, in the order of the file.
+  ///
+  /// What two operators make alike is made once.
+  static func all(of chapter: Chapter, solution: String) throws -> [GeneratedMutant] {
+    let marked = try MarkedSource(solution)
+    let tokens = SourceFile(solution).tokens
+    var texts: Set<String> = [marked.replacing { Array(marked.lines[$0.body]) }]
+    var ids: [String: Int] = [:]
+    var mutants: [GeneratedMutant] = []
+    for region in marked.regions {
+      guard let step = chapter.steps.first(where: { $0.number == region.step }) else { continue }
+      let body = CodeBody(
+        tokens.filter { region.body.contains($0.line - 1) }, in: marked.lines)
+      for (name, change) in changes(in: body) {
+        let (old, new) = lines(of: change, in: marked.lines)
+        let text = marked.replacing { other in
+          guard other == region else { return Array(marked.lines[other.body]) }
+          return marked.lines[other.body.lowerBound..<change.start.line] + new
+            + marked.lines[change.end.line + 1..<other.end]
+        }
+        guard texts.insert(text).inserted else { continue }
+        let code = ([region.function ?? ""] + old + ["→"] + new).map(\.trimmed)
+        let digits = idSuffix(for: code.joined(separator: "\n"))
+        let id = "\(step.number)-\(change.kind ?? name)-\(digits)"
+        ids[id, default: 0] += 1
+        let count = ids[id] ?? 1
+        mutants.append(
+          GeneratedMutant(
+            id: count == 1 ? id : "\(id)-\(count)", chapter: chapter, step: step,
+            position: SourcePosition(file: chapter.solutionPath, line: change.start.line + 1),
+            diff: LineDiff(from: old, to: new), source: text))
+      }
+    }
+    return mutants
+  }
+
+  /// Returns four hexadecimal digits of the code's 64-bit FNV-1a hash. Changing this would rename
+  /// every entry of `equivalent.md`.
+  private static func idSuffix(for code: String) -> String {
+    var hash: UInt64 = 0xcbf2_9ce4_8422_2325
+    for byte in code.utf8 { hash = (hash ^ UInt64(byte)) &* 0x100_0000_01b3 }
+    return String(("000" + String(hash ^ (hash >> 32), radix: 16)).suffix(4))
+  }
+
+  private static func changes(in body: CodeBody) -> [(name: String, change: CodeBody.Change)] {
+    let found = MutationOperator.all.flatMap { mutation in
+      mutation.changes(body).map { (name: mutation.name, change: $0) }
+    }
+    // Sorting keeps no order among equals, so the number in the list decides between them.
+    return found.enumerated().sorted {
+      ($0.element.change.start, $0.offset) < ($1.element.change.start, $1.offset)
+    }.map(\.element)
+  }
+
+  /// The lines that it changes, before and after.
+  private static func lines(
+    of change: CodeBody.Change, in lines: [String]
+  ) -> (old: [String], new: [String]) {
+    let old = lines[change.start.line...change.end.line]
+    let line =
+      old[change.start.line].prefix(change.start.column) + change.replacement
+      + old[change.end.line].dropFirst(change.end.column)
+    return (Array(old), line.allSatisfy(\.isWhitespace) ? [] : [String(line)])
+  }
+}

@@ -1,0 +1,72 @@
+internal import CLI
+internal import Curriculum
+internal import Foundation
+internal import Grading
+internal import Platform
+
+extension String {
+  /// The Swift source without blank lines and `//` lines, so that editing those changes no hash.
+  ///
+  /// Everything else counts as code, including a comment at the end of a line.
+  var withoutCommentLines: String {
+    var isInMultilineString = false
+    let hasMultilineString = contains("\"\"\"")
+    return components(separatedBy: "\n").filter { line in
+      let wasInMultilineString = isInMultilineString
+      let code = line.utf8.drop { $0 == UInt8(ascii: " ") }
+      if !wasInMultilineString, code.isEmpty || code.starts(with: "//".utf8) { return false }
+      if hasMultilineString, line.components(separatedBy: "\"\"\"").count.isMultiple(of: 2) {
+        isInMultilineString.toggle()
+      }
+      return true
+    }.joined(separator: "\n")
+  }
+}
+
+extension [String: String] {
+  /// A hash of these Swift files, by path, that ignores comment lines.
+  var codeDigest: String {
+    ContentHash.digest(of: sorted { $0.key < $1.key }.flatMap { [$0, $1.withoutCommentLines] })
+  }
+}
+
+/// Knows which of the workbook's sources can affect the grading of a chapter.
+struct GraderSources {
+  let context: CommandContext
+
+  /// The modules that every runner grades with.
+  private static let sharedModules = [
+    "Contracts", "Lab", "Platform", "Raft", "Running", "Simulator",
+  ]
+
+  /// Returns the folders and files that a chapter's graders are built from.
+  func roots(of chapter: Chapter) throws -> [String] {
+    let own = "Sources/Curriculum/\(chapter.folder)"
+    let code = try paths(below: own).map(context.read).joined()
+    let imported = Curriculum.chapters.filter {
+      $0 != chapter && code.contains("import Curriculum\($0.folder.prefix(2))\n")
+    }
+    let modules = Self.sharedModules + (code.contains("import RaftLab\n") ? ["RaftLab"] : [])
+    return ["Package.swift", "Sources/Curriculum/Curriculum.swift", own]
+      + imported.map { "Sources/Curriculum/\($0.folder)" } + modules.map { "Sources/\($0)" }
+  }
+
+  /// Returns a hash of the code in the given folders and files.
+  func digest(of roots: [String]) throws -> String {
+    let files = try roots.flatMap(paths(below:)).map { ($0, try context.read($0)) }
+    return Dictionary(files) { first, _ in first }.codeDigest
+  }
+
+  /// Returns values that change whenever one of the given folders and files is written.
+  func stamps(of roots: [String]) -> [String?] {
+    roots.flatMap(paths(below:)).map { FileStamp.of(context.url($0).path) }
+  }
+
+  private func paths(below root: String) -> [String] {
+    let location = context.url(root).path
+    guard !root.hasSuffix(".swift") else { return FileStamp.of(location) == nil ? [] : [root] }
+    let names = (try? FileManager.default.subpathsOfDirectory(atPath: location)) ?? []
+    return names.filter { $0.hasSuffix(".swift") && !"/\($0)".contains("/.") }
+      .map { "\(root)/\($0)" }
+  }
+}

@@ -1,0 +1,95 @@
+internal import Contracts
+internal import Raft
+internal import Tracing
+
+/// Keeps the events of a run, and adds to each what earlier events say about it.
+final class ClusterRecorder {
+  private(set) var events: [Trace.Event] = []
+  /// The time of the next events.
+  var time: Int64 = 0
+  /// The number of the message that each server was given last; none after a timer or a command.
+  private var lastDelivered: [ServerID: Int] = [:]
+  private var received = ReceivedSnapshots()
+
+  func add(_ event: consuming Trace.Event?) {
+    guard var event = consume event else { return }
+    event.time = time
+    guard let id = event.server else { return events.append(event) }
+    event.installed = received.process(event)?.lastIncludedIndex
+    switch event.kind {
+    case .started, .unreachable, .timerElapsed, .submitted: lastDelivered[id] = nil
+    case .delivered: lastDelivered[id] = event.number
+    case .changed, .called: if event.command == nil { event.number = lastDelivered[id] }
+    case .misuse: event.number = events.last { $0.kind == .sent && $0.server == id }?.number
+    default: break
+    }
+    if event.kind == .called { insert(event) } else { events.append(event) }
+  }
+
+  /// Puts a call before its effects: the host records a call only when it is over, and by then
+  /// invariants have seen what it did.
+  private func insert(_ call: Trace.Event) {
+    let earlier = events.lastIndex {
+      $0.time != call.time || $0.server != call.server || ($0.kind != .role && $0.kind != .broken)
+    }
+    let index = (earlier ?? -1) + 1
+    for later in events.indices[index...] { events[later].number = call.number }
+    events.insert(call, at: index)
+  }
+
+  /// A breach with the server that caused it, and what that server had just sent or received.
+  func event(of broken: InvariantViolation) -> Trace.Event {
+    let last = events.last { $0.kind != .broken && $0.server.map(broken.servers.contains) == true }
+    let id = last?.server ?? broken.servers.first
+    let before = events.last { $0.kind != .broken }
+    let isSending = before?.kind == .sent && before?.server == id
+    return Trace.Event(.broken, id, peer: broken.servers.first { $0 != id }) {
+      $0.number = isSending ? before?.number : id.flatMap { lastDelivered[$0] }
+      ($0.word, $0.sentence) = (broken.name, broken.summary)
+    }
+  }
+}
+
+extension Trace.Event {
+  static func sent(_ sent: Envelope) -> Self {
+    .sent(sent.message, sent.number, from: sent.from, to: sent.to, answering: sent.requestNumber)
+  }
+
+  static func delivered(_ envelope: Envelope) -> Self {
+    Self(.delivered, envelope.to, peer: envelope.from, number: envelope.number)
+  }
+
+  static func lost(_ envelope: Envelope, _ loss: LossReason) -> Self {
+    .lost(envelope.number, from: envelope.from, to: envelope.to, loss)
+  }
+
+  static func called(_ id: ServerID, _ call: HostCall, before: ServerState, after: ServerState)
+    -> Self
+  {
+    var event = changed(id, by: "propose", from: before.report, to: after.report)
+    switch call {
+    case .deliver(let request, let peer, let reply):
+      (event.word, event.peer) = (request.kind.request, peer)
+      event.message = Trace.Message(reply.base)
+    case .propose(let command, .accepted(let index, _)):
+      (event.command, event.index) = (Trace.abbreviated(command), index)
+      event.sentence = "\(id) takes “\(Trace.abbreviated(command))” as index \(index)"
+    case .propose(let command, .refused(let leader)):
+      event.command = Trace.abbreviated(command)
+      event.sentence = Trace.describeResponse(id, command, .refused(leader: leader))
+    }
+    return event
+  }
+
+  static func clientResponse(_ id: ServerID, _ command: Command, _ end: SubmitResult, number: Int)
+    -> Self
+  {
+    if case .answered(let outcome) = end { return answered(id, command, outcome, number: number) }
+    var event = answered(id, command, nil, number: number)
+    if end == .timedOut {
+      event.sentence =
+        "\(id) has not answered “\(Trace.abbreviated(command))”, and its client waits no longer"
+    }
+    return event
+  }
+}

@@ -1,0 +1,197 @@
+package import Contracts
+package import Raft
+
+/// Something that a verdict can show in a few words.
+package protocol Describable {
+  var shortDescription: String { get }
+  /// With the details that `told` leaves out.
+  var fullDescription: String { get }
+  /// The words for a value that is missing.
+  static var nilDescription: String { get }
+}
+
+extension Describable {
+  package var fullDescription: String { shortDescription }
+  package static var nilDescription: String { "none" }
+}
+
+extension Describable where Self: CustomStringConvertible {
+  package var shortDescription: String { description }
+}
+
+extension String: Describable {}
+extension Bool: Describable {}
+extension Int: Describable {}
+extension Term: Describable {}
+extension LogIndex: Describable {}
+extension ServerID: Describable {}
+
+extension Role: Describable {
+  package var shortDescription: String { rawValue }
+}
+
+extension Optional: Describable where Wrapped: Describable {
+  package var shortDescription: String { self?.shortDescription ?? Wrapped.nilDescription }
+}
+
+extension Set: Describable where Element == ServerID {
+  package var shortDescription: String { listed }
+}
+
+extension Dictionary: Describable where Key == ServerID, Value == LogIndex {
+  package var shortDescription: String {
+    isEmpty ? "none" : sorted { $0.key < $1.key }.map { "\($0): \($1)" }.joined(separator: ", ")
+  }
+}
+
+extension ClosedRange: Describable where Bound: Describable {
+  package var shortDescription: String {
+    lowerBound == upperBound
+      ? lowerBound.shortDescription
+      : "\(lowerBound.shortDescription) to \(upperBound.shortDescription)"
+  }
+}
+
+extension RecordedTimer.Effect: Describable {
+  package var shortDescription: String { rawValue }
+  package static var nilDescription: String { "left alone" }
+}
+
+// MARK: - Servers and logs
+
+extension ServerReport: Describable {
+  package var shortDescription: String { parts.joined(separator: ", ") }
+
+  /// What is not as it was.
+  func describeChanges(since before: ServerReport) -> String {
+    parts.filter { !before.parts.contains($0) }.joined(separator: ", ")
+  }
+
+  /// The parts that matter to a follower, a candidate or a leader.
+  private var parts: [String] {
+    var parts = ["term \(currentTerm)", votedFor.map { "votedFor \($0)" } ?? "no vote given"]
+    parts.append(role.rawValue + (role == .candidate ? " with the votes of " + votes.listed : ""))
+    // Chapter 3's servers have no log, so their verdicts do not mention one.
+    guard !log.isEmpty || commitIndex > 0 else { return parts }
+    parts += ["log \(log.shortDescription)", "commitIndex \(commitIndex)"]
+    if lastApplied != commitIndex { parts.append("lastApplied \(lastApplied)") }
+    guard role == .leader, !nextIndex.isEmpty else { return parts }
+    return parts + [
+      "nextIndex \(nextIndex.shortDescription)", "matchIndex \(matchIndex.shortDescription)",
+    ]
+  }
+}
+
+extension Log: Describable {
+  /// The terms of the entries in a row, as the paper's figures show a log.
+  package var shortDescription: String { entries.shortDescription }
+  package var fullDescription: String { entries.fullDescription }
+}
+
+/// Values of which any will do.
+extension Array: Describable where Element: Describable {
+  package var shortDescription: String {
+    let words = map(\.shortDescription)
+    return words.indices.filter { words.firstIndex(of: words[$0]) == $0 }.map { words[$0] }
+      .joined(separator: " or ")
+  }
+}
+
+extension [LogEntry] {
+  /// All of them where a screen can show them: the logs of Figure 7, and somewhat longer ones.
+  var shortDescription: String { describe(maxCount: 24) { "\($0.term)" } }
+  /// With their commands: `[1:a 2:b]`.
+  var fullDescription: String {
+    describe(maxCount: 6) { "\($0.term):\($0.command.text.abbreviated)" }
+  }
+
+  private func describe(maxCount: Int, _ entry: (LogEntry) -> String) -> String {
+    guard count > maxCount, let last else {
+      return "[" + map(entry).joined(separator: " ") + "]"
+    }
+    let first = prefix(3).map(entry).joined(separator: " ")
+    return "[\(first) … \(entry(last))] (\(count) of them)"
+  }
+}
+
+// MARK: - Messages
+
+extension AnyMessage {
+  /// With the commands of its entries, if it has any.
+  package var shortDescription: String { (base as? any Describable)?.fullDescription ?? "\(base)" }
+}
+
+extension RequestVote: Describable {
+  package var shortDescription: String {
+    let log =
+      lastLogIndex == 0 && lastLogTerm == 0
+      ? "" : ", lastLogIndex \(lastLogIndex), lastLogTerm \(lastLogTerm)"
+    return "RequestVote(term \(term), candidate \(candidateID)\(log))"
+  }
+}
+
+extension RequestVote.Reply: Describable {
+  package var shortDescription: String { "voteGranted \(voteGranted), term \(term)" }
+}
+
+extension PreVote: Describable {
+  package var shortDescription: String {
+    "PreVote(term \(term), candidate \(candidateID), lastLogIndex \(lastLogIndex), "
+      + "lastLogTerm \(lastLogTerm))"
+  }
+}
+
+extension PreVote.Reply: Describable {
+  package var shortDescription: String { "voteGranted \(voteGranted), term \(term)" }
+}
+
+extension AppendEntries: Describable {
+  package var shortDescription: String { describe(with: entries.shortDescription) }
+  /// With the commands of its entries.
+  package var fullDescription: String { describe(with: entries.fullDescription) }
+
+  private func describe(with entries: String) -> String {
+    let isBare = prevLogIndex == 0 && self.entries.isEmpty && leaderCommit == 0
+    let log =
+      isBare
+      ? ""
+      : ", prevLogIndex \(prevLogIndex), prevLogTerm \(prevLogTerm), entries \(entries), "
+        + "leaderCommit \(leaderCommit)"
+    return "AppendEntries(term \(term), leader \(leaderID)\(log))"
+  }
+}
+
+extension AppendEntries.Reply: Describable {
+  package var shortDescription: String {
+    "success \(success), term \(term)"
+      + (conflict.map { ", conflict (\($0.shortDescription))" } ?? "")
+  }
+}
+
+extension ReadIndex: Describable {
+  package var shortDescription: String { "ReadIndex(term \(term), reader \(readerID))" }
+}
+
+extension ReadIndex.Reply: Describable {
+  package var shortDescription: String { "index \(index.shortDescription), term \(term)" }
+}
+
+extension Proposal: Describable {
+  package var shortDescription: String {
+    switch self {
+    case .accepted(let index, let term): "accepted at index \(index), term \(term)"
+    case .refused(let leader): "refused, leader \(leader.shortDescription)"
+    }
+  }
+}
+
+extension Collection<ServerID> {
+  /// "S1", "S1 and S2", "S1, S2 and S3".
+  package var listed: String {
+    var names = sorted().map(\.description)
+    // Nine are more than a cluster of this book has: beyond them, a count says as much.
+    if names.count > 9 { names[8...] = ["\(names.count - 8) more"] }
+    guard let last = names.last, names.count > 1 else { return names.first ?? "no server" }
+    return names.dropLast().joined(separator: ", ") + " and " + last
+  }
+}

@@ -1,0 +1,53 @@
+package import Raft
+internal import Synchronization
+
+/// The peers of a scene's server, played by right servers: they keep what it sends them.
+package final class ModelFollowers: Sendable {
+  private let servers: Mutex<[ServerID: ModelServer]>
+
+  /// - Parameter saved: what the host of each has on its disk.
+  package init(_ peers: [ServerID], saved: [ServerID: PersistentState] = [:]) {
+    servers = Mutex(
+      Dictionary(
+        uniqueKeysWithValues: peers.map { id in
+          let others = ([1] + peers).filter { $0 != id }
+          return (id, ModelServer(id, peers: others, saved: saved[id] ?? PersistentState()))
+        }))
+  }
+
+  /// What `peer` answers.
+  package func reply(
+    _ message: AnyMessage, _ peer: ServerID, after delay: Duration = .zero,
+    withHints: Bool = false
+  ) -> ScriptedPeers.Reply {
+    servers.withLock { servers in
+      guard servers[peer] != nil else { return .unreachable(after: delay) }
+      switch message.base {
+      case let request as RequestVote:
+        let reply = servers[peer]?.receive(request)
+        return .init(to: RequestVote.self, after: delay) { _ in reply }
+      case let request as AppendEntries:
+        guard let reply = servers[peer]?.receive(request) else { return .unreachable() }
+        return .heartbeat(
+          success: reply.success, term: reply.term, conflict: withHints ? reply.conflict : nil,
+          after: delay)
+      case let request as InstallSnapshot:
+        let reply = servers[peer]?.receive(request)
+        return .init(to: InstallSnapshot.self, after: delay) { _ in reply }
+      default: return .unreachable(after: delay)
+      }
+    }
+  }
+
+  /// The log of `peer`.
+  package func log(of peer: ServerID) -> Log { servers.withLock { $0[peer]?.log ?? Log() } }
+
+  /// Those whose log is not this one. It may be cut at another index.
+  package func peers(differingFrom log: Log) -> [ServerID] {
+    servers.withLock { $0.keys.sorted() }.filter {
+      let own = self.log(of: $0)
+      return (own.lastIndex, own.lastTerm) != (log.lastIndex, log.lastTerm)
+        || own.lastCommonIndex(with: log) < log.lastIndex
+    }
+  }
+}

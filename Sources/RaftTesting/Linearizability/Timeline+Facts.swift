@@ -1,0 +1,13 @@
+public import Grading
+public import Tracing
+
+extension Timeline {
+  /// The operations as bars, one below the other.
+  public var facts: [Fact] {
+    zip(operations, bars).map { Fact($0.client, "\($1)   \($0.text)") }
+  }
+}
+
+extension LinearizabilityChecker.Violation {
+  public var facts: [Fact] { timeline.facts }
+}

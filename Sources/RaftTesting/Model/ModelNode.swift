@@ -1,0 +1,160 @@
+public import Contracts
+public import Raft
+
+/// A right server for a cluster.
+///
+/// It plays a learner's peers, and tests of hosts and simulators use it. The solutions would do as
+/// well, but they change with what is taught.
+public typealias ModelNode = VariantNode<StandardModel>
+
+/// A model that has its host's network, timers and clients, and maybe a habit.
+public actor VariantNode<Own: ModelVariant>: ElectionsChapter, ReplicationChapter {
+  private var variant = Own()
+  private var model: ModelServer
+  private let setup: ServerSetup
+  private let committed: AsyncStream<Commit>.Continuation
+  public nonisolated let commits: AsyncStream<Commit>
+  public private(set) var store = Own.Store()
+  private var clients: [LogIndex: CheckedContinuation<Outcome, Never>] = [:]
+
+  public init(_ setup: ServerSetup) {
+    self.setup = setup
+    model = variant.start(setup)
+    (commits, committed) = AsyncStream.makeStream()
+    if let snapshot = setup.saved.snapshot { store = Self.restored(from: snapshot) }
+  }
+
+  /// A snapshot comes from a server with the same kind of store.
+  private static func restored(from snapshot: Snapshot) -> Own.Store {
+    let machine = Own.Store.self as? any SnapshotMachine.Type
+    return (try? machine?.init(contents: snapshot.contents)) as? Own.Store ?? Own.Store()
+  }
+
+  public var report: ServerReport { model.report }
+
+  /// Calls a rule of the model, then sets timers, hands on commits and answers clients accordingly.
+  private func runHandler<Result>(_ rule: (inout Own, inout ModelServer) -> Result) -> Result {
+    let before = model.report
+    model.clearTimerEffects()
+    let result = rule(&variant, &model)
+    variant.afterHandler(on: &model, since: before)
+    update(setup.electionTimer, model.electionTimer)
+    update(setup.heartbeatTimer, model.heartbeatTimer)
+    // This comes before anything is applied: another leader's entry may stand where a client's was.
+    if before.role == .leader, report.role != .leader {
+      let waiting = clients.sorted { $0.key < $1.key }
+      clients = [:]
+      for (_, client) in waiting { client.resume(returning: .unknown) }
+    }
+    apply(since: before)
+    return result
+  }
+
+  private func update(_ timer: any RestartableTimer, _ effect: RecordedTimer.Effect?) {
+    switch effect {
+    case .restarted: timer.restart()
+    case .stopped: timer.stop()
+    case .fired: timer.fire()
+    case nil: break
+    }
+  }
+
+  private func apply(since before: ServerReport) {
+    if let snapshot = model.report.persistent.snapshot,
+      snapshot.lastIncludedIndex > before.lastApplied
+    {
+      store = Self.restored(from: snapshot)
+    }
+    let applied = model.commits(after: before.lastApplied, upTo: report.lastApplied)
+    for commit in variant.publish(applied, of: model, since: before) {
+      committed.yield(commit)
+      let answer = store.apply(commit.command)
+      clients.removeValue(forKey: commit.index)?.resume(returning: .applied(answer))
+    }
+    if !applied.isEmpty, variant.takesSnapshot(model), let store = store as? any SnapshotMachine {
+      model.takeSnapshot(of: store.contents)
+    }
+  }
+
+  // MARK: Rules
+
+  public func observe(_ term: Term) { runHandler { $0.observe(term, on: &$1) } }
+  public func receive(_ request: RequestVote) -> RequestVote.Reply {
+    runHandler { $0.receive(request, on: &$1) }
+  }
+  /// It gives no hints: a server may leave them out.
+  public func receive(_ request: AppendEntries) -> AppendEntries.Reply {
+    let reply = runHandler { $0.receive(request, on: &$1) }
+    return AppendEntries.Reply(term: reply.term, success: reply.success)
+  }
+  public func becomeCandidate() -> RequestVote { runHandler { $0.becomeCandidate(on: &$1) } }
+  public func receive(_ reply: RequestVote.Reply, from peer: ServerID, to request: RequestVote) {
+    runHandler { $0.receive(reply, from: peer, to: request, on: &$1) }
+  }
+  public func receive(
+    _ reply: AppendEntries.Reply, from peer: ServerID, to request: AppendEntries
+  ) {
+    runHandler { $0.receive(reply, from: peer, to: request, on: &$1) }
+  }
+  public func deliver(_ request: AnyMessage) -> AnyMessage? {
+    guard let request = request.base as? InstallSnapshot else { return deliverOfFigure2(request) }
+    return AnyMessage(runHandler { $0.receive(request, on: &$1) })
+  }
+  public func deliver(_ reply: AnyMessage, from peer: ServerID, to request: AnyMessage) {
+    guard let answer = reply.base as? InstallSnapshot.Reply,
+      let snapshot = request.base as? InstallSnapshot
+    else { return deliverOfFigure2(reply, from: peer, to: request) }
+    runHandler { $1.receive(answer, from: peer, to: snapshot) }
+  }
+  public func isUpToDate(_ request: RequestVote) -> Bool { model.isUpToDate(request) }
+  public func propose(_ command: Command) -> Proposal {
+    runHandler { $0.propose(command, on: &$1) }
+  }
+  public func entries(for peer: ServerID) -> AppendEntries { variant.entries(for: peer, of: model) }
+  public func advanceCommitIndex() { runHandler { $1.advanceCommitIndex() } }
+
+  // MARK: Conversations
+
+  public func electionTimeoutElapsed() async {
+    // A server that is to join a cluster knows of none yet.
+    guard report.role != .leader, model.isMember || !report.log.isEmpty else { return }
+    let request = becomeCandidate()
+    await withDiscardingTaskGroup { group in
+      for peer in model.peers {
+        group.addTask {
+          guard let reply = try? await self.setup.network.send(request, to: peer) else { return }
+          await self.receive(reply, from: peer, to: request)
+        }
+      }
+    }
+  }
+
+  public func heartbeatIntervalElapsed() async {
+    guard variant.sendsHeartbeats(model) else { return }
+    setup.heartbeatTimer.restart()
+    await withDiscardingTaskGroup { group in
+      for peer in model.peers {
+        if let request = model.snapshot(for: peer) {
+          group.addTask {
+            guard let reply = try? await self.setup.network.send(request, to: peer) else { return }
+            await self.runHandler { $1.receive(reply, from: peer, to: request) }
+          }
+          continue
+        }
+        let request = entries(for: peer)
+        group.addTask {
+          guard let reply = try? await self.setup.network.send(request, to: peer) else { return }
+          await self.receive(reply, from: peer, to: request)
+        }
+      }
+    }
+  }
+
+  public func submit(_ command: Command) async -> Outcome {
+    guard report.role == .leader else { return .refused(leader: report.leader) }
+    return await withCheckedContinuation { client in
+      clients[report.log.lastIndex.next] = client
+      _ = propose(command)
+    }
+  }
+}

@@ -1,0 +1,39 @@
+internal import Contracts
+internal import Foundation
+package import Grading
+internal import Platform
+
+/// A chapter's two `State` types, the learner's and the reference's, and their graders.
+package struct LinkedChapter: Sendable {
+  /// Returns the subject's `State` type.
+  package let state: @Sendable (GradingTarget) -> Any
+  let grader: @Sendable (GradingTarget) -> any ChapterGrader.Type
+  /// Replaces the learner's `State`. Returns false if the type doesn't conform to the contract.
+  private let replaceLearner: @Sendable (Any) -> Bool
+
+  package init<State: Sendable>(
+    _ linked: State, _ solution: State,
+    gradedBy grader: @escaping @Sendable (State) -> any ChapterGrader.Type
+  ) {
+    let learner = Locked(linked)
+    @Sendable func state(of subject: GradingTarget) -> State {
+      subject == .solution ? solution : learner.value
+    }
+    self.state = state
+    self.grader = { grader(state(of: $0)) }
+    replaceLearner = { loaded in
+      guard let loaded = loaded as? State else { return false }
+      learner.value = loaded
+      return true
+    }
+  }
+
+  /// Uses a compiled submission instead of the linked chapter, or exits if it can't be loaded.
+  func load(library path: String) {
+    do { try DynamicLibrary.load(path) } catch { fail("\(error)", code: 69) }
+    let name = "\(ChapterProgram.pluginModule).\(ChapterProgram.holderClass)"
+    guard let holder = NSClassFromString(name) as? any StateHolder.Type,
+      replaceLearner(holder.state)
+    else { fail("\(path) has no State for this chapter", code: 69) }
+  }
+}

@@ -1,0 +1,159 @@
+internal import Foundation
+internal import Grading
+internal import Networking
+public import Platform
+internal import Raft
+
+extension NodeSettings {
+  /// Reads what stands behind `runner node CHAPTER`, `--subject` left out.
+  ///
+  ///     --id 1 --data DIR --peers 1=HOST:PORT/HOST:PORT,2=… --client HOST:PORT
+  ///     [--founders 1,2,3]
+  ///     [--election-timeout 300-600] [--heartbeat 75] [--open] [--tell] [--faults]
+  ///     [--power-cuts]
+  ///     [--trace FILE [--trace-start NANOSECONDS]]
+  ///
+  /// - Throws: where a word is missing, unknown, or not what it should be.
+  public init(arguments: [String]) throws(WorkbookError) {
+    var values: [String: String] = [:]
+    var flags: Set<String> = []
+    var rest = arguments[...]
+    while let word = rest.popFirst() {
+      switch word {
+      case "--open", "--tell", "--faults", "--power-cuts": flags.insert(word)
+      case "--id", "--data", "--peers", "--client", "--founders", "--election-timeout",
+        "--heartbeat", "--trace", "--trace-start":
+        guard let value = rest.popFirst() else { throw WorkbookError("\(word) lacks its value.") }
+        values[word] = value
+      default: throw WorkbookError("\(word) is not known here.")
+      }
+    }
+    func value(_ name: String) throws(WorkbookError) -> String {
+      guard let value = values[name] else { throw WorkbookError("\(name) is missing.") }
+      return value
+    }
+    guard let number = Int(try value("--id")), (1...Self.maxServerCount).contains(number) else {
+      throw WorkbookError("--id is a server's number, from 1 to \(Self.maxServerCount).")
+    }
+    let servers = try Self.parseServers(value("--peers"))
+    guard servers[ServerID(number)] != nil else {
+      throw WorkbookError("--peers names all servers, this one (\(number)) included.")
+    }
+    self.init(
+      id: ServerID(number), servers: servers,
+      client: try Self.parseAddress(value("--client"), "--client"),
+      folder: URL(fileURLWithPath: try value("--data")))
+    if let text = values["--founders"] { founders = try Self.parseFounders(text, among: servers) }
+    if let text = values["--election-timeout"] {
+      electionTimeout = try Self.parseTimeoutRange(text)
+    }
+    if let text = values["--heartbeat"] { heartbeatInterval = try Self.parseMilliseconds(text) }
+    trace = try Self.parseTrace(values)
+    isOpen = flags.contains("--open")
+    logsRoleChanges = flags.contains("--tell")
+    allowsFaultInjection = flags.contains("--faults")
+    simulatesPowerFailures = flags.contains("--power-cuts")
+    try requireLoopbackUnlessOpen()
+  }
+
+  private static func parseTrace(
+    _ values: [String: String]
+  ) throws(WorkbookError) -> (file: URL, start: Int64?)? {
+    let text = values["--trace-start"]
+    guard let file = values["--trace"] else {
+      if text != nil { throw WorkbookError("--trace-start is for --trace.") }
+      return nil
+    }
+    guard let text else { return (URL(fileURLWithPath: file), nil) }
+    guard let start = Int64(text), start >= 0 else {
+      throw WorkbookError("--trace-start: \(text) is no number of nanoseconds.")
+    }
+    return (URL(fileURLWithPath: file), start)
+  }
+
+  private static let maxServerCount = 99
+
+  private static func parseFounders(
+    _ text: String, among servers: [ServerID: Addresses]
+  ) throws(WorkbookError) -> [ServerID] {
+    let numbers = text.split(separator: ",", omittingEmptySubsequences: false).map { Int($0) }
+    let founders = numbers.compactMap { $0.map { ServerID($0) } }
+    guard founders.count == numbers.count, founders.allSatisfy({ servers[$0] != nil }),
+      Set(founders).count == founders.count
+    else {
+      throw WorkbookError(
+        "--founders names some of the servers in --peers, like 1,2,3, and not \(text).")
+    }
+    return founders.sorted()
+  }
+
+  /// Without `--open`, a node listens on this machine alone, and connects to this machine alone.
+  private func requireLoopbackUnlessOpen() throws(WorkbookError) {
+    guard !isOpen, let address = addresses.first(where: { !$0.isLoopback }) else { return }
+    throw WorkbookError(
+      "\(address) is not of this machine alone (127.0.0.1). Every program that reaches it can "
+        + "read and write everything: there are no passwords. If you want that, add --open.")
+  }
+
+  private var addresses: [SocketAddress] {
+    [client] + servers.sorted { $0.key < $1.key }.map(\.value.peer)
+  }
+
+  /// The warning for a person who opens a node to other machines; nil where it is not open.
+  public var warning: String? {
+    guard isOpen, addresses.contains(where: { !$0.isLoopback }) else { return nil }
+    return "\(id) is open to other machines: every program that reaches \(client) "
+      + "can read and write everything, and there are no passwords."
+  }
+
+  private static func parseServers(
+    _ text: String
+  ) throws(WorkbookError) -> [ServerID: Addresses] {
+    var servers: [ServerID: Addresses] = [:]
+    for part in text.split(separator: ",", omittingEmptySubsequences: false) {
+      let pair = part.split(separator: "=", maxSplits: 1)
+      guard pair.count == 2, let number = Int(pair[0]), (1...maxServerCount).contains(number) else {
+        throw WorkbookError("--peers is like 1=127.0.0.1:7101/127.0.0.1:8101,2=…, not \(part).")
+      }
+      guard servers[ServerID(number)] == nil else {
+        throw WorkbookError("--peers names server \(number) twice.")
+      }
+      let both = pair[1].split(separator: "/", maxSplits: 1)
+      let peer = try parseAddress(String(both.first ?? ""), "--peers")
+      guard peer.port != 0 else {
+        throw WorkbookError("Server \(number) needs a port that the others know, and not 0.")
+      }
+      let client = both.count == 2 ? try parseAddress(String(both[1]), "--peers") : nil
+      servers[ServerID(number)] = Addresses(peer: peer, client: client)
+    }
+    return servers
+  }
+
+  private static func parseAddress(
+    _ text: String, _ name: String
+  ) throws(WorkbookError) -> SocketAddress {
+    guard let address = SocketAddress(text) else {
+      throw WorkbookError("\(name): \(text) is no address like 127.0.0.1:7101.")
+    }
+    return address
+  }
+
+  private static func parseMilliseconds(_ text: some StringProtocol) throws(WorkbookError) -> Int {
+    guard let number = Int(text), (1...600_000).contains(number) else {
+      throw WorkbookError("\(text) is no number of milliseconds from 1 to 600000.")
+    }
+    return number
+  }
+
+  private static func parseTimeoutRange(_ text: String) throws(WorkbookError) -> ClosedRange<Int> {
+    let parts = text.split(separator: "-")
+    guard parts.count == 2 else {
+      throw WorkbookError("--election-timeout is like 300-600, in milliseconds, not \(text).")
+    }
+    let (low, high) = (try parseMilliseconds(parts[0]), try parseMilliseconds(parts[1]))
+    guard low <= high else {
+      throw WorkbookError("--election-timeout: \(low) is more than \(high).")
+    }
+    return low...high
+  }
+}

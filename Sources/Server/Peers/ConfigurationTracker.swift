@@ -1,0 +1,25 @@
+internal import Raft
+
+/// Follows the cluster's configuration through a server's reports, reading each entry only once.
+struct ConfigurationTracker {
+  private let founders: [ServerID]
+  private(set) var servers: [ServerID]
+  /// The last entry that has been read.
+  private var lastScanned: (index: LogIndex, term: Term) = (0, 0)
+
+  init(founders: [ServerID]) {
+    self.founders = founders
+    servers = founders
+  }
+
+  mutating func update(with state: PersistentState) {
+    let log = state.log
+    // By the Log Matching Property, if that entry is still there, so is everything before it.
+    if log.term(at: lastScanned.index) != lastScanned.term {
+      (servers, lastScanned.index) = (state.snapshot?.servers ?? founders, log.baseIndex)
+    }
+    let new = log.suffix(from: lastScanned.index.next)
+    servers = new.reversed().lazy.compactMap(\.command.servers).first ?? servers
+    lastScanned = (log.lastIndex, log.lastTerm)
+  }
+}

@@ -1,0 +1,27 @@
+/// Clients of a Redis cluster ask where one of 16384 slots is served, and each key is in one of
+/// them. Here all slots are the leader's.
+///
+/// See redis.io/docs/latest/operate/oss_and_stack/reference/cluster-spec.
+enum HashSlot {
+  static let all = 0...16_383
+
+  static func slot(forKey key: [UInt8]) -> Int {
+    Int(crc16(hashTag(of: key)) & 16_383)
+  }
+
+  /// What stands between the first braces: keys with the same there are in one slot.
+  private static func hashTag(of key: [UInt8]) -> ArraySlice<UInt8> {
+    guard let open = key.firstIndex(of: UInt8(ascii: "{")),
+      let close = key[open...].firstIndex(of: UInt8(ascii: "}")), close > open + 1
+    else { return key[...] }
+    return key[(open + 1)..<close]
+  }
+
+  /// CRC16 in the variant XMODEM.
+  private static func crc16(_ bytes: ArraySlice<UInt8>) -> UInt16 {
+    bytes.reduce(into: 0) { sum, byte in
+      sum ^= UInt16(byte) << 8
+      for _ in 0..<8 { sum = sum & 0x8000 == 0 ? sum << 1 : sum << 1 ^ 0x1021 }
+    }
+  }
+}

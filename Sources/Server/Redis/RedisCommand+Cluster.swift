@@ -1,0 +1,193 @@
+internal import Networking
+internal import Raft
+
+extension RedisCommand {
+  /// What clients ask to learn where the leader is: to them it is the master of all slots, and the
+  /// others are its replicas.
+  static let cluster = [
+    RedisCommand("HELLO [version [AUTH user password] [SETNAME name]]", "fast") {
+      node, call throws(RedisValue) in
+      let client = call.client
+      client.version = try requestedVersion(in: call)
+      let (id, version) = (client.id, client.version)
+      node.respondWithTopology(call) { cluster in
+        .map([
+          .text("server"), .text("redis"), .text("version"), .text(RedisTopology.version),
+          .text("proto"), .integer(version), .text("id"), .integer(id),
+          .text("mode"), .text("cluster"), .text("role"),
+          .text(cluster.isMaster ? "master" : "replica"),
+          .text("modules"), .array([]),
+        ])
+      }
+    },
+    RedisCommand("INFO [sections]", "loading") { node, call in
+      node.respondWithTopology(call) { cluster in
+        .text(
+          """
+          # Server\r
+          redis_version:\(RedisTopology.version)\r
+          redis_mode:cluster\r
+          tcp_port:\(node.environment.settings.client.port)\r
+          # Clients\r
+          connected_clients:\(node.port?.count ?? 0)\r
+          # Persistence\r
+          loading:0\r
+          # Replication\r
+          role:\(cluster.isMaster ? "master" : "slave")\r
+          # Cluster\r
+          cluster_enabled:1\r
+
+          """)
+      }
+    },
+    RedisCommand("CLUSTER word [words]", "loading") { node, call throws(RedisValue) in
+      let answer: @Sendable (RedisTopology) -> RedisValue
+      switch call.keyword(at: 1) {
+      case "SLOTS": answer = \.slots
+      case "SHARDS": answer = \.shards
+      case "NODES": answer = \.nodes
+      case "INFO": answer = \.info
+      default: throw unknownSubcommand(of: call)
+      }
+      node.respondWithTopology(call, answer)
+    },
+  ]
+
+  /// The version of the protocol that a HELLO asks for. There are no passwords here: as with a
+  /// Redis that has none, any is right for the user "default".
+  private static func requestedVersion(in call: Call) throws(RedisValue) -> Int {
+    guard call.arguments.count > 1 else { return call.client.version }
+    guard let version = Int(call.keyword(at: 1)) else {
+      throw .error("ERR Protocol version is not an integer or out of range")
+    }
+    guard 2...3 ~= version else { throw .error("NOPROTO unsupported protocol version") }
+    var place = 2
+    while place < call.arguments.count {
+      switch (call.keyword(at: place), call.arguments.count - place) {
+      case ("AUTH", 3...):
+        guard call.arguments[place + 1].elementsEqual("default".utf8) else {
+          throw .error("WRONGPASS invalid username-password pair or user is disabled.")
+        }
+        place += 3
+      case ("SETNAME", 2...): place += 2
+      default: throw .error("ERR Syntax error in HELLO option '\(call.keyword(at: place))'")
+      }
+    }
+    return version
+  }
+}
+
+extension RaftNode {
+  fileprivate func respondWithTopology(
+    _ call: RedisCommand.Call, _ answer: @escaping @Sendable (RedisTopology) -> RedisValue
+  ) {
+    host.fetchReport { [self] report in
+      call.respond(answer(RedisTopology(self, report)))
+    }
+  }
+}
+
+/// The servers as clients of a Redis cluster know them.
+private struct RedisTopology {
+  struct Member {
+    let id: ServerID
+    let address: SocketAddress
+    let isMaster: Bool
+    let isConnected: Bool
+
+    /// 40 digits, as clients expect them.
+    var nodeID: String {
+      let number = "\(id.number)"
+      return String(repeating: "0", count: 40 - number.count) + number
+    }
+
+    var role: String { isMaster ? "master" : "slave" }
+  }
+
+  /// The version of Redis whose answers these are.
+  static let version = "7.0.0"
+
+  let localID: ServerID
+  let term: Term
+  let hasLeader: Bool
+  /// Those whose addresses are known, the master first.
+  let members: [Member]
+
+  init(_ node: RaftNode, _ report: ServerReport) {
+    let (settings, peers) = (node.environment.settings, node.peers)
+    let leader = node.reachableLeader(in: report)
+    let own = settings.id
+    self.localID = own
+    term = report.currentTerm
+    hasLeader = leader != nil
+    // Clients want to hear of a master at any time, and turn to it. Where this server knows no
+    // leader, another one may.
+    let servers = node.servers(in: report)
+    let candidates =
+      [leader, node.redirectCandidate].compactMap { $0 } + servers.filter { $0 != own } + [own]
+    let master = candidates.first { settings.clientAddress(of: $0) != nil }
+    // The master and this server are listed even if they aren't in the configuration.
+    members =
+      Set(servers + [master ?? own, own]).compactMap { id in
+        settings.clientAddress(of: id).map {
+          Member(
+            id: id, address: $0, isMaster: id == master,
+            isConnected: id == own || peers.isConnected(to: id))
+        }
+      }
+      .sorted { ($1.isMaster ? 1 : 0, $0.id) < ($0.isMaster ? 1 : 0, $1.id) }
+  }
+
+  var isMaster: Bool { members.first?.id == localID }
+
+  private static var slotRange: [RedisValue] {
+    [.integer(HashSlot.all.lowerBound), .integer(HashSlot.all.upperBound)]
+  }
+
+  var slots: RedisValue {
+    let members = members.map { member in
+      RedisValue.array([
+        .text(member.address.host), .integer(member.address.port), .text(member.nodeID), .array([]),
+      ])
+    }
+    return .array([.array(Self.slotRange + members)])
+  }
+
+  var shards: RedisValue {
+    let members = members.map { member in
+      RedisValue.map([
+        .text("id"), .text(member.nodeID), .text("port"), .integer(member.address.port),
+        .text("ip"), .text(member.address.host), .text("endpoint"), .text(member.address.host),
+        .text("role"), .text(member.isMaster ? "master" : "replica"),
+        .text("replication-offset"), .integer(0), .text("health"), .text("online"),
+      ])
+    }
+    return .array([
+      .map([.text("slots"), .array(Self.slotRange), .text("nodes"), .array(members)])
+    ])
+  }
+
+  var nodes: RedisValue {
+    let master = members.first?.nodeID ?? "-"
+    let lines = members.map { member in
+      let flags = (member.id == localID ? "myself," : "") + member.role
+      let slots = member.isMaster ? " \(HashSlot.all.lowerBound)-\(HashSlot.all.upperBound)" : ""
+      return "\(member.nodeID) \(member.address)@\(member.address.port) \(flags) "
+        + "\(member.isMaster ? "-" : master) 0 0 \(term.number) "
+        + "\(member.isConnected ? "connected" : "disconnected")\(slots)\n"
+    }
+    return .text(lines.joined())
+  }
+
+  var info: RedisValue {
+    .text(
+      """
+      cluster_state:\(hasLeader ? "ok" : "fail")\r
+      cluster_slots_assigned:\(HashSlot.all.count)\r
+      cluster_known_nodes:\(members.count)\r
+      cluster_size:1\r
+      cluster_current_epoch:\(term.number)\r
+
+      """)
+  }
+}

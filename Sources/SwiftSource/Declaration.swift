@@ -1,0 +1,141 @@
+internal import Platform
+
+/// What a file declares outside of its functions: what a body that moves elsewhere may need.
+package struct Declaration {
+  package let name: String
+  /// The type that it's a member of; nil at the top level.
+  package let owner: String?
+  /// The position of the brace that opens the enclosing type or extension; nil at the top level.
+  package let block: Int?
+  package let isFunction: Bool
+  /// With labels, where it is a function.
+  package let title: String
+  /// With labels and types, which tell overloads apart.
+  let signature: String
+  /// Whether it can stand in an extension: a function, a computed property or a nested type.
+  package let isMovable: Bool
+  /// The line (from 1) of its first word.
+  package let line: Int
+  package let tokens: ArraySlice<Token>
+  /// Its lines (from 0), with the comments and attributes above it.
+  package let lines: ClosedRange<Int>
+
+  /// Identifies it within a module.
+  package var key: String { "\(owner ?? "").\(signature)" }
+  /// Its code, without comments or layout.
+  package var code: [String] { tokens.map(\.text) }
+  /// Whether its body is a `todo`, or empty.
+  package var isUnimplemented: Bool { code.contains("todo") || code.suffix(2) == ["{", "}"] }
+}
+
+extension [Declaration] {
+  /// Those that are used by name in `tokens`: bare, or as something of one's own.
+  package func used(in tokens: ArraySlice<Token>) -> [Declaration] {
+    let owners: Set<String> = ["self", "Self", "State", "SessionStore"]
+    var words: Set<String> = []
+    for index in tokens.indices {
+      let isMember = index > tokens.startIndex && tokens[index - 1].text == "."
+      guard !isMember || (index - 2 >= tokens.startIndex && owners.contains(tokens[index - 2].text))
+      else { continue }
+      words.insert(tokens[index].text)
+    }
+    return filter { words.contains($0.name) }
+  }
+}
+
+extension SourceFile {
+  private static let keywords: Set<String> = [
+    "func", "var", "let", "struct", "enum", "class", "actor", "typealias", "protocol",
+  ]
+
+  package var declarations: [Declaration] {
+    var found: [Declaration] = []
+    var depth = 0
+    var scope: (owner: String, block: Int)?
+    for (index, token) in tokens.enumerated() {
+      if token.text == "}" { depth -= 1 }
+      if token.text == "{" {
+        depth += 1
+        if depth == 1 { scope = type(openedAt: index).map { ($0, index) } }
+      }
+      guard depth == 0 || depth == 1 && scope != nil, index + 1 < tokens.count,
+        isDeclared(at: index)
+      else { continue }
+      found.append(declaration(at: index, in: depth == 0 ? nil : scope))
+    }
+    return found
+  }
+
+  /// Returns the name of the type whose declaration or extension the brace at `index` opens.
+  private func type(openedAt index: Int) -> String? {
+    let head = tokens[..<index].reversed().prefix { !["{", "}"].contains($0.text) }.map(\.text)
+    let keywords = ["actor", "class", "enum", "extension", "struct"]
+    return zip(head.dropFirst(), head).first { keywords.contains($0.0) }?.1
+  }
+
+  /// Whether the keyword at `index` declares something, and is no word of something else's.
+  private func isDeclared(at index: Int) -> Bool {
+    if tokens[index].text == "init" { return functions.contains { $0.start == index } }
+    guard Self.keywords.contains(tokens[index].text) else { return false }
+    let name = tokens[index + 1].text
+    let before = index > 0 ? tokens[index - 1].text : ""
+    return name.first.map { $0.isLetter || $0 == "_" } == true && before != "."
+      && !Self.keywords.contains(name)
+  }
+
+  private func declaration(at index: Int, in scope: (owner: String, block: Int)?) -> Declaration {
+    let function = functions.first { $0.start == index }
+    let name = function?.name ?? tokens[index + 1].text
+    let end = self.end(of: index, function: function)
+    let isStored = ["var", "let"].contains(tokens[index].text) && !end.isComputed
+    let first = tokens[index].line - 1
+    let last = tokens[end.index].line - 1
+    let head = tokens[..<index].reversed().prefix { $0.line == first + 1 }.map(\.text)
+    let isAlone =
+      !head.contains { ["{", "}", ";", "lazy"].contains($0) }
+      && (end.index + 1 == tokens.count || tokens[end.index + 1].line > last + 1)
+    let isMovable =
+      scope != nil && isAlone && end.isClosed && !isStored && tokens[index].text != "typealias"
+    return Declaration(
+      name: name, owner: scope?.owner, block: scope?.block, isFunction: function != nil,
+      title: function?.labels ?? name, signature: function?.signature ?? name,
+      isMovable: isMovable, line: first + 1, tokens: tokens[index...end.index],
+      lines: start(of: first)...last)
+  }
+
+  /// Where the declaration that begins at `index` ends, and whether that is a brace's end.
+  private func end(
+    of index: Int, function: Function?
+  ) -> (index: Int, isClosed: Bool, isComputed: Bool) {
+    if let function { return (function.tokens.endIndex - 1, true, false) }
+    let isProperty = ["var", "let"].contains(tokens[index].text)
+    var position = index + 1
+    while position < tokens.count, tokens[position].text != "{",
+      !isProperty || tokens[position].line == tokens[index].line
+    {
+      if isProperty, tokens[position].text == "=" { break }
+      position += 1
+    }
+    guard position < tokens.count, tokens[position].text == "{",
+      let close = SourceFile.closingBracket(for: position, in: tokens)
+    else {
+      let last = tokens[index...].lastIndex { $0.line == tokens[index].line } ?? index
+      return (last, false, false)
+    }
+    let isObserved = ["willSet", "didSet"].contains(tokens[position + 1].text)
+    return (close, true, isProperty && !isObserved)
+  }
+
+  /// The first of the comments and attributes that stand right above a line.
+  private func start(of line: Int) -> Int {
+    var first = line
+    while first > 0 {
+      let above = lines[first - 1].trimmed
+      guard above.hasPrefix("@") || (above.hasPrefix("//") && !above.hasPrefix("// MARK")) else {
+        break
+      }
+      first -= 1
+    }
+    return first
+  }
+}

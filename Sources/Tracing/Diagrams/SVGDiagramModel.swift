@@ -1,0 +1,101 @@
+internal import Contracts
+internal import Raft
+
+/// What is to be seen in a stretch of a run.
+struct SVGDiagramModel {
+  struct Arrow {
+    let from: Int
+    let to: Int
+    let start: Int64
+    let end: Int64
+    let message: Trace.Message
+    let isReply: Bool
+    /// A heartbeat, or the answer to one.
+    let isHeartbeat: Bool
+    let isLost: Bool
+  }
+
+  /// What a server is from a time on.
+  struct Segment {
+    let time: Int64
+    let lane: SequenceDiagram.LaneState
+    let term: Int
+  }
+
+  struct Note {
+    let server: Int
+    let time: Int64
+    let text: String
+  }
+
+  let span: ClosedRange<Int64>
+  private(set) var arrows: [Arrow] = []
+  private(set) var segments: [[Segment]]
+  private(set) var notes: [Note] = []
+  /// When something befell the whole network, and what.
+  private(set) var networkEvents: [(time: Int64, text: String)] = []
+  private var sent: [Int: (event: Trace.Event, message: Trace.Message, isBeat: Bool)] = [:]
+
+  init(of trace: Trace, span: ClosedRange<Int64>) {
+    self.span = span
+    segments = Array(
+      repeating: [Segment(time: 0, lane: .down, term: 0)], count: trace.header.servers)
+    for event in trace.events { add(event) }
+  }
+
+  /// Whenever something is to be seen, in order.
+  var eventTimes: [Int64] {
+    let changes = segments.joined().map(\.time).filter(span.contains)
+    return Set(
+      changes + arrows.flatMap { [$0.start, $0.end] } + notes.map(\.time)
+        + networkEvents.map(\.time)
+    ).sorted()
+  }
+
+  private mutating func add(_ event: Trace.Event) {
+    switch event.kind {
+    case .sent: recordSend(event)
+    case .delivered, .lost: addArrow(event)
+    case .cut, .healed: addNetworkEvent(event.time, event.kind == .cut ? "cut" : "healed")
+    default:
+      guard let server = event.server?.number, segments.indices.contains(server - 1) else { return }
+      addSegment(for: event, server: server)
+      guard span.contains(event.time) else { return }
+      if event.kind == .timerElapsed, event.timer == .election {
+        notes.append(Note(server: server, time: event.time, text: "timer elapses"))
+      }
+      if let deed = event.eventLabel {
+        notes.append(Note(server: server, time: event.time, text: deed))
+      }
+    }
+  }
+
+  private mutating func addSegment(for event: Trace.Event, server: Int) {
+    guard let lane = event.laneState, let last = segments[server - 1].last else { return }
+    let term = (event.after ?? event.before)?.term.number ?? last.term
+    guard lane != last.lane || term != last.term else { return }
+    segments[server - 1].append(Segment(time: event.time, lane: lane, term: term))
+  }
+
+  private mutating func recordSend(_ event: Trace.Event) {
+    guard let number = event.number, let message = event.message else { return }
+    let asked = event.answers.flatMap { sent[$0] }
+    sent[number] = (event, message, message.isHeartbeat || asked?.isBeat == true)
+  }
+
+  private mutating func addArrow(_ event: Trace.Event) {
+    guard let number = event.number, let (start, message, isBeat) = sent[number],
+      let from = start.server?.number, let to = start.peer?.number,
+      span.contains(start.time), span.contains(event.time)
+    else { return }
+    arrows.append(
+      Arrow(
+        from: from, to: to, start: start.time, end: event.time, message: message,
+        isReply: start.answers != nil, isHeartbeat: isBeat, isLost: event.kind == .lost))
+  }
+
+  private mutating func addNetworkEvent(_ time: Int64, _ text: String) {
+    guard span.contains(time), networkEvents.last?.time != time else { return }
+    networkEvents.append((time, text))
+  }
+}

@@ -1,0 +1,54 @@
+internal import Raft
+
+extension Trace {
+  /// The last events alone, after what the servers had come to by then.
+  ///
+  /// Pictures know a server by its changes. So the changes before the last events are put together
+  /// into one.
+  public func tail(_ count: Int) -> Trace {
+    guard events.count > count else { return self }
+    var servers: [ServerID: ServerSummary] = [:]
+    for event in events.dropLast(count) {
+      guard let id = event.server else { continue }
+      servers[id, default: ServerSummary()].apply(event)
+    }
+    let last = events.suffix(count)
+    let time = last.first?.time ?? 0
+    let begin = servers.sorted { $0.key < $1.key }.flatMap { $1.events(of: $0, at: time) }
+    return Trace(header: header, events: begin + last)
+  }
+
+  /// What became of a server.
+  private struct ServerSummary {
+    var state: State?
+    var log = Log()
+    var isPaused = false
+
+    mutating func apply(_ event: Event) {
+      switch event.kind {
+      case .saved: return
+      case .crashed, .started: self = ServerSummary()
+      case .paused: isPaused = true
+      case .resumed: isPaused = false
+      default: break
+      }
+      if let after = event.after { state = after }
+      if let base = state?.baseIndex, base > log.baseIndex {
+        log = Log(log.suffix(from: base.next), after: base)
+      }
+      if let change = event.log {
+        log.truncate(after: change.kept)
+        log.append(contentsOf: change.appended)
+      }
+    }
+
+    func events(of id: ServerID, at time: Int64) -> [Event] {
+      guard let state else { return [] }
+      var event = Event(at: time, .changed, id)
+      event.before = state
+      event.after = state
+      event.log = Log.Change(kept: log.baseIndex, appended: log.entries)
+      return [event] + (isPaused ? [Event(at: time, .paused, id)] : [])
+    }
+  }
+}

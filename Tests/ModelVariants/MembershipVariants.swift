@@ -1,0 +1,70 @@
+import Contracts
+import Raft
+import RaftTesting
+import Simulator
+
+// Servers that are replaced while the cluster runs: an entry in the log says which ones there are.
+
+/// Changes one server at a time (Ongaro's dissertation, §4).
+struct ChangesMembership: ModelVariant {
+  func start(_ setup: ServerSetup) -> ModelServer {
+    var server = ModelServer(setup.id, peers: setup.peers, saved: setup.saved)
+    server.useConfiguration(setup.founders)
+    return server
+  }
+
+  func propose(_ command: Command, on server: inout ModelServer) -> Proposal {
+    guard let servers = command.servers else { return server.propose(command) }
+    // What an earlier leader has begun may still be committed, or not: an entry of this term that is
+    // committed decides it.
+    guard server.log.term(at: server.report.commitIndex) == server.term else {
+      return .refused(leader: server.report.leader)
+    }
+    return server.proposeConfiguration(servers)
+  }
+
+  func afterHandler(on server: inout ModelServer, since before: ServerReport) {
+    if let servers = server.log.servers { server.useConfiguration(servers) }
+  }
+}
+
+/// A new leader begins a change before anything of its own term is committed: the mistake that
+/// Raft's author found in 2015.
+struct ChangesMembershipTooSoon: ModelVariant {
+  func start(_ setup: ServerSetup) -> ModelServer { ChangesMembership().start(setup) }
+  func propose(_ command: Command, on server: inout ModelServer) -> Proposal {
+    command.servers.map { server.proposeConfiguration($0) } ?? server.propose(command)
+  }
+  func afterHandler(on server: inout ModelServer, since before: ServerReport) {
+    ChangesMembership().afterHandler(on: &server, since: before)
+  }
+}
+
+extension ModelServer {
+  /// Takes a change into the log, unless another one is under way.
+  fileprivate mutating func proposeConfiguration(_ servers: [ServerID]) -> Proposal {
+    let last = log.entries.lastIndex { $0.command.servers != nil }.map { LogIndex($0 + 1) } ?? 0
+    guard report.role == .leader, last <= report.commitIndex else {
+      return .refused(leader: report.leader)
+    }
+    log.append(LogEntry(term: term, command: Command(servers: servers)))
+    useConfiguration(servers)
+    for peer in peers where report.nextIndex[peer] == nil {
+      report.nextIndex[peer] = log.lastIndex.next
+      report.matchIndex[peer] = 0
+    }
+    advanceCommitIndex()
+    return .accepted(index: log.lastIndex, term: term)
+  }
+
+  fileprivate mutating func useConfiguration(_ servers: [ServerID]) {
+    isMember = servers.contains(id)
+    peers = servers.filter { $0 != id }
+  }
+}
+
+extension Log {
+  fileprivate var servers: [ServerID]? {
+    entries.lazy.reversed().compactMap(\.command.servers).first
+  }
+}

@@ -1,0 +1,43 @@
+import Raft
+import RaftTesting
+import Simulator
+
+// What habits are written with.
+
+extension RequestVote {
+  /// The same request, but for what is given.
+  func with(
+    term: Term? = nil, candidateID: ServerID? = nil, lastLogIndex: LogIndex? = nil,
+    lastLogTerm: Term? = nil
+  ) -> RequestVote {
+    RequestVote(
+      term: term ?? self.term, candidateID: candidateID ?? self.candidateID,
+      lastLogIndex: lastLogIndex ?? self.lastLogIndex, lastLogTerm: lastLogTerm ?? self.lastLogTerm)
+  }
+}
+
+extension AppendEntries {
+  /// The same message, but for what is given.
+  func with(
+    leaderID: ServerID? = nil, prevLogIndex: LogIndex? = nil, prevLogTerm: Term? = nil,
+    entries: [LogEntry]? = nil, leaderCommit: LogIndex? = nil
+  ) -> AppendEntries {
+    AppendEntries(
+      term: term, leaderID: leaderID ?? self.leaderID,
+      prevLogIndex: prevLogIndex ?? self.prevLogIndex, prevLogTerm: prevLogTerm ?? self.prevLogTerm,
+      entries: entries ?? self.entries, leaderCommit: leaderCommit ?? self.leaderCommit)
+  }
+}
+
+extension ModelServer {
+  func hasWon(since before: ServerReport) -> Bool {
+    report.role == .leader && before.role != .leader
+  }
+}
+
+extension Log {
+  mutating func replaceLast(with entry: LogEntry) {
+    truncate(after: lastIndex.previous)
+    append(entry)
+  }
+}

@@ -1,0 +1,88 @@
+import Contracts
+import Networking
+import Raft
+import Testing
+
+@testable import Server
+
+/// What leaves for a peer that is slow to answer.
+@Suite(.concurrent) struct OutgoingLinkTests {
+  @Test func `a peer that has a snapshot to install gets heartbeats, and no copy`() async throws {
+    let scratch = try ScratchFolder()
+    let loop = try EventLoop()
+    let listener = try Listener(at: SocketAddress("127.0.0.1:0")!, on: loop)
+    let peer = SlowPeer(listener)
+    let link = try makeLink(to: listener.address, loop, scratch)
+    loop.perform {
+      listener.start()
+      link.connect()
+    }
+    loop.start("S1 and S2")
+    defer { loop.stop() }
+    func ask(_ request: some RaftRequest) {
+      loop.perform { link.sendRPC(PendingRPC(AnyMessage(request), to: 2)) }
+    }
+    func snapshot(upTo last: LogIndex) -> InstallSnapshot {
+      let snapshot = Snapshot(
+        lastIncludedIndex: last, lastIncludedTerm: 1, servers: [1, 2], contents: [1, 2, 3])
+      return InstallSnapshot(term: 1, leaderID: 1, snapshot: snapshot)
+    }
+    try await eventually("a connection") { peer.isEstablished.withLock { $0 } ? true : nil }
+    for last in [1, 2, 3] as [LogIndex] { ask(snapshot(upTo: last)) }
+    try await eventually("two heartbeats") { peer.kinds.count == 3 ? true : nil }
+    #expect(peer.kinds == ["InstallSnapshot", "AppendEntries", "AppendEntries"])
+    loop.perform { peer.replyToSnapshot() }
+    try await eventually("the next snapshot") {
+      ask(snapshot(upTo: 4))
+      return peer.kinds.count(where: { $0 == "InstallSnapshot" }) > 1 ? true : nil
+    }
+  }
+
+  private func makeLink(
+    to address: SocketAddress, _ loop: EventLoop, _ scratch: ScratchFolder
+  ) throws -> OutgoingLink {
+    let settings = NodeSettings(
+      id: 1, servers: [1: .init(peer: address), 2: .init(peer: address)],
+      client: address, folder: scratch.folder)
+    var limits = NodeLimits.relaxed
+    limits.replyTimeout = 300_000_000_000
+    let world = try HostEnvironment(
+      settings, limits, on: loop, chapter: 9, rng: SplitMix64(1), log: { _ in }, fail: { _ in })
+    return OutgoingLink(to: 2, at: address, world)
+  }
+}
+
+/// A program in the place of S2. It takes requests, and replies to the first one when the test
+/// calls `answerSnapshot`. On the loop's thread.
+private final class SlowPeer: @unchecked Sendable {
+  let isEstablished = Locked(false)
+  private let requests = Locked<[(number: Int, AnyMessage)]>([])
+  private var connection: Connection?
+  private var reader = FrameReader()
+
+  init(_ listener: Listener) {
+    listener.onConnection = { [self] connection in
+      self.connection = connection
+      connection.onBytes = { [self] in
+        reader.add($0)
+        while let message = try? reader.next() { handle(message) }
+      }
+    }
+  }
+
+  var kinds: [String] { requests.withLock { $0.map { "\($0.1.kind)" } } }
+
+  private func handle(_ message: PeerMessage) {
+    if case .raft(let number, let request) = message {
+      return requests.withLock { $0.append((number, request)) }
+    }
+    connection?.send(PeerMessage.welcome.frame ?? [])
+    isEstablished.withLock { $0 = true }
+  }
+
+  func replyToSnapshot() {
+    guard let number = requests.withLock({ $0.first?.number }) else { return }
+    let reply = AnyMessage(InstallSnapshot.Reply(term: 1))
+    connection?.send(PeerMessage.raft(number: number, reply).frame ?? [])
+  }
+}

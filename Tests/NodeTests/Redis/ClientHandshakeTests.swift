@@ -1,0 +1,116 @@
+import Raft
+import Testing
+
+@testable import Server
+
+/// What clients of Redis ask when they connect, and what people type.
+@Suite(.concurrent) struct ClientHandshakeTests {
+  private func singleServerCluster() async throws -> TestCluster {
+    let cluster = try TestCluster.replication(1)
+    try cluster.start()
+    try await cluster.put("x", "1")
+    return cluster
+  }
+
+  private static let commands: [(String, RedisValue)] = [
+    ("PING", .simpleString("PONG")), ("ping hello", .text("hello")), ("ECHO a", .text("a")),
+    ("SELECT 0", .ok), ("READONLY", .ok), ("READWRITE", .ok), ("CLIENT SETINFO LIB-NAME x", .ok),
+    ("CLIENT SETNAME x", .ok), ("CONFIG GET save", .array([.text("save"), .text("")])),
+    ("CONFIG GET x appendonly", .array([.text("appendonly"), .text("yes")])),
+    ("SELECT 1", .error("ERR SELECT is not allowed in cluster mode: there is only database 0")),
+    ("CLIENT KILL x", .error("ERR unknown subcommand 'KILL' of CLIENT")),
+    ("CONFIG SET a b", .error("ERR unknown subcommand 'SET' of CONFIG")),
+    ("COMMAND LIST", .error("ERR unknown subcommand 'LIST' of COMMAND")),
+    ("COMMAND GETKEYS SET a b", .array([.text("a")])),
+    ("COMMAND GETKEYS DEL a b c", .array([.text("a"), .text("b"), .text("c")])),
+    ("COMMAND GETKEYS ONCE 1 2 3 GET a", .array([.text("a")])),
+    ("COMMAND GETKEYS SET a", .error("ERR Invalid number of arguments specified for command")),
+    ("COMMAND GETKEYS INCR a", .error("ERR Invalid command specified")),
+    ("COMMAND GETKEYS PING", .error("ERR The command has no key arguments")),
+    ("COMMAND INFO INCR", .array([.null])),
+    ("HELLO x", .error("ERR Protocol version is not an integer or out of range")),
+    ("HELLO 3 SETNAME", .error("ERR Syntax error in HELLO option 'SETNAME'")),
+    (
+      "HELLO 3 AUTH me x",
+      .error("WRONGPASS invalid username-password pair or user is disabled.")
+    ),
+    ("CLUSTER FAILOVER", .error("ERR unknown subcommand 'FAILOVER' of CLUSTER")),
+    ("HELLO 4", .error("NOPROTO unsupported protocol version")),
+    ("COMMAND COUNT", .integer(RedisCommand.all.count)),
+  ]
+
+  @Test func `what is asked about the connection has its answer`() async throws {
+    let cluster = try await singleServerCluster()
+    let client = try await RawClient(cluster.address(1))
+    for (line, answer) in Self.commands {
+      client.send(line + "\r\n")
+      #expect(try await client.nextValue() == answer, "\(line)")
+    }
+  }
+
+  @Test func `a person may type commands, and a page in a browser may not send them`() async throws
+  {
+    let cluster = try await singleServerCluster()
+    let client = try await RawClient(cluster.address(1))
+    client.send("\r\nset x 'a b'\r\n\r\nGET x\n")
+    #expect(try await client.nextValue() == .ok)
+    #expect(try await client.nextValue() == .text("a b"))
+    client.send(RedisValue.command([Array("ECHO".utf8), [49]]).bytes)
+    #expect(try await client.nextValue() == .text("1"))
+    client.send("get \"x")
+    client.send("\nGET x\n")
+    let said = String(decoding: await client.readToEnd(), as: UTF8.self)
+    #expect(said == "-ERR Protocol error: unbalanced quotes in request\r\n")
+    // A method is any word, and the body of a form may have lines.
+    for method in ["POST", "SET"] {
+      let page = try await RawClient(cluster.address(1))
+      page.send("\(method) /x HTTP/1.1\r\nHost: a\r\nContent-Length: 9\r\n\r\nSET x 2\r\n")
+      #expect(try await page.nextResponse().status == 404)
+    }
+    #expect(try await cluster.get("x") == "a b")
+  }
+
+  /// What libraries read when they connect: a part that is missing ends some of them.
+  @Test func `a greeting and the list of commands have the parts of Redis 7`() async throws {
+    let cluster = try await singleServerCluster()
+    let client = try await RawClient(cluster.address(1))
+    guard case .array(let greeting) = try await client.execute("HELLO", "2", "SETNAME", "me") else {
+      throw TestFailure(description: "no greeting")
+    }
+    let names = ["server", "version", "proto", "id", "mode", "role", "modules"]
+    #expect(stride(from: 0, to: greeting.count, by: 2).map { greeting[$0].text } == names)
+    #expect(try await client.execute("CLIENT", "ID") == greeting[7])
+    #expect(greeting[11] == .text("master"))
+    #expect(
+      try await client.execute("COMMAND", "INFO", "del")
+        == .array([
+          .array([
+            .text("del"), .integer(-2), .array([.simpleString("write")]), .integer(1), .integer(-1),
+            .integer(1),
+            .array([.simpleString("@write"), .simpleString("@slow")]), .array([]),
+            .array([
+              .array([
+                .text("flags"), .array([.simpleString("RW")]),
+                .text("begin_search"),
+                .array([
+                  .text("type"), .text("index"), .text("spec"),
+                  .array([.text("index"), .integer(1)]),
+                ]),
+                .text("find_keys"),
+                .array([
+                  .text("type"), .text("range"), .text("spec"),
+                  .array([
+                    .text("lastkey"), .integer(-1), .text("keystep"), .integer(1), .text("limit"),
+                    .integer(0),
+                  ]),
+                ]),
+              ])
+            ]), .array([]),
+          ])
+        ]))
+    guard case .array(let all) = try await client.execute("COMMAND", "DOCS") else {
+      throw TestFailure(description: "no descriptions")
+    }
+    #expect(all.count == 2 * RedisCommand.all.count)
+  }
+}

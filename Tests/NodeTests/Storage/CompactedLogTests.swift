@@ -1,0 +1,57 @@
+import Foundation
+import Raft
+import Testing
+
+@testable import Server
+
+/// The host's own files keep a log that begins after a snapshot.
+@Suite(.concurrent) struct CompactedLogTests {
+  private let scratch: ScratchFolder
+
+  init() throws { scratch = try ScratchFolder() }
+
+  private func open() throws -> WriteAheadLog { try WriteAheadLog(scratch.folder, of: 1) }
+
+  /// A snapshot that ends with an entry of term 2, unless `base` is 0, and entries of these terms.
+  private func state(after base: LogIndex, _ terms: [Term]) -> PersistentState {
+    let entries = terms.map { LogEntry(term: $0, command: "put x 1") }
+    let snapshot = Snapshot(
+      lastIncludedIndex: base, lastIncludedTerm: 2, servers: [1, 2, 3], contents: [7])
+    return PersistentState(
+      currentTerm: 4, votedFor: 2, log: Log(entries, after: base, of: base == 0 ? 0 : 2),
+      snapshot: base == 0 ? nil : snapshot)
+  }
+
+  @Test(arguments: 1...5) func `what was saved is found again`(saves: Int) throws {
+    let states = [
+      state(after: 0, [1, 2, 2]), state(after: 2, [2]), state(after: 2, [3, 3]),
+      state(after: 100, []), state(after: 100, [4]),
+    ].prefix(saves)
+    do {
+      let file = try open()
+      for state in states { #expect(try file.save(state)) }
+    }
+    for _ in 1...2 { #expect(try open().state == states.last) }
+  }
+
+  @Test(arguments: [([1, 2, 3], [3]), ([1, 1, 1], []), ([1], [])] as [([Term], [Term])])
+  func `after a crash between the two files, what fits the snapshot is left`(
+    old: [Term], left: [Term]
+  ) throws {
+    try open().save(state(after: 0, old))
+    try state(after: 2, []).snapshot?.store(in: scratch.folder)
+    #expect(try open().state == state(after: 2, left))
+    try open().save(state(after: 2, left + [4]))
+    #expect(try open().state == state(after: 2, left + [4]))
+  }
+
+  @Test(arguments: ["snapshot", "log"], [true, false])
+  func `a file that is lost or damaged is an error`(name: String, isLost: Bool) throws {
+    try open().save(state(after: 100, []))
+    let file = scratch.folder.appendingPathComponent(name)
+    var bytes = try Data(contentsOf: file)
+    bytes[5] ^= 1
+    if isLost { try FileManager.default.removeItem(at: file) } else { try bytes.write(to: file) }
+    #expect(throws: StorageError.self) { try open() }
+  }
+}

@@ -1,0 +1,134 @@
+import Curriculum
+import Foundation
+import Testing
+
+@testable import Grading
+
+/// Checks the documentation against the code, the CI scripts and the mutant catalog.
+@Suite(.concurrent) struct DocumentationTests {
+  @Test func `every command in a text is one that CI runs`() throws {
+    let scripted = try contents(under: ".ci")
+      .matches(of: /(?m)^ *(?:expect \d+|interrupt '[^']*'|start|open_cluster) '([^']+)'/)
+      .map { String($0.1) }
+    // `certify` runs these commands on the mutants.
+    let cataloged = try contents(under: "Tests/Mutants")
+      .matches(of: /(?m)^- run: (.+)$/)
+      .map { "swift run workbook \($0.1)" }
+    #expect(scripted.count > 10)
+    let tried = Set((scripted + cataloged).map(shape))
+    for text in try documents() {
+      for command in commands(in: text.text) {
+        #expect(tried.contains(shape(command)), "\(text.path): \(command)")
+      }
+    }
+  }
+
+  @Test func `a rule that a text names is one of the graders'`() throws {
+    // All that stands between two quotation marks, and so every text of the graders.
+    let quoted = Set(
+      Repository.swiftFiles(in: "Sources/Curriculum", "Sources/RaftLab").flatMap { file in
+        file.text.utf8.split(separator: UInt8(ascii: "\"")).compactMap(String.init)
+      })
+    for text in try documents() {
+      for match in text.text.matches(of: /`(\d+\.\d+)\.([a-z-]+)`/) {
+        // A rule that several steps have is written once, without the step's number.
+        let ids = ["\(match.1).\(match.2)", "\\(step).\(match.2)", "\(match.2)"]
+        #expect(ids.contains(where: quoted.contains), "\(text.path): \(match.0)")
+      }
+    }
+  }
+
+  @Test func `a link leads to a file`() throws {
+    for text in try documents() {
+      let folder = Repository.root.appendingPathComponent(text.path).deletingLastPathComponent()
+      for match in text.text.matches(of: /\]\(([^)#:]+)\)/) {
+        let target = folder.appendingPathComponent(String(match.1))
+        #expect(FileManager.default.fileExists(atPath: target.path), "\(text.path): \(match.1)")
+      }
+    }
+  }
+
+  @Test func `a chapter's first step begins after a few minutes of reading`() throws {
+    for chapter in Curriculum.chapters {
+      let text = try String(
+        contentsOf: Repository.root.appendingPathComponent("Chapters/\(chapter.folder)/README.md"),
+        encoding: .utf8)
+      let steps = text.components(separatedBy: "\n### ")
+      #expect(steps.dropFirst().first?.hasPrefix(chapter.steps[0].heading) == true)
+      #expect(steps[0].split(whereSeparator: \.isWhitespace).count <= 500, "\(chapter.folder)")
+    }
+  }
+
+  @Test func `the steps that the short way needs are marked, and no others`() throws {
+    let mark = "\n\n*On the [short way to Raft](../../README.md#sooner-to-raft).*\n\n"
+    for (chapter, short) in zip(Curriculum.chapters, Curriculum.shortTrack) {
+      let text = try String(
+        contentsOf: Repository.root.appendingPathComponent("Chapters/\(chapter.folder)/README.md"),
+        encoding: .utf8)
+      let marked = text.components(separatedBy: "\n### ")
+        .filter { $0.contains(mark) }
+        .map { $0.prefix { $0 != " " } }
+      let isShorter = short != chapter
+      #expect(marked == (isShorter ? short.requiredSteps.map { $0.number[...] } : []))
+    }
+  }
+
+  @Test func `every step has three hints, and every hint has its step`() throws {
+    for chapter in Curriculum.chapters {
+      let text = try String(
+        contentsOf: Repository.root.appendingPathComponent(chapter.hintsPath), encoding: .utf8)
+      let headings = text.split(separator: "\n").filter { $0.hasPrefix("## ") }
+      #expect(headings.map { String($0.dropFirst(3)) } == chapter.steps.map(\.heading))
+      for part in text.components(separatedBy: "\n## ").dropFirst() {
+        #expect(
+          part.split(separator: "\n").filter { $0.hasPrefix("### ") }
+            == ["### Where to look", "### The idea", "### Nearly the code"])
+      }
+    }
+  }
+
+  /// Returns the text of every file in a directory and its subdirectories, except hidden files.
+  private func contents(under directory: String) throws -> String {
+    let base = Repository.root.appendingPathComponent(directory)
+    return try FileManager.default.subpathsOfDirectory(atPath: base.path)
+      .map { base.appendingPathComponent($0) }
+      .filter { !$0.lastPathComponent.hasPrefix(".") }
+      .filter { try $0.resourceValues(forKeys: [.isRegularFileKey]).isRegularFile == true }
+      .map { try String(contentsOf: $0, encoding: .utf8) }
+      .joined(separator: "\n")
+  }
+
+  private func documents() throws -> [(path: String, text: String)] {
+    let chapters = Curriculum.chapters.flatMap {
+      ["Chapters/\($0.folder)/README.md", $0.hintsPath]
+    }
+    let solutions = Repository.root.appendingPathComponent("Solutions")
+    let pages = try FileManager.default.contentsOfDirectory(atPath: solutions.path)
+      .filter { $0.hasSuffix(".md") }.map { "Solutions/\($0)" }
+    let others = ["README.md"] + pages.sorted()
+    return try (others + chapters).map { path in
+      (
+        path,
+        try String(contentsOf: Repository.root.appendingPathComponent(path), encoding: .utf8)
+      )
+    }
+  }
+
+  /// What stands in a code block or between backquotes and begins like a command.
+  private func commands(in text: String) -> [String] {
+    let spans = text.matches(of: /`((?:swift (?:run|test|build)|[A-Z_]+=\S+ swift )[^`]*)`/)
+      .map { String($0.1).replacing("\n", with: " ") }
+    let lines = text.split(separator: "\n").map(String.init)
+      .filter {
+        $0.prefixMatch(of: /(?:[A-Z_]+=\S+ )?swift (?:run|test) ?|redis-cli\b/) != nil
+      }
+    return spans + lines
+  }
+
+  /// Returns the command with placeholders for its numbers and for the name of a mutant.
+  private func shape(_ command: String) -> String {
+    command.replacing(/--only \S+/, with: "--only NAME")
+      .replacing(/\d+\.\d+/, with: "N.k")
+      .replacing(/\d+|\b(?:PORT|SEED)\b/, with: "N")
+  }
+}

@@ -1,0 +1,45 @@
+import Foundation
+import Grading
+import Testing
+
+/// The workbook's folder and the files in it, as the tests of its order see them.
+enum Repository {
+  /// The folder, which holds this file as Tests/HouseTests/House.swift.
+  static let root = StepRunner.root()
+
+  /// A file's path from the root, and its text.
+  struct File {
+    let path: String
+    let text: String
+
+    /// The module that the file belongs to, as the floors name it.
+    var module: String {
+      let parts = path.split(separator: "/").map(String.init)
+      guard parts[0] == "Sources" else { return parts[0] }
+      guard parts[1] == "Curriculum", parts.count > 3, parts[3] != "Outline" else {
+        return parts[1]
+      }
+      if parts[3] == "Runner.swift" { return "Runner" }
+      return "Curriculum" + parts[2].prefix(2)
+    }
+
+    var lines: [Substring] { text.split(separator: "\n", omittingEmptySubsequences: false) }
+  }
+
+  /// Every Swift file below `folders`. A folder without any, or an unreadable file, fails the test.
+  static func swiftFiles(in folders: String...) -> [File] {
+    folders.flatMap { folder -> [File] in
+      let base = root.appendingPathComponent(folder)
+      let paths = FileManager.default.enumerator(atPath: base.path)?.compactMap { $0 as? String }
+      let names = (paths ?? []).filter { $0.hasSuffix(".swift") && !$0.contains("/.") }.sorted()
+      let files = names.compactMap { path in
+        (try? String(contentsOf: base.appendingPathComponent(path), encoding: .utf8))
+          .map { File(path: "\(folder)/\(path)", text: $0) }
+      }
+      if files.isEmpty || files.count < names.count {
+        Issue.record("Read \(files.count) of \(names.count) Swift files in \(folder).")
+      }
+      return files
+    }
+  }
+}

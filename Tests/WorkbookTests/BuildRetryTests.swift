@@ -1,0 +1,34 @@
+import Foundation
+import Testing
+
+@testable import CLI
+
+/// A build that fails without the compiler's message is made again, up to three times.
+@Suite(.concurrent) struct BuildAgainTests {
+  @Test(arguments: [(0, 1, 1), (2, 3, 1), (9, 4, 0)])
+  func `a build that loses its error is made again`(lost: Int, builds: Int, errors: Int)
+    async throws
+  {
+    let folder = try TestWorkbook()
+    defer { folder.remove() }
+    let root = folder.context.root
+    try folder.write(
+      """
+      #!/bin/sh
+      echo build >>builds
+      [ $(wc -l <builds) -le \(lost) ] || echo '/State.swift:32:12: error: no such name'
+      echo 'Failed frontend command:'
+      exit 1
+      """, to: "swift")
+    try FileManager.default.setAttributes(
+      [.posixPermissions: 0o755], ofItemAtPath: root.appendingPathComponent("swift").path)
+    let builder = PackageBuilder(
+      root: root, console: .silent, environment: ["PATH": "\(root.path):/usr/bin:/bin"],
+      executable: nil)
+    let result = try await builder.build("Runner01")
+    let log = try #require(throws: BuildLog.self) { try result.get() }
+    #expect(log.errors.count == errors)
+    let made = try String(contentsOf: root.appendingPathComponent("builds"), encoding: .utf8)
+    #expect(made.split(separator: "\n").count == builds)
+  }
+}

@@ -1,0 +1,95 @@
+import Curriculum
+import Grading
+import Testing
+
+@testable import CLI
+@testable import MutationTesting
+
+/// Entries that change several of a chapter's files, or are written apart from the solution.
+@Suite(.concurrent) struct CatalogFileTests {
+  /// A sample applies only its own entries, so this is what notices a diff that no longer fits.
+  @Test(arguments: Curriculum.chapters.map(\.number))
+  func `every entry applies to today's solution`(_ number: Int) throws {
+    let chapter = try #require(Curriculum.chapter(number))
+    let surroundings = CommandContext(root: TestWorkbook.repositoryRoot, screen: .silent)
+    #expect(try Catalog.entries(of: [chapter], in: surroundings).count > 100)
+  }
+
+  @Test func `a diff finds its function in whichever file it stands`() async throws {
+    let folder = try TestWorkbook()
+    defer { folder.remove() }
+    func entry(_ name: String) -> String {
+      """
+      ### \(name): 4.10.elects
+      ```diff
+        var votes: Set<ServerID> = []
+      + var hasLed = false
+      ```
+      ```diff becomeLeader
+      + hasLed = true
+        role = .leader
+      ```
+
+      """
+    }
+    let catalogue = "Tests/Mutants/04-Replication.md"
+    try folder.write("## Mutants\n" + entry("once"), to: catalogue)
+    let chapter = Curriculum.chapters[3]
+    let entries = try Catalog.entries(of: [chapter], in: folder.context)
+    let files = entries[0].entry.files
+    #expect(files[chapter.statePath]?.contains("= []\n  var hasLed = false\n") == true)
+    #expect(
+      files["Chapters/04-Replication/Elections.swift"]?
+        .contains("becomeLeader() {\n    hasLed = true\n    role = .leader\n") == true)
+    try folder.write("## Mutants\n" + entry("once") + entry("twice"), to: catalogue)
+    #expect(await folder.run("certify 4") == 1)
+    #expect(folder.errors.text == "\(catalogue):11: twice is the same code as once\n")
+  }
+
+  @Test func `an entry may be whole files, in a folder of their own`() async throws {
+    let folder = try TestWorkbook()
+    defer { folder.remove() }
+    let text = """
+      ## Variants
+      ### other: 4.10
+      - whole: Different/04-Other
+      - runs: 1000
+
+      Written apart.
+
+      ### nowhere: 4.10
+      - whole: Different/Nowhere
+      """
+    try folder.write(text, to: "Tests/Mutants/04-Replication.md")
+    try folder.write("actor State {}", to: "Tests/Mutants/Different/04-Other/State.swift")
+    let chapter = Curriculum.chapters[3]
+    let error = #expect(throws: WorkbookError.self) {
+      try Catalog.entries(of: [chapter], in: folder.context)
+    }
+    #expect(
+      error?.description
+        == "Tests/Mutants/04-Replication.md:8: nowhere: no learner's file of chapter 4 is in "
+        + "Tests/Mutants/Different/Nowhere")
+    try folder.write("// no elections", to: "Tests/Mutants/Different/Nowhere/Elections.swift")
+    let entries = try Catalog.entries(of: [chapter], in: folder.context)
+    #expect(entries.map(\.entry.extraRuns) == [1_000, 0, 0])
+    #expect(entries.map(\.mutant.kind) == [.variant, .variant, .reference])
+    let (other, nowhere) = (entries[0].entry.files, entries[1].entry.files)
+    #expect(other[chapter.statePath] == "actor State {}")
+    #expect(other["Chapters/04-Replication/Elections.swift"]?.contains("observe") == true)
+    #expect(nowhere["Chapters/04-Replication/Elections.swift"] == "// no elections")
+    #expect(entries[0].entry.steps == chapter.steps)
+  }
+
+  @Test(arguments: [
+    (
+      "### a: 1.1\n- whole: W\n```diff x\n+ y\n```",
+      "M.md:2: a: it is whole in W, and has a ```diff as well"
+    ),
+    ("### a: 1.1\n- whole: W\n- runs: many", "M.md:4: 'many' is no number of runs"),
+  ])
+  func `a mistake in such an entry is named with its line`(_ text: String, _ problem: String) {
+    let errors = Catalog("## Variants\n" + text, file: "M.md").errors.map(\.description)
+    #expect(errors == [problem])
+  }
+}

@@ -1,0 +1,61 @@
+import Foundation
+import Grading
+import Testing
+
+@testable import CLI
+@testable import tools
+
+/// A workbook that can grade for real, with the runners that were built for these tests.
+///
+/// A real `swift build` would wait for the lock that `swift test` holds, so a script stands in for
+/// it and records how it was called.
+extension TestWorkbook {
+  private final class Anchor {}
+
+  var products: URL { url.appendingPathComponent(".build/platform/debug") }
+
+  /// The environment of each `swift build` so far, as its value of `NO_COLOR` in brackets.
+  var builds: [String] { ((try? read("builds")) ?? "").split(separator: "\n").map(String.init) }
+
+  /// Links the built products into this workbook, and returns surroundings that use them.
+  ///
+  /// - Parameter omitted: the suffixes of products to leave out.
+  func withProducts(omitting omitted: [String] = []) throws -> CommandContext {
+    let manager = FileManager.default
+    let built = StepRunner.forTests(of: try chapter(1), anchor: Anchor.self).runner
+      .deletingLastPathComponent()
+    try manager.createDirectory(at: products, withIntermediateDirectories: true)
+    for name in try manager.contentsOfDirectory(atPath: built.path)
+    where !(omitted + ["Submissions", ".sources", ".cache"]).contains(where: name.hasSuffix) {
+      try manager.createSymbolicLink(
+        at: products.appendingPathComponent(name),
+        withDestinationURL: built.appendingPathComponent(name))
+    }
+    try write("#!/bin/sh\necho \"[$NO_COLOR]\" >>builds\n", to: "bin/swift")
+    try manager.setAttributes([.posixPermissions: 0o755], ofItemAtPath: "\(url.path)/bin/swift")
+    var surroundings = context
+    let path = ProcessInfo.processInfo.environment["PATH", default: ""]
+    surroundings.environment = ["PATH": "\(url.path)/bin:\(path)"]
+    surroundings.executable = products.appendingPathComponent("workbook")
+    return surroundings
+  }
+
+  func chapter(_ number: Int) throws -> Chapter { try ChapterSelection("\(number)").chapter }
+
+  /// Runs a command line in the given surroundings, and returns its exit code.
+  func run(_ line: String, in surroundings: CommandContext) async -> Int32 {
+    await CommandDispatcher(commands: Tools.commands, console: surroundings.console)
+      .run(line.split(separator: " ").map(String.init)) { surroundings }
+  }
+}
+
+extension Trait where Self == ConditionTrait {
+  /// For tests that need the fast path. Elsewhere it's unverified, and falling back is no failure.
+  static var fastPath: Self {
+    #if os(Linux)
+      .enabled(if: true)
+    #else
+      .disabled("The fast path is only known to work on Linux.")
+    #endif
+  }
+}

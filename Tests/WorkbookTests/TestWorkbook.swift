@@ -1,0 +1,115 @@
+import Curriculum
+import Foundation
+import Grading
+import Platform
+import SwiftSource
+import Synchronization
+
+@testable import CLI
+@testable import tools
+
+/// A workbook's folder for one test, with the real solutions and fresh skeletons.
+struct TestWorkbook {
+  let url: URL
+  let output = OutputRecorder()
+  let errors = OutputRecorder()
+
+  /// The folder of the workbook that these tests belong to.
+  static let repositoryRoot = URL(fileURLWithPath: #filePath)
+    .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
+
+  init() throws {
+    url =
+      FileManager.default.temporaryDirectory
+      .appendingPathComponent("workbook-test-\(UUID().uuidString)")
+      .realPath
+    let files = try Self.chapters.get()
+    for folder in Set(files.keys.map { url.appendingPathComponent($0).deletingLastPathComponent() })
+    {
+      try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
+    }
+    // Nobody reads these files yet, so they don't need the atomic write and its fsync.
+    for (path, text) in files { try Data(text.utf8).write(to: url.appendingPathComponent(path)) }
+  }
+
+  /// What every new workbook has of all chapters, by path. Cutting the skeletons takes a while, so
+  /// it is done once.
+  private static let chapters = Result {
+    var files = ["Package.swift": "// the manifest"]
+    for chapter in Curriculum.chapters {
+      let solution = try solution(of: chapter)
+      files[chapter.solutionPath] = solution
+      files[chapter.statePath] = try MarkedSource(solution).skeleton
+      for inheritance in chapter.inheritedFiles {
+        let path = chapter.solutionPath(of: inheritance)
+        let solved = try String(
+          contentsOf: repositoryRoot.appendingPathComponent(path), encoding: .utf8)
+        files[path] = solved
+        files[chapter.path(of: inheritance)] = solved
+      }
+    }
+    return files
+  }
+
+  static func solution(of chapter: Chapter) throws -> String {
+    try String(
+      contentsOf: repositoryRoot.appendingPathComponent(chapter.solutionPath), encoding: .utf8)
+  }
+
+  func remove() { try? FileManager.default.removeItem(at: url) }
+
+  func write(_ text: String, to path: String) throws {
+    let file = url.appendingPathComponent(path)
+    try FileManager.default.createDirectory(
+      at: file.deletingLastPathComponent(), withIntermediateDirectories: true)
+    try text.write(to: file, atomically: true, encoding: .utf8)
+  }
+
+  func read(_ path: String) throws -> String {
+    try String(contentsOf: url.appendingPathComponent(path), encoding: .utf8)
+  }
+
+  func exists(_ path: String) -> Bool {
+    FileManager.default.fileExists(atPath: url.appendingPathComponent(path).path)
+  }
+
+  /// The paths below a folder, sorted.
+  func list(_ path: String) -> [String] {
+    let below = FileManager.default.enumerator(atPath: url.appendingPathComponent(path).path)
+    return (below?.compactMap { $0 as? String } ?? []).sorted()
+  }
+
+  var console: Console {
+    Console(
+      style: .plain, output: { [output] in output.add($0) }, errors: { [errors] in errors.add($0) })
+  }
+
+  /// 2026-11-20T21:15:07, wherever the test runs.
+  var context: CommandContext {
+    var calendar = Calendar(identifier: .gregorian)
+    calendar.timeZone = .current
+    let parts = DateComponents(year: 2026, month: 11, day: 20, hour: 21, minute: 15, second: 7)
+    return CommandContext(
+      root: url, screen: console, clock: .fixed(at: calendar.date(from: parts) ?? .distantPast))
+  }
+
+  /// Types a command line, and gives the exit code.
+  func run(_ line: String) async -> Int32 {
+    let surroundings = context
+    return await CommandDispatcher(commands: Tools.commands, console: surroundings.console)
+      .run(line.split(separator: " ").map(String.init)) { surroundings }
+  }
+}
+
+extension Console {
+  /// A screen that shows nothing.
+  static let silent = Console(style: .plain, output: { _ in }, errors: { _ in })
+}
+
+/// What was written.
+final class OutputRecorder: Sendable {
+  private let written = Mutex("")
+
+  var text: String { written.withLock { $0 } }
+  func add(_ text: String) { written.withLock { $0 += text } }
+}
