@@ -3,16 +3,15 @@ internal import Grading
 internal import Platform
 
 extension CommandContext {
-  /// Writes one of the learner's files anew, and puts a copy of what stood there aside, where no
-  /// build finds it.
+  /// Overwrites one of the learner's files, after backing it up outside the package's sources.
   ///
-  /// - Returns: where that is, and what to type to have it back; nothing if there was none.
+  /// - Returns: Instructions for restoring the backup, or no lines if there was nothing to back up.
   func replace(_ file: String, of chapter: Chapter, with text: String) throws -> [String] {
     let backup = try backUp(file, of: chapter)
     try write(text, to: file)
     guard let backup else { return [] }
-    // The command stands on one line, for copying.
-    return console.style.wrapped("Your file is kept in \(backup). To get it back:", indent: 0)
+    // Don't wrap the command, so that it can be copied and pasted.
+    return console.style.wrapped("Your file is backed up in \(backup). To restore it:", indent: 0)
       + ["  cp \(backup) \(file)"]
   }
 
@@ -35,8 +34,9 @@ extension CommandContext {
       try old.write(to: url(path), options: .atomic)
     } catch {
       throw WorkbookError(
-        "The backup \(path) cannot be made, so nothing was changed: the folder may be "
-          + "read-only, or the disk full.")
+        "Can't create the backup \(path), so nothing was changed. The folder may be read-only, or "
+          + "the disk may be full."
+      )
     }
     return path
   }

@@ -3,16 +3,16 @@ internal import Grading
 package import Platform
 internal import SwiftSource
 
-/// What a command works in: the workbook's folder, a screen, a clock.
+/// The environment that a command runs in, including the workbook's files, a console, and a clock.
 package struct CommandContext: Sendable {
-  /// The workbook's folder.
+  /// The workbook's top-level folder.
   package let root: URL
   package var console: Console
   package var clock = WallClock.system
   package var environment: [String: String] = [:]
-  /// The program that runs, where the products of its build are found beside it.
+  /// The running executable. The package's other products are in the same folder.
   package var executable: URL?
-  /// Another folder to read the learner's Swift files from, as with `--of DIR`.
+  /// Another folder to read the learner's Swift files from, as with `--of`.
   var learnerRoot: URL?
   /// Another folder to keep `.workbook` in.
   var outputRoot: URL?
@@ -20,49 +20,49 @@ package struct CommandContext: Sendable {
   /// Whether every submission should be built by `swift build`, without the fast path.
   var wantsFullBuild: Bool { !["", "0"].contains(environment["WORKBOOK_FULL_BUILD", default: ""]) }
 
-  /// The same, in another workbook, where its programs are built anew.
+  /// Returns a context for another copy of the workbook, which builds its own executables.
   func withRoot(_ root: URL) -> CommandContext {
     CommandContext(root: root, console: console, clock: clock, environment: environment)
   }
 
-  /// Returns this workbook with the Swift files of the learner in `folder`, which is only read.
+  /// Returns a context that reads the learner's Swift files from `folder`, without changing them.
   ///
-  /// - Throws: `WorkbookError` where `folder` is no workbook.
+  /// - Throws: `WorkbookError` if `folder` isn't a workbook.
   func forLearner(in folder: String) throws -> CommandContext {
     let root = URL(fileURLWithPath: folder).realPath
     guard Self.isRoot(root) else {
       throw WorkbookError(
-        "\(folder) is no workbook: it has no Package.swift, Chapters and Solutions.")
+        "\(folder) isn't a workbook. It must contain Package.swift, Chapters, and Solutions.")
     }
-    var visiting = self
-    visiting.learnerRoot = root
-    visiting.console = console.forLearner(folder)
-    return visiting
+    var context = self
+    context.learnerRoot = root
+    context.console = console.forLearner(folder)
+    return context
   }
 
   /// Returns the location of a path that is relative to the workbook's root.
   package func url(_ path: String) -> URL {
-    let isLearners = path.hasPrefix("Chapters/") && !path.hasSuffix(".md")
-    let other = isLearners ? learnerRoot : path.hasPrefix(".workbook/") ? outputRoot : nil
+    let isLearnerFile = path.hasPrefix("Chapters/") && !path.hasSuffix(".md")
+    let other = isLearnerFile ? learnerRoot : path.hasPrefix(".workbook/") ? outputRoot : nil
     return (other ?? root).appendingPathComponent(path)
   }
 
   func fileExists(_ path: String) -> Bool { FileManager.default.fileExists(atPath: url(path).path) }
 
-  /// The Swift files of a folder of the workbook, by their paths, in order.
+  /// Returns the sorted paths of the Swift files in one of the workbook's folders.
   func swiftFiles(in folder: String) -> [String] {
     let names = (try? FileManager.default.contentsOfDirectory(atPath: url(folder).path)) ?? []
     return names.filter { $0.hasSuffix(".swift") && !$0.hasPrefix(".") }.sorted()
       .map { "\(folder)/\($0)" }
   }
 
-  /// A text file of the workbook.
+  /// Returns the contents of one of the workbook's text files.
   ///
-  /// - Throws: `WorkbookError`, with a sentence, where it cannot be read.
+  /// - Throws: `WorkbookError` if the file is missing, unreadable, or not UTF-8.
   package func read(_ path: String) throws -> String {
     do {
       let text = try String(normalizingContentsOf: url(path))
-      // Text of 16 bits a letter has them everywhere.
+      // UTF-16 can pass for UTF-8, but its null bytes give it away.
       guard !text.utf8.contains(0) else { throw CocoaError(.fileReadInapplicableStringEncoding) }
       return text
     } catch {
@@ -70,17 +70,19 @@ package struct CommandContext: Sendable {
         let index = SourceFile(String(decoding: data, as: UTF8.self)).lines
           .firstIndex { $0.contains("\u{FFFD}") || $0.contains("\0") }
         throw WorkbookError(
-          "\(path) is not saved as UTF-8, which shows in line \((index ?? 0) + 1). Choose UTF-8 in "
-            + "your editor, and save the file again.")
+          "\(path) isn't valid UTF-8 (see line \((index ?? 0) + 1)). Choose UTF-8 in your editor "
+            + "and save the file again."
+        )
       }
       guard fileExists(path) else { throw WorkbookError("\(path) is missing.") }
-      throw WorkbookError("\(path) cannot be read: it may be no text, or not yours to read.")
+      throw WorkbookError(
+        "Can't read \(path). Check that it's a text file and that you have permission.")
     }
   }
 
-  /// Writes a file as a whole: a program that reads it meanwhile sees the old one or the new one.
+  /// Writes a file atomically, so that readers see either the old contents or the new ones.
   ///
-  /// - Throws: `WorkbookError`, with a sentence, where it cannot be written.
+  /// - Throws: `WorkbookError` if the file can't be written.
   package func write(_ text: String, to path: String) throws {
     do {
       try FileManager.default.createDirectory(
@@ -88,13 +90,13 @@ package struct CommandContext: Sendable {
       try Data(text.utf8).write(to: url(path), options: .atomic)
     } catch {
       throw WorkbookError(
-        "\(path) cannot be written: the folder may be read-only, or the disk full.")
+        "Can't write \(path). The folder may be read-only, or the disk may be full.")
     }
   }
 }
 
 extension CommandContext {
-  /// A chapter's reference, with its markers found.
+  /// Reads a chapter's reference solution and parses its markers.
   func solution(of chapter: Chapter) throws -> MarkedSource {
     let text = try read(chapter.solutionPath)
     do { return try MarkedSource(text) } catch {
@@ -102,7 +104,7 @@ extension CommandContext {
     }
   }
 
-  /// What a learner begins a chapter with: the skeleton, and the solved files that it takes over.
+  /// Returns the files that a learner starts with: the skeleton and any inherited files.
   func starterFiles(of chapter: Chapter) throws -> [(path: String, text: String)] {
     [(chapter.statePath, try solution(of: chapter).skeleton)]
       + (try chapter.inheritedFiles.map {
@@ -110,7 +112,7 @@ extension CommandContext {
       })
   }
 
-  /// Walks up from the current folder, then from the program, to a folder that is a workbook.
+  /// Finds the workbook's root by searching upward from `current`, and then from `executable`.
   static func findRoot(from current: URL, executable: URL?) throws -> URL {
     let starts = [current, executable?.deletingLastPathComponent()].compactMap { $0 }
     for start in starts {
@@ -123,8 +125,9 @@ extension CommandContext {
       }
     }
     throw WorkbookError(
-      "This is not inside a workbook: no folder above \(current.path) holds Package.swift, "
-        + "Chapters and Solutions. Go to the folder that you cloned, and type the command there.")
+      "Can't find the workbook: neither \(current.path) nor any folder above it contains "
+        + "Package.swift, Chapters, and Solutions. Run the command from the folder that you cloned."
+    )
   }
 
   private static func isRoot(_ folder: URL) -> Bool {

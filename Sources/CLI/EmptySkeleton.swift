@@ -1,26 +1,28 @@
 internal import Grading
 internal import SwiftSource
 
-/// Cuts a reference down to what others call: for those who design the state themselves.
+/// Strips a solution down to its public interface, for learners who design the state themselves.
 ///
-/// It reads lines, since a reference is formatted: a member of a type stands behind two spaces.
+/// It works line by line, relying on the formatter to indent a type's members by two spaces.
 struct EmptySkeleton {
-  /// The chapters in which there is a state to design.
+  /// The chapters that have state to design.
   static let chapters: Set = [3, 4, 7]
 
-  /// What stands above a file's first type.
+  /// The doc comment for a file's first type.
   private let preface: [String]
-  /// Of each function, by all that stands before its body: the `todo` of the step that writes it.
+  /// The `todo` for each function, keyed by its signature.
   private var todos: [String: String] = [:]
-  /// The `todo` for a property: of the first step, or, for the stream of commits, of 4.7.
+  /// The fallback `todo`, from the first step, and the one for the stream of commits, from step
+  /// 4.7.
   private let firstTodo, streamTodo: String
 
-  /// - Parameter solutions: the chapter's, and that of each chapter that it continues.
+  /// - Parameter solutions: The chapter's solution, followed by those of the chapters it builds on.
   init(of chapter: Chapter, _ solutions: [MarkedSource]) {
     let title = chapter.folder.dropFirst(3)
     preface = [
-      "/// Chapter \(chapter.number), in your own design. Here is what others call, and no more:",
-      "/// `Sources/Contracts/\(title)Chapter.swift` says what they expect of it.",
+      "/// Chapter \(chapter.number), with your own design. Only the public interface is declared "
+        + "here.",
+      "/// See `Sources/Contracts/\(title)Chapter.swift` for its requirements.",
     ]
     let regions = solutions.first?.regions ?? []
     firstTodo = regions.first?.todo ?? ""
@@ -29,14 +31,14 @@ struct EmptySkeleton {
       for region in solution.regions {
         let lines = solution.lines[..<region.begin]
         guard let start = lines.lastIndex(where: Self.isMember) else { continue }
-        // Where a chapter writes a function anew, its own step counts.
-        let head = Self.joined(lines[start...])
-        todos[head] = todos[head] ?? region.todo
+        // If a chapter reimplements an inherited function, its own step takes precedence.
+        let signature = Self.joined(lines[start...])
+        todos[signature] = todos[signature] ?? region.todo
       }
     }
   }
 
-  /// The file with its public members alone, and nothing in their bodies.
+  /// Returns the file with only its public members, and with their bodies removed.
   func make(from reference: [String]) -> String {
     var kept: [String] = []
     var comments: [String] = []
@@ -57,7 +59,7 @@ struct EmptySkeleton {
         while !Self.isBalanced(member), let next = lines.popFirst() { member.append(next) }
         if line.hasPrefix("  public ") {
           if kept.last?.hasSuffix("{") == false { kept.append("") }
-          // That of a stored property is about the reference's design.
+          // A stored property's comment describes the solution's design, so drop it.
           kept += (member.count > 1 ? comments : []) + emptied(member)
         }
         comments = []
@@ -66,27 +68,27 @@ struct EmptySkeleton {
     return kept.joined(separator: "\n")
   }
 
-  /// A member without its body.
+  /// Returns a member without its implementation.
   private func emptied(_ member: [String]) -> [String] {
     guard let open = member.firstIndex(where: { $0.contains("{") }) else {
-      // A stored property. One that has a value already may stay.
+      // A stored property becomes a computed one, unless it already has a value.
       guard let line = member.first, line.contains(": ") else { return member }
       return [line.replacing(" let ", with: " var ") + " {", streamTodo, "  }"]
     }
     let line = member[open].prefix { $0 != "{" } + "{"
-    let head = member[..<open] + [String(line)]
-    guard !member[0].hasPrefix("  public init(") else { return head.dropLast() + [line + "}"] }
-    return head + [todos[Self.joined(head)] ?? firstTodo, "  }"]
+    let signature = member[..<open] + [String(line)]
+    guard !member[0].hasPrefix("  public init(") else { return signature.dropLast() + [line + "}"] }
+    return signature + [todos[Self.joined(signature)] ?? firstTodo, "  }"]
   }
 
   private static func isMember(_ line: String) -> Bool {
     line.hasPrefix("  ") && line.dropFirst(2).first?.isLetter == true
   }
 
-  /// Whether every bracket is closed.
+  /// Returns whether every bracket is closed.
   private static func isBalanced(_ lines: [String]) -> Bool {
-    lines.joined().reduce(0) { depth, letter in
-      "([{".contains(letter) ? depth + 1 : ")]}".contains(letter) ? depth - 1 : depth
+    lines.joined().reduce(0) { depth, character in
+      "([{".contains(character) ? depth + 1 : ")]}".contains(character) ? depth - 1 : depth
     } == 0
   }
 

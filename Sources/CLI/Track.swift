@@ -2,24 +2,23 @@ internal import Curriculum
 internal import Grading
 internal import Platform
 
-/// Which steps a learner has chosen to write: every one, or those of the short way to Raft.
+/// The steps that a learner has chosen to do: all of them, or the shortest route to Raft.
 enum Track: String {
   case whole, short
 
-  /// Where it is remembered.
+  /// The file that stores the choice.
   static let path = ".workbook/way"
 }
 
 extension CommandContext {
-  /// The way that the learner has chosen last.
+  /// The learner's current track.
   var track: Track {
     let text = try? read(Track.path)
-    return text.flatMap { Track(rawValue: $0.trimmed) }
-      ?? .whole
+    return text.flatMap { Track(rawValue: $0.trimmed) } ?? .whole
   }
 
-  /// The chapters as that way has them: what it leaves out is extra.
+  /// The chapters on the current track. Steps that the track skips are marked as optional.
   var chapters: [Chapter] { track == .short ? Curriculum.shortTrack : Curriculum.chapters }
 
-  func setTrack(_ way: Track) throws { try write(way.rawValue + "\n", to: Track.path) }
+  func setTrack(_ track: Track) throws { try write(track.rawValue + "\n", to: Track.path) }
 }

@@ -1,35 +1,36 @@
 internal import Platform
 
-/// What a file declares outside of its functions: what a body that moves elsewhere may need.
+/// A top-level declaration or a member of a top-level type.
 package struct Declaration {
   package let name: String
-  /// The type that it's a member of; nil at the top level.
+  /// The enclosing type, or nil at the top level.
   package let owner: String?
-  /// The position of the brace that opens the enclosing type or extension; nil at the top level.
+  /// The token index of the enclosing type's or extension's opening brace, or nil at the top level.
   package let block: Int?
   package let isFunction: Bool
-  /// With labels, where it is a function.
+  /// The name, including a function's argument labels.
   package let title: String
-  /// With labels and types, which tell overloads apart.
+  /// The name with argument labels and types, which distinguishes overloads.
   let signature: String
-  /// Whether it can stand in an extension: a function, a computed property or a nested type.
+  /// Whether it can be moved to an extension, as functions, computed properties, and nested types
+  /// can.
   package let isMovable: Bool
-  /// The line (from 1) of its first word.
+  /// The one-based line number of its keyword.
   package let line: Int
   package let tokens: ArraySlice<Token>
-  /// Its lines (from 0), with the comments and attributes above it.
+  /// Its zero-based line range, including the comments and attributes above it.
   package let lines: ClosedRange<Int>
 
-  /// Identifies it within a module.
+  /// An identifier that's unique within a module.
   package var key: String { "\(owner ?? "").\(signature)" }
-  /// Its code, without comments or layout.
+  /// Its tokens, without comments or formatting.
   package var code: [String] { tokens.map(\.text) }
-  /// Whether its body is a `todo`, or empty.
+  /// Whether its body is empty or contains a `todo`.
   package var isUnimplemented: Bool { code.contains("todo") || code.suffix(2) == ["{", "}"] }
 }
 
 extension [Declaration] {
-  /// Those that are used by name in `tokens`: bare, or as something of one's own.
+  /// Returns the declarations that `tokens` refers to, either unqualified or through its own type.
   package func used(in tokens: ArraySlice<Token>) -> [Declaration] {
     let owners: Set<String> = ["self", "Self", "State", "SessionStore"]
     var words: Set<String> = []
@@ -73,7 +74,7 @@ extension SourceFile {
     return zip(head.dropFirst(), head).first { keywords.contains($0.0) }?.1
   }
 
-  /// Whether the keyword at `index` declares something, and is no word of something else's.
+  /// Returns whether the token at `index` is a keyword that starts a declaration.
   private func isDeclared(at index: Int) -> Bool {
     if tokens[index].text == "init" { return functions.contains { $0.start == index } }
     guard Self.keywords.contains(tokens[index].text) else { return false }
@@ -103,7 +104,7 @@ extension SourceFile {
       lines: start(of: first)...last)
   }
 
-  /// Where the declaration that begins at `index` ends, and whether that is a brace's end.
+  /// Returns the last token of the declaration at `index`, and whether it's a closing brace.
   private func end(
     of index: Int, function: Function?
   ) -> (index: Int, isClosed: Bool, isComputed: Bool) {
@@ -126,7 +127,7 @@ extension SourceFile {
     return (close, true, isProperty && !isObserved)
   }
 
-  /// The first of the comments and attributes that stand right above a line.
+  /// Returns the first line of the comments and attributes directly above `line`.
   private func start(of line: Int) -> Int {
     var first = line
     while first > 0 {

@@ -1,36 +1,50 @@
 public import Platform
 
-/// A solution's text, in which the bodies that a learner writes stand between markers:
+/// A solution file in which markers surround the function bodies that learners write.
 ///
-///     // BEGIN 1.1 In turn
+///     // BEGIN 1.1 Sequential awaits
 ///     …
 ///     // END 1.1
 ///
-/// A body that runs even while its step is unwritten can name a stand-in for the `todo`, as in
-/// `// END 10.11, skeleton: false`.
+/// A body that has to run before its step is implemented can specify a placeholder to use instead
+/// of
+/// `todo`, as in `// END 10.11, skeleton: false`.
 ///
-/// The solution is the one source, so a skeleton cannot promise what the solution does not keep.
+/// Skeletons are generated from solutions, so the two can't drift apart.
 public struct MarkedSource: Sendable {
-  /// The lines of one marked body.
+  /// One marked function body.
   public struct Region: Hashable, Sendable {
-    /// The step's number and title, as they stand in `todo`.
+    /// The step's number and title, as they appear in the `todo`.
     public let heading: String
-    /// The positions of the marker lines, and of what is between them, counted from 0.
+    /// The zero-based lines of the two markers.
     public let begin: Int
     public let end: Int
-    /// The spaces before the marker.
+    /// The markers' indentation.
     public let indent: String
     /// The code that the skeleton has instead of a `todo`, if any.
     let placeholder: String?
-    /// The function that this is the body of, with its labels.
+    /// The name of the enclosing function, with its argument labels.
     public internal(set) var function: String?
 
     /// The step's number, such as "1.1".
     public var step: String { String(heading.prefix { $0 != " " }) }
     public var body: Range<Int> { begin + 1..<end }
-    /// The line that stands in a skeleton instead.
+    /// The line that replaces the body in the skeleton.
     public var todo: String {
       indent + (placeholder.map { "\($0)  // TODO: \(heading)" } ?? "todo(\"\(heading)\")")
+    }
+
+    /// Returns whether `line` contains this step's `todo` or placeholder.
+    ///
+    /// Only the step's number has to match, because titles change between editions.
+    public func containsTodo(_ line: String) -> Bool {
+      line.contains("todo(\"\(step) ") || isTodo(line)
+    }
+
+    /// Returns whether `line` is just this step's `todo` or placeholder, with any title.
+    public func isTodo(_ line: String) -> Bool {
+      if let placeholder { return line.trimmed.hasPrefix("\(placeholder)  // TODO: \(step) ") }
+      return line.trimmed.hasPrefix("todo(\"\(step) ") && line.trimmed.hasSuffix("\")")
     }
   }
 
@@ -43,7 +57,7 @@ public struct MarkedSource: Sendable {
   /// The text without the marker lines.
   public var stripped: String { replacing { Array(lines[$0.body]) } }
 
-  /// - Throws: `WorkbookError` where markers do not match, or stand inside one another.
+  /// - Throws: `WorkbookError` if the markers are mismatched or nested.
   public init(_ text: String) throws(WorkbookError) {
     let source = SourceFile(text)
     lines = source.lines
@@ -63,8 +77,9 @@ public struct MarkedSource: Sendable {
       if let heading = text.after("// BEGIN ") {
         if let open {
           throw WorkbookError(
-            "line \(index + 1): BEGIN \(heading) stands inside \(open.heading), of line "
-              + "\(open.line)")
+            "line \(index + 1): BEGIN \(heading) is nested inside \(open.heading), which starts on "
+              + "line \(open.line)"
+          )
         }
         open = (heading, index + 1, indent)
       } else if let end = text.after("// END ") {
@@ -78,8 +93,9 @@ public struct MarkedSource: Sendable {
           placeholder: parts.dropFirst().first)
         guard region.step == number else {
           throw WorkbookError(
-            "line \(index + 1): END \(number) does not match BEGIN \(region.step) of line "
-              + "\(begin.line)")
+            "line \(index + 1): END \(number) doesn't match BEGIN \(region.step) on line "
+              + "\(begin.line)"
+          )
         }
         regions.append(region)
         open = nil
@@ -89,7 +105,7 @@ public struct MarkedSource: Sendable {
     return regions
   }
 
-  /// The text with each marked body, markers included, replaced by other lines.
+  /// Returns the text with each marked body and its markers replaced.
   public func replacing(_ replacement: (Region) -> [String]) -> String {
     var result: [String] = []
     var next = 0
@@ -103,11 +119,9 @@ public struct MarkedSource: Sendable {
 }
 
 extension Substring {
-  /// What follows `prefix`, without the spaces at its end; nil where the text begins otherwise.
+  /// Returns what follows `prefix`, without trailing whitespace, or nil if the prefix doesn't
+  /// match.
   fileprivate func after(_ prefix: String) -> String? {
-    guard hasPrefix(prefix) else { return nil }
-    var rest = dropFirst(prefix.count)
-    while rest.last?.isWhitespace == true { rest.removeLast() }
-    return String(rest)
+    hasPrefix(prefix) ? String(dropFirst(prefix.count).trimmedEnd) : nil
   }
 }

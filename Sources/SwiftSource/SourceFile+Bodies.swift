@@ -1,19 +1,20 @@
 internal import Platform
 
-/// The bodies of functions can be read and replaced, also when the file does not compile.
+/// Reading and replacing function bodies, even in a file that doesn't compile.
 extension SourceFile {
-  /// The labelled name of the function around a line (from 0), or nil outside of all; with the
-  /// types, where labels alone do not tell which function it is.
+  /// Returns the name of the function that encloses a zero-based line, if any.
+  ///
+  /// The name includes argument labels, and also types if the labels alone are ambiguous.
   public func function(around line: Int) -> String? {
     guard let function = functions.last(where: { ($0.open...$0.close).contains(line + 1) })
     else { return nil }
     return isAmbiguous(function.labels) ? function.signature : function.labels
   }
 
-  /// The function called `name`: by its base name, or with labels, or types too, that one alone.
+  /// Finds a function by its base name, its labeled name, or its signature.
   ///
-  /// A name with labels also finds the only function of that base name, so that it is found even if
-  /// the learner has renamed a parameter.
+  /// If nothing matches exactly, a unique base name is enough, in case the learner renamed a
+  /// parameter.
   private func find(_ name: String) -> Function? {
     if let exact = functions.first(where: { $0.matches(name) }) { return exact }
     let base = name.prefix { $0 != "(" }
@@ -21,12 +22,12 @@ extension SourceFile {
     return candidates.count == 1 ? candidates[0] : nil
   }
 
-  /// Whether the file has several functions of this name, and it does not say which.
+  /// Returns whether `name` matches more than one function.
   public func isAmbiguous(_ name: String) -> Bool {
     functions.count { $0.matches(name) } > 1
   }
 
-  /// What stands between the braces of `name`, or nil where there is no such function.
+  /// Returns the lines between a function's braces, or nil if there is no such function.
   public func body(of name: String) -> [String]? {
     guard let function = find(name) else { return nil }
     let (first, last) = (lines[function.open - 1], lines[function.close - 1])
@@ -44,14 +45,14 @@ extension SourceFile {
     return body
   }
 
-  /// Puts `body` between the braces of `name`. False where there is no such function.
+  /// Replaces a function's body, and returns whether the function was found.
   @discardableResult
   public mutating func replaceBody(of name: String, with body: [String]) -> Bool {
     guard let function = find(name) else { return false }
     let (start, end) = columns(of: function)
     let head = String(lines[function.open - 1].prefix(start))
     var tail = lines[function.close - 1]
-    // A closing brace that is not indented on a line of its own goes below the function's head.
+    // Unless the closing brace is already indented on its own line, align it with the signature.
     if end == 0 || !tail.prefix(end).trimmed.isEmpty {
       tail = String(lines[function.line - 1].prefix { $0 == " " } + tail.dropFirst(end))
     }
@@ -61,7 +62,7 @@ extension SourceFile {
     return true
   }
 
-  /// Where a body begins in the line of its `{`, and where it ends in that of its `}`.
+  /// Returns the column just after the body's `{` and the column of its `}`.
   private func columns(of function: Function) -> (start: Int, end: Int) {
     ((function.tokens.first?.column ?? 0) + 1, function.tokens.last?.column ?? 0)
   }

@@ -1,20 +1,22 @@
-/// A Swift file, read for places: where a function stands, what it calls, and what its body is.
+/// A Swift file, indexed by its functions' positions, calls, and bodies.
 ///
-/// It works on tokens, so comments and strings do not count, and on files that do not compile.
+/// The analysis uses only tokens, so it ignores comments and strings, and works on files that don't
+/// compile.
 public struct SourceFile: Sendable {
-  /// A function, with its labels as they are written: `increment(upTo:asking:)`.
+  /// A function or initializer that has a body.
   package struct Function: Sendable {
     package let name: String
+    /// The name with its argument labels, such as `increment(upTo:asking:)`.
     let labels: String
-    /// Labels and types, which tell overloads apart: `receive(_: RequestVote)`.
+    /// The name with labels and types, such as `receive(_: RequestVote)`, to distinguish overloads.
     let signature: String
     package let line: Int
-    /// The place of `func` or `init` among the file's tokens.
+    /// The token index of `func` or `init`.
     package let start: Int
     /// The body, with its braces.
     package let tokens: ArraySlice<Token>
 
-    /// The lines (from 1) of the body's braces.
+    /// The one-based lines of the body's braces.
     var open: Int { tokens.first?.line ?? line }
     package var close: Int { tokens.last?.line ?? line }
 
@@ -30,25 +32,25 @@ public struct SourceFile: Sendable {
   public var text: String { lines.joined(separator: "\n") }
 
   public init(_ text: String) {
-    // Whatever ends a line counts, as it does for tokens: files of other systems, too.
+    // Accept every kind of line ending, as the lexer does.
     lines = text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
       .map(String.init)
     tokens = Lexer.tokens(of: text)
     functions = Self.findFunctions(in: tokens)
   }
 
-  /// The line of the first function called `name`; with labels and types, of that one alone.
+  /// Returns the line of the first function that matches a name or signature.
   public func line(of name: String) -> Int? {
     functions.first { $0.matches(name) }?.line
   }
 
-  /// The lines of `name` and of what it calls in this file on which it suspends.
+  /// Returns the lines with an `await` in the named functions and the functions that they call.
   package func suspensions(from names: [String]) -> [Int] {
     Set(reachable(from: names).flatMap { $0.tokens.filter { $0.text == "await" }.map(\.line) })
       .sorted()
   }
 
-  /// The functions called `names`, and every function of this file that they lead to.
+  /// Returns the named functions and every function in this file that they call, directly or not.
   package func reachable(from names: [String]) -> [Function] {
     var found = functions.indices.filter { index in
       names.contains { functions[index].matches($0) }
@@ -58,7 +60,7 @@ public struct SourceFile: Sendable {
       let called = Set(functions[found[position]].tokens.map(\.text))
       for index in functions.indices
       where !found.contains(index) && called.contains(functions[index].name)
-        // An overload reached by its bare name is another step's: only labels would tell.
+        // Other overloads belong to other steps, and a bare name can't tell them apart.
         && !names.contains(where: { $0.hasPrefix(functions[index].name + "(") })
       {
         found.append(index)
@@ -68,7 +70,7 @@ public struct SourceFile: Sendable {
     return found.map { functions[$0] }
   }
 
-  /// Where the declaration of a function ends: with its body, or, in a protocol, with what follows.
+  /// The tokens that end a signature: its body's brace or, in a protocol, whatever comes next.
   private static let signatureTerminators: Set = [
     "{", "}", "func", "init", "var", "associatedtype",
   ]
@@ -94,12 +96,12 @@ public struct SourceFile: Sendable {
     return functions
   }
 
-  /// The argument labels of a parameter list: the word that each parameter begins with.
+  /// Returns a parameter list's argument labels, which are the first token of each parameter.
   private static func labels(_ parameters: ArraySlice<Token>) -> String {
     split(parameters).map { $0[0].text + ":" }.joined()
   }
 
-  /// The labels of a parameter list, each with its type: `_: RequestVote, from: ServerID`.
+  /// Returns a parameter list's labels and types, such as `_: RequestVote, from: ServerID`.
   private static func signature(_ parameters: ArraySlice<Token>) -> String {
     split(parameters).map { parameter in
       let type = parameter.drop { $0.text != ":" }.dropFirst().prefix { $0.text != "=" }
@@ -107,7 +109,7 @@ public struct SourceFile: Sendable {
     }.joined(separator: ", ")
   }
 
-  /// Tokens as one would write them: a space between two words, and after a comma.
+  /// Joins tokens, with a space between words and after each comma.
   private static func spelling(_ tokens: ArraySlice<Token>) -> String {
     var text = ""
     for token in tokens {
@@ -120,13 +122,13 @@ public struct SourceFile: Sendable {
     return text
   }
 
-  /// The parameters of a list, parted at its top-level commas.
+  /// Splits a parameter list at its top-level commas.
   private static func split(_ parameters: ArraySlice<Token>) -> [[Token]] {
     var parts: [[Token]] = [[]]
     var depth = 0
     var previous = ""
     for token in parameters {
-      // The arrow of a function type closes nothing.
+      // The `>` in a function type's arrow isn't a closing bracket.
       let isArrow = previous == "-" && token.text == ">"
       if ["(", "[", "<", "{"].contains(token.text) { depth += 1 }
       if [")", "]", ">", "}"].contains(token.text), !isArrow { depth -= 1 }
@@ -140,7 +142,7 @@ public struct SourceFile: Sendable {
     return parts.filter { !$0.isEmpty }
   }
 
-  /// The position of the bracket that closes the one at `open`.
+  /// Returns the index of the bracket that closes the one at `open`.
   package static func closingBracket(for open: Int, in tokens: [Token]) -> Int? {
     let pair = tokens[open].text == "(" ? ("(", ")") : ("{", "}")
     var depth = 0

@@ -1,9 +1,9 @@
-/// A word, a sign or a literal of Swift source. Comments and the text of strings are left out.
+/// A word, symbol, or literal in Swift source. Comments and the contents of strings are omitted.
 public struct Token: Hashable, Sendable {
   public let text: String
-  /// Counted from 1.
+  /// The one-based line number.
   public let line: Int
-  /// How many characters stand before it on its line.
+  /// The number of characters before the token on its line.
   public let column: Int
 }
 
@@ -81,10 +81,10 @@ struct Lexer {
   }
 
   private mutating func advance(by characters: Int = 1) {
-    var left = characters
-    while left > 0, position < count {
+    var remaining = characters
+    while remaining > 0, position < count {
       advance(over: next)
-      left -= 1
+      remaining -= 1
     }
   }
 

@@ -1,6 +1,6 @@
 internal import CLI
 
-/// The learner's command line. It links no chapter, so that it works when none compiles.
+/// The `workbook` executable. It links no chapters, so it works even when none of them compiles.
 @main struct Workbook {
   static func main() async { await CommandDispatcher.main(Subcommand.all) }
 }

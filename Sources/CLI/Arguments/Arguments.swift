@@ -1,114 +1,117 @@
 internal import Curriculum
 package import Grading
 
-/// The words after a command, sorted into places, flags and values.
+/// The arguments that follow a subcommand, parsed into positionals, flags, and option values.
 package struct Arguments: Hashable {
   private let command: String
   package private(set) var positionals: [String] = []
   private(set) var flags: Set<String> = []
   package private(set) var values: [String: String] = [:]
 
-  /// - Throws: `UsageError` for an option that the command does not have, a value that is missing,
-  ///   or a word too many.
-  init(_ words: [String], for command: Subcommand) throws {
+  /// - Throws: `UsageError` for an unknown option, a missing value, or an extra argument.
+  init(_ arguments: [String], for command: Subcommand) throws {
     self.command = command.name
-    var rest = words[...]
-    while let word = rest.popFirst() {
-      guard word.hasPrefix("-"), word != "-" else {
-        self.positionals.append(word)
+    var rest = arguments[...]
+    while let argument = rest.popFirst() {
+      guard argument.hasPrefix("-"), argument != "-" else {
+        positionals.append(argument)
         continue
       }
-      let parts = word.split(separator: "=", maxSplits: 1).map(String.init)
+      let parts = argument.split(separator: "=", maxSplits: 1).map(String.init)
       guard let option = command.options.first(where: { $0.name == parts[0] }) else {
-        let name = command.name.isEmpty ? "The board" : "'\(command.name)'"
-        let hint = parts[0].suggestion(among: command.options.map(\.name) + ["--help"])
-        throw UsageError("\(name) has no option '\(parts[0])'.\(hint)")
+        let suggestion = parts[0].suggestion(among: command.options.map(\.name) + ["--help"])
+        throw UsageError("Unknown option '\(parts[0])'.\(suggestion)")
       }
       guard option.takesValue else {
-        guard parts.count == 1 else { throw UsageError("\(option.name) takes no value.") }
+        guard parts.count == 1 else { throw UsageError("\(option.name) doesn't take a value.") }
         flags.insert(option.name)
         continue
       }
       guard let value = parts.count == 2 ? parts[1] : rest.popFirst() else {
-        throw UsageError("\(option.name) needs a value: \(option.term).")
+        throw UsageError("Missing value for '\(option.term)'.")
       }
       values[option.name] = value
     }
-    if self.positionals.count > command.maxPositionals {
-      throw UsageError("'\(self.positionals[command.maxPositionals])' is one word too many.")
+    if positionals.count > command.maxPositionals {
+      throw UsageError("Unexpected argument '\(positionals[command.maxPositionals])'.")
     }
   }
 
   package func has(_ option: String) -> Bool { flags.contains(option) || values[option] != nil }
 
-  /// Whose code is meant.
+  /// Whether to run the learner's code or the reference solution.
   package var gradingTarget: GradingTarget { has("--solution") ? .solution : .learner }
 
-  /// The whole number that stands after `option`.
+  /// Returns the integer value of `option`, or nil if the option is absent.
   package func integer(_ option: String, in range: ClosedRange<Int>) throws -> Int? {
     guard let text = values[option] else { return nil }
     guard let number = Int(text), range.contains(number) else {
-      let most = range.upperBound == .max ? "" : " to \(range.upperBound)"
-      throw UsageError(
-        "\(option) takes a whole number from \(range.lowerBound)\(most), and '\(text)' is none.")
+      let bounds =
+        range.upperBound == .max
+        ? "of at least \(range.lowerBound)" : "from \(range.lowerBound) to \(range.upperBound)"
+      throw UsageError("\(option) must be an integer \(bounds), not '\(text)'.")
     }
     return number
   }
 
-  /// The seed of a run.
+  /// Returns the value of `--seed`, or nil if the option is absent.
   package func seed() throws -> UInt64? {
     guard let text = values["--seed"] else { return nil }
     guard let seed = UInt64(text) else {
-      throw UsageError("--seed takes a whole number from 0, and '\(text)' is none.")
+      throw UsageError("--seed must be a nonnegative integer, not '\(text)'.")
     }
     return seed
   }
 
-  /// The chapter or step that the first word names.
+  /// Returns the chapter or step named by the first positional argument.
   package func selection(among chapters: [Chapter] = Curriculum.chapters) throws -> ChapterSelection
   {
-    guard let word = positionals.first else {
+    guard let argument = positionals.first else {
       throw UsageError("'\(command)' needs a chapter, such as 1, or a step, such as 1.3.")
     }
-    return try ChapterSelection(word, among: chapters)
+    return try ChapterSelection(argument, among: chapters)
   }
 
-  /// The chapter that the first word names; a step is not enough.
+  /// Returns the chapter named by the first positional argument, rejecting a step number.
   package func chapter() throws -> Chapter {
-    guard let word = positionals.first else {
+    guard let argument = positionals.first else {
       throw UsageError("'\(command)' needs a chapter, such as 1.")
     }
-    let target = try ChapterSelection(word)
-    guard target.step == nil else {
-      throw UsageError("'\(command)' takes a whole chapter: \(target.chapter.number), not \(word).")
+    let selection = try ChapterSelection(argument)
+    guard selection.step == nil else {
+      throw UsageError(
+        "'\(command)' takes a chapter, not a step. Use \(selection.chapter.number) instead of "
+          + "\(argument)."
+      )
     }
-    return target.chapter
+    return selection.chapter
   }
 
-  /// The chapter whose servers are meant, one of these.
+  /// Returns the chapter named by `--chapter`, which must be one of `chapters`.
   package func chapter(among chapters: [Chapter]) throws -> Chapter {
-    let word = values["--chapter"] ?? "\(Chapter.defaultNumber)"
-    if let chapter = chapters.first(where: { "\($0.number)" == word }) { return chapter }
-    throw UsageError("--chapter takes \(chapters.choiceDescription), and not '\(word)'.")
+    let argument = values["--chapter"] ?? "\(Chapter.defaultNumber)"
+    if let chapter = chapters.first(where: { "\($0.number)" == argument }) { return chapter }
+    throw UsageError("--chapter must be \(chapters.choiceDescription), not '\(argument)'.")
   }
 }
 
-/// A chapter, or one step of it.
+/// A whole chapter, or one of its steps.
 package struct ChapterSelection: Hashable {
   package let chapter: Chapter
   package let step: Step?
 
-  /// As it is typed: "1" or "1.3".
+  /// The selection as it's written on the command line, such as "1" or "1.3".
   var number: String { step?.number ?? "\(chapter.number)" }
 
-  /// Reads "1" and "1.3".
+  /// Parses a chapter number such as "1" or a step number such as "1.3".
   ///
-  /// - Throws: `UsageError` where there is no such chapter or step.
-  init(_ word: String, among chapters: [Chapter] = Curriculum.chapters) throws {
-    let parts = word.split(separator: ".", omittingEmptySubsequences: false)
+  /// - Throws: `UsageError` if there is no such chapter or step.
+  init(_ argument: String, among chapters: [Chapter] = Curriculum.chapters) throws {
+    let parts = argument.split(separator: ".", omittingEmptySubsequences: false)
     let numbers = parts.compactMap { Int($0) }
     guard numbers.count == parts.count, (1...2).contains(parts.count) else {
-      throw UsageError("'\(word)' is neither a chapter, such as 1, nor a step, such as 1.3.")
+      throw UsageError(
+        "Expected a chapter, such as 1, or a step, such as 1.3, but got '\(argument)'.")
     }
     guard let chapter = chapters.first(where: { $0.number == numbers[0] }) else {
       let known = chapters.map { "\($0.number) \($0.title)" }.joined(separator: ", ")
@@ -123,13 +126,13 @@ package struct ChapterSelection: Hashable {
     step = chapter.steps.first { $0.number == number }
     if step == nil, let first = chapter.steps.first, let last = chapter.steps.last {
       throw UsageError(
-        "There is no step \(number). Chapter \(chapter.number) has the steps \(first.number) to "
+        "There is no step \(number). Chapter \(chapter.number) has steps \(first.number) to "
           + "\(last.number).")
     }
   }
 }
 
-/// A command line that cannot be understood. Exit code 2.
+/// An invalid command line, which results in exit code 2.
 package struct UsageError: Error, Hashable {
   let message: String
 

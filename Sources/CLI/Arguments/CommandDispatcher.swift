@@ -1,7 +1,7 @@
 internal import Foundation
 internal import Platform
 
-/// Finds the command that a command line means, and runs it.
+/// Parses a command line and runs the subcommand that it names.
 package struct CommandDispatcher {
   let commands: [Subcommand]
   let console: Console
@@ -11,32 +11,32 @@ package struct CommandDispatcher {
     self.console = console
   }
 
-  /// What a program does that consists of `commands`.
+  /// Runs one of `commands` with the process's arguments, then exits.
   package static func main(_ commands: [Subcommand]) async -> Never {
     let environment = ProcessInfo.processInfo.environment
-    let screen = Console.standard(environment: environment)
+    let console = Console.standard(environment: environment)
     Interrupts.exitOnSignal {
-      screen.endProgress()
-      screen.endPanel()
+      console.endProgress()
+      console.endPanel()
     }
     let current = URL(fileURLWithPath: FileManager.default.currentDirectoryPath)
     let executable = Bundle.main.executableURL?.realPath
-    let line = CommandDispatcher(commands: commands, console: screen)
-    let code = await line.run(Array(CommandLine.arguments.dropFirst())) {
+    let dispatcher = CommandDispatcher(commands: commands, console: console)
+    let code = await dispatcher.run(Array(CommandLine.arguments.dropFirst())) {
       CommandContext(
-        root: try CommandContext.findRoot(from: current, executable: executable), console: screen,
+        root: try CommandContext.findRoot(from: current, executable: executable), console: console,
         environment: environment, executable: executable)
     }
     exit(code)
   }
 
-  /// Runs the command that `words` name; without any, the board.
+  /// Runs the subcommand named by the first word, or shows the learner's progress if there is none.
   ///
-  /// - Returns: the exit code.
+  /// - Returns: The exit code.
   package func run(
-    _ words: [String], in surroundings: @Sendable () throws -> CommandContext
+    _ words: [String], in makeContext: @Sendable () throws -> CommandContext
   ) async -> Int32 {
-    // The command whose help says more, once it is known.
+    // The subcommand whose help a usage error refers to.
     var topic = ""
     do {
       if try showHelp(for: words) { return 0 }
@@ -44,20 +44,20 @@ package struct CommandDispatcher {
       topic = command.name
       let arguments = try Arguments(
         Array(words.dropFirst(command.name.isEmpty ? 0 : 1)), for: command)
-      let surroundings = try surroundings()
+      let context = try makeContext()
       do {
         let learner = arguments.values[Subcommand.HelpEntry.learnerFolder.name]
         return try await command.run(
-          arguments, learner.map(surroundings.forLearner) ?? surroundings)
+          arguments, learner.map(context.forLearner) ?? context)
       } catch is ToolsRequired {
-        try CurrentProcess.exec(try await Grader(surroundings).tools(), words)
+        try CurrentProcess.exec(try await Grader(context).tools(), words)
       }
     } catch let error as UsageError {
       let help = Subcommand.invocation("help \(topic)").trimmed
-      console.writeError("\(error.message)\n  \(help)")
+      console.writeError("\(error.message)\n  See '\(help)' for more information.")
       return 2
     } catch is CancellationError {
-      // Ctrl-C was pressed, and what had to be finished first is finished.
+      // The user pressed Ctrl-C, and cleanup has finished.
       return 130
     } catch {
       console.writeError("\(error)")
@@ -65,10 +65,10 @@ package struct CommandDispatcher {
     }
   }
 
-  /// Shows a help text if one is asked for, in any of the ways in which people ask.
+  /// Handles `help`, `--help`, and `-h`, and returns whether it showed any help.
   private func showHelp(for words: [String]) throws -> Bool {
-    let asks = words.contains("--help") || words.contains("-h")
-    guard asks || words.first == "help" else { return false }
+    let hasHelpFlag = words.contains("--help") || words.contains("-h")
+    guard hasHelpFlag || words.first == "help" else { return false }
     let topic = words.drop { $0 == "help" }.first { !$0.hasPrefix("-") }
     let command = try topic.map(command(named:))
     console.write(command?.help(style: console.style) ?? Subcommand.overview(style: console.style))
@@ -78,6 +78,6 @@ package struct CommandDispatcher {
   private func command(named name: String) throws -> Subcommand {
     if let command = commands.first(where: { $0.name == name }) { return command }
     let known = commands.map(\.name).filter { !$0.isEmpty } + ["help"]
-    throw UsageError("There is no command '\(name)'.\(name.suggestion(among: known))")
+    throw UsageError("Unknown subcommand '\(name)'.\(name.suggestion(among: known))")
   }
 }

@@ -1,39 +1,44 @@
 internal import Curriculum
 package import Grading
 
-// Options and exit codes that several commands have.
+// Options and exit codes shared by several subcommands.
 
 extension Subcommand.HelpEntry {
-  static let solution = Self("--solution", "the reference instead of your file")
-  static let json = Self("--json", "write one JSON object, for a program, and nothing else")
-  /// For commands that can show a learner's code to a mentor.
+  static let solution = Self("--solution", "Use the reference solution instead of your code.")
+  static let json = Self("--json", "Print the results as a single JSON object.")
+  /// The option that lets a mentor run a subcommand on a learner's code.
   static let learnerFolder = Self(
-    "--of DIR", "the code in a learner's copy of the workbook, which is only read")
+    "--of <folder>", "Use the code in another copy of the workbook, without changing it.")
 
-  /// - Parameter chapters: those whose servers the command can run.
-  static func chapter(of chapters: [Chapter], _ more: String = "") -> Self {
+  static let chapterArgument = Self("<chapter>", "A chapter number, such as 1.")
+  static let stepArgument = Self("<step>", "A step number, such as 1.3.")
+
+  /// Returns the `--chapter` option of a subcommand that can run servers from any of `chapters`.
+  static func chapter(of chapters: [Chapter], note: String = "") -> Self {
     Self(
-      "--chapter N",
-      "\(chapters.choiceDescription), and \(Chapter.defaultNumber) if you do not say" + more)
+      "--chapter <n>",
+      "The chapter to run: \(chapters.choiceDescription).\(note) (default: "
+        + "\(Chapter.defaultNumber))"
+    )
   }
 
-  static let usageError = Self("2", "the command line could not be understood")
-  static let interrupted = Self("130", "stopped with Ctrl-C")
+  static let usageError = Self("2", "The command line is invalid.")
+  static let interrupted = Self("130", "Interrupted with Ctrl-C.")
 }
 
 extension [Subcommand.HelpEntry] {
-  /// Where `cluster`, `finale` and `soak` write what happened.
+  /// The options with which `cluster`, `finale`, and `soak` record a run.
   static let traceOptions: Self = [
-    .init("--trace FILE", "write every event as a line of JSON, when it is over"),
-    .init("--html FILE", "draw the last 50,000 events on a page for a browser, likewise"),
+    .init("--trace <file>", "When the run ends, write every event as JSON Lines."),
+    .init("--html <file>", "When the run ends, draw its last 50,000 events as a web page."),
   ]
 
   static let standardExitCodes: Self = [
-    .init("0", "done"), .init("1", "something stood in the way"), .usageError,
+    .init("0", "Success."), .init("1", "An error occurred."), .usageError,
   ]
 }
 
 extension Chapter {
-  /// The number of the chapter that is meant where none is named: the first weekend ends with it.
+  /// The chapter to use when none is given, which is the last one of the first weekend.
   package static let defaultNumber = 4
 }

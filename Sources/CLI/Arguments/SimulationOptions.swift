@@ -1,20 +1,19 @@
 package import Grading
 
-/// A run of a simulated cluster, as `simulate` is asked for it.
+/// The options of `simulate` that determine a simulated cluster's run.
 package struct SimulationOptions {
   package let chapter: Chapter
   package let target: GradingTarget
   package var seed: UInt64
   package let serverCount: Int
   let faults: String
-  /// Which of the random faults are kept, in the runner's words.
+  /// The runner arguments that select a subset of the random faults.
   let keepArguments: [String]
-  /// Which messages are lost besides, in the runner's words.
+  /// The runner arguments that drop specific messages.
   let loseArguments: [String]
-  /// What is done by hand besides.
+  /// The faults added with `--by-hand`.
   package var manualFaults: ManualFaults?
 
-  /// In the runner's words.
   package var runnerArguments: [String] {
     [
       "simulate", "\(chapter.number)", "--seed", "\(seed)", "--servers", "\(serverCount)",

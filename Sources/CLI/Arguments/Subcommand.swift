@@ -1,67 +1,66 @@
-/// A word of the command line: what it does, how it is written, and how its help reads.
+/// A subcommand's syntax, help, and implementation.
 package struct Subcommand: Sendable {
-  /// A line of help: a word and what it means. The head of an option is its name, and behind it
-  /// what stands for its value, if it takes one: "--seed S".
+  /// A term in a help page and its description.
+  ///
+  /// An option's term is its name, followed by a placeholder if it takes a value: `--seed <seed>`.
   package struct HelpEntry: Sendable {
     package let term: String
     package let description: String
 
-    package init(_ head: String, _ text: String) {
-      self.term = head
-      self.description = text
+    package init(_ term: String, _ description: String) {
+      self.term = term
+      self.description = description
     }
 
-    /// Of an option: "--seed".
+    /// An option's name, without its placeholder.
     var name: String { String(term.prefix { $0 != " " }) }
     var takesValue: Bool { term.contains(" ") }
   }
 
   package let name: String
-  /// One line, as it stands in the list of commands.
+  /// A one-line description for the overview and the list of subcommands.
   let summary: String
-  /// What follows the name, one entry for each way to write it.
+  /// The arguments that may follow the name, with one element for each form of the subcommand.
   let usage: [String]
   var arguments: [HelpEntry] = []
   var options: [HelpEntry] = []
-  /// A command line without `swift run workbook`, and what it does.
+  /// Sample command lines, without the leading `swift run workbook`.
   let examples: [HelpEntry]
   let exitCodes: [HelpEntry]
-  /// More that is worth knowing, in sentences.
+  /// The paragraphs that follow the summary in the help.
   var notes: [String] = []
-  /// How many words it takes at most.
   var maxPositionals = 1
-  /// Does it, and gives the exit code.
+  /// Runs the subcommand and returns its exit code.
   var run: Action = { _, _ in throw ToolsRequired() }
 
   package typealias Action = @Sendable (Arguments, CommandContext) async throws -> Int32
 
-  /// The same command, done by `run`.
+  /// Returns a copy of the subcommand with the given implementation.
   package func implemented(by run: @escaping Action) -> Subcommand {
     var command = self
     command.run = run
     return command
   }
 
-  /// "swift run workbook", and what is to be typed after it.
-  package static func invocation(_ rest: String) -> String {
-    rest.isEmpty ? "swift run workbook" : "swift run workbook \(rest)"
+  /// Returns the full command line that runs the workbook with `arguments`.
+  package static func invocation(_ arguments: String) -> String {
+    arguments.isEmpty ? "swift run workbook" : "swift run workbook \(arguments)"
   }
 }
 
 extension Subcommand {
-  /// Every command, in the order in which the help lists them, under the words that stand there.
+  /// The subcommands, grouped and ordered as the help lists them.
   static let groups: [(title: String, commands: [Subcommand])] = [
-    ("For learners", [status, check, watch, hint, rules, diff, reset, carry]),
-    (
-      "To see your own code run", [explore, simulate, search, cluster, finale, soak, records]
-    ),
-    ("For mentors", [doctor, board, compose]),
-    ("For maintainers", [certify, bench]),
+    ("LEARNER", [status, check, watch, hint, rules, diff, reset, carry]),
+    ("SIMULATION AND CLUSTER", [explore, simulate, search, cluster, finale, soak, records]),
+    ("MENTOR", [doctor, board, compose]),
+    ("MAINTAINER", [certify, bench]),
   ]
 
   package static let all = groups.flatMap(\.commands)
 }
 
-/// The command, or what its options ask for, is a part of the program `tools`. That one is built
-/// when it is first needed, so that the first build has less to do.
+/// A signal to hand the command line over to the `tools` executable.
+///
+/// That executable is built on first use, which keeps a learner's first build short.
 struct ToolsRequired: Error {}

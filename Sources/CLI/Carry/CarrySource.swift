@@ -4,20 +4,18 @@ public import SwiftSource
 
 /// A learner's `State.swift` from an earlier chapter, as a source of functions to carry.
 public struct CarrySource: Sendable {
-  let chapter: Chapter
   let file: SourceFile
   let declarations: [Declaration]
-  /// What that chapter's skeleton declares.
+  /// The declarations in that chapter's skeleton.
   let skeleton: [Declaration]
-  /// What the learner has added to it.
+  /// The declarations that the learner added.
   let additions: [Declaration]
   private let skeletonLines: [String]
 
   /// Returns nil if the braces don't match, because then a function has no recognizable end.
-  public init?(_ text: String, of chapter: Chapter, skeleton: String) {
+  public init?(_ text: String, skeleton: String) {
     file = SourceFile(text)
     guard file.hasBalancedBraces else { return nil }
-    self.chapter = chapter
     declarations = file.declarations
     let skeleton = SourceFile(skeleton)
     (self.skeleton, skeletonLines) = (skeleton.declarations, skeleton.lines)
@@ -75,7 +73,7 @@ extension InheritedFile {
 }
 
 extension SourceFile {
-  /// Whether every brace has a partner.
+  /// Whether every brace is matched.
   public var hasBalancedBraces: Bool {
     var depth = 0
     for token in tokens {
@@ -86,39 +84,50 @@ extension SourceFile {
     return depth == 0
   }
 
-  /// Puts the reference's code back wherever this file has a learner's function exactly as it is in
-  /// the earlier chapter. Whatever still differs from the reference was edited here.
+  /// Restores the solution's version of each function that `carry` copied and that hasn't been
+  /// edited since.
+  ///
+  /// - Returns: The carried steps in order, and the restored lines. Any remaining difference from
+  ///   the solution is an edit that was made in this file.
   public func undoingCarry(
-    from sources: [CarrySource], to reference: SourceFile, _ inheritance: InheritedFile
+    from sources: [CarrySource], to reference: SourceFile, _ inherited: InheritedFile
   ) -> (steps: [String], lines: [String]) {
     guard hasBalancedBraces else { return ([], lines) }
     let solved = reference.declarations
     var (steps, result) = ([String](), lines)
     for function in declarations.reversed() where function.isMovable {
-      let key = inheritance.earlierKey(of: function)
+      let key = inherited.earlierKey(of: function)
       let source = sources.first { source in
         source.declarations.contains { $0.key == key && source.file.body($0) == body(function) }
       }
       guard let source else { continue }
       guard let original = solved.first(where: { $0.key == function.key }) else {
-        // A helper, and the blank line that was inserted with it.
+        // Remove a carried helper, along with the blank line that was inserted before it.
         let start = function.lines.lowerBound
         result.removeSubrange(
           (lines[start - 1].isEmpty ? start - 1 : start)...function.lines.upperBound)
         continue
       }
       if reference.body(original) != body(function), let step = source.step(of: key) {
-        steps.insert(step, at: 0)
+        steps.append(step)
       }
       result.replaceSubrange(function.lines, with: reference.lines[original.lines])
     }
-    return (steps.unique, result)
+    return (steps.unique.sorted { $0.isEarlierStep(than: $1) }, result)
   }
 
   /// Returns what follows a declaration's name, without indentation or markers.
   private func body(_ declaration: Declaration) -> [String] {
     let all = lines[declaration.line - 1...declaration.lines.upperBound].withoutMarkers
     return [String(all[0].drop { $0 != "(" && $0 != ":" })] + all.dropFirst().map(\.trimmed)
+  }
+}
+
+extension String {
+  /// Compares step numbers numerically, so that "4.9" comes before "4.11".
+  func isEarlierStep(than other: String) -> Bool {
+    split(separator: ".").compactMap { Int($0) }
+      .lexicographicallyPrecedes(other.split(separator: ".").compactMap { Int($0) })
   }
 }
 

@@ -4,11 +4,11 @@ internal import SwiftSource
 
 /// Copies a learner's functions from earlier chapters into the files of a later one.
 ///
-/// The later chapter starts out with the reference's functions. Each is replaced by the learner's
+/// The later chapter starts out with the solution's functions. Each is replaced by the learner's
 /// function with the same signature, along with the helpers that it calls. A function that wouldn't
-/// compile there stays the reference's, with a reason.
+/// compile there is skipped, and the reason is recorded.
 public struct FunctionCarrier: Sendable {
-  /// Why a function stays the reference's.
+  /// A reason why a function wasn't carried.
   public enum SkipReason: Error, Hashable {
     case missing
     case unimplemented
@@ -20,7 +20,7 @@ public struct FunctionCarrier: Sendable {
     case nameConflict(String, line: Int)
     /// It uses a member of the earlier skeleton that the later chapter doesn't have.
     case uses(String)
-    /// Its type has other stored properties than in the skeleton.
+    /// Its type's stored properties differ from the skeleton's.
     case redesigned(String)
     /// Another function of its type can't be carried, and they only work together.
     case incomplete(String)
@@ -28,36 +28,36 @@ public struct FunctionCarrier: Sendable {
     case changed
   }
 
-  /// What became of one function.
+  /// The outcome for one function.
   public struct Function: Sendable {
     public let file: String
     public let step: String
     public let name: String
-    /// Nil if the function is now the learner's.
+    /// Why the function was skipped, or nil if it was carried.
     public fileprivate(set) var reason: SkipReason?
   }
 
   /// The later chapter's files by name, with the learner's functions in them.
   public private(set) var files: [String: String]
   public private(set) var functions: [Function] = []
-  /// The titles of the learner's helpers that came along.
+  /// The names of the learner's helpers that were copied too.
   public private(set) var helpers: [String] = []
 
   private let sources: [Int: CarrySource]
   private let solved: [String: SourceFile]
   private let adaptedStep: String?
-  /// The keys of everything that the reference declares, and of what its `State.swift` does.
+  /// The keys of all the solution's declarations, and of just those in its `State.swift`.
   private let reserved, rewritten: Set<String>
-  /// The keys of what the learner's `State.swift` declares in the later chapter.
+  /// The keys of the declarations in the learner's `State.swift` for the later chapter.
   private let state: Set<String>
-  /// The helpers in the files that are finished.
+  /// The helpers in the files processed so far.
   private var placedHelpers: [(helper: Declaration, isPrivate: Bool)] = []
 
   /// - Parameters:
-  ///   - current: the learner's files by name, without those that are missing or empty.
-  ///   - solved: the reference's files by name.
-  ///   - sources: the learner's earlier chapters by number.
-  ///   - adaptedStep: if given, only the changed functions of this step are carried.
+  ///   - current: The learner's files by name, except for those that are missing or empty.
+  ///   - solved: The solution's files by name.
+  ///   - sources: The learner's earlier chapters by number.
+  ///   - adaptedStep: If given, only the changed functions of this step are carried.
   public init(
     into chapter: Chapter, current: [String: String], solved: [String: String],
     from sources: [Int: CarrySource], adapting adaptedStep: String? = nil
@@ -87,17 +87,17 @@ public struct FunctionCarrier: Sendable {
     let helpers: [Declaration]
   }
 
-  private mutating func carry(into inheritance: InheritedFile) {
-    let name = inheritance.file
+  private mutating func carry(into inherited: InheritedFile) {
+    let name = inherited.file
     guard let reference = solved[name] else { return }
     // A file with changed functions is edited in place, to keep what the learner has adapted.
-    let file = inheritance.origins.isEmpty ? reference : SourceFile(files[name] ?? "")
+    let file = inherited.origins.isEmpty ? reference : SourceFile(files[name] ?? "")
     guard file.hasBalancedBraces else { return }
     let originals = reference.declarations
     var results: [(target: Declaration, outcome: Function, move: Move?)] = []
     for target in file.declarations {
-      let (origin, key) = (inheritance.origin(of: target), inheritance.earlierKey(of: target))
-      guard let source = (origin?.chapter ?? inheritance.chapter).flatMap({ sources[$0] }),
+      let (origin, key) = (inherited.origin(of: target), inherited.earlierKey(of: target))
+      guard let source = (origin?.chapter ?? inherited.chapter).flatMap({ sources[$0] }),
         let step = source.step(of: key), adaptedStep == nil || origin?.needsAdapting == true,
         step == adaptedStep ?? step, let original = originals.first(where: { $0.key == target.key })
       else { continue }
@@ -111,7 +111,7 @@ public struct FunctionCarrier: Sendable {
         }
         let function = try source.function(key)
         if needsAdapting { throw .changed }
-        let helpers = try helpers(of: function, like: original, in: source, inheritance)
+        let helpers = try helpers(of: function, like: original, in: source, inherited)
         move = Move(target: target, source: source, function: function, helpers: helpers)
       } catch {
         outcome.reason = error
@@ -119,16 +119,17 @@ public struct FunctionCarrier: Sendable {
       results.append((target, outcome, move))
     }
     // The functions of a state machine share a format or an invariant, so they move together.
-    let stuck = Set(results.filter { $0.outcome.reason != nil }.compactMap(\.target.owner))
+    let blockedTypes = Set(results.filter { $0.outcome.reason != nil }.compactMap(\.target.owner))
     for index in results.indices where results[index].outcome.reason == nil {
-      guard let type = results[index].target.owner, type != "State", stuck.contains(type) else {
+      guard let type = results[index].target.owner, type != "State", blockedTypes.contains(type)
+      else {
         continue
       }
       (results[index].outcome.reason, results[index].move) = (.incomplete(type), nil)
     }
     functions += results.map(\.outcome)
     let moves = results.compactMap(\.move)
-    if !moves.isEmpty { files[name] = applying(moves, to: file, inheritance) }
+    if !moves.isEmpty { files[name] = applying(moves, to: file, inherited) }
     recordHelpers(SourceFile(files[name] ?? ""))
   }
 
@@ -140,7 +141,7 @@ public struct FunctionCarrier: Sendable {
   /// Returns the learner's own declarations that have to be copied with a function.
   private func helpers(
     of function: Declaration, like original: Declaration, in source: CarrySource,
-    _ inheritance: InheritedFile
+    _ inherited: InheritedFile
   ) throws(SkipReason) -> [Declaration] {
     if let type = function.owner, type != "State", !source.keepsLayout(of: type) {
       throw .redesigned(type)
@@ -150,9 +151,9 @@ public struct FunctionCarrier: Sendable {
       $0.isMovable && !$0.isUnimplemented && rewritten.contains($0.key)
     }
     var missed = adaptedStep == nil ? hooks.used(in: original.tokens) : []
-    var (helpers, open) = ([Declaration](), [function])
-    while let next = open.popLast() {
-      if let name = inheritance.missingNames.first(where: next.code.contains) { throw .uses(name) }
+    var (helpers, pending) = ([Declaration](), [function])
+    while let next = pending.popLast() {
+      if let name = inherited.missingNames.first(where: next.code.contains) { throw .uses(name) }
       let called = missed.used(in: next.tokens).map(\.key)
       missed.removeAll { called.contains($0.key) }
       for helper in visible.used(in: next.tokens)
@@ -161,7 +162,7 @@ public struct FunctionCarrier: Sendable {
           try needsCopy(helper, from: source)
         else { continue }
         helpers.append(helper)
-        open.append(helper)
+        pending.append(helper)
       }
     }
     if let hook = missed.first { throw .bypasses(hook.title) }
@@ -177,10 +178,10 @@ public struct FunctionCarrier: Sendable {
     }
     if state.contains(helper.key) { return false }
     guard helper.isMovable else { throw .needs(helper.title, line: helper.line, text: text) }
-    guard let twin = placedHelpers.first(where: { $0.helper.key == helper.key }),
-      !twin.isPrivate || !text.contains("private ")
+    guard let existing = placedHelpers.first(where: { $0.helper.key == helper.key }),
+      !existing.isPrivate || !text.contains("private ")
     else { return true }
-    guard !twin.isPrivate, twin.helper.code == helper.code else {
+    guard !existing.isPrivate, existing.helper.code == helper.code else {
       throw .nameConflict(helper.title, line: helper.line)
     }
     return false
@@ -188,7 +189,7 @@ public struct FunctionCarrier: Sendable {
 
   /// Returns the file's text with the functions replaced, and their helpers and imports added.
   private mutating func applying(
-    _ moves: [Move], to file: SourceFile, _ inheritance: InheritedFile
+    _ moves: [Move], to file: SourceFile, _ inherited: InheritedFile
   ) -> String {
     var lines = file.lines.map { [$0] }
     func replace(_ range: ClosedRange<Int>, with new: [String]) {
@@ -198,7 +199,7 @@ public struct FunctionCarrier: Sendable {
     for move in moves {
       let (target, function) = (move.target, move.function)
       var new = move.source.lines(of: function)
-      guard !inheritance.origins.isEmpty else {
+      guard !inherited.origins.isEmpty else {
         replace(target.lines, with: new)
         continue
       }

@@ -1,24 +1,24 @@
 extension Subcommand {
-  /// The syntax and help of `bench`, which is implemented in `tools`.
+  /// The syntax and help of `bench`, which `tools` implements.
   static let bench = Subcommand(
-    name: "bench", summary: "Measures how fast the workbook is on this machine.",
+    name: "bench", summary: "Measure the workbook's performance on this machine.",
     usage: ["[--cluster | --feedback | --all] [--strict] [--record] [--json]"],
     options: [
-      .init("--cluster", "measure only real servers: throughput, failover, restarts and memory"),
-      .init("--feedback", "measure only the feedback loop: the time from an edit to its result"),
-      .init("--all", "measure everything, including snapshots"),
-      .init("--strict", "exit with 1 if a target is missed"),
-      .init("--record", "write the results to Solutions/FIGURES.md"),
+      .init("--cluster", "Measure only real servers: throughput, failover, restarts, and memory."),
+      .init("--feedback", "Measure only the feedback loop, from an edit to its result."),
+      .init("--all", "Measure everything, including snapshots."),
+      .init("--strict", "Exit with status 1 if a target is missed."),
+      .init("--record", "Write the results to Solutions/FIGURES.md."),
       .json,
     ],
     examples: [
-      .init("bench", "measure the graders and the simulator"),
-      .init("bench --feedback --strict", "check that the feedback loop meets its targets"),
-      .init("bench --all --record", "measure everything and update the published table"),
+      .init("bench", "Measure the graders and the simulator."),
+      .init("bench --feedback --strict", "Check that the feedback loop meets its targets."),
+      .init("bench --all --record", "Measure everything and update the published table."),
     ],
     exitCodes: [
-      .init("0", "the measurements finished; with --strict, none missed its target"),
-      .init("1", "a measurement failed or, with --strict, missed its target"),
+      .init("0", "The measurements finished and, with --strict, met their targets."),
+      .init("1", "A measurement failed or, with --strict, missed its target."),
       .usageError, .interrupted,
     ],
     notes: [

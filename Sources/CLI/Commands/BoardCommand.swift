@@ -2,81 +2,79 @@ internal import Foundation
 internal import Grading
 
 extension Subcommand {
-  /// The board of many learners, for a mentor. Without a folder, that of this workbook.
   static let board = Subcommand(
-    name: "board", summary: "Shows where many learners are, one checkout each.",
-    usage: ["[DIR …] [--chapters N-M] [--json]", "--watch DIR … [--chapters N-M]"],
-    arguments: [.init("DIR", "a learner's copy of the workbook; without any, this one")],
+    name: "board", summary: "Show the progress of several learners at once.",
+    usage: [
+      "[<folder> ...] [--chapters <range>] [--json]", "--watch <folder> ... [--chapters <range>]",
+    ],
+    arguments: [.init("<folder>", "A learner's copy of the workbook. (default: this copy)")],
     options: [
-      .init("--chapters N-M", "only these, such as 1-2, or 5-8"),
-      .init(
-        "--watch", "for a wall: a line for each learner, a mark for each step, always new"),
+      .init("--chapters <range>", "Show only these chapters, such as 2 or 5-8."),
+      .init("--watch", "Show a live view for a projector, with one mark per step."),
       .json,
     ],
     examples: [
-      .init("board ../ada ../ben", "two learners, side by side"),
-      .init("board --watch ../room/*", "the whole room on the wall, until Ctrl-C"),
-      .init("board ../*/raft-workbook --json", "the whole room, for a script"),
+      .init("board ../ada ../ben", "Compare two learners."),
+      .init("board --watch ../room/*", "Project the whole workshop until you press Ctrl-C."),
+      .init("board ../*/raft-workbook --json", "Report everyone's results to a script."),
     ],
     exitCodes: [
-      .init("0", "every learner was graded, however far they are"),
-      .init("1", "a folder is no workbook, or something stood in the way"), .usageError,
-      .init("130", "ended with Ctrl-C"),
+      .init("0", "Every learner was graded, whatever the results."),
+      .init("1", "A folder isn't a workbook, or an error occurred."), .usageError, .interrupted,
     ],
     notes: [
-      "Their folders are only read. Their code is graded by this workbook's graders, not by the "
-        + "ones in their own copies.",
-      "On a wall there are the chapters 1 to \(Chapter.defaultNumber), if you do not say which. It tells "
-        + "no mistakes: `check --of DIR` does. Make the letters as large as you can.",
+      "The learners' folders are never changed. Their code is graded by this workbook's graders, "
+        + "not by the ones in their own copies.",
+      "The live view shows chapters 1 to \(Chapter.defaultNumber) by default, and is best "
+        + "projected in a large font. It doesn't explain failures; use `check --of <folder>` for "
+        + "that.",
     ],
     maxPositionals: .max
-  ) { arguments, surroundings in
-    let chosen = try chapters(in: arguments, of: surroundings.chapters)
+  ) { arguments, context in
+    let chosen = try chapters(in: arguments, of: context.chapters)
     let isWatching = arguments.has("--watch")
     guard !arguments.positionals.isEmpty || isWatching || arguments.has("--json") || chosen != nil
     else {
-      return try await status.run(arguments, surroundings)
+      return try await status.run(arguments, context)
     }
-    let screen = surroundings.console
-    let named = arguments.positionals.isEmpty ? [surroundings.root.path] : arguments.positionals
-    // Said before the others are graded, which may take a while.
+    let console = context.console
+    let requested = arguments.positionals.isEmpty ? [context.root.path] : arguments.positionals
+    // Report invalid folders first, because grading the others can take a while.
     var folders: [String] = []
-    for folder in named {
+    for folder in requested {
       do {
-        _ = try surroundings.forLearner(in: folder)
+        _ = try context.forLearner(in: folder)
         folders.append(folder)
-      } catch { screen.writeError("\(error)") }
+      } catch { console.writeError("\(error)") }
     }
-    guard !folders.isEmpty, !isWatching || folders.count == named.count else { return 1 }
+    guard !folders.isEmpty, !isWatching || folders.count == requested.count else { return 1 }
     if isWatching {
       guard !arguments.has("--json") else {
-        throw UsageError("--watch is for a screen: leave out --json.")
+        throw UsageError("--watch and --json can't be used together.")
       }
-      let chapters = chosen ?? surroundings.chapters.filter { $0.number <= Chapter.defaultNumber }
-      try await Workshop(folders, chapters: chapters, surroundings).watch()
+      let chapters = chosen ?? context.chapters.filter { $0.number <= Chapter.defaultNumber }
+      try await Workshop(folders, chapters: chapters, context).watch()
     }
-    let room = Workshop(folders, chapters: chosen ?? surroundings.chapters, surroundings)
-    try await room.refresh()
+    let workshop = Workshop(folders, chapters: chosen ?? context.chapters, context)
+    try await workshop.refresh()
     if arguments.has("--json") {
-      screen.write(try ["learners": room.learners.map(LearnerReport.init)].json)
+      console.write(try ["learners": workshop.learners.map(LearnerReport.init)].json)
     } else {
-      screen.write(WorkshopBoard(learners: room.learners, style: screen.style).table)
+      console.write(WorkshopBoard(learners: workshop.learners, style: console.style).table)
     }
-    return folders.count == named.count ? 0 : 1
+    return folders.count == requested.count ? 0 : 1
   }
 
-  /// The chapters that `--chapters` names, such as 2 or 1-4.
+  /// Parses the value of `--chapters`, such as "2" or "1-4".
   private static func chapters(in arguments: Arguments, of all: [Chapter]) throws -> [Chapter]? {
     guard let text = arguments.values["--chapters"] else { return nil }
-    let ends = text.split(separator: "-", omittingEmptySubsequences: false).map { Int($0) }
+    let bounds = text.split(separator: "-", omittingEmptySubsequences: false).map { Int($0) }
     let chapters = all.filter { chapter in
-      guard let first = ends.first ?? nil, let last = ends.last ?? nil else { return false }
+      guard let first = bounds.first ?? nil, let last = bounds.last ?? nil else { return false }
       return first <= chapter.number && chapter.number <= last
     }
-    guard (1...2).contains(ends.count), !chapters.isEmpty else {
-      throw UsageError(
-        "--chapters takes a chapter, or the first and the last of several, as 1-4, and not "
-          + "'\(text)'.")
+    guard (1...2).contains(bounds.count), !chapters.isEmpty else {
+      throw UsageError("--chapters must be a chapter or a range, such as 1-4, not '\(text)'.")
     }
     return chapters
   }

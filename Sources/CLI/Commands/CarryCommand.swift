@@ -5,46 +5,51 @@ internal import SwiftSource
 
 extension Subcommand {
   static let carry = Subcommand(
-    name: "carry", summary: "Copies your code from earlier chapters into a later one.",
-    usage: ["N", "10 --adapt STEP"],
-    arguments: [.init("N", "the chapter that gets your functions in place of the reference's")],
-    options: [.init("--adapt STEP", "copy a function that chapter 10 changes, for you to edit")],
+    name: "carry", summary: "Copy your code from earlier chapters into a later one.",
+    usage: ["<chapter>", "10 --adapt <step>"],
+    arguments: [
+      .init("<chapter>", "The chapter that should use your code instead of the solution's.")
+    ],
+    options: [
+      .init("--adapt <step>", "Copy a function that chapter 10 changes, so you can adapt it.")
+    ],
     examples: [
-      .init("carry 4", "so that what runs at the end is your own code"),
-      .init("carry 10 --adapt 3.5", "your own vote counting, to adapt to configurations"),
+      .init("carry 4", "Use your own election code in chapter 4."),
+      .init("carry 10 --adapt 3.5", "Copy your vote counting, to adapt it to configurations."),
     ],
     exitCodes: [
-      .init("0", "done; the summary names anything that stayed the reference's"),
-      .init("1", "nothing could be carried, or something was in the way"), .usageError,
+      .init("0", "Success. The summary lists any functions that weren't carried."),
+      .init("1", "Nothing could be carried, or an error occurred."), .usageError,
     ],
     notes: [
-      "It copies without grading, so carry code that passes its own chapter. Your helper functions "
-        + "come along. You can run it again at any time: it regenerates the files, except that "
-        + "Changed.swift keeps what you've adapted.",
-      "Backups are in .workbook/backups. `reset N` puts the reference's functions back.",
+      "Your code is copied without being graded, so make sure it passes its own chapter first. "
+        + "Your helper functions are copied too. You can run this again at any time: it "
+        + "regenerates the files, but keeps what you've adapted in Changed.swift.",
+      "Backups go to .workbook/backups. `reset <chapter>` restores the solution's functions.",
     ]
-  ) { arguments, surroundings in
+  ) { arguments, context in
     let chapter = try arguments.chapter()
     guard !chapter.inheritedFiles.isEmpty else {
       let others = Curriculum.chapters.filter { $0.predecessor != nil }.map { "\($0.number)" }
       throw UsageError(
-        "Chapter \(chapter.number) takes nothing over from an earlier one. 'carry' is for "
-          + "chapters \(others.joinedWithAnd).")
+        "Chapter \(chapter.number) doesn't build on earlier code. 'carry' works with chapters "
+          + "\(others.joinedWithAnd)."
+      )
     }
     let step = arguments.values["--adapt"]
     let adaptable = chapter.inheritedFiles.flatMap(\.origins).filter(\.needsAdapting).map(\.step)
     if let step, !adaptable.contains(step) {
       throw UsageError(
-        "Chapter \(chapter.number) changes no function of step \(step)."
-          + (adaptable.isEmpty ? "" : " It changes those of \(adaptable.joinedWithAnd)."))
+        "Chapter \(chapter.number) doesn't change any function from step \(step)."
+          + (adaptable.isEmpty ? "" : " You can adapt \(adaptable.joinedWithAnd)."))
     }
-    try surroundings.carry(into: chapter, adapting: step)
+    try context.carry(into: chapter, adapting: step)
     return 0
   }
 }
 
 extension CommandContext {
-  /// Reads the learner's earlier chapters, and explains any that can't be read.
+  /// Reads the learner's earlier chapters, with an error message for each one that can't be read.
   func carrySources(
     of chapter: Chapter
   ) throws -> (sources: [Int: CarrySource], problems: [String]) {
@@ -53,7 +58,7 @@ extension CommandContext {
     for earlier in Curriculum.chapters where numbers.contains(earlier.number) {
       do {
         sources[earlier.number] = CarrySource(
-          try readableState(of: earlier), of: earlier, skeleton: try solution(of: earlier).skeleton)
+          try readableState(of: earlier), skeleton: try solution(of: earlier).skeleton)
       } catch let problem as WorkbookError {
         problems.append(problem.description)
       }
@@ -73,10 +78,10 @@ extension CommandContext {
     if sources.isEmpty, let problem = problems.last {
       throw WorkbookError(problem + " Nothing was changed.")
     }
-    let carrying = FunctionCarrier(
+    let carrier = FunctionCarrier(
       into: chapter, current: current, solved: solved, from: sources, adapting: step)
-    let summary = CarrySummary(carrying, chapter: chapter, style: console.style)
-    let changed = chapter.inheritedFiles.filter { carrying.files[$0.file] != current[$0.file] }
+    let summary = CarrySummary(carrier, chapter: chapter, style: console.style)
+    let changed = chapter.inheritedFiles.filter { carrier.files[$0.file] != current[$0.file] }
     for problem in problems { console.writeError(problem) }
     guard summary.hasOwnFunctions || !changed.isEmpty else {
       throw WorkbookError(summary.nothingCarried)
@@ -85,7 +90,7 @@ extension CommandContext {
     for file in changed {
       let path = chapter.path(of: file)
       backups += try backUp(path, of: chapter).map { [$0] } ?? []
-      try write(carrying.files[file.file] ?? "", to: path)
+      try write(carrier.files[file.file] ?? "", to: path)
     }
     console.write(
       summary.lines(
@@ -101,8 +106,9 @@ extension CommandContext {
     let text = try read(path)
     guard SourceFile(text).hasBalancedBraces else {
       throw WorkbookError(
-        "The braces in \(path) don't match, so its functions can't be told apart. "
-          + "`\(Subcommand.invocation("check \(chapter.number)"))` shows what the compiler says.")
+        "The braces in \(path) are unbalanced, so its functions can't be located. Run "
+          + "`\(Subcommand.invocation("check \(chapter.number)"))` to see the compiler's errors."
+      )
     }
     return text
   }

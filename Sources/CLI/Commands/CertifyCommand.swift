@@ -1,40 +1,46 @@
 extension Subcommand {
-  /// Implemented by the program `tools`.
+  /// The syntax and help of `certify`, which `tools` implements.
   static let certify = Subcommand(
     name: "certify",
-    summary: "Tests the graders: they must reject known bugs and accept correct solutions.",
+    summary: "Test that the graders reject known bugs and accept correct code.",
     usage: [
-      "N.k", "[N] [--only NAME | --sample K [--seed S] | --record]",
-      "[N] --changed [--sample K [--seed S]] [--seconds S]",
-      "[N] --generate [--sample K [--seed S] | --only ID] [--list]", "[N] --generate --record",
+      "<step>", "[<chapter>] [--only <name> | --sample <n> [--seed <seed>] | --record]",
+      "[<chapter>] --changed [--sample <n> [--seed <seed>]] [--seconds <n>]",
+      "[<chapter>] --generate [--sample <n> [--seed <seed>] | --only <id>] [--list]",
+      "[<chapter>] --generate --record",
     ],
     arguments: [
-      .init("N", "a chapter (default: all chapters)"),
-      .init("N.k", "one step's checks, on its mutants, the chapter's variants and the reference"),
+      .init("<chapter>", "The chapter to certify. (default: all chapters)"),
+      .init(
+        "<step>", "A step to check against its mutants, the chapter's variants, and the solution."),
     ],
     options: [
-      .init("--only NAME", "only this mutant or variant, or the generated mutant with this ID"),
-      .init("--sample K", "only K entries, chosen at random"),
-      .init("--seed S", "the seed that chooses the sample (default: 1)"),
-      .init("--changed", "the sample, then each step that has changed since the last full run"),
-      .init("--seconds S", "with --changed, stop after S seconds and list the steps that are left"),
-      .init("--generate", "use mutants that are generated from the solutions"),
-      .init("--list", "list the generated mutants without grading them"),
-      .init("--record", "write the results of whole chapters to Solutions/FIGURES.md"),
+      .init(
+        "--only <name>",
+        "Grade only this mutant or variant, or the generated mutant with this "
+          + "ID."),
+      .init("--sample <n>", "Grade a random sample of this many entries."),
+      .init("--seed <seed>", "The random seed for the sample. (default: 1)"),
+      .init("--changed", "Grade the sample, then each step that changed since the last full run."),
+      .init("--seconds <n>", "With --changed, stop after this long and list the remaining steps."),
+      .init("--generate", "Use mutants generated from the solutions."),
+      .init("--list", "List the generated mutants without grading them."),
+      .init("--record", "Write the results for whole chapters to Solutions/FIGURES.md."),
     ],
     examples: [
-      .init("certify 4.5", "after changing the checks of step 4.5"),
-      .init("certify 1", "all of Tests/Mutants/01-Tasks.md"),
-      .init("certify --only reads-at-once", "one entry"),
-      .init("certify --changed --sample 20 --seed 7", "twenty entries, and what has changed"),
-      .init("certify 3 --generate", "every small change to chapter 3's solution"),
+      .init("certify 4.5", "Test the checks of step 4.5 after changing them."),
+      .init("certify 1", "Grade everything in Tests/Mutants/01-Tasks.md."),
+      .init("certify --only reads-concurrently", "Grade one entry."),
+      .init("certify --changed --sample 20 --seed 7", "Grade 20 entries, plus whatever changed."),
+      .init("certify 3 --generate", "Grade every small mutation of chapter 3's solution."),
     ],
     exitCodes: [
       .init(
         "0",
-        "every mutant was killed at its step by its rule, and every variant was accepted; every "
-          + "generated mutant was killed, doesn't compile or is listed as equivalent"),
-      .init("1", "an entry failed, or the command couldn't run"), .usageError, .interrupted,
+        "Every mutant was killed by its rule and every variant was accepted. With --generate, "
+          + "every mutant was killed, doesn't compile, or is listed as equivalent."
+      ),
+      .init("1", "An entry failed, or an error occurred."), .usageError, .interrupted,
     ],
     notes: [
       "Results are cached by content in .build/certify, so an interrupted run resumes where it "

@@ -3,57 +3,61 @@ public import Grading
 
 extension Subcommand {
   static let check = Subcommand(
-    name: "check", summary: "Grades one chapter, or one step.",
-    usage: ["N", "N.k"].map { "\($0) [--runs R] [--json] [--solution] [--of DIR]" },
-    arguments: [.init("N", "a chapter, such as 1"), .init("N.k", "a step, such as 1.3")],
+    name: "check", summary: "Grade a chapter or a single step.",
+    usage: ["<chapter>", "<step>"].map {
+      "\($0) [--runs <n>] [--json] [--solution] [--of <folder>]"
+    },
+    arguments: [.chapterArgument, .stepArgument],
     options: [
-      .init("--runs R", "play so many clusters more: for the steps called “The cluster”"),
-      .json,
-      .init("--solution", "grade the reference instead of your file"), .learnerFolder,
+      .init("--runs <n>", "Simulate this many additional clusters in a step titled “The cluster”."),
+      .json, .solution, .learnerFolder,
     ],
     examples: [
-      .init("check 1", "all of chapter 1"), .init("check 1.3", "one step of it"),
-      .init("check 3.8 --runs 1000", "a thousand more clusters, each with its own bad luck"),
+      .init("check 1", "Grade all of chapter 1."), .init("check 1.3", "Grade step 1.3."),
+      .init("check 3.8 --runs 1000", "Try 1,000 more clusters, each with different faults."),
     ],
     exitCodes: [
-      .init("0", "every step passed"), .init("1", "not yet, or something stood in the way"),
+      .init("0", "Every step passed."),
+      .init("1", "A step failed or isn't implemented yet, or an error occurred."),
       .usageError, .interrupted,
     ],
     notes: [
-      "The first mistake is shown in full, and each of the others in one line. `check N.k` shows "
-        + "that step in full.",
-      "A chapter that does not compile stops no other: if need be, this one is built alone.",
+      "The first failure is shown in full, and the rest get one line each. To see another one in "
+        + "full, check that step by itself.",
+      "A compile error in one chapter doesn't keep you from checking the others.",
     ]
-  ) { arguments, surroundings in
-    let target = try arguments.selection(among: surroundings.chapters)
-    let runs = try extraRuns(in: arguments, for: target)
-    let result = try await Grader(surroundings).grade(
-      target.chapter, step: target.step, target: arguments.gradingTarget, extraRuns: runs)
-    let screen = surroundings.console
+  ) { arguments, context in
+    let selection = try arguments.selection(among: context.chapters)
+    let runs = try extraRuns(in: arguments, for: selection)
+    let result = try await Grader(context).grade(
+      selection.chapter, step: selection.step, target: arguments.gradingTarget, extraRuns: runs)
+    let console = context.console
     let board = ChapterBoard(
-      chapter: target.chapter, result: result, style: screen.style, isSingleStep: target.step != nil
+      chapter: selection.chapter, result: result, style: console.style,
+      isSingleStep: selection.step != nil
     )
     if arguments.has("--json") {
-      screen.write(try GradeReport(chapter: target.chapter, result: result).json)
+      console.write(try GradeReport(chapter: selection.chapter, result: result).json)
     } else {
-      screen.write(board.lines + [""] + board.nextSteps)
+      console.write(board.lines + [""] + board.nextSteps)
     }
     return board.isDone ? 0 : 1
   }
 
-  private static func extraRuns(in arguments: Arguments, for target: ChapterSelection) throws -> Int
+  private static func extraRuns(in arguments: Arguments, for selection: ChapterSelection) throws
+    -> Int
   {
     guard let runs = try arguments.integer("--runs", in: 1...10_000) else { return 0 }
-    let steps = target.step.map { [$0] } ?? target.chapter.steps
-    // Such a step is made of the earlier ones: it has nothing to write.
+    let steps = selection.step.map { [$0] } ?? selection.chapter.steps
+    // Cluster steps have no functions of their own, because they exercise the earlier steps.
     guard steps.contains(where: \.functions.isEmpty) else {
-      throw UsageError("--runs is for the steps called “The cluster”, such as 3.8.")
+      throw UsageError("--runs applies only to the steps titled “The cluster”, such as 3.8.")
     }
     return runs
   }
 }
 
-/// What `check --json` writes.
+/// The output of `check --json`.
 struct GradeReport: Encodable {
   private let chapter: Int
   private let steps: [StepResult]
@@ -71,7 +75,7 @@ extension StepResult: Encodable {
     case step, title, extra, status, rule, section, message, file, line, picture
   }
 
-  /// Every key is there in every entry, so that a program that reads it need not test for keys.
+  /// Encodes every key, even if its value is nil, so that scripts needn't test for missing keys.
   public func encode(to encoder: any Encoder) throws {
     var container = encoder.container(keyedBy: Key.self)
     try container.encode(step.number, forKey: .step)
@@ -90,12 +94,12 @@ extension StepResult: Encodable {
     if let violation { return violation.summary }
     guard status == .todo else { return nil }
     return isBlockedByAnotherStep
-      ? "waits: \(unimplementedStep ?? "") is not written yet" : "not written yet"
+      ? "blocked until \(unimplementedStep ?? "") is implemented" : "not implemented yet"
   }
 }
 
 extension Encodable {
-  /// JSON on one line, the same every time.
+  /// The value as a single line of JSON, with sorted keys.
   package var json: String {
     get throws {
       let encoder = JSONEncoder()

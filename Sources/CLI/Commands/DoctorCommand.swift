@@ -4,52 +4,53 @@ internal import Platform
 
 extension Subcommand {
   static let doctor = Subcommand(
-    name: "doctor", summary: "Says whether this machine is ready for the workbook.",
+    name: "doctor", summary: "Check that this machine is ready for the workbook.",
     usage: ["[--all]"],
-    options: [
-      .init("--all", "try every chapter's reference, the tests and the finale as well")
-    ],
+    options: [.init("--all", "Also run every chapter's solution, the tests, and the finale.")],
     examples: [
-      .init("doctor", "the machine, and chapter 1"),
-      .init("doctor --all", "every chapter: the first time, all of them are built"),
+      .init("doctor", "Check the machine and chapter 1."),
+      .init("doctor --all", "Check every chapter. The first run builds them all."),
     ],
     exitCodes: [
-      .init("0", "ready, maybe with something to know, which is marked with !"),
-      .init("1", "not ready: what is marked with ✗ says what to do"), .usageError, .interrupted,
+      .init("0", "The machine is ready. Any warnings are marked with !."),
+      .init("1", "The machine isn't ready. Problems are marked with ✗."), .usageError, .interrupted,
     ],
     notes: [
-      "It grades sample code and never touches your files: the "
-        + "reference has to pass, and three mistakes have to be told at their lines.",
-      "What it says also goes to .workbook/doctor.txt, with what failed programs printed. If you "
-        + "ask somebody for help, send that file, and read it before: it has versions, the names "
-        + "of the processor and the system, and paths, in which ~ is your home folder.",
+      "This grades sample code and never touches your files. The reference solution must pass, and "
+        + "three deliberate bugs must be reported on the right lines.",
+      "The report is also saved to .workbook/doctor.txt, along with the output of any program that "
+        + "failed. Send that file when you ask for help, but read it first: it contains version "
+        + "numbers, the names of your processor and operating system, and paths, with your home "
+        + "folder replaced by ~.",
     ],
     maxPositionals: 0
-  ) { arguments, surroundings in
-    let screen = surroundings.console
+  ) { arguments, context in
+    let console = context.console
     var report = DoctorReport(home: FileManager.default.homeDirectoryForCurrentUser)
-    func tell(_ diagnosis: Diagnosis) {
+    func record(_ diagnosis: Diagnosis) {
       report.diagnoses.append(diagnosis)
-      screen.write(report.lines(for: diagnosis, style: screen.style))
+      console.write(report.lines(for: diagnosis, style: console.style))
     }
-    for diagnosis in await SystemInfo.collect(in: surroundings).diagnoses { tell(diagnosis) }
+    for diagnosis in await SystemInfo.collect(in: context).diagnoses { record(diagnosis) }
     if report.isReady {
-      // Without a compiler or a folder to build in, there is nothing to try.
+      // The self-test needs a compiler and a writable folder.
       do {
-        try await SelfTest(surroundings).run(all: arguments.has("--all"), report: tell)
-      } catch let trouble as WorkbookError {
-        tell(Diagnosis("grading", .error, "cannot be tried.", remedy: trouble.description))
+        try await SelfTest(context).run(all: arguments.has("--all"), report: record)
+      } catch let error as WorkbookError {
+        record(
+          Diagnosis("grading", .error, "The self-test couldn't run.", remedy: error.description))
       }
     }
     let path = ".workbook/doctor.txt"
-    let isWritten = (try? surroundings.write(report.text, to: path)) != nil
-    screen.write()
-    screen.writeWrapped(
-      report.isReady ? "This machine is ready." : "This machine is not ready.", indent: 0)
+    let isWritten = (try? context.write(report.text, to: path)) != nil
+    console.write()
+    console.writeWrapped(
+      report.isReady ? "This machine is ready." : "This machine isn't ready.", indent: 0)
     if isWritten, !report.isAllOK {
-      screen.writeWrapped(
-        "All this is in \(path), with what failed programs printed: a text that you can read, and "
-          + "send to somebody who helps.", indent: 0)
+      console.writeWrapped(
+        "This report is saved in \(path), along with the output of any program that failed. Send "
+          + "it along if you ask for help.",
+        indent: 0)
     }
     return report.isReady ? 0 : 1
   }

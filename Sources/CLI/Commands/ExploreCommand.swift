@@ -5,62 +5,63 @@ internal import Grading
 extension Subcommand {
   static let explore = Subcommand(
     name: "explore",
-    summary: "Shows lost counts, what a consistency model allows, and a command done twice.",
+    summary: "Demonstrate lost updates, consistency models, and duplicate commands.",
     usage: [
-      "2 [--seed S] [--tasks T]", "2.2 [--seed S] [--tasks T]", "2 --threads",
-      "6 [--model NAME] [--seed S]", "7",
+      "2 [--seed <seed>] [--tasks <n>]", "2.2 [--seed <seed>] [--tasks <n>]", "2 --threads",
+      "6 [--model <name>] [--seed <seed>]", "7",
     ],
     arguments: [
-      .init("2", "a counter that reads, waits and writes: how it loses counts"),
-      .init("2.2", "your own counter of step 2.2, in the same situation"),
-      .init("6", "what a consistency model allows, and the next stronger one does not"),
-      .init("7", "a command that is carried out twice, since its client asked again"),
+      .init("2", "How a counter that reads, suspends, and then writes loses updates."),
+      .init("2.2", "Your own counter from step 2.2, in the same situation."),
+      .init("6", "A history that one consistency model allows and the next stronger one forbids."),
+      .init("7", "A command that's applied twice because its client retried."),
     ],
     options: [
-      .init("--seed S", "the run of this seed, the same every time"),
-      .init("--tasks T", "how many tasks count at once: 1 to 12, and 2 if you do not say"),
-      .init("--threads", "real threads instead: such a run cannot be repeated"),
-      .init("--model NAME", "for 6: " + models.joined(separator: ", ")),
-      .init("--solution", "for 2.2: the reference instead of your file"),
+      .init("--seed <seed>", "The random seed. The same seed always produces the same run."),
+      .init("--tasks <n>", "The number of concurrent tasks, from 1 to 12. (default: 2)"),
+      .init("--threads", "Use real threads. These runs aren't reproducible."),
+      .init(
+        "--model <name>",
+        "The consistency model. (values: \(models.joined(separator: ", ")); default: sequential)"),
+      .init("--solution", "With 2.2, use the reference solution instead of your code."),
     ],
     examples: [
-      .init("explore 2", "one lost count, event by event"),
-      .init("explore 2.2 --seed 7", "your counter in run 7"),
-      .init("explore 6 --model causal", "answers that are causally consistent, and no more"),
+      .init("explore 2", "Follow a lost update, event by event."),
+      .init("explore 2.2 --seed 7", "Run your counter with seed 7."),
+      .init("explore 6 --model causal", "Show a history that's only causally consistent."),
     ],
     exitCodes: .standardExitCodes
-  ) { arguments, surroundings in
-    let target = try arguments.selection()
+  ) { arguments, context in
+    let selection = try arguments.selection()
     let seed = try arguments.seed()
-    switch (target.chapter.number, target.step?.number) {
+    switch (selection.chapter.number, selection.step?.number) {
     case (2, nil):
       let tasks = try arguments.integer("--tasks", in: 1...12) ?? 2
-      let width = surroundings.console.style.width
-      surroundings.console.write(
+      let width = context.console.style.width
+      context.console.write(
         arguments.has("--threads")
           ? RealThreads.lines() : try RacyCounter.lines(seed: seed, tasks: tasks, width: width))
       return 0
     case (2, "2.2"):
       let tasks = try arguments.integer("--tasks", in: 1...12) ?? 2
-      return try await RunnerClient(surroundings).show(
-        ["explore", "2.2", "--seed", "\(seed ?? 7)", "--tasks", "\(tasks)"], of: target.chapter,
+      return try await RunnerClient(context).show(
+        ["explore", "2.2", "--seed", "\(seed ?? 7)", "--tasks", "\(tasks)"], of: selection.chapter,
         target: arguments.gradingTarget, checkCommand: "check 2.2")
     case (6, nil):
       let model = arguments.values["--model"] ?? "sequential"
       guard models.contains(model) else {
         throw UsageError(
-          "There is no model called '\(model)'. There are: \(models.joined(separator: ", ")).")
+          "Unknown model '\(model)'. Choose from: \(models.joined(separator: ", ")).")
       }
-      return try await RunnerClient(surroundings).show(
-        ["explore", "6", "--model", model, "--seed", "\(seed ?? 1)"], of: target.chapter,
+      return try await RunnerClient(context).show(
+        ["explore", "6", "--model", model, "--seed", "\(seed ?? 1)"], of: selection.chapter,
         target: .solution)
     case (7, nil):
-      return try await RunnerClient(surroundings).show(
-        ["explore", "7"], of: target.chapter, target: .solution)
+      return try await RunnerClient(context).show(
+        ["explore", "7"], of: selection.chapter, target: .solution)
     default:
       throw UsageError(
-        "There is nothing to explore in \(arguments.positionals[0]): it is 2, or 2.2 for your own "
-          + "counter, or 6 or 7.")
+        "There's nothing to explore in \(arguments.positionals[0]). Choose 2, 2.2, 6, or 7.")
     }
   }
 

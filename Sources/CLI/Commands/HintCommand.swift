@@ -4,31 +4,31 @@ internal import Platform
 
 extension Subcommand {
   static let hint = Subcommand(
-    name: "hint", summary: "Shows the next of three hints for a step.",
-    usage: ["N.k [--level L]", "N [--level L]"],
+    name: "hint", summary: "Show the next of three hints for a step.",
+    usage: ["<step> [--level <level>]", "<chapter> [--level <level>]"],
     arguments: [
-      .init("N.k", "a step, such as 1.3"),
-      .init("N", "a chapter: the first step of it that is not written yet"),
+      .stepArgument, .init("<chapter>", "A chapter number, for its first unimplemented step."),
     ],
-    options: [.init("--level L", "this one of the three: 1, 2 or 3")],
+    options: [.init("--level <level>", "Show a specific hint: 1, 2, or 3.")],
     examples: [
-      .init("hint 1.3", "the next hint for step 1.3"), .init("hint 1.3 --level 1", "the first"),
+      .init("hint 1.3", "Show the next hint for step 1.3."),
+      .init("hint 1.3 --level 1", "Show the first hint again."),
     ],
     exitCodes: .standardExitCodes,
     notes: [
-      "The first says where to look, the second gives the idea, the third nearly the code. After "
-        + "the third, all are shown again."
+      "The first hint tells you where to look, the second explains the idea, and the third gives "
+        + "you most of the code. After that, all three are shown together."
     ]
-  ) { arguments, surroundings in
-    let target = try arguments.selection(among: surroundings.chapters)
+  ) { arguments, context in
+    let selection = try arguments.selection(among: context.chapters)
     let level = try arguments.integer("--level", in: 1...3)
-    let hints = HintProvider(chapter: target.chapter, context: surroundings)
-    surroundings.console.write(try hints.next(for: target.step, level: level))
+    let hints = HintProvider(chapter: selection.chapter, context: context)
+    context.console.write(try hints.next(for: selection.step, level: level))
     return 0
   }
 }
 
-/// Shows hints one at a time, and remembers how many were shown.
+/// Reveals a step's hints one at a time, and remembers how many the learner has seen.
 struct HintProvider {
   static let progressPath = ".workbook/hints.json"
   private static let titles = ["where to look", "the idea", "nearly the code"]
@@ -38,33 +38,33 @@ struct HintProvider {
 
   private var style: TextStyle { context.console.style }
 
-  /// The next hint for `step`, or for the first step that is not written yet.
+  /// Returns the next hint for `step`, or for the first unimplemented step if `step` is nil.
   func next(for step: Step?, level: Int?) throws -> [String] {
     guard let step = try step ?? firstUnimplementedStep() else {
       return style.advice(
-        "Every step of chapter \(chapter.number) has something written in it. Which one needs a "
-          + "hint?",
-        then: [("check \(chapter.number)", "shows it, and names the hint to ask for")])
+        "You've started every step of chapter \(chapter.number), so name the step that you need a "
+          + "hint for.",
+        then: [("check \(chapter.number)", "find out which step is failing")])
     }
     let hints = try hints(for: step)
     guard hints.count == Self.titles.count else {
       throw WorkbookError("\(chapter.hintsPath) needs three hints for \(step.heading).")
     }
     var shown = savedProgress
-    let before = shown[step.number, default: 0]
-    let levels = level.map { [$0] } ?? (before >= 3 ? [1, 2, 3] : [before + 1])
+    let seenCount = shown[step.number, default: 0]
+    let levels = level.map { [$0] } ?? (seenCount >= 3 ? [1, 2, 3] : [seenCount + 1])
     var lines = levels.flatMap { level in
       [style.bold("\(step.heading): hint \(level) of 3, \(Self.titles[level - 1])")]
         + style.markdown(hints[level - 1], indent: 2) + [""]
     }
-    shown[step.number] = max(before, levels.last ?? 0)
-    let isRemembered = shown == savedProgress || saveProgress(shown)
+    shown[step.number] = max(seenCount, levels.last ?? 0)
+    let isSaved = shown == savedProgress || saveProgress(shown)
     lines += footer(
-      levels.last ?? 3, of: step, isSaved: isRemembered, isLevelExplicit: level != nil)
+      levels.last ?? 3, of: step, isSaved: isSaved, isLevelExplicit: level != nil)
     return lines
   }
 
-  /// The texts below the headings that a step has in the chapter's Hints.md.
+  /// Returns the lines of each hint for `step` in the chapter's Hints.md.
   private func hints(for step: Step) throws -> [[String]] {
     var hints: [[String]] = []
     var isInStep = false
@@ -86,20 +86,23 @@ struct HintProvider {
   {
     let next = "hint \(step.number)" + (isLevelExplicit || !isSaved ? " --level \(level + 1)" : "")
     guard isSaved else {
-      let text =
-        "The workbook cannot remember which hints you have seen: \(Self.progressPath) cannot be written."
-      guard level < 3 else { return style.wrapped(text, indent: 0) }
-      return style.advice(text, then: [(next, "the next hint")])
+      let warning =
+        "Can't write \(Self.progressPath), so the workbook won't remember which hints you've seen."
+      guard level < 3 else { return style.wrapped(warning, indent: 0) }
+      return style.advice(warning, then: [(next, "show the next hint")])
     }
     let commands =
       level < 3
-      ? [(next, "the next hint")]
-      : [("hint \(step.number)", "all three again"), ("diff \(step.number)", "the reference")]
+      ? [(next, "show the next hint")]
+      : [
+        ("hint \(step.number)", "show all three again"),
+        ("diff \(step.number)", "see the solution"),
+      ]
     return style.advice(
-      level < 3 ? "If that is not enough:" : "That was the last hint.", then: commands)
+      level < 3 ? "Still stuck?" : "That was the last hint.", then: commands)
   }
 
-  /// The first step with a `todo` in the learner's file; an extra one where there is no other.
+  /// Returns the first step that still has a `todo`, preferring required steps to optional ones.
   private func firstUnimplementedStep() throws -> Step? {
     let text: String
     do {

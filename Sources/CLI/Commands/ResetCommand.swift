@@ -6,94 +6,92 @@ internal import SwiftSource
 
 extension Subcommand {
   static let reset = Subcommand(
-    name: "reset", summary: "Starts a chapter or a step afresh; your file is kept in a backup.",
-    usage: ["N [--empty]", "N.k"],
+    name: "reset", summary: "Start a chapter or a step over, keeping a backup of your code.",
+    usage: ["<chapter> [--empty]", "<step>"],
     arguments: [
-      .init("N", "a chapter: the whole skeleton comes back"),
-      .init("N.k", "a step: only its bodies become todo again"),
+      .init("<chapter>", "A chapter to restore to its skeleton."),
+      .init("<step>", "A step whose function bodies should go back to `todo`."),
     ],
     options: [
-      .init("--empty", "only what others call: the variables are yours to design"),
-      .init("--yes", "accepted for scripts; nothing is ever asked"),
+      .init("--empty", "Keep only the public interface, so you can design the state yourself."),
+      .init("--yes", "Ignored. This command never asks for confirmation."),
     ],
     examples: [
-      .init("reset 1", "chapter 1 from the start"), .init("reset 1.3", "step 1.3 again"),
-      .init("reset 3 --empty", "chapter 3 in your own design"),
+      .init("reset 1", "Start chapter 1 over."), .init("reset 1.3", "Redo step 1.3."),
+      .init("reset 3 --empty", "Write chapter 3 with your own design."),
     ],
     exitCodes: .standardExitCodes,
-    notes: ["Backups are in .workbook/backups, one for each reset. Nothing there is overwritten."]
-  ) { arguments, surroundings in
-    let target = try arguments.selection()
-    let reset = ChapterResetter(chapter: target.chapter, context: surroundings)
+    notes: ["Each reset adds a backup to .workbook/backups. Backups are never overwritten."]
+  ) { arguments, context in
+    let selection = try arguments.selection()
+    let resetter = ChapterResetter(chapter: selection.chapter, context: context)
     guard arguments.has("--empty") else {
-      surroundings.console.write(try target.step.map(reset.resetStep) ?? reset.resetChapter())
+      context.console.write(try selection.step.map(resetter.resetStep) ?? resetter.resetChapter())
       return 0
     }
     let chapter = try arguments.chapter()
     guard EmptySkeleton.chapters.contains(chapter.number) else {
       let reason =
         chapter.predecessor == nil
-        ? "has steps that share no state" : "goes on with the state of chapter 4"
-      throw UsageError("--empty is for chapters 3, 4 and 7. Chapter \(chapter.number) \(reason).")
+        ? "has no state that its steps share" : "builds on the state from chapter 4"
+      throw UsageError(
+        "--empty works only with chapters 3, 4 and 7. Chapter \(chapter.number) \(reason).")
     }
-    surroundings.console.write(try reset.resetToEmpty())
+    context.console.write(try resetter.resetToEmpty())
     return 0
   }
 }
 
-/// Puts a skeleton, or a part of one, in the learner's place.
+/// Restores all or part of a chapter's skeleton. Each method returns the lines to show the learner.
 struct ChapterResetter {
   let chapter: Chapter
   let context: CommandContext
 
   private var style: TextStyle { context.console.style }
 
-  /// Puts the whole skeleton there, and what the chapter takes over as it was before `carry`.
-  ///
-  /// - Returns: what to tell.
+  /// Restores the skeleton, and undoes `carry` in the inherited files.
   func resetChapter() throws -> [String] {
     let files = try context.starterFiles(of: chapter).map { path, text in
-      (path, text, path == chapter.statePath ? "the skeleton" : "the solved one")
+      (path, text, path == chapter.statePath ? "the skeleton" : "the solution")
     }
-    return try install(files, adverb: "again")
+    return try install(files)
   }
 
-  /// Puts there what others call, and nothing else, also of what the chapter takes over.
-  ///
-  /// - Returns: what to tell.
+  /// Strips the chapter's files, including the inherited ones, down to their public interface.
   func resetToEmpty() throws -> [String] {
-    let continued = chapter.inheritedFiles.compactMap { $0.chapter.flatMap(Curriculum.chapter) }
-    let design = EmptySkeleton(of: chapter, try ([chapter] + continued).map(context.solution))
+    let predecessors = chapter.inheritedFiles.compactMap { $0.chapter.flatMap(Curriculum.chapter) }
+    let skeleton = EmptySkeleton(of: chapter, try ([chapter] + predecessors).map(context.solution))
     return try install(
       zip(chapter.paths, chapter.solutionPaths).map { path, solution in
         let reference = try context.read(solution).components(separatedBy: "\n")
-        return (path, design.make(from: reference), "ready for your own design")
-      }, adverb: "now")
+        return (path, skeleton.make(from: reference), "an empty skeleton")
+      })
   }
 
   private func install(
-    _ files: [(path: String, text: String, what: String)], adverb word: String
+    _ files: [(path: String, text: String, description: String)]
   ) throws -> [String] {
     var lines: [String] = []
     var isChanged = false
     for file in files {
       guard (try? context.read(file.path)) != file.text else {
         if file.path == chapter.statePath {
-          lines += style.wrapped("\(file.path) is \(file.what) already.", indent: 0)
+          lines += style.wrapped("\(file.path) already matches \(file.description).", indent: 0)
         }
         continue
       }
-      let kept = try context.replace(file.path, of: chapter, with: file.text)
+      let backupLines = try context.replace(file.path, of: chapter, with: file.text)
       isChanged = true
-      lines += style.wrapped("\(file.path) is \(file.what) \(word).", indent: 0) + kept
+      lines += style.wrapped("Reset \(file.path) to \(file.description).", indent: 0) + backupLines
     }
     guard isChanged else {
-      return report("\(chapter.statePath) is \(files[0].what) already. Nothing was changed.")
+      return report(
+        "\(chapter.statePath) already matches \(files[0].description). Nothing was changed.")
     }
     return lines + nextSteps(hasBackup: lines.count > 1)
   }
 
-  /// Puts `todo` back in the bodies of one step.
+  /// Replaces the bodies of one step's functions with `todo`.
   func resetStep(_ step: Step) throws -> [String] {
     let solution = try context.solution(of: chapter)
     let text = try context.read(chapter.statePath)
@@ -101,19 +99,22 @@ struct ChapterResetter {
     let names = solution.regions.filter { $0.step == step.number }.compactMap(\.function)
     for name in names where source.body(of: name) == nil {
       throw WorkbookError(
-        "\(chapter.statePath) has no function \(name) that could be cut back. "
-          + "`\(Subcommand.invocation("reset \(chapter.number)"))` puts the whole skeleton in place, and "
-          + "keeps your file in a backup.")
+        "Can't find the function \(name) in \(chapter.statePath). Run "
+          + "`\(Subcommand.invocation("reset \(chapter.number)"))` to back up your file and "
+          + "restore the whole skeleton."
+      )
     }
     for region in solution.regions where region.step == step.number {
       guard let name = region.function else { continue }
+      // Leave an existing `todo` alone, even if its title is from an earlier edition.
+      if let body = source.body(of: name), body.count == 1, region.isTodo(body[0]) { continue }
       source.replaceBody(of: name, with: [region.todo])
     }
     guard source.text != text else {
-      return report("\(step.heading) is not written yet. Nothing was changed.")
+      return report("\(step.heading) isn't implemented yet. Nothing was changed.")
     }
-    let kept = try context.replace(chapter.statePath, of: chapter, with: source.text)
-    return report("\(step.heading) is todo again in \(chapter.statePath).", backupLines: kept)
+    let backupLines = try context.replace(chapter.statePath, of: chapter, with: source.text)
+    return report("Reset \(step.heading) in \(chapter.statePath).", backupLines: backupLines)
   }
 
   private func report(_ sentence: String, backupLines: [String] = []) -> [String] {
@@ -122,7 +123,7 @@ struct ChapterResetter {
 
   private func nextSteps(hasBackup: Bool) -> [String] {
     style.advice(
-      hasBackup ? "Otherwise, go on:" : "Next:",
-      then: [("check \(chapter.number)", "when something is written")])
+      hasBackup ? "Otherwise, continue with:" : "Next:",
+      then: [("check \(chapter.number)", "check your work")])
   }
 }

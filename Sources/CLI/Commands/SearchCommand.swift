@@ -3,34 +3,37 @@ internal import Grading
 
 extension Subcommand {
   static let search = Subcommand(
-    name: "search", summary: "Tries everything that can happen to a small cluster of yours.",
-    usage: ["N [--seconds S] [--depth D] [--solution]"],
-    arguments: [.init("N", "3, your elections, or 4, your replication")],
+    name: "search", summary: "Model check your code by trying every schedule of a small cluster.",
+    usage: ["<chapter> [--seconds <n>] [--depth <n>] [--solution]"],
+    arguments: [.init("<chapter>", "3 for your elections, or 4 for your replication.")],
     options: [
-      .init("--seconds S", "how long to search: 1 to 50, and 20 if you do not say"),
-      .init("--depth D", "how many steps at most: 1 to 50, and as many as there is time for"),
-      .init("--solution", "the reference instead of your files"),
+      .init("--seconds <n>", "The time limit in seconds, from 1 to 50. (default: 20)"),
+      .init(
+        "--depth <n>",
+        "The maximum number of steps, from 1 to 50. (default: as many as time allows)"),
+      .solution,
     ],
     examples: [
-      .init("search 3", "elections of two, three and four servers"),
-      .init("search 4 --depth 8", "everything that is within eight steps of a start"),
+      .init("search 3", "Check elections among two, three, and four servers."),
+      .init("search 4 --depth 8", "Check every state within eight steps of an initial state."),
     ],
     exitCodes: [
-      .init("0", "nothing that was tried is wrong"),
-      .init("1", "something is, and it is shown; or something stood in the way"), .usageError,
+      .init("0", "No violation was found."),
+      .init("1", "A violation was found, or an error occurred."), .usageError,
     ],
     notes: [
-      "A step is a message that arrives, a timeout, a command or a crash. Messages may come in any "
-        + "order, twice, or never. What is found is shown in as few steps as there can be."
+      "Each step of the search is a message delivery, a timeout, a client command, or a crash. "
+        + "Messages can be reordered, duplicated, or lost. A violation is shown with the shortest "
+        + "sequence of steps that leads to it."
     ]
-  ) { arguments, surroundings in
+  ) { arguments, context in
     let chapter = try arguments.chapter()
     guard Curriculum.withServers.contains(chapter) else {
       throw UsageError("Only \(Curriculum.withServers.listDescription) have clusters to search.")
     }
     let seconds = try arguments.integer("--seconds", in: 1...50) ?? 20
     let depth = try arguments.integer("--depth", in: 1...50)
-    return try await RunnerClient(surroundings).show(
+    return try await RunnerClient(context).show(
       ["search", "\(chapter.number)", "--seconds", "\(seconds)"]
         + (depth.map { ["--depth", "\($0)"] } ?? []),
       of: chapter, target: arguments.gradingTarget)

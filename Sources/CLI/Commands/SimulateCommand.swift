@@ -3,134 +3,130 @@ internal import Foundation
 internal import Grading
 
 extension Subcommand {
-  /// "3, 4 or 5".
-  private static let clusterChapters = Curriculum.withFaults.choiceDescription
+  private static let scenarioList = Curriculum.withFaults.map { chapter in
+    "Chapter \(chapter.number): \(chapter.scenarios.map(\.name).joined(separator: ", "))."
+  }.joined(separator: " ")
 
   static let simulate = Subcommand(
-    name: "simulate", summary: "Shows your own code at work, in virtual time.",
+    name: "simulate", summary: "Watch your code run in virtual time.",
     usage: [
-      "1 [--solution]", "2 [--seed S] [--servers N] [--solution]",
-    ]
-      + Curriculum.withFaults.map {
-        "\($0.number) [--seed S] [--servers N] [--faults NAME] [--diagram] [--html FILE] [--open]"
-      } + [
-        "3 [--keep FAULTS] [--lose MESSAGES] [--by-hand FAULTS] [--solution]",
-        "3 [--trace FILE] [--svg FILE [--from MS] [--to MS]] [--solution]",
-        "3 --live [--seed S] [--servers N] [--faults NAME] [--page PORT] [--open]",
-        "4 --judge mine [--seed S] [--servers N] [--faults NAME]",
-        "6 [--seed S] [--html FILE] [--open]", "N --of DIR …",
-      ],
+      "1 [--solution] [--of <folder>]",
+      "2 [--seed <seed>] [--servers <n>] [--solution] [--of <folder>]",
+      "6 [--seed <seed>] [--html <file>] [--open] [--solution] [--of <folder>]",
+      "<chapter> [<options>]",
+    ],
     arguments: Curriculum.chapters.compactMap { chapter in
-      chapter.simulation.map { .init("\(chapter.number)", $0.summary) }
+      chapter.simulation.map { .init("\(chapter.number)", "Show \($0.summary).") }
     },
     options: [
-      .init("--seed S", "the run of this seed, the same every time"),
-      .init("--servers N", "how many servers there are: 1 to 5, and 3 if you do not say"),
       .init(
-        "--faults NAME",
-        "what goes wrong: "
-          + Curriculum.withFaults
-          .map { "for \($0.number), " + $0.scenarios.map(\.name).joined(separator: ", ") }
-          .joined(separator: "; ")),
-      .init("--keep FAULTS", "of the random faults of a seed these alone: 7:2,5 or 7:none"),
-      .init("--lose MESSAGES", "these do not arrive, by their numbers in the picture: 9,12-14"),
+        "--seed <seed>", "The random seed. The same seed always produces the same run. (default: 1)"
+      ),
+      .init("--servers <n>", "The number of servers, from 1 to 5. (default: 3)"),
+      .init("--faults <name>", "The fault scenario. \(scenarioList)"),
       .init(
-        "--by-hand FAULTS", "what you do besides: \"179.5 kill 3; 400 slow 2 90; 500 elect 1\""),
+        "--keep <faults>", "Inject only some of a seed's random faults, such as 7:2,5 or 7:none."),
+      .init("--lose <messages>", "Drop messages by their numbers in the diagram, such as 9,12-14."),
       .init(
-        "--diagram", "time down, a lane for each server, messages across; for \(clusterChapters)"),
+        "--by-hand <faults>", "Add your own faults: \"179.5 kill 3; 400 slow 2 90; 500 elect 1\"."),
+      .init("--diagram", "Print a sequence diagram of the messages."),
+      .init("--html <file>", "Write a web page for stepping through the run."),
+      .init("--open", "Write that page and open it in your browser."),
+      .init("--live", "Serve a page where you can pause, step through, and rewind the run."),
+      .init("--page <port>", "The port for the live page. (default: any free port)"),
+      .init("--svg <file>", "Write the sequence diagram as an SVG image."),
+      .init("--from <ms>", "The virtual time at which the SVG image starts."),
+      .init("--to <ms>", "The virtual time at which the SVG image ends."),
       .init(
-        "--html FILE",
-        "a page for a browser, to walk through the run; for \(clusterChapters), and 6"),
-      .init("--open", "the same, and opens it"),
-      .init("--live", "a page to watch it run: pause, step, go back; for \(clusterChapters)"),
-      .init("--page PORT", "serve the live page there; else at any port that is free"),
-      .init("--svg FILE", "a still picture of the run, for a text; for \(clusterChapters)"),
-      .init("--from MS", "the picture begins here, in virtual milliseconds"),
-      .init("--to MS", "and ends here"),
-      .init("--judge mine", "your judge of chapter 6 judges the answers, too; for 4"),
-      .init("--trace FILE", "every event as a line of JSON, for a program; for \(clusterChapters)"),
+        "--judge <checker>",
+        "In chapter 4, also run chapter 6's linearizability checker. (values: mine, solution)"),
+      .init("--trace <file>", "Write every event as JSON Lines."),
       .solution, .learnerFolder,
     ],
     examples: [
-      .init("simulate 1", "your tasks, drawn along virtual time"),
-      .init("simulate 2 --seed 7", "your servers in run 7"),
-      .init("simulate 3 --servers 5 --faults leader-killed", "a leader crashes and comes back"),
-      .init("simulate 3 --faults leader-killed --diagram", "the same, every message of it"),
-      .init("simulate 3 --faults random --keep 1:2,5", "with two of its faults alone"),
-      .init("simulate 3 --lose 3,5-6", "without three of its messages"),
-      .init("simulate 4 --open", "the run in your browser: step with the arrow keys"),
-      .init("simulate 3 --live", "your cluster in slow motion, forwards and back"),
-      .init("simulate 4 --faults isolated-leader", "what becomes of a cut-off leader's entries"),
+      .init("simulate 1", "Draw your tasks on a timeline."),
+      .init("simulate 2 --seed 7", "Run your servers with seed 7."),
+      .init("simulate 3 --servers 5 --faults leader-killed", "Crash and restart the leader."),
+      .init("simulate 3 --faults leader-killed --diagram", "Show every message in such a run."),
+      .init("simulate 3 --faults random --keep 1:2,5", "Inject only two of the random faults."),
+      .init("simulate 3 --lose 3,5-6", "Drop three messages."),
+      .init("simulate 4 --open", "Step through the run in your browser with the arrow keys."),
+      .init("simulate 3 --live", "Watch your cluster in slow motion, forward and backward."),
+      .init("simulate 4 --faults isolated-leader", "Follow an isolated leader's log entries."),
     ],
-    exitCodes: .standardExitCodes + [.init("130", "the live page was ended with Ctrl-C")]
-  ) { arguments, surroundings in
-    try await simulate(arguments, surroundings) { _, _, _ in throw ToolsRequired() }
+    exitCodes: .standardExitCodes + [.init("130", "The live page was stopped with Ctrl-C.")],
+    notes: [
+      "The options for faults, diagrams, traces, and the live page need a chapter with a cluster: "
+        + "\(Curriculum.withFaults.choiceDescription)."
+    ]
+  ) { arguments, context in
+    try await simulate(arguments, context) { _, _, _ in throw ToolsRequired() }
   }
 
-  /// What `simulate` does.
+  /// Runs `simulate` and returns its exit code.
   ///
-  /// - Parameter live: serves the page of a run at a port, and opens it if it is to.
+  /// - Parameter live: Serves the run's live page on a port, and optionally opens it in a browser.
   package static func simulate(
-    _ arguments: Arguments, _ surroundings: CommandContext,
-    live: (_ cast: SimulationOptions, _ port: Int, _ opens: Bool) async throws -> Void
+    _ arguments: Arguments, _ context: CommandContext,
+    live: (_ options: SimulationOptions, _ port: Int, _ opensBrowser: Bool) async throws -> Void
   ) async throws -> Int32 {
     let chapter = try arguments.chapter()
     guard chapter.simulation != nil else {
       throw UsageError("Chapter \(chapter.number) has nothing to simulate.")
     }
     try checkClusterOptions(arguments, chapter)
-    let subject = arguments.gradingTarget
+    let target = arguments.gradingTarget
     let seed = try arguments.seed()
-    let most = chapter.scenarios.map(\.servers.upperBound).max() ?? 5
-    let servers = try arguments.integer("--servers", in: 1...max(5, most))
+    let maxServers = chapter.scenarios.map(\.servers.upperBound).max() ?? 5
+    let servers = try arguments.integer("--servers", in: 1...max(5, maxServers))
     let faults = try faults(in: arguments, of: chapter)
-    let page = pageURL(in: arguments, of: chapter, surroundings)
-    let drawing = try outputArguments(in: arguments, of: chapter, page)
-    let storyteller = RunnerClient(surroundings)
+    let page = pageURL(in: arguments, of: chapter, context)
+    let output = try outputArguments(in: arguments, of: chapter, page)
+    let client = RunnerClient(context)
     if chapter.simulation?.kind == .clients, servers != nil {
       throw UsageError("Chapter \(chapter.number) has no servers.")
     }
     if chapter.simulation?.kind == .parts {
       guard seed == nil, servers == nil else {
-        throw UsageError("Chapter \(chapter.number) has neither seeds nor servers.")
+        throw UsageError("Chapter \(chapter.number) doesn't take --seed or --servers.")
       }
-      return try await storyteller.showParts(of: chapter, target: subject)
+      return try await client.showParts(of: chapter, target: target)
     }
     let count = try serverCount(servers, for: faults, of: chapter)
-    let cast = SimulationOptions(
-      chapter: chapter, target: subject, seed: seed ?? 1, serverCount: count, faults: faults,
+    let options = SimulationOptions(
+      chapter: chapter, target: target, seed: seed ?? 1, serverCount: count, faults: faults,
       keepArguments: try keepArguments(in: arguments, faults),
       loseArguments: try loseArguments(in: arguments),
       manualFaults: try manualFaults(in: arguments, servers: count))
     if let port = try livePort(in: arguments) {
-      try await live(cast, port, arguments.has("--open"))
+      try await live(options, port, arguments.has("--open"))
       return 1
     }
-    let judge = try linearizabilityChecker(in: arguments, of: chapter)
+    let checker = try linearizabilityChecker(in: arguments, of: chapter)
     let history = FileManager.default.temporaryDirectory
       .appendingPathComponent("workbook-\(UUID().uuidString).json")
     defer { try? FileManager.default.removeItem(at: history) }
-    let code = try await storyteller.show(
-      cast.runnerArguments + drawing + (judge == nil ? [] : ["--history", history.path]),
+    let code = try await client.show(
+      options.runnerArguments + output + (checker == nil ? [] : ["--history", history.path]),
       of: chapter,
-      target: subject)
+      target: target)
     guard code == 0 else { return code }
-    if let judge {
-      surroundings.console.write("")
-      return try await storyteller.show(
-        ["judge", "\(judge.chapter.number)", "--history", history.path], of: judge.chapter,
-        target: judge.subject)
+    if let checker {
+      context.console.write("")
+      return try await client.show(
+        ["judge", "\(checker.chapter.number)", "--history", history.path], of: checker.chapter,
+        target: checker.target)
     }
-    if let page { await surroundings.show(page, opening: arguments.has("--open")) }
+    if let page { await context.show(page, opening: arguments.has("--open")) }
     return 0
   }
 
-  /// Refuses options that are for clusters alone, where the chapter has none.
+  /// Rejects cluster options if the chapter has no cluster.
   private static func checkClusterOptions(_ arguments: Arguments, _ chapter: Chapter) throws {
     guard chapter.scenarios.isEmpty else { return }
     let options = ["--live", "--page", "--by-hand", "--lose"]
     if let option = options.first(where: arguments.has) {
-      throw UsageError("\(option) is for \(Curriculum.withFaults.listDescription).")
+      throw UsageError("\(option) works only with \(Curriculum.withFaults.listDescription).")
     }
   }
 
@@ -138,46 +134,46 @@ extension Subcommand {
     guard let name = arguments.values["--faults"] else { return "none" }
     let names = chapter.scenarios.map(\.name)
     guard !names.isEmpty else {
-      throw UsageError("Faults are for \(Curriculum.withFaults.listDescription).")
+      throw UsageError("--faults works only with \(Curriculum.withFaults.listDescription).")
     }
     if names.contains(name) { return name }
     throw UsageError(
-      "There are no faults called '\(name)'.\(name.suggestion(among: names)) There are: "
+      "Unknown fault scenario '\(name)'.\(name.suggestion(among: names)) Choose from: "
         + names.joined(separator: ", ") + ".")
   }
 
-  /// Who judges the clients' answers besides.
+  /// Returns the linearizability checker that `--judge` asks for, if any.
   private static func linearizabilityChecker(
     in arguments: Arguments, of chapter: Chapter
-  ) throws -> (chapter: Chapter, subject: GradingTarget)? {
+  ) throws -> (chapter: Chapter, target: GradingTarget)? {
     guard let name = arguments.values["--judge"] else { return nil }
-    let judges: [String: GradingTarget] = ["mine": .learner, "solution": .solution]
-    guard let judge = judges[name], chapter.number == 4,
-      let home = Curriculum.chapters.first(where: { $0.simulation?.kind == .clients })
+    let targets: [String: GradingTarget] = ["mine": .learner, "solution": .solution]
+    guard let target = targets[name], chapter.number == 4,
+      let checkerChapter = Curriculum.chapters.first(where: { $0.simulation?.kind == .clients })
     else {
-      throw UsageError("--judge is for chapter 4, whose clusters have clients: mine or solution.")
+      throw UsageError("--judge must be 'mine' or 'solution', and works only with chapter 4.")
     }
-    return (home, judge)
+    return (checkerChapter, target)
   }
 
-  /// Which of the random faults are to happen, in the runner's words.
+  /// Validates `--keep` and returns it as runner arguments.
   private static func keepArguments(in arguments: Arguments, _ faults: String) throws -> [String] {
     guard let text = arguments.values["--keep"] else { return [] }
     guard faults == "random" else {
-      throw UsageError("--keep is for --faults random.")
+      throw UsageError("--keep requires --faults random.")
     }
     guard let kept = FaultSelection(text) else {
       throw UsageError(
-        "--keep takes a seed and numbers of faults, as 7:2,5 or 7:none, and not '\(text)'.")
+        "--keep must be a seed and fault numbers, such as 7:2,5 or 7:none, not '\(text)'.")
     }
     return ["--keep", kept.description]
   }
 
-  /// Which messages are to be lost, in the runner's words.
+  /// Validates `--lose` and returns it as runner arguments.
   private static func loseArguments(in arguments: Arguments) throws -> [String] {
     guard let text = arguments.values["--lose"] else { return [] }
     guard let lost = DroppedMessages(text) else {
-      throw UsageError("--lose takes numbers of messages, as 9,12-14, and not '\(text)'.")
+      throw UsageError("--lose must be message numbers, such as 9,12-14, not '\(text)'.")
     }
     return ["--lose", lost.description]
   }
@@ -185,73 +181,73 @@ extension Subcommand {
   private static func manualFaults(in arguments: Arguments, servers: Int) throws -> ManualFaults? {
     guard let text = arguments.values["--by-hand"] else { return nil }
     guard let faults = ManualFaults(text, servers: servers) else {
-      throw UsageError("\(ManualFaults.usage) '\(text)' is something else.")
+      throw UsageError("Can't parse '\(text)'. \(ManualFaults.usage)")
     }
     return faults
   }
 
-  /// The page that is wanted, if one is: at the path that the options give, or else among the
-  /// pictures.
+  /// Returns where to write the HTML page, or nil if none was requested.
   private static func pageURL(
-    in arguments: Arguments, of chapter: Chapter, _ surroundings: CommandContext
+    in arguments: Arguments, of chapter: Chapter, _ context: CommandContext
   ) -> URL? {
     if let file = arguments.values["--html"] { return URL(fileURLWithPath: file) }
     guard arguments.has("--open") else { return nil }
-    return surroundings.url("\(StepRunner.pagesDirectory)/simulate-\(chapter.number).html")
+    return context.url("\(StepRunner.pagesDirectory)/simulate-\(chapter.number).html")
   }
 
-  /// Where a live page is wanted; nil where none is.
+  /// Returns the port for the live page, or nil without `--live`. Port 0 means any free port.
   private static func livePort(in arguments: Arguments) throws -> Int? {
     let port = try arguments.integer("--page", in: 0...65_535)
     guard arguments.has("--live") else {
       guard port == nil else {
-        throw UsageError("--page is for --live.")
+        throw UsageError("--page requires --live.")
       }
       return nil
     }
     if let other = ["--html", "--svg", "--trace", "--diagram"].first(where: arguments.has) {
-      throw UsageError("--live is a page of its own: leave out \(other).")
+      throw UsageError("--live and \(other) can't be used together.")
     }
     return port ?? 0
   }
 
-  /// In which form the run is wanted, in the runner's words.
+  /// Returns the runner arguments that select the output formats.
   private static func outputArguments(
     in arguments: Arguments, of chapter: Chapter, _ page: URL?
   ) throws -> [String] {
-    var words = arguments.has("--diagram") ? ["--as", "diagram"] : []
-    words += try svgArguments(in: arguments)
-    if let page { words += ["--html", page.path] }
+    var result = arguments.has("--diagram") ? ["--as", "diagram"] : []
+    result += try svgArguments(in: arguments)
+    if let page { result += ["--html", page.path] }
     if let file = arguments.values["--trace"] {
-      // The runner works in the same folder, but a path says more where it cannot be written.
-      words += ["--trace", URL(fileURLWithPath: file).path]
+      // The runner has the same working directory, but an absolute path makes a clearer error.
+      result += ["--trace", URL(fileURLWithPath: file).path]
     }
-    let hasPage = chapter.simulation?.kind == .clients && page != nil && words.count == 2
-    guard words.isEmpty || !chapter.scenarios.isEmpty || hasPage else {
+    let hasPage = chapter.simulation?.kind == .clients && page != nil && result.count == 2
+    guard result.isEmpty || !chapter.scenarios.isEmpty || hasPage else {
       throw UsageError(
-        "Diagrams, pictures, pages and traces are for \(Curriculum.withFaults.listDescription).")
+        "Diagrams, images, pages, and traces work only with "
+          + "\(Curriculum.withFaults.listDescription)."
+      )
     }
-    return words
+    return result
   }
 
-  /// Which still picture is wanted, in the runner's words.
+  /// Validates `--svg`, `--from`, and `--to`, and returns them as runner arguments.
   private static func svgArguments(in arguments: Arguments) throws -> [String] {
     let start = try arguments.integer("--from", in: 0...3_600_000)
     let end = try arguments.integer("--to", in: (start ?? 0)...3_600_000)
     guard let file = arguments.values["--svg"] else {
       guard start == nil, end == nil else {
-        throw UsageError("--from and --to are for --svg.")
+        throw UsageError("--from and --to require --svg.")
       }
       return []
     }
-    var words = ["--svg", URL(fileURLWithPath: file).path]
-    if let start { words += ["--from", "\(start)"] }
-    if let end { words += ["--to", "\(end)"] }
-    return words
+    var result = ["--svg", URL(fileURLWithPath: file).path]
+    if let start { result += ["--from", "\(start)"] }
+    if let end { result += ["--to", "\(end)"] }
+    return result
   }
 
-  /// How many servers there are: the number that is given, or else 3, or as many as the faults
-  /// need.
+  /// Validates the number of servers, which defaults to 3 or the scenario's minimum if that's more.
   private static func serverCount(_ servers: Int?, for faults: String, of chapter: Chapter) throws
     -> Int
   {
@@ -260,9 +256,9 @@ extension Subcommand {
     }
     guard let servers else { return max(3, sizes.lowerBound) }
     if sizes.contains(servers) { return servers }
-    let wanted =
+    let allowed =
       sizes.count == 1
       ? "exactly \(sizes.lowerBound)" : "\(sizes.lowerBound) to \(sizes.upperBound)"
-    throw UsageError("'\(faults)' takes \(wanted) servers.")
+    throw UsageError("The scenario '\(faults)' needs \(allowed) servers.")
   }
 }

@@ -5,29 +5,29 @@ internal import Platform
 /// Turns a submission into a program that can grade and run it, as quickly as possible.
 ///
 /// If the chapter's runner is up to date, only the submission is compiled. Otherwise, or if that
-/// fails for any reason but a mistake in the submission, `swift build` links it into the runner.
+/// fails for any reason but an error in the submission, `swift build` links it into the runner.
 package struct ChapterBuilder: Sendable {
   private let context: CommandContext
   private let builder: PackageBuilder
 
-  package init(_ surroundings: CommandContext) {
-    self.context = surroundings
+  package init(_ context: CommandContext) {
+    self.context = context
     builder = PackageBuilder(
-      root: surroundings.root, console: surroundings.console, environment: surroundings.environment,
-      executable: surroundings.executable)
+      root: context.root, console: context.console, environment: context.environment,
+      executable: context.executable)
   }
 
   /// Returns a program that has the submission as the learner's code, or the compiler's errors.
   func build(_ submission: Submission) async throws -> Result<ChapterProgram, BuildLog> {
     let chapter = submission.chapter
-    let isOwn = context.learnerRoot == nil
+    let isLocal = context.learnerRoot == nil
     // Building the runner links in this workbook's own chapter, which may be all that's needed.
     let runner =
-      isOwn || context.wantsFullBuild
+      isLocal || context.wantsFullBuild
       ? upToDateRunner(for: chapter) : try? await runner(for: chapter).get()
     // Any failure here, such as a full disk, is reported properly by the full build.
     if let runner, let result = try? await load(submission, into: runner) { return result }
-    let built = isOwn ? try await buildRunner(for: chapter) : try await buildInCopy(submission)
+    let built = isLocal ? try await buildRunner(for: chapter) : try await buildInCopy(submission)
     return built.map { ChapterProgram(executable: $0) }
   }
 
@@ -49,13 +49,13 @@ package struct ChapterBuilder: Sendable {
       .buildRunner(for: submission.chapter)
   }
 
-  /// Builds the program with the commands that `workbook` hands over to.
+  /// Builds the `tools` executable, which implements the less common subcommands.
   func buildTools() async throws -> Result<URL, BuildLog> {
     if let tools = upToDateProduct("tools") { return .success(tools) }
-    return try await build("tools", activity: "building what this command needs")
+    return try await build("tools", activity: "building the tools for this command")
   }
 
-  /// Takes the fast path. Returns nil if it doesn't give a result that can be trusted.
+  /// Tries the fast path, and returns nil if its result can't be trusted.
   private func load(
     _ submission: Submission, into runner: URL
   ) async throws -> Result<ChapterProgram, BuildLog>? {
@@ -66,7 +66,7 @@ package struct ChapterBuilder: Sendable {
     switch try await compiler.compile(submission) {
     case .success(let program): return .success(program)
     case .failure(let log):
-      // The errors are the submission's fault only if the same commands can build the reference.
+      // The errors are the submission's fault only if the same commands can build the solution.
       guard log.errors.contains(where: { submission.files[$0.file] != nil }),
         case .success = try await compiler.compile(
           Submission(chapter.solvedSources(in: context), of: chapter))
@@ -107,9 +107,10 @@ package struct ChapterBuilder: Sendable {
     return program
   }
 
-  /// Changes with everything that goes into a product, except the learner's files.
+  /// A fingerprint of everything that goes into a product, except the learner's files.
   ///
-  /// The module `Raft` stands for the toolchain: `swift run` rebuilds it when that changes.
+  /// The `Raft` module is a proxy for the toolchain, since `swift run` rebuilds it after an
+  /// upgrade.
   private var sourceStamp: Data {
     let root = context.root.path
     let raft = (builder.products?.path).map { SubmissionCompiler.stamps(of: "Raft", in: $0) }

@@ -1,63 +1,62 @@
 internal import Grading
 
-/// Why a chapter cannot be graded.
+/// A reason why a chapter can't be graded.
 enum ChapterProblem: Error, Hashable, Sendable {
-  /// One of its files, by its path.
+  /// The file at this path doesn't exist.
   case missing(String)
-  /// State.swift is missing, and a file of another name has what belongs there.
+  /// State.swift is missing, but the file at this path declares `State`.
   case renamed(String)
   case empty(String)
   case doesNotCompile([CompileError])
 
-  /// Looks at the learner's files, before anything is built.
-  static func find(in chapter: Chapter, of surroundings: CommandContext) throws -> ChapterProblem? {
-    let others = surroundings.swiftFiles(in: "Chapters/\(chapter.folder)")
+  /// Returns any problem with the learner's files that can be found without building them.
+  static func find(in chapter: Chapter, of context: CommandContext) throws -> ChapterProblem? {
+    let others = context.swiftFiles(in: "Chapters/\(chapter.folder)")
       .filter { !chapter.paths.contains($0) }
-    if !surroundings.fileExists(chapter.statePath) {
-      for path in others where try surroundings.read(path).line(declaring: "State") != nil {
+    if !context.fileExists(chapter.statePath) {
+      for path in others where try context.read(path).line(declaring: "State") != nil {
         return .renamed(path)
       }
     }
-    // The compiler reads them as well, and says little of a file that is no text.
-    for path in others { _ = try surroundings.read(path) }
-    for path in chapter.paths where !isAbsentFromEdition(path, in: chapter, of: surroundings) {
-      guard surroundings.fileExists(path) else { return .missing(path) }
-      if try surroundings.read(path).allSatisfy(\.isWhitespace) { return .empty(path) }
+    // The compiler reads these files too, and its error for a bad encoding is unhelpful.
+    for path in others { _ = try context.read(path) }
+    for path in chapter.paths where !isAbsentFromEdition(path, in: chapter, of: context) {
+      guard context.fileExists(path) else { return .missing(path) }
+      if try context.read(path).allSatisfy(\.isWhitespace) { return .empty(path) }
     }
     return nil
   }
 
-  /// Whether the learner's files are from an edition that didn't have this file yet.
+  /// Returns whether the learner's files come from an edition that didn't include this file.
   ///
-  /// Only a recent Given.swift refers to the recent files.
+  /// Only the newer editions of Given.swift refer to the files that were added later.
   private static func isAbsentFromEdition(
-    _ path: String, in chapter: Chapter, of surroundings: CommandContext
+    _ path: String, in chapter: Chapter, of context: CommandContext
   ) -> Bool {
-    guard !surroundings.fileExists(path), let given = chapter.inheritedFiles.first,
+    guard !context.fileExists(path), let given = chapter.inheritedFiles.first,
       chapter.inheritedFiles.contains(where: {
         $0.isAddedAfterRelease && chapter.path(of: $0) == path
       })
     else { return false }
-    return (try? surroundings.read(chapter.path(of: given)))?.contains("AtMostOnce") == false
+    return (try? context.read(chapter.path(of: given)))?.contains("AtMostOnce") == false
   }
 
-  /// One sentence.
   func message(for chapter: Chapter) -> String {
     switch self {
     case .missing(let path), .empty(let path):
       let state = self == .missing(path) ? "missing" : "empty"
-      return "\(path) is \(state). `\(Subcommand.invocation(remedy(for: chapter)))` puts "
-        + "\(path == chapter.statePath ? "the skeleton" : "it") there."
+      return "\(path) is \(state). Run `\(Subcommand.invocation(remedy(for: chapter)))` to restore "
+        + "\(path == chapter.statePath ? "the skeleton" : "it")."
     case .renamed(let path):
-      return "\(chapter.statePath) is missing, and \(path) declares `State`. Give that file its "
-        + "name back."
+      return "\(chapter.statePath) is missing, but \(path) declares `State`. Rename that file to "
+        + "State.swift."
     case .doesNotCompile(let errors):
-      let place = errors.first.map { " \($0.position): \($0.message)" } ?? ""
-      return "\(path(in: chapter)) does not compile.\(place)"
+      let detail = errors.first.map { " \($0.position): \($0.message)" } ?? ""
+      return "\(path(in: chapter)) doesn't compile.\(detail)"
     }
   }
 
-  /// The file that it is about.
+  /// Returns the path of the affected file.
   func path(in chapter: Chapter) -> String {
     switch self {
     case .missing(let path), .empty(let path), .renamed(let path): path
@@ -65,38 +64,39 @@ enum ChapterProblem: Error, Hashable, Sendable {
     }
   }
 
-  /// The command that brings a file back. It leaves the learner's State.swift alone if another file
-  /// is missing.
+  /// Returns the command that restores the file. State.swift is left alone if it isn't the one
+  /// affected.
   func remedy(for chapter: Chapter) -> String {
     "\(path(in: chapter) == chapter.statePath ? "reset" : "carry") \(chapter.number)"
   }
 
-  /// What there is to say in a few words, for a chapter that gets one line.
+  /// A few words for a chapter's one-line summary.
   var summary: String {
     switch self {
     case .missing(let path): "\(path.split(separator: "/").last ?? "") is missing"
-    case .renamed: "State.swift has another name"
+    case .renamed: "State.swift was renamed"
     case .empty(let path): "\(path.split(separator: "/").last ?? "") is empty"
-    case .doesNotCompile: "does not compile"
+    case .doesNotCompile: "doesn't compile"
     }
   }
 
-  /// What there is to say under the chapter's heading. Of many errors only the first is shown: the
-  /// others often go away with it.
+  /// Returns the lines to show below the chapter's heading.
+  ///
+  /// Only the first compile error is included, because fixing it often fixes the others.
   func lines(for chapter: Chapter, style: TextStyle) -> [String] {
     guard case .doesNotCompile(let errors) = self, let error = errors.first else {
       return style.wrapped(message(for: chapter), indent: 2)
     }
-    var lines = ["  \(style.failure("✗")) \(style.bold("does not compile"))"]
+    var lines = ["  \(style.failure("✗")) \(style.bold("doesn't compile"))"]
     lines += style.wrapped("\(error.position): \(error.message)", indent: 4)
-    if let source = error.excerpt {
-      lines += source.lines(width: style.width - 6).map { "      " + style.dim($0) }
+    if let excerpt = error.excerpt {
+      lines += excerpt.lines(width: style.width - 6).map { "      " + style.dim($0) }
     }
-    if let meaning = error.explanation { lines += style.wrapped(meaning, indent: 4) }
+    if let explanation = error.explanation { lines += style.wrapped(explanation, indent: 4) }
     let rest = errors.count - 1
     if rest > 0 {
       lines += style.wrapped(
-        "… and \(rest) more error\(rest == 1 ? "" : "s"), which may go away with this one.",
+        "… and \(rest) more error\(rest == 1 ? "" : "s"), which may be caused by this one.",
         indent: 4)
     }
     return lines

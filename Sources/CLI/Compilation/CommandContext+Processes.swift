@@ -3,16 +3,16 @@ package import Platform
 internal import Synchronization
 
 extension ChildProcess {
-  /// Runs the program to its end, or to the limit, and hands back what it printed.
+  /// Runs the process until it exits or times out, and returns its output and exit status.
   package func output(timeout: Duration? = nil) async throws -> (lines: [String], end: ExitStatus) {
     let lines = Mutex<[String]>([])
-    let end = try await run(timeout: timeout) { line in lines.withLock { $0.append(line) } }
-    return (lines.withLock { $0 }, end)
+    let status = try await run(timeout: timeout) { line in lines.withLock { $0.append(line) } }
+    return (lines.withLock { $0 }, status)
   }
 }
 
 extension CommandContext {
-  /// A program of the PATH, which works in the workbook's folder, or in another.
+  /// Returns a process for a program on the `PATH`. It runs in the workbook's root by default.
   package func program(
     _ name: String, _ arguments: [String], in folder: URL? = nil
   ) -> ChildProcess {
@@ -21,7 +21,7 @@ extension CommandContext {
       environment: environment, directory: folder ?? root)
   }
 
-  /// Says where a page is; and opens it, where there is a program that does.
+  /// Prints a page's location, after trying to open it in a browser if `opening` is true.
   package func show(_ page: URL, opening: Bool) async {
     let path =
       page.path.hasPrefix(root.path + "/")
@@ -30,7 +30,7 @@ extension CommandContext {
     console.write(["", isOpen ? "\(path) is open in your browser." : "Open \(path) in a browser."])
   }
 
-  /// Opens a page, and says whether the desktop has taken it.
+  /// Opens a page in the default browser, and returns whether that succeeded.
   package func open(_ page: URL) async -> Bool {
     #if os(macOS)
       let opener = "open"

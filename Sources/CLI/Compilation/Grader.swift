@@ -4,21 +4,23 @@ package import Grading
 package import Platform
 internal import Synchronization
 
-/// What came of grading a chapter.
+/// The result of grading a chapter.
 enum ChapterResult: Sendable {
   case graded([StepResult])
   case problem(ChapterProblem)
 
-  /// None where the chapter could not be graded.
-  var stepResults: [StepResult] { if case .graded(let verdicts) = self { verdicts } else { [] } }
+  /// The steps' results, which are empty if the chapter couldn't be graded.
+  var stepResults: [StepResult] {
+    if case .graded(let stepResults) = self { stepResults } else { [] }
+  }
 }
 
 extension StepResult {
-  /// Whether something is written, and wrong.
+  /// Whether the step is implemented but doesn't pass.
   var isFailure: Bool { status != .passed && status != .todo }
 }
 
-/// Builds and grades chapters, so that a mistake in one never hides another.
+/// Builds and grades chapters independently, so that an error in one never hides another's results.
 package struct Grader: Sendable {
   let context: CommandContext
   private let builder: ChapterBuilder
@@ -26,21 +28,21 @@ package struct Grader: Sendable {
   private let onResult: @Sendable (Chapter, StepResult) -> Void
 
   /// - Parameters:
-  ///   - draws: whether a broken rule leaves a picture, where it can be drawn.
-  ///   - hear: called with each verdict as it comes, while a whole chapter is graded.
+  ///   - drawsDiagrams: Whether to write a trace page for each violation that has a trace.
+  ///   - onResult: Called with each step's result as it arrives, when grading a whole chapter.
   package init(
-    _ surroundings: CommandContext, drawsDiagrams: Bool = true,
+    _ context: CommandContext, drawsDiagrams: Bool = true,
     onResult: @escaping @Sendable (Chapter, StepResult) -> Void = { _, _ in }
   ) {
-    self.context = surroundings
+    self.context = context
     self.drawsDiagrams = drawsDiagrams
     self.onResult = onResult
-    builder = ChapterBuilder(surroundings)
+    builder = ChapterBuilder(context)
   }
 
-  /// Grades the chapter, or one step of it.
+  /// Grades a chapter or one of its steps.
   ///
-  /// - Parameter runs: how many more clusters its last step plays than it always does.
+  /// - Parameter extraRuns: The number of additional clusters to simulate in a cluster step.
   func grade(
     _ chapter: Chapter, step: Step? = nil, target: GradingTarget = .learner, extraRuns: Int = 0
   ) async throws -> ChapterResult {
@@ -48,45 +50,43 @@ package struct Grader: Sendable {
     switch try await build(submission, target: target) {
     case .success(let program):
       let files = target == .solution ? try solutionSources(of: chapter) : submission.sources
-      let examiner = StepRunner(
+      let runner = StepRunner(
         program: program, root: context.outputRoot ?? context.root, writesPages: drawsDiagrams,
         extraRuns: extraRuns, files: files)
-      return .graded(try await results(from: examiner, for: chapter, step: step, target: target))
+      return .graded(try await results(from: runner, for: chapter, step: step, target: target))
     case .failure(let problem): return .problem(problem)
     }
   }
 
-  /// Grades the chapters, and calls `tell` with each result as it comes.
+  /// Grades the chapters in order, and calls `report` with each result.
   ///
-  /// What comes after the first chapter that is not done is built only if something is written
-  /// there: a learner's first board need not wait for the last chapter.
+  /// After the first unfinished chapter, untouched chapters aren't built, so a new learner doesn't
+  /// have to wait for all of them.
   ///
-  /// - Parameter known: gives what came of a chapter in which nothing has changed since.
+  /// - Parameter cachedResult: Returns a chapter's previous result if its code hasn't changed.
   func gradeAll(
     _ chapters: [Chapter] = Curriculum.chapters,
     cachedResult: (Chapter) -> ChapterResult? = { _ in nil },
-    _ tell: (Chapter, ChapterResult) throws -> Void
+    _ report: (Chapter, ChapterResult) throws -> Void
   ) async throws {
     var isDone = true
     for chapter in chapters {
-      if !isDone, let verdicts = try context.resultsIfUntouched(chapter) {
-        try tell(chapter, .graded(verdicts))
+      if !isDone, let stepResults = try context.resultsIfUntouched(chapter) {
+        try report(chapter, .graded(stepResults))
         continue
       }
       let result =
-        if let cachedResult = cachedResult(chapter) { cachedResult } else {
-          try await grade(chapter)
-        }
-      if case .graded(let verdicts) = result {
-        isDone = isDone && verdicts.allSatisfy(\.isComplete)
+        if let cached = cachedResult(chapter) { cached } else { try await grade(chapter) }
+      if case .graded(let stepResults) = result {
+        isDone = isDone && stepResults.allSatisfy(\.isComplete)
       } else {
         isDone = false
       }
-      try tell(chapter, result)
+      try report(chapter, result)
     }
   }
 
-  /// Returns the program that runs the subject's code, or what's wrong with the chapter.
+  /// Returns the program that runs the target's code, or the reason why it can't be built.
   package func runner(
     for chapter: Chapter, target: GradingTarget
   ) async throws -> Result<ChapterProgram, WorkbookError> {
@@ -94,7 +94,7 @@ package struct Grader: Sendable {
       .mapError { WorkbookError($0.message(for: chapter)) }
   }
 
-  /// The program with the commands that `workbook` leaves to it.
+  /// Returns the `tools` executable, building it if necessary.
   func tools() async throws -> URL {
     try await builder.buildTools().mapError(Self.buildError).get()
   }
@@ -106,7 +106,7 @@ package struct Grader: Sendable {
     if let problem = try ChapterProblem.find(in: chapter, of: context) {
       return .failure(problem)
     }
-    // Every runner has the reference linked in.
+    // Every runner has the reference solution linked in.
     if target == .solution, let runner = builder.upToDateRunner(for: chapter) {
       return .success(ChapterProgram(executable: runner))
     }
@@ -125,14 +125,14 @@ package struct Grader: Sendable {
   }
 
   private func results(
-    from examiner: StepRunner, for chapter: Chapter, step: Step?, target: GradingTarget
+    from runner: StepRunner, for chapter: Chapter, step: Step?, target: GradingTarget
   ) async throws -> [StepResult] {
     let progress = ProgressIndicator("grading chapter \(chapter.number) …", on: context.console)
     defer { progress.end() }
-    if let step { return [try await examiner.grade(step, of: chapter, target: target)] }
+    if let step { return [try await runner.grade(step, of: chapter, target: target)] }
     let done = Mutex(0)
-    return try await examiner.grade(chapter, target: target) { verdict in
-      onResult(chapter, verdict)
+    return try await runner.grade(chapter, target: target) { stepResult in
+      onResult(chapter, stepResult)
       let count = done.withLock { done in
         done += 1
         return done
@@ -142,18 +142,19 @@ package struct Grader: Sendable {
     }
   }
 
-  /// The build failed, and the reason lies in no chapter.
+  /// Returns the error for a build failure that isn't in any chapter.
   package static func buildError(_ log: BuildLog) -> WorkbookError {
     let errors = log.errors.map { "  \($0.headline)" }
     let shown = errors.isEmpty ? log.lines.suffix(20).map { "  \($0)" } : errors
     return WorkbookError(
-      "The workbook itself does not build, and no chapter is the reason. The build says:\n"
+      "The workbook itself failed to build. The errors aren't in any chapter:\n"
         + shown.joined(separator: "\n"))
   }
 }
 
 extension CommandContext {
-  /// The verdicts on a chapter in which nothing is written yet; nil where something is.
+  /// Returns a `todo` result for every step if the chapter's files are unchanged, and otherwise
+  /// nil.
   fileprivate func resultsIfUntouched(_ chapter: Chapter) throws -> [StepResult]? {
     guard try starterFiles(of: chapter).allSatisfy({ (try? read($0.path)) == $0.text }) else {
       return nil

@@ -3,9 +3,9 @@ internal import Grading
 internal import Platform
 internal import Synchronization
 
-/// Runs `swift build` for the programs that this one needs.
+/// Runs `swift build` to build the package's other executables.
 ///
-/// Swift has two build systems, and each has a layout of its own:
+/// SwiftPM has two build systems, each with its own layout:
 ///
 ///     .build/x86_64-unknown-linux-gnu/debug/    native, the default up to Swift 6.3
 ///     .build/out/Products/Debug-linux/          swiftbuild, the default from Swift 6.4 on
@@ -13,29 +13,28 @@ package struct PackageBuilder: Sendable {
   let root: URL
   let console: Console
   let environment: [String: String]
-  /// The folder with the programs; nil where only `swift build` itself can tell.
+  /// The folder that holds the built executables, or nil if we have to ask `swift build`.
   let products: URL?
-  /// The options with which `swift build` puts them there.
+  /// The options that make `swift build` use that folder.
   let options: [String]
 
-  /// - Parameters:
-  ///   - executable: this program. The others are built in the same way and, if it stands below
-  ///     `root`, in the same folder, so that one build folder serves all.
+  /// - Parameter executable: The running program. Other products are built the same way and, if
+  ///   it's inside `root`, into the same folder, so that they share one set of build artifacts.
   package init(root: URL, console: Console, environment: [String: String], executable: URL?) {
     self.root = root
     self.console = console
     self.environment = environment
     let folder = executable?.deletingLastPathComponent()
-    let above = folder?.deletingLastPathComponent()
-    // "debug", or "Debug-linux".
+    let parent = folder?.deletingLastPathComponent()
+    // The folder is named either "debug" or "Debug-linux".
     let configuration = folder?.lastPathComponent.lowercased().prefix { $0 != "-" } ?? ""
-    guard let folder, let above, ["debug", "release"].contains(configuration) else {
+    guard let folder, let parent, ["debug", "release"].contains(configuration) else {
       products = nil
       options = ["--scratch-path", root.appendingPathComponent(".build").path]
       return
     }
-    let isSwiftBuild = above.lastPathComponent == "Products"
-    let scratch = (isSwiftBuild ? above.deletingLastPathComponent() : above)
+    let isSwiftBuild = parent.lastPathComponent == "Products"
+    let scratch = (isSwiftBuild ? parent.deletingLastPathComponent() : parent)
       .deletingLastPathComponent()
     let isBelowRoot = scratch.path.hasPrefix(root.path + "/")
     products = isBelowRoot ? folder : nil
@@ -46,35 +45,34 @@ package struct PackageBuilder: Sendable {
     ]
   }
 
-  /// Builds the program called `product`, and what it needs.
+  /// Builds a product and its dependencies, and returns the executable's location.
   ///
-  /// - Parameter what: what a person reads meanwhile, such as "building chapter 1".
-  /// - Returns: where the program is.
-  /// - Throws: `WorkbookError` where the workbook's folder cannot be written.
-  package func build(_ product: String, activity what: String = "building") async throws
+  /// - Parameter activity: The progress message, such as "building chapter 1".
+  /// - Throws: `WorkbookError` if the workbook's folder isn't writable.
+  package func build(_ product: String, activity: String = "building") async throws
     -> Result<URL, BuildLog>
   {
     try checkThatFolderIsWritable()
-    let progress = ProgressIndicator("\(what) …", on: console)
+    let progress = ProgressIndicator("\(activity) …", on: console)
     defer { progress.end() }
     var log: BuildLog?
     // In Swift 6.3.1, Swift Build sometimes reports that the compiler failed but loses its errors.
     for _ in 1...4 {
-      log = try await attemptBuild(product) { progress.update("\(what) … \($0)") }
+      log = try await attemptBuild(product) { progress.update("\(activity) … \($0)") }
       guard log?.isMissingErrors == true else { break }
     }
     if let log { return .failure(log) }
     return .success(try await findProducts().appendingPathComponent(product))
   }
 
-  /// One `swift build`: what it printed if it failed, else nil.
+  /// Runs `swift build` once, and returns its log if it fails.
   private func attemptBuild(
     _ product: String, onProgress: @escaping @Sendable (String) -> Void
   ) async throws -> BuildLog? {
     let lines = Mutex<[String]>([])
-    let end = try await swiftBuild(["--product", product]).run { _ in
+    let status = try await swiftBuild(["--product", product]).run { _ in
     } onPartialLine: { [console] part in
-      // SwiftPM writes this line at once, and ends it only when the other build is over.
+      // SwiftPM doesn't end this line until the other build finishes.
       if part.hasPrefix("Another instance of SwiftPM"), part.hasSuffix("...") {
         console.writeError(part)
       }
@@ -83,15 +81,15 @@ package struct PackageBuilder: Sendable {
       lines.withLock { $0.append(line) }
       if line.hasPrefix("[") { onProgress(line) }
     }
-    return end == .exited(0) ? nil : BuildLog(lines: lines.withLock { $0 }, root: root)
+    return status == .exited(0) ? nil : BuildLog(lines: lines.withLock { $0 }, root: root)
   }
 
-  /// The folder in which the programs are that were built.
+  /// Returns the folder that holds the built executables.
   private func findProducts() async throws -> URL {
     if let products { return products }
-    let (lines, end) = try await swiftBuild(["--show-bin-path"]).output()
-    guard end == .exited(0), let path = lines.last(where: { $0.hasPrefix("/") }) else {
-      throw WorkbookError("`swift build --show-bin-path` does not say where the programs are.")
+    let (lines, status) = try await swiftBuild(["--show-bin-path"]).output()
+    guard status == .exited(0), let path = lines.last(where: { $0.hasPrefix("/") }) else {
+      throw WorkbookError("`swift build --show-bin-path` didn't report the build folder.")
     }
     return URL(fileURLWithPath: path)
   }
@@ -99,19 +97,20 @@ package struct PackageBuilder: Sendable {
   private func checkThatFolderIsWritable() throws {
     let manager = FileManager.default
     let build = root.appendingPathComponent(".build").path
-    let needed = manager.fileExists(atPath: build) ? build : root.path
-    guard !manager.isWritableFile(atPath: needed) else { return }
+    let folder = manager.fileExists(atPath: build) ? build : root.path
+    guard !manager.isWritableFile(atPath: folder) else { return }
     throw WorkbookError(
-      "\(needed) cannot be written, and grading has to build there. "
-        + "Copy the workbook to a folder of your own, and type the command in the copy.")
+      "Grading needs to build in \(folder), which isn't writable. Copy the workbook to a folder "
+        + "that you own, and run the command there."
+    )
   }
 
-  /// `swift build`, by the `swift` that a shell would find.
+  /// Returns a `swift build` process that uses the first `swift` on the `PATH`.
   private func swiftBuild(_ arguments: [String]) throws -> ChildProcess {
     var environment = environment
-    // SwiftPM plans the build again whenever the environment differs from the last build's, such as
-    // that of the `swift run` that started this program. So change nothing else. `CHAPTER` has to
-    // go, because it removes the other chapters from the package.
+    // SwiftPM replans the build whenever the environment differs from that of the last build, which
+    // is usually the `swift run` that started us. So change nothing except `CHAPTER`, which would
+    // remove the other chapters from the package.
     environment["CHAPTER"] = nil
     for folder in environment["PATH", default: ""].split(separator: ":") {
       let file = URL(fileURLWithPath: String(folder)).appendingPathComponent("swift")
@@ -120,7 +119,7 @@ package struct PackageBuilder: Sendable {
         executable: file, arguments: ["build"] + arguments + options, environment: environment,
         directory: root)
     }
-    throw WorkbookError("There is no swift on your PATH. swift.org/install shows how to get it.")
+    throw WorkbookError("Can't find swift on your PATH. See swift.org/install for instructions.")
   }
 }
 

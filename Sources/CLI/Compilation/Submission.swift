@@ -3,26 +3,26 @@ package import Grading
 internal import Platform
 internal import SwiftSource
 
-/// A snapshot of the code to grade for one chapter: a learner's files, a mutant or the reference.
+/// A snapshot of the code to grade for one chapter: a learner's files, a mutant, or a solution.
 package struct Submission: Hashable, Sendable {
   package let chapter: Chapter
   /// The Swift files, by their paths from the workbook's root.
   let files: [String: Data]
 
-  package init(_ texts: [String: String], of chapter: Chapter) {
+  package init(_ sources: [String: String], of chapter: Chapter) {
     self.chapter = chapter
-    files = texts.mapValues { Data($0.utf8) }
+    files = sources.mapValues { Data($0.utf8) }
   }
 
   /// Reads the files that the compiler would: all Swift files in the chapter's folder and its
   /// subfolders, except hidden ones such as the `._State.swift` that macOS leaves on USB drives.
-  init(of chapter: Chapter, in surroundings: CommandContext) {
+  init(of chapter: Chapter, in context: CommandContext) {
     self.chapter = chapter
     let folder = "Chapters/\(chapter.folder)"
-    let names = try? FileManager.default.subpathsOfDirectory(atPath: surroundings.url(folder).path)
+    let names = try? FileManager.default.subpathsOfDirectory(atPath: context.url(folder).path)
     var files: [String: Data] = [:]
     for name in names ?? [] where name.hasSuffix(".swift") && !"/\(name)".contains("/.") {
-      files["\(folder)/\(name)"] = try? Data(contentsOf: surroundings.url("\(folder)/\(name)"))
+      files["\(folder)/\(name)"] = try? Data(contentsOf: context.url("\(folder)/\(name)"))
     }
     self.files = files
   }
@@ -59,10 +59,10 @@ extension Data {
 
 extension Chapter {
   /// Returns the learner's files as they look when the chapter is solved, by path.
-  package func solvedSources(in surroundings: CommandContext) throws -> [String: String] {
-    var files = [statePath: try surroundings.solution(of: self).stripped]
-    for inheritance in inheritedFiles {
-      files[path(of: inheritance)] = try surroundings.read(solutionPath(of: inheritance))
+  package func solvedSources(in context: CommandContext) throws -> [String: String] {
+    var files = [statePath: try context.solution(of: self).stripped]
+    for inherited in inheritedFiles {
+      files[path(of: inherited)] = try context.read(solutionPath(of: inherited))
     }
     return files
   }
@@ -72,7 +72,7 @@ extension CommandContext {
   /// Runs `body` as if `submissions` were the learner's files. Whatever it writes to `.workbook` is
   /// discarded afterward.
   package func substituting<Result>(
-    _ submissions: [Submission], on screen: Console? = nil,
+    _ submissions: [Submission], on console: Console? = nil,
     _ body: (CommandContext) async throws -> Result
   ) async throws -> Result {
     let folder = FileManager.default.temporaryDirectory
@@ -80,7 +80,7 @@ extension CommandContext {
     defer { try? FileManager.default.removeItem(at: folder) }
     for submission in submissions { try submission.write(below: folder) }
     var substituted = self
-    substituted.console = screen ?? self.console
+    substituted.console = console ?? self.console
     (substituted.learnerRoot, substituted.outputRoot) = (folder, folder)
     return try await body(substituted)
   }

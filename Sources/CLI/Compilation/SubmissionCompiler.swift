@@ -17,21 +17,21 @@ package struct SubmissionCompiler: Sendable {
   /// Returns nil if the fast path is unavailable or turned off.
   ///
   /// - Parameters:
-  ///   - runner: the chapter's runner, in the folder where it was built.
-  ///   - copy: a copy of that runner to use instead.
-  ///   - cache: the cache's name, and how many libraries it keeps per chapter.
+  ///   - runner: The chapter's runner, in the folder where it was built.
+  ///   - copy: A copy of that runner to use instead.
+  ///   - cache: The cache's name, and how many libraries it keeps per chapter.
   package init?(
     runner: URL, copy: URL? = nil, cache: (name: String, capacity: Int) = ("learner", 50),
-    in surroundings: CommandContext
+    in context: CommandContext
   ) {
     products = runner.deletingLastPathComponent()
     // In a release build, the learner's code should be optimized along with everything else.
-    guard !surroundings.wantsFullBuild, products.lastPathComponent.lowercased().hasPrefix("debug"),
+    guard !context.wantsFullBuild, products.lastPathComponent.lowercased().hasPrefix("debug"),
       let toolchain = Toolchain()
     else { return nil }
     self.runner = copy ?? runner
     self.toolchain = toolchain
-    self.context = surroundings
+    self.context = context
     self.cache = products.appendingPathComponent(
       "Submissions/\(cache.name)/\(runner.lastPathComponent)")
     capacity = cache.capacity
@@ -69,8 +69,8 @@ package struct SubmissionCompiler: Sendable {
     let loadTest = ChapterProgram(executable: runner, plugin: built)
       .process([], environment: environment)
     for child in children + [loadTest] {
-      let (lines, end) = try await child.output()
-      guard end == .exited(0) else { return .failure(BuildLog(lines: lines, root: work)) }
+      let (lines, status) = try await child.output()
+      guard status == .exited(0) else { return .failure(BuildLog(lines: lines, root: work)) }
     }
     guard rename(built.path, library.path) == 0 else {
       throw WorkbookError("Can't write \(library.path).")

@@ -26,8 +26,10 @@ struct Toolchain: Sendable {
       else { return nil }
     }
 
-    /// Calls the linker directly: going through `swiftc` and `clang` takes about as long again as
-    /// compiling a short chapter.
+    /// Returns the compile and link commands.
+    ///
+    /// They call the linker directly, because going through `swiftc` and `clang` roughly doubles
+    /// the time for a short chapter.
     func commands(compiling arguments: [String], into library: URL) -> [[String]] {
       let object = library.path + ".o"
       return [

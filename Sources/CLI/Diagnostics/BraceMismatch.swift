@@ -1,32 +1,31 @@
 internal import SwiftSource
 
-/// Finds the function in which a `{` or a `}` is missing.
+/// The location of a missing or extra brace.
 ///
-/// The compiler notices such a mistake far below it, or blames what comes after it. But the
-/// functions that a chapter begins with are known. So the mistake stands above the first of them
-/// that is deeper inside of braces than it should be, or less deep.
+/// The compiler reports this error far below its cause, or blames the code that follows. But we
+/// know which functions a chapter declares, so the error must be just above the first one that's
+/// nested at the wrong depth.
 struct BraceMismatch {
-  /// Where it can be seen that the braces above do not match.
+  /// The line where the mismatch becomes apparent.
   let line: Int
-  /// Where the function begins in which they do not.
+  /// The first line of the function that contains the mismatch.
   let functionLine: Int
-  /// What is wrong, in one or two sentences.
   let message: String
 
-  /// Nil where the braces match.
+  /// Returns nil if the braces are balanced.
   ///
-  /// - Parameter reference: the solved file, which has the same functions.
+  /// - Parameter reference: The solution, which declares the same functions.
   init?(in text: String, comparedTo reference: String) {
     let tokens = SourceFile(text).tokens
     let declared = DeclarationHeader.all(in: tokens)
     let known = Dictionary(
       DeclarationHeader.all(in: SourceFile(reference).tokens).map { ($0.words, $0.depth) },
       uniquingKeysWith: { first, _ in first })
-    // A name may be used again deeper inside, so one that stands in its place is no sign.
-    let placed = Set(declared.filter { known[$0.words] == $0.depth }.map(\.words))
+    // A nested declaration can reuse a name, so ignore any that also appears at the right depth.
+    let correctlyNested = Set(declared.filter { known[$0.words] == $0.depth }.map(\.words))
     let first = declared.first { declaration in
       guard let depth = known[declaration.words] else { return false }
-      return declaration.depth != depth && !placed.contains(declaration.words)
+      return declaration.depth != depth && !correctlyNested.contains(declaration.words)
     }
     let end = first?.start ?? tokens.count
     let depth = first.map { $0.depth - (known[$0.words] ?? 0) } ?? Self.depth(of: tokens)
@@ -55,10 +54,9 @@ struct BraceMismatch {
       let outer = tokens[type.start...].first(where: { $0.text == "{" })
     else { return "A `}` is missing above this line." }
     guard count == 1 else {
-      return "\(count) times a `}` is missing above this line, the first time in "
-        + "`\(function.name)`."
+      return "\(count) closing braces are missing above this line, starting in `\(function.name)`."
     }
-    // What follows inside of the type needs the type's own brace.
+    // If more members follow, the type's own brace should still be open.
     let isInside = end < tokens.count && ["func", "init"].contains(tokens[end].text)
     let open = unclosedBraces(inside: outer, from: function.start, to: end, in: tokens)
       .filter { !isInside || $0 != outer }
@@ -68,11 +66,11 @@ struct BraceMismatch {
     if brace == outer { return "The `}` that ends `\(type.name)` is missing above this line." }
     return brace == tokens[function.start...].first { $0.text == "{" }
       ? "The `}` that ends `\(function.name)` is missing above this line."
-      : "A `}` is missing above this line, in `\(function.name)`: that for the `{` in line "
-        + "\(brace.line)."
+      : "A `}` is missing above this line, in `\(function.name)`. The `{` on line \(brace.line) is "
+        + "never closed."
   }
 
-  /// The opening braces that have none to close them, as far as the lines' indents tell.
+  /// Returns the opening braces that are never closed, judging by indentation.
   private static func unclosedBraces(
     inside outer: Token, from start: Int, to end: Int, in tokens: [Token]
   ) -> [Token] {
@@ -82,7 +80,7 @@ struct BraceMismatch {
     var open = [outer]
     var unclosed: [Token] = []
     for token in tokens[start..<end] {
-      // What follows a `{` stands further right, up to the `}` that stands below its line.
+      // A block's contents are indented, and its `}` lines up with the line that opens it.
       if token.text == "{" {
         while open.count > 1, let inner = open.last, inner.line != token.line,
           indent(inner) >= indent(token)
@@ -106,9 +104,9 @@ struct BraceMismatch {
 
   private static func describeExtra(
     _ count: Int, in function: DeclarationHeader?, of type: String, tokens: [Token], end: Int
-  ) -> (line: Int, sentence: String) {
-    let times = count == 1 ? "one `}`" : "\(count) `}`"
-    // Where the function ends, and then what it stands in.
+  ) -> (line: Int, message: String) {
+    let problem = count == 1 ? "There's an extra `}`" : "There are \(count) extra closing braces"
+    // Find the braces that close the function and then its enclosing type.
     var depth = function?.depth ?? 0
     var ends: [Int] = []
     for index in (function?.start ?? 0)..<end {
@@ -118,33 +116,32 @@ struct BraceMismatch {
       if depth < 2, ends.count < 2 { ends.append(index) }
     }
     guard let function, ends.count == 2 else {
-      return (tokens[end - 1].line, "There is \(times) too many above this line.")
+      return (tokens[end - 1].line, "\(problem) above this line.")
     }
-    // Where lines are set in as usual, a function's lines stand further right than its head.
+    // With conventional formatting, a function's body is indented further than its signature.
     let indent = tokens.first { $0.line == function.line }?.column ?? 0
     let next = tokens[ends[0] + 1]
     guard next.text != "}", next.column > indent else {
       let line = tokens[ends[1]].line
-      let place = tokens[ends[0]].column > indent ? " in `\(function.name)`" : ""
+      let location = tokens[ends[0]].column > indent ? " in `\(function.name)`" : ""
       return (
-        line, "There is \(times) too many\(place): with that in line \(line), `\(type)` is over."
+        line, "\(problem)\(location). The `}` on line \(line) ends `\(type)`."
       )
     }
     return (
       next.line,
-      "There is \(times) too many in `\(function.name)`: with that in line "
-        + "\(tokens[ends[0]].line), the function is over."
+      "\(problem) in `\(function.name)`. The `}` on line \(tokens[ends[0]].line) ends the function."
     )
   }
 }
 
-/// The head of a function or a type, from its first word to the `{`.
+/// A function or type declaration, from its keyword up to its opening brace.
 private struct DeclarationHeader {
   let words: [String]
   let line: Int
-  /// The place of its first word among the file's tokens.
+  /// The index of the keyword in the file's tokens.
   let start: Int
-  /// How many braces it stands in.
+  /// The number of enclosing braces.
   let depth: Int
 
   var isFunction: Bool { ["func", "init"].contains(words[0]) }

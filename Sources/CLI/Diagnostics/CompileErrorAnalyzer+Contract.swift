@@ -1,12 +1,12 @@
 internal import Grading
 internal import Platform
 
-/// What a chapter asks of `State`, and does not find.
+/// Errors in `State`'s conformance to the chapter's contract.
 ///
-/// The workbook has its own words for it: the compiler points at the type, and at a file that the
-/// learner does not know.
+/// These get their own messages, because the compiler points at the type as a whole and at a file
+/// that the learner has never seen.
 extension CompileErrorAnalyzer {
-  /// The functions that are there, and are not declared as they should be.
+  /// The errors for functions that exist but have the wrong signature.
   var mismatchedRequirements: [CompileError] {
     sortedByPosition(
       conformanceErrors.flatMap { error in
@@ -20,8 +20,8 @@ extension CompileErrorAnalyzer {
       })
   }
 
-  /// What is not there.
-  var missing: [CompileError] {
+  /// The errors for missing declarations.
+  var missingRequirements: [CompileError] {
     let functions = conformanceErrors.flatMap { error in
       let requirements = requirements(of: error)
       return requirements.isEmpty
@@ -41,8 +41,7 @@ extension CompileErrorAnalyzer {
     }
   }
 
-  /// The errors of this kind. The same may come again without a requirement, beside one that names
-  /// it.
+  /// The conformance errors, without duplicates that fail to name a requirement.
   private var conformanceErrors: [Diagnostic] {
     let all = log.errors.filter(isConformanceError)
     return all.filter { error in
@@ -56,7 +55,7 @@ extension CompileErrorAnalyzer {
       && error.message.contains("type 'State' does not conform to protocol")
   }
 
-  /// The runner looks for `Chapter01.State` and does not find it, or not as it should be.
+  /// Returns whether the error means that the runner can't find or use the chapter's `State`.
   private func isStateTypeError(_ error: Diagnostic) -> Bool {
     guard error.file.hasPrefix("Sources/Curriculum/") else { return false }
     let module = "Chapter" + chapter.folder.prefix(2)
@@ -67,32 +66,31 @@ extension CompileErrorAnalyzer {
   private var missingStateMessage: String {
     let line = (try? context.read(chapter.solutionPath))?.split(separator: "\n")
       .first { $0.hasPrefix("public ") && $0.contains(" State: ") }
-    let wanted = line.map { $0.prefix { $0 != "{" } }.map(String.init) ?? "public actor State"
-    return "The file must declare `\(wanted.trimmed)`: that is where the graders look."
+    let declaration = line.map { $0.prefix { $0 != "{" } }.map(String.init) ?? "public actor State"
+    return "This file must declare `\(declaration.trimmed)` so that the graders can find your code."
   }
 
   private func missingRequirementMessage(_ name: String) -> String {
-    "\(name) is missing, which chapter \(chapter.number) asks for. "
-      + "`\(Subcommand.invocation("diff \(chapter.number)"))` shows how it begins."
+    "\(name) is missing, but chapter \(chapter.number) requires it. Run "
+      + "`\(Subcommand.invocation("diff \(chapter.number)"))` to see its signature."
   }
 
   private static func message(for note: String, requirement: String) -> String {
     if note.contains("is 'async', but protocol requirement is not") {
       return
-        "\(requirement) is declared `async` here. It is a rule, and a rule has no async: nothing "
-        + "may happen between its first line and its last."
+        "\(requirement) can't be `async`. It's a handler, so it must run from start to finish "
+        + "without suspending."
     }
     if note.contains("throws, but protocol does not allow it") {
-      return
-        "\(requirement) is declared `throws` here. It always has an answer: take the word away."
+      return "\(requirement) can't throw, because it must always return a result. Remove `throws`."
     }
     if let type = note.firstMatch(of: /non-matching type '(.*)'/) {
-      return "\(requirement) is not declared as the chapter asks. Its type is \(type.1)."
+      return "\(requirement) doesn't have the required signature. Its type is \(type.1)."
     }
-    return "\(requirement) is not declared as the chapter asks: \(note)."
+    return "\(requirement) doesn't have the required signature: \(note)."
   }
 
-  /// The notes on functions that might have been meant for a requirement. Each says why it is not.
+  /// Returns the notes that explain why similar functions don't satisfy a requirement.
   private func candidates(for requirement: String, in error: Diagnostic) -> [Diagnostic] {
     error.notes.filter { note in
       guard note.message.hasPrefix("candidate "), note.file.hasPrefix("Chapters/"),
@@ -102,7 +100,7 @@ extension CompileErrorAnalyzer {
     }
   }
 
-  /// The functions that the protocol requires, as the notes name them.
+  /// Returns the protocol requirements named in an error's notes.
   private func requirements(of error: Diagnostic) -> [String] {
     error.notes.compactMap { note in
       note.message.firstMatch(of: /protocol requires (?:\w+ )+'([^']+)'/).map { String($0.1) }

@@ -1,37 +1,37 @@
 internal import Grading
 internal import SwiftSource
 
-/// An error of the compiler's, in its words or, where those mislead, in the workbook's.
+/// A compile error as it's shown to the learner. Misleading compiler messages are replaced.
 struct CompileError: Hashable, Sendable {
   let position: SourcePosition
   let message: String
-  /// Where the compiler points; nil where the words are the workbook's.
+  /// The line that the error points at, or nil for a message about the chapter as a whole.
   var excerpt: SourceExcerpt?
-  /// What the compiler means and what to write, where its own words do not say it.
+  /// What the error means and how to fix it, if the message doesn't make that clear.
   var explanation: String?
 }
 
-/// The errors of a failed build that are one chapter's, the one to begin with first.
-///
-/// Most are shown in the compiler's words, with an explanation where these do not say what to
-/// write.
+/// Extracts one chapter's errors from a failed build, explains them, and ranks them.
 struct CompileErrorAnalyzer {
   let log: BuildLog
   let chapter: Chapter
   let context: CommandContext
 
-  /// First what keeps the compiler from understanding a file, then what is declared in another way
-  /// than the chapter asks for, then the others in the order of the lines. What the chapter asks
-  /// for and the compiler does not find comes last: it may stand there, and not be understood.
+  /// The errors, in the order in which the learner should fix them.
+  ///
+  /// Errors that keep a file from parsing come first, then wrong signatures, then the rest by line.
+  /// Missing requirements come last, because an earlier error may be hiding their declarations.
   var errors: [CompileError] {
-    let own = log.errors
+    let diagnostics = log.errors
       .filter { $0.file.hasPrefix("Chapters/\(chapter.folder)/") && !isConformanceError($0) }
       .sorted { ($0.file, $0.line) < ($1.file, $1.line) }
-    let twice = own.compactMap(redeclarationError)
-    let (syntax, others) = (own.filter(isSyntaxError), own.filter { !isSyntaxError($0) })
+    let redeclarations = diagnostics.compactMap(redeclarationError)
+    let (syntax, others) = (
+      diagnostics.filter(isSyntaxError), diagnostics.filter { !isSyntaxError($0) }
+    )
     func explained(_ errors: [Diagnostic]) -> [CompileError] {
-      // Of several in a line, the one that can be explained.
-      let all = errors.map { self.explained($0, among: own) }
+      // If a line has several errors, prefer one that has an explanation.
+      let all = errors.map { self.explained($0, among: diagnostics) }
       return all.filter { error in
         error.explanation != nil
           || !all.contains { $0.position == error.position && $0.explanation != nil }
@@ -39,35 +39,36 @@ struct CompileErrorAnalyzer {
     }
     var seen: Set<SourcePosition> = []
     let found =
-      twice + braceErrors(own) + explained(syntax) + mismatchedRequirements + explained(others)
-      + missing
-    // Of the compiler's own errors, one for each line: a call without `try await` gives two.
+      redeclarations + braceErrors(diagnostics) + explained(syntax) + mismatchedRequirements
+      + explained(others)
+      + missingRequirements
+    // Keep one compiler error per line. A call without `try await` produces two, for example.
     return found.filter { error in
       error.excerpt == nil && error.explanation == nil || seen.insert(error.position).inserted
     }
   }
 
-  // MARK: - In the compiler's words
+  // MARK: - Explanations
 
   private func explained(_ error: Diagnostic, among all: [Diagnostic]) -> CompileError {
-    let complaint = DiagnosticExplainer(error, among: all, chapter: chapter.number, context)
+    let explainer = DiagnosticExplainer(error, among: all, chapter: chapter.number, context)
     return CompileError(
       position: error.position, message: "error: \(error.message)",
-      excerpt: complaint.map { SourceExcerpt($0.line, column: error.column) },
-      explanation: complaint?.explanation)
+      excerpt: explainer.map { SourceExcerpt($0.line, column: error.column) },
+      explanation: explainer?.explanation)
   }
 
-  /// The text at a place; nothing where it cannot be read.
-  func line(at place: SourcePosition) -> String {
-    let lines = (try? context.read(place.file))?
+  /// Returns the source line at a position, or an empty string if it can't be read.
+  func line(at position: SourcePosition) -> String {
+    let lines = (try? context.read(position.file))?
       .split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
-    guard let lines, lines.indices.contains(place.line - 1) else { return "" }
-    return String(lines[place.line - 1])
+    guard let lines, lines.indices.contains(position.line - 1) else { return "" }
+    return String(lines[position.line - 1])
   }
 
-  // MARK: - Files that cannot be understood
+  // MARK: - Syntax errors
 
-  /// Whether the compiler does not know where it is after an error.
+  /// Returns whether the error may have thrown the parser off track.
   private func isSyntaxError(_ error: Diagnostic) -> Bool {
     [
       "expected ", "unterminated ", "consecutive statements",
@@ -75,7 +76,7 @@ struct CompileErrorAnalyzer {
     ].contains(where: error.message.hasPrefix)
   }
 
-  /// A brace that is missing, or one too many, in one of the chapter's files.
+  /// Returns an error for the first of the chapter's files that has a missing or extra brace.
   private func braceErrors(_ errors: [Diagnostic]) -> [CompileError] {
     for (path, solution) in zip(chapter.paths, chapter.solutionPaths) {
       guard log.errors.contains(where: { $0.file == path }),
@@ -83,51 +84,55 @@ struct CompileErrorAnalyzer {
         let reference = try? context.read(solution),
         let braces = BraceMismatch(in: text, comparedTo: reference)
       else { continue }
-      let own = errors.filter { $0.file == path }
-      // What the compiler does not understand in the same function may be the reason. Errors above
-      // it are none: a build looks for types first, and loses its way at their first line.
-      let reason = own.first { error in
+      let diagnostics = errors.filter { $0.file == path }
+      // A syntax error in the same function may be the real cause. Ignore the errors above it: the
+      // build parses types first, so it can blame a type's first line.
+      let cause = diagnostics.first { error in
         error.message.hasPrefix("unterminated ")
           || isSyntaxError(error) && (braces.functionLine..<braces.line).contains(error.line)
       }
-      if let reason { return [explained(reason, among: errors)] }
-      let place = SourcePosition(file: path, line: braces.line)
-      let line = line(at: place)
+      if let cause { return [explained(cause, among: errors)] }
+      let position = SourcePosition(file: path, line: braces.line)
+      let line = line(at: position)
       let indent = line.prefix(while: \.isWhitespace).utf8.count
       return [
         CompileError(
-          position: place, message: braces.message, excerpt: SourceExcerpt(line, column: indent + 1)
+          position: position, message: braces.message,
+          excerpt: SourceExcerpt(line, column: indent + 1)
         )
       ]
     }
     return []
   }
 
-  // MARK: - Files that say the same
+  // MARK: - Redeclarations
 
-  /// Something that two files of the folder declare: one of them may be a copy.
+  /// Returns an error if two files declare the same name, which suggests that one is a stray copy.
   private func redeclarationError(_ error: Diagnostic) -> CompileError? {
     guard let name = error.message.firstMatch(of: /invalid redeclaration of '(\w+)/)?.1 else {
       return nil
     }
-    let places = context.swiftFiles(in: "Chapters/\(chapter.folder)").compactMap { path in
+    let positions = context.swiftFiles(in: "Chapters/\(chapter.folder)").compactMap { path in
       (try? context.read(path))?.line(declaring: String(name)).map {
         SourcePosition(file: path, line: $0)
       }
     }
-    guard places.count > 1, let copy = places.first(where: { !chapter.paths.contains($0.file) }),
-      let first = places.first(where: { chapter.paths.contains($0.file) })
+    guard positions.count > 1,
+      let copy = positions.first(where: { !chapter.paths.contains($0.file) }),
+      let first = positions.first(where: { chapter.paths.contains($0.file) })
     else { return nil }
     let files = [copy, first].map { $0.file.split(separator: "/").last.map(String.init) ?? "" }
     return CompileError(
       position: copy,
-      message: "`\(name)` is declared here, and in \(files[1]) as well. Swift takes every .swift "
-        + "file of this folder. If \(files[0]) is a copy, move it to another folder.")
+      message:
+        "`\(name)` is declared both here and in \(files[1]). Swift compiles every .swift file in "
+        + "this folder, so if \(files[0]) is a copy, move it somewhere else."
+    )
   }
 }
 
 extension String {
-  /// The line (from 1) on which something of this name is declared.
+  /// Returns the one-based number of the line that declares `name`.
   func line(declaring name: String) -> Int? {
     let tokens = SourceFile(self).tokens
     return zip(tokens, tokens.dropFirst()).first {

@@ -1,181 +1,185 @@
 internal import Platform
 
-/// Values of one type where another is wanted.
+/// Explanations for type mismatches.
 extension DiagnosticExplainer {
   var optionalAdvice: String? {
     let isOptional =
       mentions("value of optional type", "unwrapped") || mentions("optional type", "as a boolean")
     guard isOptional, !mentions("as a boolean") else { return nil }
     if mentions("unwrapped to refer to member") {
-      return "There may be no value (nil). `?.` goes on only where there is one. `if let` or "
-        + "`guard let` takes it out."
+      return "This value is optional, so it may be nil. Use `?.` to access it only when it exists, "
+        + "or unwrap it with `if let` or `guard let`."
     }
     if mentions("not unwrapped"), enclosingClosures.first?.contains("addTask") == true {
-      return "This child may have no value to return (nil). Say so to the group, with a `?` behind "
-        + "the type: `of: …?.self`."
+      return "This child task may return nil. Make the group's result type optional: `of: …?.self`."
     }
-    // A count of something that a dictionary does not know is 0.
+    // A missing count in a dictionary naturally defaults to 0.
     let isCount = quoted.last == "Int" && nextToken == "["
-    return "There may be no value (nil). Take it out with `if let` or `guard let`"
-      + (isCount ? ", or write what counts in its place: `… ?? 0`." : ".")
+    return "This value is optional, so it may be nil. Unwrap it with `if let` or `guard let`"
+      + (isCount ? ", or provide a default: `… ?? 0`." : ".")
   }
 
   private static let numericTypes: Set = [
     "Int", "Double", "UInt8", "UInt32", "UInt64", "Int64", "Float",
   ]
 
-  /// Terms, indices, and numbers of different types.
+  /// Advice for mixing terms, log indexes, and numeric types.
   var numericAdvice: String? {
     let types = quoted.map { $0.hasSuffix("?") ? String($0.dropLast()) : $0 }
-    let own = types.first { ["LogIndex", "Term"].contains($0) }
-    if own == "LogIndex", mentions("'Strideable'") {
+    let raftType = types.first { ["LogIndex", "Term"].contains($0) }
+    if raftType == "LogIndex", mentions("'Strideable'") {
       return
-        "Indices cannot be counted through like numbers. Go on with `index = index.next`, in a "
-        + "`while` loop."
+        "You can't iterate over a range of log indexes. Use a `while` loop with `index = "
+        + "index.next`."
     }
-    if let own, mentions("conform to") || types.contains(where: Self.numericTypes.contains) {
-      return own == "Term"
-        ? "A term is a type of its own, and no number. `term.next` is the term after it."
-        : "An index is a type of its own. Write `index.next` or `index.previous`. `LogIndex(…)` "
-          + "makes an index of a number, and `index.number` is that number."
+    if let raftType, mentions("conform to") || types.contains(where: Self.numericTypes.contains) {
+      return raftType == "Term"
+        ? "`Term` is its own type, not an integer. Use `term.next` to get the next term."
+        : "`LogIndex` is its own type, not an integer. Use `index.next` or `index.previous`, or "
+          + "convert with `LogIndex(…)` and `index.number`."
     }
     let isNumber = types.dropLast().contains { ["Int", "UInt32"].contains($0) }
-    if chapter == 5, isNumber, let wanted = types.last {
-      let isBytes = ["UInt8", "[UInt8]", "Array<UInt8>"].contains(wanted)
+    if chapter == 5, isNumber, let expected = types.last {
+      let isBytes = ["UInt8", "[UInt8]", "Array<UInt8>"].contains(expected)
       if mentions("binary operator"), isBytes || types.contains("UInt32") {
         return
-          "Numbers of different types do not mix. `Int(…)` makes an `Int` of the other one. For "
-          + "a file, `UInt32(…).bytes` has the bytes of a number."
+          "Swift doesn't convert between numeric types implicitly. Use `Int(…)` to convert, or "
+          + "`UInt32(…).bytes` to encode a number for a file."
       }
-      if isBytes { return "A file holds bytes. `UInt32(…).bytes` has those of a number." }
+      if isBytes { return "A file stores bytes. Use `UInt32(…).bytes` to encode a number." }
     }
     let mixed = types.filter(Self.numericTypes.contains)
-    guard let wanted = mixed.last, Set(mixed).count > 1 else { return nil }
+    guard let expected = mixed.last, Set(mixed).count > 1 else { return nil }
     return mentions("binary operator")
-      ? "Numbers of different types do not mix. Write `\(mixed[0])(…)` around the other one."
-      : "Numbers of different types do not mix. Write `\(wanted)(…)` around this one."
+      ? "Swift doesn't convert between numeric types implicitly. Wrap the other operand in "
+        + "`\(mixed[0])(…)`."
+      : "Swift doesn't convert between numeric types implicitly. Wrap this value in "
+        + "`\(expected)(…)`."
   }
 
-  /// From one type to another, where the compiler names both.
+  /// Advice for a failed conversion between two types that the message names.
   var conversionAdvice: String? {
     if let type = quoted.first(where: { $0.hasSuffix(".Type") })?.split(separator: ".").dropLast()
       .last, !mentions("has no member")
     {
-      return "`\(type)` alone is the type. `\(type)()` makes a value of it."
+      return "`\(type)` is a type. Write `\(type)()` to create an instance."
     }
     if mentions("expected member name or initializer call after type name") {
-      return "Where a type is handed over, `.self` follows it: `String.self`."
+      return "To pass a type as an argument, add `.self`, as in `String.self`."
     }
     guard let from = quoted.first, let to = quoted.dropFirst().first,
       mentions("cannot convert") || mentions("cannot assign value")
     else { return comparisonAdvice }
     if mentions("closure result type"), from == "()" {
-      return "This closure ends without a value, and a `\(to)` is wanted."
+      return "This closure must return a `\(to)`, but it returns nothing."
         + (chapter == 1
-          ? " The child that sleeps never has one: after its sleep, let it throw." : "")
+          ? " The child task that sleeps has no result to return, so have it throw after it wakes "
+            + "up." : "")
     }
     if from.hasPrefix("Task<") {
-      let word = from.hasSuffix("Never>") ? "await" : "try await"
-      return "This is the task, and not yet its result. `\(word) task.value` waits for that."
+      let keywords = from.hasSuffix("Never>") ? "await" : "try await"
+      return "This is the task, not its result. Use `\(keywords) task.value` to wait for the "
+        + "result."
     }
     if mentions("closure result type"), enclosingClosures.first?.contains("addTask") == true {
-      return "The children of this group return something else than the type after `of:` says."
+      return "The child tasks return a different type than the one you passed to `of:`."
     }
     return collectionConversionAdvice(from, to) ?? valueConversionAdvice(from, to)
   }
 
-  /// From a list, or to one.
   private func collectionConversionAdvice(_ from: String, _ to: String) -> String? {
     if from.hasPrefix("ArraySlice<") {
       if to.hasPrefix("[") {
-        return "A part of an array is of another type. `Array(…)` makes an array of it."
+        return "This is an `ArraySlice`, not an `Array`. Convert it with `Array(…)`."
       }
-      return chapter == 5 ? "`UInt32(…)` reads the number that these bytes hold." : nil
+      return chapter == 5 ? "Use `UInt32(…)` to decode these bytes as a number." : nil
     }
     if to.hasPrefix("ArraySlice<") {
-      return "A part of an array is wanted here, as `bytes[start..<end]` is one."
+      return "This needs an `ArraySlice`, such as `bytes[start..<end]`."
     }
     if from.hasPrefix("[["), to.hasPrefix("["), !to.hasPrefix("[[") {
-      return "This is a list of lists. `flatMap` in place of `map` makes one list."
+      return "This is an array of arrays. Replace `map` with `flatMap` to get a single array."
     }
     if from.hasPrefix("("), to.hasPrefix("["), !from.contains("->"), !from.contains(":") {
-      return "A list stands in square brackets: `[one, two]`."
+      return "Array literals use square brackets: `[one, two]`."
     }
     if from == "[\(to)]", lineContains("append") {
-      return "This is a list. `append(contentsOf: …)` adds all that is in it."
+      return "This is an array. Use `append(contentsOf: …)` to add all of its elements."
     }
     if from.hasPrefix("["), to == "Bool" {
-      return "A condition is true or false. `!names.isEmpty` asks whether there is something in it."
+      return "A condition must be a `Bool`. To test whether an array has elements, write "
+        + "`!names.isEmpty`."
     }
     if from.hasPrefix("[("), to == "[String]" {
-      return "These are pairs. `.map { $0.1 }` takes the second part of each."
+      return "This is an array of tuples. Use `.map { $0.1 }` to get the second element of each."
     }
     if to.hasPrefix("Set<") {
-      return "This is a set. `insert(…)` adds to it, and `count` says how many there are."
+      return "This is a set. Use `insert(…)` to add an element and `count` to get its size."
     }
-    return to.hasPrefix("ClosedRange<") ? "A range is written with three dots: `1...9`." : nil
+    return to.hasPrefix("ClosedRange<") ? "Write a closed range with three dots: `1...9`." : nil
   }
 
   private func valueConversionAdvice(_ from: String, _ to: String) -> String? {
     if let name = from.firstMatch(of: /[(,] ?(\w+):/)?.1, from.contains("\(name): \(to)") {
-      return "There are several values in it. `.\(name)` takes out this one."
+      return "This is a tuple. Use `.\(name)` to get the element you need."
     }
     if from == "String", ["Role", "CounterEvent"].contains(to) {
-      return "Write it with a dot, and without quotation marks: "
+      return "This is an enum case, so write it with a leading dot and no quotes: "
         + (to == "Role" ? "`.follower`." : "`.read(1)`.")
     }
-    if to.hasSuffix(".Reply"), !from.contains("Reply") { return "`\(to)(…)` makes a reply." }
+    if to.hasSuffix(".Reply"), !from.contains("Reply") { return "Create a reply with `\(to)(…)`." }
     if ["Void", "()"].contains(from), to.contains("->") {
-      return "With `()` it is called now. Leave that out to keep the function itself."
+      return "The `()` calls the function immediately. Remove it to refer to the function itself."
     }
     if from == "Duration", to == "UInt64", chapter == 1 {
-      return "Sleep on the clock that you were given: `clock.sleep(for: …)`."
+      return "Sleep on the injected clock: `clock.sleep(for: …)`."
     }
     if to == "Outcome", from.hasSuffix("Answer") {
-      return "`.applied(…)` makes an outcome of an answer."
+      return "Wrap the answer in `.applied(…)` to make it an `Outcome`."
     }
     if from.hasPrefix("CheckedContinuation<") || from.contains("CheckedContinuation<Void, Never>"),
       to.contains("CheckedContinuation<")
     {
       return to.contains("any Error>")
-        ? "This waiting may end with an error, so it needs `withCheckedThrowingContinuation`."
-        : "This waiting never ends with an error, so it needs `withCheckedContinuation`."
+        ? "This continuation can throw, so use `withCheckedThrowingContinuation`."
+        : "This continuation never throws, so use `withCheckedContinuation`."
     }
     return involvesDictionaryElement ? Self.dictionaryElementAdvice : nil
   }
 
   private static let dictionaryElementAdvice =
-    "Each element of a dictionary has two parts: a `key` and a `value`."
+    "Each element of a dictionary is a tuple with a `key` and a `value`."
 
-  /// Whether an element of a dictionary is taken for its key or its value.
+  /// Whether a dictionary element is being used as if it were just its key or its value.
   private var involvesDictionaryElement: Bool { quoted.contains { $0.hasPrefix("(key: ") } }
 
   private var comparisonAdvice: String? {
     if involvesDictionaryElement { return Self.dictionaryElementAdvice }
     if mentions("cannot be applied", "'Set<", "'Int'") {
-      return "This is a set. `insert(…)` adds to it, and `count` says how many there are."
+      return "This is a set. Use `insert(…)` to add an element and `count` to get its size."
     }
     if mentions("any Account"),
       mentions("cannot be applied to two") || mentions("an instance of a class")
     {
-      return "Compare their `id`."
+      return "Compare their `id` properties instead."
     }
     if mentions("any InstantProtocol<Duration>"), chapter == 1 {
-      return "`clock.measure { … }` says how long something takes."
+      return "Use `clock.measure { … }` to time an operation."
     }
     if mentions("binary operator", "cannot be applied to two") {
-      return "Two of these cannot be compared as a whole. Compare something that they have."
+      return "Values of this type can't be compared directly. Compare one of their properties "
+        + "instead."
     }
     if mentions("cannot conform to 'Comparable'")
       || mentions("key path") && lineContains("sorted", "min", "max")
     {
-      return "Say what to sort by: `sorted { $0.… < $1.… }`."
+      return "Specify what to sort by: `sorted { $0.… < $1.… }`."
     }
     return mentions("cannot conform to 'Equatable'")
-      ? "Say what to look for: `firstIndex { $0.… == … }`." : nil
+      ? "Search with a predicate: `firstIndex { $0.… == … }`." : nil
   }
 
-  /// What may not be changed.
+  /// Advice for mutating a constant.
   var mutationAdvice: String? {
     guard mentions("is a 'let' constant") || mentions("is immutable"), quoted.count > 0 else {
       return nil
@@ -184,23 +188,23 @@ extension DiagnosticExplainer {
     if notes.contains(where: { $0.message.contains("explicit 'self.'") })
       || line.trimmed.hasPrefix("\(name) = \(name)")
     {
-      return "`\(name)` is what was handed in. Write `self.\(name)` for the property."
+      return "`\(name)` refers to the parameter. Write `self.\(name)` for the property."
     }
     if mentions("is immutable") {
       return isDeclared(name, with: "var") && line.contains("\(name)[")
-        ? "A dictionary may have nothing there. Say what it begins with: `\(name)[…, default: []]`."
+        ? "The dictionary may not contain this key. Provide a default: `\(name)[…, default: []]`."
         : nil
     }
-    if lineContains("sort") { return "`sorted` gives a sorted copy." }
+    if lineContains("sort") { return "`sort` works in place. Use `sorted` to get a sorted copy." }
     if chapter == 7, isDeclared(name, with: "let"), !mentions("mutating member") {
-      return "What is taken out of a dictionary is a copy. Change it in its place: "
+      return "Reading a value from a dictionary gives you a copy. Modify it in place: "
         + "`sessions[client]?.answers[number] = …`."
     }
     if isDeclared(name, with: "let") {
-      return "What `let` holds never changes. Write `var \(name)` where it begins."
+      return "A `let` constant can't change. Declare it as `var \(name)`."
     }
     return mentions("cannot assign to property")
-      ? "`\(name)` never changes once it is there. Make a new value with another `\(name)`."
-      : "What is handed in never changes. Copy it first: `var mine = \(name)`."
+      ? "`\(name)` is immutable. Create a new value with a different `\(name)`."
+      : "Parameters are constants. Make a mutable copy first: `var copy = \(name)`."
   }
 }

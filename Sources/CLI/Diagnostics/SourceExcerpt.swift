@@ -1,18 +1,18 @@
-/// A line of source, and the place in it at which the compiler points.
+/// A source line with a caret at the position of an error.
 struct SourceExcerpt: Hashable, Sendable {
-  /// Without the space before it.
+  /// The line without its indentation.
   private let text: String
-  /// In characters, from 0.
+  /// The caret's zero-based offset, in characters.
   private let offset: Int
 
-  /// - Parameter column: as the compiler counts it, in bytes and from 1.
+  /// - Parameter column: The compiler's one-based column, in UTF-8 bytes.
   init(_ line: String, column: Int) {
     let indent = line.prefix(while: \.isWhitespace).count
     text = String(line.dropFirst(indent).map { $0 == "\t" ? " " : $0 })
     offset = max(0, Self.characterCount(before: column, in: line) - indent)
   }
 
-  /// How many characters stand before a column that is counted in bytes, and from 1.
+  /// Returns the number of characters before a one-based UTF-8 column.
   static func characterCount(before column: Int, in line: String) -> Int {
     let bytes = line.utf8
     let point =
@@ -21,14 +21,14 @@ struct SourceExcerpt: Hashable, Sendable {
     return line[..<point].count
   }
 
-  /// The line, and below it a caret. Of a line that is too long, the words around the caret.
+  /// Returns the line and the caret below it. A long line is trimmed to the words around the caret.
   func lines(width: Int) -> [String] {
     let characters = Array(text)
     guard characters.count > width else { return [text, Self.caret(at: offset)] }
-    // On either side there may be an ellipsis.
-    let room = width - 2
-    var start = min(max(0, offset - room / 2), characters.count - room)
-    var end = start + room
+    // Leave room for an ellipsis on each side.
+    let available = width - 2
+    var start = min(max(0, offset - available / 2), characters.count - available)
+    var end = start + available
     if start > 0 { start = (start..<offset).first { characters[$0] == " " } ?? start }
     if end < characters.count {
       end = (offset + 1..<end).last { characters[$0] == " " }.map { $0 + 1 } ?? end

@@ -2,30 +2,30 @@ internal import Grading
 internal import Platform
 internal import SwiftSource
 
-/// A learner's file beside the solution, step by step.
+/// A step-by-step comparison of a learner's files with the reference solution.
 struct ChapterDiff {
-  /// The bodies of one step.
+  /// The differences in one step's function bodies.
   struct StepDiff {
-    enum State: Hashable { case same, differs, unwritten }
+    enum State: Hashable { case same, differs, unimplemented }
 
     let step: Step
     let state: State
-    /// For each function that differs: its name, and how.
+    /// The functions that differ.
     let functions: [(name: String, diff: LineDiff, isMissing: Bool)]
   }
 
-  /// A file with code from earlier chapters.
+  /// The differences in a file inherited from earlier chapters.
   struct InheritedFileDiff {
     let name: String
-    /// The steps whose functions are the learner's, exactly as in the earlier chapter.
+    /// The steps that were carried here and haven't been edited since.
     let carriedSteps: [String]
-    /// All other differences from the reference.
+    /// All other differences from the solution.
     let edits: LineDiff
   }
 
   let chapter: Chapter
   let steps: [StepDiff]
-  /// Everything outside of the steps' bodies.
+  /// The differences outside the steps' function bodies.
   let elsewhere: LineDiff
   let inherited: [InheritedFileDiff]
 
@@ -42,13 +42,13 @@ struct ChapterDiff {
         let name = region.function ?? region.heading
         let body = learnerSource.body(of: name)
         let diff = LineDiff(from: body ?? [], to: Array(solution.lines[region.body]))
-        let isWritten = body.map { !Self.isUnwritten($0, region) } ?? false
-        return (name: name, diff: diff, isMissing: body == nil, isWritten: isWritten)
+        let isImplemented = body.map { !$0.contains(where: region.containsTodo) } ?? false
+        return (name: name, diff: diff, isMissing: body == nil, isImplemented: isImplemented)
       }
-      let written = functions.filter(\.isWritten)
+      let isStarted = functions.contains(where: \.isImplemented)
       let different = functions.filter { !$0.diff.isEmpty || $0.isMissing }
       return StepDiff(
-        step: step, state: different.isEmpty ? .same : written.isEmpty ? .unwritten : .differs,
+        step: step, state: different.isEmpty ? .same : isStarted ? .differs : .unimplemented,
         functions: different.map { ($0.name, $0.diff, $0.isMissing) })
     }
     for region in solution.regions {
@@ -57,32 +57,29 @@ struct ChapterDiff {
     }
     let rest = solution.replacing { [Self.placeholder($0)] }
     elsewhere = LineDiff(
-      from: learnerRest.lines,
+      ignoringCommentsFrom: learnerRest.lines,
       to: rest.split(separator: "\n", omittingEmptySubsequences: false).map(String.init))
   }
 
-  private static func isUnwritten(_ body: [String], _ region: MarkedSource.Region) -> Bool {
-    body.contains { $0.contains("todo(\"\(region.step) ") || $0.trimmed == region.todo.trimmed }
-  }
-
-  /// What stands for a body outside of which is compared.
+  /// Returns the line that replaces a step's body when the rest of the file is compared.
   private static func placeholder(_ region: MarkedSource.Region) -> String {
-    "\(region.indent)// \(region.heading)"
+    "\(region.indent)<\(region.heading)>"
   }
 
-  // MARK: - On a screen
+  // MARK: - Text output
 
-  func lines(of only: Step?, style: TextStyle) -> [String] {
+  func lines(of selected: Step?, style: TextStyle) -> [String] {
     var lines: [String] = []
-    let shown = steps.filter { only == nil || $0.step == only }
-    if shown.contains(where: { $0.state == .differs }) || (only == nil && hasOtherEdits) {
+    let shown = steps.filter { selected == nil || $0.step == selected }
+    if shown.contains(where: { $0.state == .differs }) || (selected == nil && hasOtherEdits) {
       lines += style.wrapped(
-        "\(style.failure("-")) \(chapter.statePath)   \(style.success("+")) \(chapter.solutionPath)",
+        "\(style.failure("-")) \(chapter.statePath)   \(style.success("+")) "
+          + "\(chapter.solutionPath)",
         indent: 0)
       lines.append("")
     }
-    for step in shown { lines += self.lines(of: step, isAlone: only != nil, style: style) }
-    guard only == nil else { return lines }
+    for step in shown { lines += self.lines(of: step, isAlone: selected != nil, style: style) }
+    guard selected == nil else { return lines }
     lines += inherited.flatMap { self.lines(of: $0, style: style) }
     if elsewhere.isEmpty { return lines + ["Elsewhere: same"] }
     return lines + [style.bold("Elsewhere: differs")]
@@ -92,11 +89,12 @@ struct ChapterDiff {
   private var hasOtherEdits: Bool { !elsewhere.isEmpty || inherited.contains { !$0.edits.isEmpty } }
 
   private func lines(of file: InheritedFileDiff, style: TextStyle) -> [String] {
-    let own = "your own \(file.carriedSteps.joined(separator: ", "))"
+    let carried = "carried \(file.carriedSteps.joined(separator: ", "))"
     guard !file.edits.isEmpty else {
-      return style.wrapped("\(file.name): \(file.carriedSteps.isEmpty ? "same" : own)", indent: 0)
+      return style.wrapped(
+        "\(file.name): \(file.carriedSteps.isEmpty ? "same" : carried)", indent: 0)
     }
-    let heading = "\(file.name): \(file.carriedSteps.isEmpty ? "" : "\(own); ")edited here"
+    let heading = "\(file.name): \(file.carriedSteps.isEmpty ? "" : "\(carried); ")edited here"
     return style.wrapped(heading, indent: 0).map(style.bold)
       + Self.render(file.edits.lines(context: 2), style: style)
   }
@@ -105,12 +103,12 @@ struct ChapterDiff {
     let heading = diff.step.heading
     switch diff.state {
     case .same: return ["\(heading): same"]
-    case .unwritten where !isAlone: return ["\(heading): not written yet"]
-    case .unwritten, .differs:
-      let state = diff.state == .differs ? "differs" : "not written yet"
+    case .unimplemented where !isAlone: return ["\(heading): not implemented yet"]
+    case .unimplemented, .differs:
+      let state = diff.state == .differs ? "differs" : "not implemented yet"
       return [style.bold("\(heading): \(state)")]
         + diff.functions.flatMap { name, diff, isMissing -> [String] in
-          let note = isMissing ? " (your file has none, or its braces do not match)" : ""
+          let note = isMissing ? " (missing from your file, or its braces are unbalanced)" : ""
           return style.wrapped(name + note, indent: 2)
             + Self.render(diff.lines(context: 100), style: style)
         } + [""]
@@ -125,12 +123,12 @@ struct ChapterDiff {
       .map { $0.text.prefix { $0 == " " }.count }.min() ?? 0
     return lines.flatMap { sign, text -> [String] in
       let code = text == "…" ? text : String(text.dropFirst(margin))
-      let set = style.hardWrapped("\(sign) \(code)", indent: 4)
-      return set.map { sign == "-" ? style.failure($0) : sign == "+" ? style.success($0) : $0 }
+      let wrapped = style.hardWrapped("\(sign) \(code)", indent: 4)
+      return wrapped.map { sign == "-" ? style.failure($0) : sign == "+" ? style.success($0) : $0 }
     }
   }
 
-  // MARK: - For a program
+  // MARK: - JSON output
 
   struct Report: Encodable {
     struct StepSummary: Encodable {
@@ -144,11 +142,11 @@ struct ChapterDiff {
     let edited: [String]?
   }
 
-  func report(of only: Step?) -> Report {
+  func report(of selected: Step?) -> Report {
     let edited = inherited.filter { !$0.edits.isEmpty }.map(\.name)
     return Report(
       chapter: chapter.number,
-      steps: steps.filter { only == nil || $0.step == only }
+      steps: steps.filter { selected == nil || $0.step == selected }
         .map { .init(step: $0.step.number, differs: $0.state != .same) },
       elsewhere: !elsewhere.isEmpty, edited: edited.isEmpty ? nil : edited)
   }

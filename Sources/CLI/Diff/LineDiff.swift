@@ -1,19 +1,24 @@
 internal import Platform
 
-/// Two texts, line beside line: what both have, what only one has.
+/// A line-by-line comparison of two texts.
 package struct LineDiff: Hashable {
   private let old: [String]
   private let new: [String]
 
-  /// Indentation and white space at the end do not count, nor do empty lines at both ends.
+  /// Creates a diff that ignores whitespace around each line, and leading and trailing blank lines.
   package init(from old: [String], to new: [String]) {
     self.old = Self.trimmingBlankLines(old)
     self.new = Self.trimmingBlankLines(new)
   }
 
+  /// Creates a diff that also ignores comment lines, which change between editions of the workbook.
+  init(ignoringCommentsFrom old: [String], to new: [String]) {
+    self.init(from: Self.removingComments(old), to: Self.removingComments(new))
+  }
+
   var isEmpty: Bool { old.map(\.trimmed) == new.map(\.trimmed) }
 
-  /// The lines as text, `context` of them around each change; "…" stands for what is left out.
+  /// Returns the changed lines with `context` lines around them. An ellipsis marks each gap.
   package func lines(context: Int) -> [(sign: Character, text: String)] {
     var lines: [(sign: Character, text: String)] = new.map { (" ", $0) }
     var removed: Set<Int> = []
@@ -23,12 +28,12 @@ package struct LineDiff: Hashable {
       case .insert(let offset, _, _): lines[offset].sign = "+"
       }
     }
-    // A line that only the old text has stands before the new ones at its place.
-    var place = 0
+    // Insert each removed line before the lines that replace it.
+    var position = 0
     for (offset, line) in old.enumerated() {
-      if removed.contains(offset) { lines.insert(("-", line), at: place) }
-      while lines[place].sign == "+" { place += 1 }
-      place += 1
+      if removed.contains(offset) { lines.insert(("-", line), at: position) }
+      while lines[position].sign == "+" { position += 1 }
+      position += 1
     }
     let shown = lines.indices.filter { index in
       lines[max(0, index - context)...min(lines.count - 1, index + context)]
@@ -42,6 +47,15 @@ package struct LineDiff: Hashable {
       result.append(lines[index])
     }
     if last < lines.count - 1, last >= 0 { result.append((" ", "…")) }
+    return result
+  }
+
+  /// Removes comment lines, and collapses the runs of blank lines that this leaves behind.
+  private static func removingComments(_ lines: [String]) -> [String] {
+    var result: [String] = []
+    for line in lines where !line.trimmed.hasPrefix("//") {
+      if !line.trimmed.isEmpty || result.last?.trimmed.isEmpty == false { result.append(line) }
+    }
     return result
   }
 

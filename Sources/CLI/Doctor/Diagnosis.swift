@@ -1,37 +1,37 @@
 internal import Foundation
 internal import Grading
 
-/// What `doctor` has found out about one thing.
+/// The result of one of `doctor`'s checks.
 struct Diagnosis: Hashable, Sendable {
   enum Status: Sendable {
     case ok
-    /// The workbook works, and something is worth knowing.
+    /// The workbook works, but something deserves attention.
     case warning
     case error
   }
 
-  /// In a word or two: "Swift".
+  /// A short label, such as "Swift".
   let topic: String
   let status: Status
   let message: String
-  /// What to do, in a sentence.
+  /// How to fix the problem.
   let remedy: String?
-  /// What a program printed. A mentor may need it.
+  /// Program output that may help a mentor.
   let details: [String]
 
   init(
-    _ subject: String, _ state: Status, _ finding: String, remedy: String? = nil,
+    _ topic: String, _ status: Status, _ message: String, remedy: String? = nil,
     details: [String] = []
   ) {
-    self.topic = subject
-    self.status = state
-    self.message = finding
+    self.topic = topic
+    self.status = status
+    self.message = message
     self.remedy = remedy
     self.details = details
   }
 }
 
-/// All that `doctor` has found out, for the screen and for a file that can be sent.
+/// The results of `doctor`, formatted for the console and for a shareable file.
 struct DoctorReport {
   let home: URL
   var diagnoses: [Diagnosis] = []
@@ -40,7 +40,7 @@ struct DoctorReport {
   var isAllOK: Bool { diagnoses.allSatisfy { $0.status == .ok } }
 
   private static let column = 22
-  /// The lines of a failed program that are kept, from its end.
+  /// The number of lines to keep from the end of a failed program's output.
   private static let maxDetailLines = 200
 
   func lines(for diagnosis: Diagnosis, style: TextStyle) -> [String] {
@@ -50,13 +50,13 @@ struct DoctorReport {
       case .warning: style.bold("!")
       case .error: style.failure("✗")
       }
-    let next = diagnosis.remedy.map { style.wrapped(redactingHome($0), indent: Self.column) }
+    let remedy = diagnosis.remedy.map { style.wrapped(redactingHome($0), indent: Self.column) }
     return style.wrapped(
       redactingHome(diagnosis.message), after: "  \(mark) \(diagnosis.topic)", column: Self.column)
-      + (next ?? [])
+      + (remedy ?? [])
   }
 
-  /// What goes to the file.
+  /// The contents of the report file.
   var text: String {
     let lines = diagnoses.flatMap { diagnosis in
       self.lines(for: diagnosis, style: .plain)
@@ -65,7 +65,7 @@ struct DoctorReport {
     return lines.joined(separator: "\n") + "\n"
   }
 
-  /// The text without the name of the home folder, which is often that of a person.
+  /// Replaces the home folder with "~", because its path often contains the user's name.
   private func redactingHome(_ text: String) -> String {
     home.path.count > 1 ? text.replacing(home.path, with: "~") : text
   }

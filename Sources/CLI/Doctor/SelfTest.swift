@@ -4,11 +4,12 @@ internal import Grading
 internal import Platform
 internal import SwiftSource
 
-/// Tries what a learner will do, without touching their files: grades correct and incorrect code.
+/// Grades known correct and incorrect code to test the toolchain, without touching the learner's
+/// files.
 struct SelfTest {
   private let context: CommandContext
 
-  init(_ surroundings: CommandContext) { self.context = surroundings }
+  init(_ context: CommandContext) { self.context = context }
 
   func run(all: Bool, report: (Diagnosis) -> Void) async throws {
     guard let first = Curriculum.chapters.first else { return }
@@ -19,43 +20,43 @@ struct SelfTest {
     report(try await checkFinale())
   }
 
-  /// Returns the chapter as a learner begins it, or with `state` as its `State.swift`.
+  /// Returns the chapter's starter files, optionally with `state` as the contents of `State.swift`.
   private func submission(of chapter: Chapter, state: String? = nil) throws -> Submission {
     var texts = Dictionary(uniqueKeysWithValues: try context.starterFiles(of: chapter))
     if let state { texts[chapter.statePath] = state }
     return Submission(texts, of: chapter)
   }
 
-  // MARK: - What is right
+  // MARK: - Correct code
 
   private func checkSolution(of chapter: Chapter) async throws -> Diagnosis {
-    let subject = "chapter \(chapter.number)"
+    let topic = "chapter \(chapter.number)"
     switch try await grade(chapter, target: .solution) {
-    case .failure(let trouble): return Self.buildFailure(subject, trouble)
+    case .failure(let error): return Self.buildFailure(topic, error)
     case .success(.problem(let problem)):
-      return Self.buildFailure(subject, WorkbookError(problem.message(for: chapter)))
-    case .success(.graded(let verdicts)):
-      let wrong = verdicts.filter { $0.status != .passed }
-      guard let first = wrong.first else {
+      return Self.buildFailure(topic, WorkbookError(problem.message(for: chapter)))
+    case .success(.graded(let results)):
+      let failures = results.filter { $0.status != .passed }
+      guard let first = failures.first else {
         return Diagnosis(
-          subject, .ok, "The reference passes all \(verdicts.count) steps.")
+          topic, .ok, "The solution passes all \(results.count) steps.")
       }
       return Diagnosis(
-        subject, .error,
-        "\(wrong.count) of \(verdicts.count) steps refuse the reference, the first is "
+        topic, .error,
+        "The solution fails \(failures.count) of \(results.count) steps, starting with "
           + "\(first.step.heading).",
-        remedy: "That is a mistake of the workbook, or of this machine's Swift.",
-        details: wrong.flatMap { Self.details(of: $0) })
+        remedy: "This is a bug in the workbook or in this machine's Swift toolchain.",
+        details: failures.flatMap { Self.details(of: $0) })
     }
   }
 
-  private static func details(of verdict: StepResult) -> [String] {
-    ["\(verdict.step.heading): \(verdict.status.rawValue), \(describePosition(verdict))"]
-      + [verdict.violation?.summary].compactMap { $0 } + verdict.printed
+  private static func details(of result: StepResult) -> [String] {
+    ["\(result.step.heading): \(result.status.rawValue), \(describePosition(result))"]
+      + [result.violation?.summary].compactMap { $0 } + result.printed
   }
 
-  private static func describePosition(_ verdict: StepResult) -> String {
-    verdict.position.map { "\($0)" } ?? "no place"
+  private static func describePosition(_ result: StepResult) -> String {
+    result.position.map { "\($0)" } ?? "unknown position"
   }
 
   private func grade(
@@ -66,51 +67,51 @@ struct SelfTest {
         .success(
           try await Grader($0, drawsDiagrams: false).grade(chapter, step: step, target: target))
       }
-    } catch let trouble as WorkbookError {
-      return .failure(trouble)
+    } catch let error as WorkbookError {
+      return .failure(error)
     } catch let failure as RunnerError {
-      return .failure(WorkbookError("The grader does not start.\n\(failure)"))
+      return .failure(WorkbookError("The grader failed to start.\n\(failure)"))
     }
   }
 
-  private static func buildFailure(_ subject: String, _ trouble: WorkbookError) -> Diagnosis {
-    let lines = trouble.description.split(separator: "\n").map(String.init)
+  private static func buildFailure(_ topic: String, _ error: WorkbookError) -> Diagnosis {
+    let lines = error.description.split(separator: "\n").map(String.init)
     return Diagnosis(
-      subject, .error, lines.first ?? "", remedy: "The report has what the build says.",
+      topic, .error, lines.first ?? "", remedy: "See the report for the build output.",
       details: Array(lines.dropFirst()))
   }
 
-  // MARK: - What is wrong
+  // MARK: - Incorrect code
 
-  /// Mistakes that a learner may make on the first evening. What they are found by is different on
-  /// each system.
+  /// Checks that common bugs are reported correctly, since detecting them is platform-specific.
   private func checkErrorReporting(in chapter: Chapter, report: (Diagnosis) -> Void) async throws {
     let path = chapter.statePath
     let skeleton = try context.solution(of: chapter).skeleton
     let steps = chapter.steps.prefix(2)
-    // Both fit in any function, whatever it returns. An empty loop has no line of its own.
-    let mistakes = [
-      (subject: "a crash", code: "_ = [Int]()[0]; fatalError()", status: StepResult.Status.crashed),
+    // Both snippets compile in any function, whatever it returns. The loop needs a body to have a
+    // line number.
+    let bugs = [
+      (topic: "crash", code: "_ = [Int]()[0]; fatalError()", status: StepResult.Status.crashed),
       (
-        subject: "an endless loop", code: "var x = 1; while x != 0 { x |= 1 }; fatalError()",
+        topic: "infinite loop", code: "var x = 1; while x != 0 { x |= 1 }; fatalError()",
         status: .timeout
       ),
     ]
     var text = skeleton
-    for (step, mistake) in zip(steps, mistakes) {
-      text.replace("todo(\"\(step.heading)\")", with: mistake.code)
+    for (step, bug) in zip(steps, bugs) {
+      text.replace("todo(\"\(step.heading)\")", with: bug.code)
     }
-    let right = try await checkSolution(of: chapter)
-    report(right)
-    guard right.status == .ok else { return }
-    for (step, mistake) in zip(steps, mistakes) {
-      let place = SourcePosition(file: path, line: Self.line(of: mistake.code, in: text))
+    let solution = try await checkSolution(of: chapter)
+    report(solution)
+    guard solution.status == .ok else { return }
+    for (step, bug) in zip(steps, bugs) {
+      let position = SourcePosition(file: path, line: Self.line(of: bug.code, in: text))
       switch try await grade(chapter, step: step, state: text) {
-      case .success(.graded(let verdicts)):
-        report(Self.diagnose(mistake.subject, verdicts[0], expecting: mistake.status, at: place))
+      case .success(.graded(let results)):
+        report(Self.diagnose(bug.topic, results[0], expecting: bug.status, at: position))
       case .success(.problem(let problem)):
-        report(Self.buildFailure(mistake.subject, WorkbookError(problem.message(for: chapter))))
-      case .failure(let trouble): report(Self.buildFailure(mistake.subject, trouble))
+        report(Self.buildFailure(bug.topic, WorkbookError(problem.message(for: chapter))))
+      case .failure(let error): report(Self.buildFailure(bug.topic, error))
       }
     }
     report(try await checkCompileError(in: chapter, skeleton))
@@ -121,50 +122,52 @@ struct SelfTest {
   }
 
   static func diagnose(
-    _ subject: String, _ verdict: StepResult, expecting: StepResult.Status, at place: SourcePosition
+    _ topic: String, _ result: StepResult, expecting: StepResult.Status,
+    at position: SourcePosition
   ) -> Diagnosis {
-    guard verdict.status == expecting else {
+    guard result.status == expecting else {
       return Diagnosis(
-        subject, .error, "is not told as one, but as “\(verdict.status.rawValue)”.",
-        remedy: "Please send the report.", details: details(of: verdict))
+        topic, .error, "Misreported as “\(result.status.rawValue)”.",
+        remedy: "Please send the report.", details: details(of: result))
     }
-    // A loop may be interrupted at an instruction without a line. Then its function is named.
+    // A loop can be interrupted at an instruction with no line number. The report then points to
+    // its function.
     if expecting == .timeout,
-      verdict.position == SourcePosition(file: place.file, line: place.line - 1)
+      result.position == SourcePosition(file: position.file, line: position.line - 1)
     {
-      return Diagnosis(subject, .ok, "is reported in its function.")
+      return Diagnosis(topic, .ok, "Reported in the right function.")
     }
-    guard verdict.position == place else {
+    guard result.position == position else {
       return Diagnosis(
-        subject, .warning, "is told, and not at its line.",
-        remedy: "You can work with that. Please send the report.",
-        details: ["wanted: \(place)"] + details(of: verdict))
+        topic, .warning, "Reported, but on the wrong line.",
+        remedy: "You can still use the workbook. Please send the report.",
+        details: ["expected: \(position)"] + details(of: result))
     }
-    return Diagnosis(subject, .ok, "is told at its line.")
+    return Diagnosis(topic, .ok, "Reported on the right line.")
   }
 
   private func checkCompileError(in chapter: Chapter, _ skeleton: String) async throws -> Diagnosis
   {
-    let subject = "a compile error"
+    let topic = "compile error"
     let code = "nonsense(3)"
     let text = skeleton.replacing("todo(\"\(chapter.steps[0].heading)\")", with: code)
-    let place = SourcePosition(file: chapter.statePath, line: Self.line(of: code, in: text))
+    let position = SourcePosition(file: chapter.statePath, line: Self.line(of: code, in: text))
     switch try await grade(chapter, step: chapter.steps[0], state: text) {
-    case .success(.problem(.doesNotCompile(let errors))) where errors.first?.position == place:
-      return Diagnosis(subject, .ok, "is told at its line.")
+    case .success(.problem(.doesNotCompile(let errors))) where errors.first?.position == position:
+      return Diagnosis(topic, .ok, "Reported on the right line.")
     case .success(.problem(let problem)):
       return Diagnosis(
-        subject, .warning, "is told, and not at its line.",
-        remedy: "You can work with that. Please send the report.",
-        details: ["wanted: \(place)", problem.message(for: chapter)])
+        topic, .warning, "Reported, but on the wrong line.",
+        remedy: "You can still use the workbook. Please send the report.",
+        details: ["expected: \(position)", problem.message(for: chapter)])
     case .success(.graded):
-      return Diagnosis(subject, .error, "is not noticed.", remedy: "Please send the report.")
-    case .failure(let trouble): return Self.buildFailure(subject, trouble)
+      return Diagnosis(topic, .error, "Not detected.", remedy: "Please send the report.")
+    case .failure(let error): return Self.buildFailure(topic, error)
     }
   }
 }
 
-// MARK: - All that there is
+// MARK: - Checks for `--all`
 
 extension SelfTest {
   private func checkSwiftTest(of chapter: Chapter) async throws -> Diagnosis {
@@ -177,29 +180,29 @@ extension SelfTest {
       "tests", URL(fileURLWithPath: "/usr/bin/env"),
       ["swift", "test", "--filter", "Chapter\(chapter.number)"], environment, in: copy.folder,
       success: "`swift test` works.",
-      remedy: "`swift run workbook check` does the same. On macOS, tests may need Xcode.")
+      remedy: "Use `swift run workbook check` instead. On macOS, tests may need Xcode.")
   }
 
   private func checkFinale() async throws -> Diagnosis {
     let tools: URL
-    do { tools = try await Grader(context).tools() } catch let trouble as WorkbookError {
-      return Self.buildFailure("finale", trouble)
+    do { tools = try await Grader(context).tools() } catch let error as WorkbookError {
+      return Self.buildFailure("finale", error)
     }
     return try await checkProgram(
       "finale", tools, ["finale", "--solution"], context.environment, in: context.root,
-      success: "Five servers keep their promises.", remedy: "Please send the report.")
+      success: "A five-server cluster met every guarantee.", remedy: "Please send the report.")
   }
 
   private func checkProgram(
-    _ subject: String, _ program: URL, _ arguments: [String], _ environment: [String: String],
+    _ topic: String, _ program: URL, _ arguments: [String], _ environment: [String: String],
     in folder: URL, success: String, remedy: String
   ) async throws -> Diagnosis {
-    let progress = ProgressIndicator("trying: \(subject) …", on: context.console)
+    let progress = ProgressIndicator("checking \(topic) …", on: context.console)
     defer { progress.end() }
     let child = ChildProcess(
       executable: program, arguments: arguments, environment: environment, directory: folder)
-    let (lines, end) = try await child.output(timeout: .seconds(1_800))
-    guard end != .exited(0) else { return Diagnosis(subject, .ok, success) }
-    return Diagnosis(subject, .error, "fails.", remedy: remedy, details: ["\(end)"] + lines)
+    let (lines, status) = try await child.output(timeout: .seconds(1_800))
+    guard status != .exited(0) else { return Diagnosis(topic, .ok, success) }
+    return Diagnosis(topic, .error, "Failed.", remedy: remedy, details: ["\(status)"] + lines)
   }
 }

@@ -2,23 +2,23 @@ internal import Foundation
 internal import Networking
 internal import Platform
 
-/// The machine, as far as the workbook depends on it.
+/// The properties of this machine that the workbook depends on.
 struct SystemInfo: Sendable {
   var machine: MachineInfo
   var isMac: Bool
-  /// What `swift --version` prints; nil where there is none.
+  /// The output of `swift --version`, or nil if it failed.
   var swift: String?
-  /// The version that the workbook needs: "6.3".
+  /// The minimum Swift version, such as "6.3".
   var requiredSwiftVersion: String
-  /// Where macOS takes its compilers from; nil where it has none.
+  /// The active developer directory on macOS, or nil if there is none.
   var developerFolder: String?
   var git: String?
-  /// The free bytes of the disk that the workbook is on.
+  /// The free space on the workbook's disk.
   var freeDiskBytes: Int?
   var root: URL
   var home: URL
   var isWritable: Bool
-  /// Why no program can reach another one here; nil where it can.
+  /// Why loopback connections fail, or nil if they work.
   var networkProblem: String?
 
   #if os(macOS)
@@ -27,20 +27,20 @@ struct SystemInfo: Sendable {
     private static let isMac = false
   #endif
 
-  static func collect(in surroundings: CommandContext) async -> SystemInfo {
+  static func collect(in context: CommandContext) async -> SystemInfo {
     let manager = FileManager.default
-    let root = surroundings.root
-    let build = surroundings.url(".build").path
-    let manifest = (try? surroundings.read("Package.swift")) ?? ""
+    let root = context.root
+    let build = context.url(".build").path
+    let manifest = (try? context.read("Package.swift")) ?? ""
     let disk = try? manager.attributesOfFileSystem(forPath: root.path)
     return SystemInfo(
       machine: .current, isMac: Self.isMac,
-      swift: await output(of: "swift", "--version", surroundings),
+      swift: await output(of: "swift", "--version", context),
       requiredSwiftVersion: manifest.firstMatch(of: /swift-tools-version: ?([\d.]+)/).map {
         String($0.1)
       } ?? "",
-      developerFolder: Self.isMac ? await output(of: "xcode-select", "-p", surroundings) : nil,
-      git: await output(of: "git", "--version", surroundings),
+      developerFolder: Self.isMac ? await output(of: "xcode-select", "-p", context) : nil,
+      git: await output(of: "git", "--version", context),
       freeDiskBytes: (disk?[.systemFreeSize] as? NSNumber)?.intValue, root: root,
       home: manager.homeDirectoryForCurrentUser.realPath,
       isWritable: manager.isWritableFile(atPath: root.path)
@@ -48,16 +48,16 @@ struct SystemInfo: Sendable {
       networkProblem: networkProblem)
   }
 
-  /// What a program prints; nil where it is missing, or fails.
+  /// Returns a program's output, or nil if the program is missing or fails.
   private static func output(
-    of program: String, _ argument: String, _ surroundings: CommandContext
+    of program: String, _ argument: String, _ context: CommandContext
   ) async -> String? {
-    let child = surroundings.program(program, [argument])
-    guard let (lines, end) = try? await child.output(timeout: .seconds(60)) else { return nil }
-    return end == .exited(0) ? lines.joined(separator: "\n") : nil
+    let child = context.program(program, [argument])
+    guard let (lines, status) = try? await child.output(timeout: .seconds(60)) else { return nil }
+    return status == .exited(0) ? lines.joined(separator: "\n") : nil
   }
 
-  /// Opens a port of this machine alone, and connects to it.
+  /// The error from listening on a loopback port and connecting to it, if any.
   private static var networkProblem: String? {
     guard let address = SocketAddress("127.0.0.1:0") else { return nil }
     do {
@@ -74,7 +74,7 @@ struct SystemInfo: Sendable {
   }
 }
 
-// MARK: - What follows from them
+// MARK: - Diagnoses
 
 extension SystemInfo {
   var diagnoses: [Diagnosis] {
@@ -86,25 +86,26 @@ extension SystemInfo {
     return Diagnosis(
       "machine", .warning, "\(machine)",
       remedy:
-        "That is little memory for a compiler. If a build is killed, close other programs, and "
-        + "type the command again.")
+        "The compiler may run out of memory. If a build is killed, close other programs and try "
+        + "again."
+    )
   }
 
   private var compiler: Diagnosis {
     let install =
       isMac
-      ? "Get Xcode 26.4 or later, which needs macOS 26.2. On an earlier macOS, type "
-        + "`xcode-select --install`, and then get Swift from swift.org/install."
-      : "Get it from swift.org/install."
+      ? "Install Xcode 26.4 or later, which requires macOS 26.2. On an earlier macOS, run "
+        + "`xcode-select --install`, then install Swift from swift.org/install."
+      : "Install Swift from swift.org/install."
     guard let match = swift?.firstMatch(of: /Swift version (\d+(?:\.\d+)*)/) else {
       return Diagnosis(
-        "Swift", .error, "`swift --version` does not work here.", remedy: install,
+        "Swift", .error, "`swift --version` failed.", remedy: install,
         details: swift.map { [$0] } ?? [])
     }
     let version = String(match.1)
     guard version.compare(requiredSwiftVersion, options: .numeric) != .orderedAscending else {
       return Diagnosis(
-        "Swift", .error, "\(version) is too old: the workbook needs \(requiredSwiftVersion).",
+        "Swift", .error, "\(version) is too old. The workbook requires \(requiredSwiftVersion).",
         remedy: install)
     }
     let origin = developerFolder.map { ", with the tools in \($0)" } ?? ""
@@ -112,54 +113,58 @@ extension SystemInfo {
       return Diagnosis("Swift", .ok, version + origin)
     }
     return Diagnosis(
-      "Swift", .error, "\(version), without the command line tools of macOS.",
-      remedy: "Type `xcode-select --install`.")
+      "Swift", .error, "\(version), but the macOS command line tools are missing.",
+      remedy: "Run `xcode-select --install`.")
   }
 
   private var versionControl: Diagnosis {
     guard let version = git?.firstMatch(of: /\d+(?:\.\d+)+/) else {
       return Diagnosis(
-        "git", .warning, "is missing.",
-        remedy: "The workbook works without it. You need it to get later versions with `git pull`.")
+        "git", .warning, "Not installed.",
+        remedy: "The workbook works without it, but you need it to get updates with `git pull`.")
     }
     return Diagnosis("git", .ok, String(version.0))
   }
 
   private var disk: Diagnosis {
     guard let freeDiskBytes else {
-      return Diagnosis("disk", .warning, "does not tell its free space.")
+      return Diagnosis("disk", .warning, "Can't determine the free space.")
     }
     guard freeDiskBytes >= 1_000_000_000 else {
       return Diagnosis(
-        "disk", .error, "\(freeDiskBytes / 1_000_000) MB are free.",
-        remedy: "Make room: building all chapters takes more than half a GB.")
+        "disk", .error, "\(freeDiskBytes / 1_000_000) MB free.",
+        remedy: "Free up some space. Building every chapter takes more than 500 MB.")
     }
-    return Diagnosis("disk", .ok, "\(freeDiskBytes / 1_000_000_000) GB are free.")
+    return Diagnosis("disk", .ok, "\(freeDiskBytes / 1_000_000_000) GB free.")
   }
 
   private var folder: Diagnosis {
     guard isWritable else {
       return Diagnosis(
-        "folder", .error, "\(root.path) cannot be written, and grading has to build there.",
-        remedy: "Copy the workbook to a folder of your own, and type the command in the copy.")
+        "folder", .error, "Grading needs to build in \(root.path), which isn't writable.",
+        remedy: "Copy the workbook to a folder that you own, and run the command there.")
     }
     let cloud = ["Desktop", "Documents", "Library/Mobile Documents"]
     let isInCloud =
       isMac && cloud.contains { root.path.hasPrefix(home.appendingPathComponent($0).path + "/") }
     guard isInCloud else { return Diagnosis("folder", .ok, root.path) }
     return Diagnosis(
-      "folder", .warning, "\(root.path) may be kept in iCloud.",
-      remedy: "macOS may then refuse to sign what is built there. If a build fails with the words "
-        + "“detritus not allowed”, move the folder out of Desktop and Documents.")
+      "folder", .warning, "\(root.path) may be synced with iCloud.",
+      remedy:
+        "macOS may refuse to sign programs built there. If a build fails with “detritus not "
+        + "allowed”, move the folder out of Desktop and Documents."
+    )
   }
 
   private var network: Diagnosis {
     guard let networkProblem else {
-      return Diagnosis("network", .ok, "Programs reach each other at 127.0.0.1.")
+      return Diagnosis("network", .ok, "Connections to 127.0.0.1 work.")
     }
     return Diagnosis(
-      "network", .warning, "No program reaches another one at 127.0.0.1. \(networkProblem)",
-      remedy: "`check` works without. `cluster` and `finale` do not: look whether a firewall or a "
-        + "sandbox forbids it.")
+      "network", .warning, "Can't connect to 127.0.0.1. \(networkProblem)",
+      remedy:
+        "`check` still works, but `cluster` and `finale` won't. See whether a firewall or sandbox "
+        + "is blocking local connections."
+    )
   }
 }

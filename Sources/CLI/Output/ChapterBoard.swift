@@ -3,180 +3,185 @@ internal import Grading
 internal import Platform
 
 extension Subcommand {
-  /// Typed without a name: the board of this workbook, which says where you are.
+  /// The default subcommand, which shows the learner's progress.
   static let status = Subcommand(
-    name: "", summary: "Shows where you are, and what is next.", usage: [""],
+    name: "", summary: "Show your progress and what to do next.", usage: ["[--short | --whole]"],
     options: [
-      .init("--short", "the short way to Raft, for those who know async: from now on"),
-      .init("--whole", "every step again"),
+      .init("--short", "Switch to the short track, for people who already know async/await."),
+      .init("--whole", "Switch back to the full track."),
     ],
-    examples: [.init("", "where you are, and what is next")],
-    exitCodes: [.init("0", "always, for it is information; 1 if the workbook itself is broken")],
+    examples: [.init("", "Show your progress.")],
+    exitCodes: .standardExitCodes,
     maxPositionals: 0
-  ) { arguments, surroundings in
+  ) { arguments, context in
     guard !arguments.has("--short") || !arguments.has("--whole") else {
-      throw UsageError("The way is either --short or --whole.")
+      throw UsageError("--short and --whole can't be used together.")
     }
-    if arguments.has("--short") { try surroundings.setTrack(.short) }
-    if arguments.has("--whole") { try surroundings.setTrack(.whole) }
-    let screen = surroundings.console
+    if arguments.has("--short") { try context.setTrack(.short) }
+    if arguments.has("--whole") { try context.setTrack(.whole) }
+    let console = context.console
     var chapters: [ChapterBoard] = []
-    try await Grader(surroundings).gradeAll(surroundings.chapters) { chapter, result in
-      chapters.append(ChapterBoard(chapter: chapter, result: result, style: screen.style))
+    try await Grader(context).gradeAll(context.chapters) { chapter, result in
+      chapters.append(ChapterBoard(chapter: chapter, result: result, style: console.style))
     }
-    screen.write(chapters.lines(style: screen.style))
-    if surroundings.track == .short {
-      screen.write(
+    console.write(chapters.lines(style: console.style))
+    if context.track == .short {
+      console.write(
         [""]
-          + screen.style.advice(
-            "You are on the short way to Raft: of chapters 1 and 2, it needs only some steps.",
-            then: [("--whole", "every step again")]))
+          + console.style.advice(
+            "You're on the short track, which needs only some of the steps in chapters 1 and 2.",
+            then: [("--whole", "switch back to the full track")]))
     }
     return 0
   }
 }
 
 extension [ChapterBoard] {
-  /// The chapter that the learner is in, as `check` shows it, and the others in a line each.
+  /// Returns the current chapter as `check` shows it, and a one-line summary of each of the others.
   func lines(style: TextStyle) -> [String] {
-    // A learner who has begun with a later chapter is in that one.
+    // A learner may skip ahead, so prefer a chapter that they've started.
     let current = firstIndex { $0.isStarted && !$0.isDone } ?? firstIndex { !$0.isDone }
     let lines = indices.flatMap { $0 == current ? self[$0].lines : [self[$0].summary] } + [""]
     if let current { return lines + self[current].nextSteps }
-    let openExtras = flatMap(\.remainingOptionalSteps)
+    let optionalSteps = flatMap(\.remainingOptionalSteps)
     return lines
       + style.advice(
-        openExtras.isEmpty ? "Every step of every chapter passes." : "Every chapter is done.",
+        optionalSteps.isEmpty ? "Every step of every chapter passes." : "Every chapter is done.",
         then: flatMap(\.chapter.suggestions).map { ($0.command, $0.purpose) }
-          + openExtras.map { ("hint \($0.number)", "extra: \($0.title)") })
+          + optionalSteps.map { ("hint \($0.number)", "optional: \($0.title)") })
   }
 }
 
-/// A chapter's heading and its steps' lines.
+/// Formats a chapter's results as a heading followed by a row for each step.
 struct ChapterBoard {
   let chapter: Chapter
   let result: ChapterResult
   let style: TextStyle
-  /// Whether only some of the chapter's steps were graded.
   var isSingleStep = false
-  /// Whether steps in a row that pass, or are not written yet, share a line.
+  /// Whether consecutive passed or unimplemented steps share a row.
   var isCompact = false
 
   var isDone: Bool {
-    guard case .graded(let verdicts) = result else { return false }
-    return verdicts.allSatisfy { isSingleStep ? $0.status == .passed : $0.isComplete }
+    guard case .graded(let stepResults) = result else { return false }
+    return stepResults.allSatisfy { isSingleStep ? $0.status == .passed : $0.isComplete }
   }
 
-  /// Whether the learner has written anything that can be judged, or that stops the build.
+  /// Whether the learner has implemented a step or broken the build.
   var isStarted: Bool {
-    guard case .graded(let verdicts) = result else { return true }
-    return !verdicts.allSatisfy { $0.status == .todo }
+    guard case .graded(let stepResults) = result else { return true }
+    return !stepResults.allSatisfy { $0.status == .todo }
   }
 
-  /// The extra steps that the learner has not written yet, without those that are extra on the
-  /// short way alone.
+  /// The unimplemented optional steps, excluding those that only the short track makes optional.
   var remainingOptionalSteps: [Step] {
     result.stepResults.filter { $0.isComplete && $0.status != .passed }.map(\.step)
       .filter { Curriculum.step($0.number)?.step.isOptional == true }
   }
 
-  /// The heading, and a line for each step; of the mistakes the first in full.
+  /// The heading and the steps' rows. Only the first failure is shown in full.
   var lines: [String] {
     let lines: [String]
     switch result {
     case .problem(let problem):
       lines = [heading(progress: nil)] + problem.lines(for: chapter, style: style)
-    case .graded(let verdicts):
+    case .graded(let stepResults):
       lines =
-        [heading(progress: isSingleStep ? nil : progress(of: verdicts))]
-        + (isCompact ? compactRows(verdicts) : verdicts.flatMap { rows(for: $0, among: verdicts) })
-        + outputNotice(verdicts)
+        [heading(progress: isSingleStep ? nil : progress(of: stepResults))]
+        + (isCompact
+          ? compactRows(stepResults) : stepResults.flatMap { rows(for: $0, among: stepResults) })
+        + outputNotice(stepResults)
     }
     return lines.flatMap(style.fitted)
   }
 
-  /// What a step has on the board.
-  private func rows(for verdict: StepResult, among verdicts: [StepResult]) -> [String] {
-    if verdict.isFailure, verdict != verdicts.first(where: \.isFailure) {
-      return [briefRow(verdict)]
+  private func rows(for stepResult: StepResult, among stepResults: [StepResult]) -> [String] {
+    if stepResult.isFailure, stepResult != stepResults.first(where: \.isFailure) {
+      return [briefRow(stepResult)]
     }
-    if verdict.status == .passed, !isSingleStep {
-      return [ResultFormatter.headline(for: verdict, style: style)]
+    if stepResult.status == .passed, !isSingleStep {
+      return [ResultFormatter.headline(for: stepResult, style: style)]
     }
-    return blockedRow(verdict, among: verdicts).map { [$0] }
-      ?? ResultFormatter.lines(for: verdict, style: style)
+    return blockedRow(stepResult, among: stepResults).map { [$0] }
+      ?? ResultFormatter.lines(for: stepResult, style: style)
   }
 
-  /// The same, with one line for steps in a row that pass, or are not written yet.
-  private func compactRows(_ verdicts: [StepResult]) -> [String] {
+  /// Returns the steps' rows, merging consecutive passed or unimplemented steps.
+  private func compactRows(_ stepResults: [StepResult]) -> [String] {
     var rows: [String] = []
-    var rest = verdicts[...]
+    var rest = stepResults[...]
     while let first = rest.first {
-      let row = rest.prefix { $0.status == first.status && !$0.isFailure }
-      rest = rest.dropFirst(max(1, row.count))
-      guard row.count > 1, let last = row.last else {
-        rows += self.rows(for: first, among: verdicts)
+      let group = rest.prefix { $0.status == first.status && !$0.isFailure }
+      rest = rest.dropFirst(max(1, group.count))
+      guard group.count > 1, let last = group.last else {
+        rows += self.rows(for: first, among: stepResults)
         continue
       }
       let numbers = "\(first.step.number) to \(last.step.number)"
       rows.append(
         first.status == .passed
-          ? "  \(style.success("✓")) \(numbers)" : "  \(style.dim("○")) \(numbers): not written yet"
+          ? "  \(style.success("✓")) \(numbers)"
+          : "  \(style.dim("○")) \(numbers): not "
+            + "implemented yet"
       )
     }
     return rows
   }
 
-  /// Where the output of a step that passes can be read, as the board of a chapter has no room.
-  private func outputNotice(_ verdicts: [StepResult]) -> [String] {
+  /// Points to the output of a passing step, which a whole chapter's board leaves out.
+  private func outputNotice(_ stepResults: [StepResult]) -> [String] {
     guard !isSingleStep,
-      let step = verdicts.first(where: { $0.status == .passed && !$0.printed.isEmpty })?.step
+      let step = stepResults.first(where: { $0.status == .passed && !$0.printed.isEmpty })?.step
     else { return [] }
     return ["  `\(Subcommand.invocation("check \(step.number)"))` shows what your code printed."]
   }
 
-  /// The chapter in one line.
+  /// The chapter's heading and progress on one line.
   var summary: String {
     switch result {
     case .problem(let problem): heading(progress: problem.summary)
-    case .graded(let verdicts): heading(progress: progress(of: verdicts))
+    case .graded(let stepResults): heading(progress: progress(of: stepResults))
     }
   }
 
-  private func progress(of verdicts: [StepResult]) -> String {
-    func passed(isExtra: Bool) -> Int {
-      verdicts.count { $0.status == .passed && $0.step.isOptional == isExtra }
+  private func progress(of stepResults: [StepResult]) -> String {
+    func passed(isOptional: Bool) -> Int {
+      stepResults.count { $0.status == .passed && $0.step.isOptional == isOptional }
     }
-    let required = verdicts.count { !$0.step.isOptional }
-    let more = passed(isExtra: true)
-    return "\(passed(isExtra: false)) of \(required) steps" + (more > 0 ? ", \(more) extra" : "")
+    let required = stepResults.count { !$0.step.isOptional }
+    let optional = passed(isOptional: true)
+    return "\(passed(isOptional: false)) of \(required) steps"
+      + (optional > 0
+        ? ", \(optional) "
+          + "optional" : "")
   }
 
-  /// The line of a step that waits for another one here, whose own line says where to write.
-  private func blockedRow(_ verdict: StepResult, among verdicts: [StepResult]) -> String? {
-    guard verdict.isBlockedByAnotherStep,
-      let other = verdicts.first(where: { $0.step.heading == verdict.unimplementedStep })?.step
+  /// Returns a short row for a step that's blocked by another step on this board.
+  private func blockedRow(_ stepResult: StepResult, among stepResults: [StepResult]) -> String? {
+    guard stepResult.isBlockedByAnotherStep,
+      let other = stepResults.first(where: { $0.step.number == stepResult.unimplementedNumber })?
+        .step
     else { return nil }
-    let number = verdict.step.number.padded(to: 4)
-    return "  \(style.dim("○")) \(number) \(verdict.step.title): waits for \(other.number)"
+    let number = stepResult.step.number.padded(to: 4)
+    return "  \(style.dim("○")) \(number) \(stepResult.step.title): blocked by \(other.number)"
   }
 
-  /// A mistake in one line: the step, what happened as far as there is room, and the place.
-  private func briefRow(_ verdict: StepResult) -> String {
-    let place = verdict.position.map { place in
-      " (\(place.file.split(separator: "/").last ?? ""):\(place.line))"
+  /// Returns a failure on one line: the step, as much of the summary as fits, and the position.
+  private func briefRow(_ stepResult: StepResult) -> String {
+    let position = stepResult.position.map { position in
+      " (\(position.file.split(separator: "/").last ?? ""):\(position.line))"
     }
-    let used = ResultFormatter.headline(for: verdict).count + 2 + (place ?? "").count
-    let happened = verdict.violation.flatMap { truncated($0.summary, to: style.width - used) }
-    return ResultFormatter.headline(for: verdict, style: style) + (happened.map { ": \($0)" } ?? "")
-      + (place ?? "")
+    let used = ResultFormatter.headline(for: stepResult).count + 2 + (position ?? "").count
+    let summary = stepResult.violation.flatMap { truncated($0.summary, to: style.width - used) }
+    return ResultFormatter.headline(for: stepResult, style: style)
+      + (summary.map { ": \($0)" } ?? "")
+      + (position ?? "")
   }
 
-  /// The words that fit; nil if there are none.
+  /// Truncates `text` at a word boundary, or returns nil if not even one word fits.
   private func truncated(_ text: String, to width: Int) -> String? {
     guard text.count > width else { return text }
-    let room = text.prefix(max(0, width - 1))
-    return room.lastIndex(of: " ").map { room[..<$0] + " …" }
+    let prefix = text.prefix(max(0, width - 1))
+    return prefix.lastIndex(of: " ").map { prefix[..<$0] + " …" }
   }
 
   private func heading(progress: String?) -> String {
@@ -187,7 +192,7 @@ struct ChapterBoard {
     return style.bold(title) + String(repeating: " ", count: gap) + progress
   }
 
-  /// What to do and what to type.
+  /// Advice on what to do next, with the commands to run.
   var nextSteps: [String] {
     switch result {
     case .problem(.doesNotCompile(let errors)):
@@ -200,64 +205,75 @@ struct ChapterBoard {
       let isState = problem.path(in: chapter) == chapter.statePath
       return style.advice(
         "Next:",
-        then: [(problem.remedy(for: chapter), "put \(isState ? "the skeleton" : "it") in place")])
-    case .graded(let verdicts):
+        then: [(problem.remedy(for: chapter), "restore \(isState ? "the skeleton" : "the file")")])
+    case .graded(let stepResults):
       guard
-        let verdict = verdicts.first(where: { isSingleStep ? $0.status != .passed : !$0.isComplete }
+        let stepResult = stepResults.first(where: {
+          isSingleStep ? $0.status != .passed : !$0.isComplete
+        }
         )
       else { return chapterDoneAdvice }
-      return advice(for: verdict)
+      return advice(for: stepResult)
     }
   }
 
-  private func advice(for verdict: StepResult) -> [String] {
-    let step = verdict.step
-    // A step may wait for an earlier one.
-    let heading = verdict.unimplementedStep ?? step.heading
-    let number = String(heading.prefix { $0 != " " })
-    // Or for one of an earlier chapter, in a design of the learner's own.
-    let home = Curriculum.step(number)?.chapter ?? chapter
-    let part = home.number == chapter.number ? number : step.number
-    let check = isSingleStep ? "check \(part)" : "check \(chapter.number)"
-    let hint = ("hint \(number)", "if you are stuck")
-    if verdict.status == .todo {
-      let place = verdict.position.map { " in \($0)" } ?? ""
+  private func advice(for stepResult: StepResult) -> [String] {
+    let step = stepResult.step
+    // The step may be blocked by an earlier one. After `reset --empty`, that step can even belong
+    // to an earlier chapter.
+    let number = stepResult.unimplementedNumber ?? step.number
+    let known = Curriculum.step(number)
+    let owner = known?.chapter ?? chapter
+    let stepToCheck = owner.number == chapter.number ? number : step.number
+    let check = isSingleStep ? "check \(stepToCheck)" : "check \(chapter.number)"
+    let hint = ("hint \(number)", "if you're stuck")
+    if stepResult.status == .todo {
+      let heading = known?.step.heading ?? stepResult.unimplementedStep ?? step.heading
+      let position = stepResult.position.map { " in \($0)" } ?? ""
       return style.advice(
-        "Next: write \(heading)\(place). Chapters/\(home.folder)/README.md explains it.",
-        then: [(check, "when it is written"), hint])
+        "Next: implement \(heading)\(position). Chapters/\(owner.folder)/README.md explains it.",
+        then: [(check, "check your work"), hint])
     }
     let next = result.stepResults.first { $0.isFailure && $0.step != step }
     return style.advice(
-      "Next: \(step.heading).",
-      then: [(check, "when it is changed"), hint]
-        + (next.map { [("check \($0.step.number)", "the next mistake in full")] } ?? []))
+      "Next: fix \(step.heading).",
+      then: [(check, "check your fix"), hint]
+        + (next.map { [("check \($0.step.number)", "see the next failure in full")] } ?? []))
   }
 
-  /// What comes after a chapter that is done.
   private var chapterDoneAdvice: [String] {
     guard !isSingleStep else { return stepDoneAdvice }
     var commands =
       chapter.suggestions.map { ($0.command, $0.purpose) }
-      + remainingOptionalSteps.map { ("hint \($0.number)", "extra: \($0.title)") }
+      + remainingOptionalSteps.map { ("hint \($0.number)", "optional: \($0.title)") }
     let following = Curriculum.chapter(chapter.number + 1)
     if let following {
-      commands.append(("check \(following.number)", "the next chapter: \(following.title)"))
+      commands.append(("check \(following.number)", "start the next chapter: \(following.title)"))
     } else {
-      commands.append(("", "the board"))
+      commands.append(("", "see your overall progress"))
     }
-    let text = following.map { " Chapters/\($0.folder)/README.md goes on from here." } ?? ""
-    return style.advice("Chapter \(chapter.number) is done.\(text)", then: commands)
+    let pointer = following.map { " Continue with Chapters/\($0.folder)/README.md." } ?? ""
+    return style.advice("Chapter \(chapter.number) is done.\(pointer)", then: commands)
   }
 
-  /// What comes after a step that passes when it is graded alone.
   private var stepDoneAdvice: [String] {
-    let whole = ("check \(chapter.number)", "the whole chapter")
+    let whole = ("check \(chapter.number)", "check the whole chapter")
     let later = chapter.steps.drop { $0 != result.stepResults.last?.step }.dropFirst()
     guard let next = later.first(where: { !$0.isOptional }) else {
       return style.advice("Passed.", then: [whole])
     }
-    let purpose = next.functions.isEmpty ? "there is nothing to write" : "when it is written"
+    let purpose = next.functions.isEmpty ? "it needs no new code" : "once you've implemented it"
     return style.advice(
       "Passed. The next step is \(next.heading).", then: [("check \(next.number)", purpose), whole])
+  }
+}
+
+extension StepResult {
+  /// The number in `unimplementedStep`.
+  ///
+  /// Steps are matched by number, because a learner's `todo` may have a title from an earlier
+  /// edition.
+  fileprivate var unimplementedNumber: String? {
+    unimplementedStep.map { String($0.prefix { $0 != " " }) }
   }
 }

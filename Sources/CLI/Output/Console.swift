@@ -2,24 +2,24 @@ package import Grading
 internal import Platform
 internal import Synchronization
 
-/// Where a command writes: results on one side, progress and complaints on the other.
+/// A command's output streams: one for results, and one for progress and errors.
 package final class Console: Sendable {
   typealias Sink = @Sendable (String) -> Void
 
-  /// How results are set.
+  /// The style for results.
   package let style: TextStyle
-  /// How progress and complaints are set.
+  /// The style for progress and errors.
   let errorStyle: TextStyle
-  /// Whether results go to a terminal, and may replace what stands there.
+  /// Whether results go to a terminal that can be redrawn.
   package let isInteractive: Bool
-  /// Whether progress may be one changing line.
+  /// Whether progress can be shown on a single line that updates in place.
   let hasStatusLine: Bool
   private let output: Sink
   private let errors: Sink
   private let progress = Mutex("")
-  /// The rows of the screen, where it has any.
+  /// Returns the terminal's height in rows, or nil if there is no terminal.
   let height: @Sendable () -> Int?
-  /// What stands at the top, and of how many rows.
+  /// The lines pinned to the top of the terminal, and the terminal's height when they were drawn.
   private let panel = Mutex<(lines: [String], height: Int)?>(nil)
 
   init(
@@ -36,12 +36,12 @@ package final class Console: Sendable {
     self.errors = errors
   }
 
-  /// Returns a plain screen that passes all results and complaints to `sink`.
+  /// Returns an unstyled console that sends all results and errors to `sink`.
   package static func capturing(_ sink: @escaping @Sendable (String) -> Void) -> Console {
     Console(style: .plain, output: sink, errors: sink)
   }
 
-  /// The same screen, on which the code of a learner in another folder is shown.
+  /// Returns a console whose suggested commands refer to the given learner's folder.
   func forLearner(_ learner: String) -> Console {
     var style = style
     style.learner = learner
@@ -50,7 +50,7 @@ package final class Console: Sendable {
       hasStatusLine: hasStatusLine, height: height, output: output, errors: errors)
   }
 
-  /// The process's own output, as the terminal and `NO_COLOR` ask for it.
+  /// Returns a console for standard output and standard error that respects `TERM` and `NO_COLOR`.
   static func standard(environment: [String: String]) -> Console {
     let isDumb = environment["TERM"].map { $0 == "dumb" || $0.isEmpty } ?? true
     func style(_ terminal: Terminal) -> TextStyle {
@@ -67,7 +67,6 @@ package final class Console: Sendable {
       output: { Terminal.standardOutput.write($0) }, errors: { Terminal.standardError.write($0) })
   }
 
-  /// Writes results.
   package func write(_ lines: [String]) {
     endProgress()
     output(lines.map { $0 + "\n" }.joined())
@@ -75,12 +74,12 @@ package final class Console: Sendable {
 
   package func write(_ line: String = "") { write([line]) }
 
-  /// Writes a sentence as a result, wrapped.
+  /// Writes `text`, wrapped to the console's width.
   package func writeWrapped(_ text: String, indent: Int = 2) {
     write(style.wrapped(text, indent: indent))
   }
 
-  /// Writes a complaint.
+  /// Writes to the error stream, wrapping each line and keeping its indentation.
   package func writeError(_ text: String) {
     endProgress()
     for paragraph in text.split(separator: "\n", omittingEmptySubsequences: false) {
@@ -90,20 +89,19 @@ package final class Console: Sendable {
     }
   }
 
-  /// Empties the screen, where there is one.
+  /// Clears the terminal, if there is one.
   func clear() {
     if isInteractive { output("\u{1B}[2J\u{1B}[3J\u{1B}[H") }
   }
 
-  /// Writes `lines` where the last ones stand, where there is a screen.
+  /// Overwrites the terminal's contents with `lines`, or appends them if there is no terminal.
   func redraw(with lines: [String]) {
     guard isInteractive else { return write(lines) }
     endProgress()
     output("\u{1B}[H" + lines.map { $0 + "\u{1B}[K\n" }.joined() + "\u{1B}[J")
   }
 
-  /// Says what goes on: in one changing line on a terminal, else in a line of its own if
-  /// `isNews`.
+  /// Updates the status line. Without one, prints `text` on its own line if it's a milestone.
   package func showProgress(_ text: String, isMilestone: Bool) {
     guard hasStatusLine else {
       if isMilestone { errors(text + "\n") }
@@ -116,7 +114,7 @@ package final class Console: Sendable {
     }
   }
 
-  /// Takes the changing line away.
+  /// Clears the status line.
   package func endProgress() {
     progress.withLock { shown in
       guard !shown.isEmpty else { return }
@@ -126,16 +124,15 @@ package final class Console: Sendable {
   }
 }
 
-// MARK: - Lines that stay at the top
+// MARK: - Pinned panel
 
 extension Console {
-  /// Rows that must be left for what is typed and answered.
+  /// The number of rows to leave below the panel for commands and their output.
   private static let minFreeRows = 8
 
-  /// Shows `lines` at the top of the screen. The rest goes on below as before, and what a person is
-  /// typing there stays as it is.
+  /// Pins `lines` to the top of the terminal, without disturbing the output or input below them.
   ///
-  /// - Returns: false where there is no screen, or too small a one.
+  /// - Returns: False if there is no terminal or it's too small.
   @discardableResult package func showPanel(_ lines: [String]) -> Bool {
     guard isInteractive, let height = height(), height >= lines.count + Self.minFreeRows else {
       return false
@@ -144,7 +141,7 @@ extension Console {
       guard panel?.lines != lines || panel?.height != height else { return }
       var text = ""
       if panel?.lines.count != lines.count || panel?.height != height {
-        // What stood there before scrolls away. The rest of the screen becomes a screen of its own.
+        // Scroll the existing output away, then restrict scrolling to the rows below the panel.
         if panel == nil { text += String(repeating: "\n", count: height) }
         text += "\u{1B}[\(lines.count + 1);\(height)r\u{1B}[\(height);1H"
       }
@@ -156,7 +153,7 @@ extension Console {
     return true
   }
 
-  /// Makes the screen one again.
+  /// Unpins the panel and lets the whole terminal scroll again.
   package func endPanel() {
     panel.withLock { panel in
       guard let shown = panel else { return }
@@ -165,25 +162,25 @@ extension Console {
     }
   }
 
-  /// Asks for a line.
+  /// Prompts for a line of input.
   package func prompt() { if isInteractive { output("> ") } }
 }
 
-/// Says what goes on, once it has gone on for a second.
+/// Reports a running activity on the status line or, without one, after it has taken a second.
 package struct ProgressIndicator: Sendable {
   private let console: Console
   private let delayedMessage: Task<Void, any Error>
 
-  package init(_ text: String, on screen: Console) {
-    self.console = screen
-    if screen.hasStatusLine { screen.showProgress(text, isMilestone: true) }
+  package init(_ text: String, on console: Console) {
+    self.console = console
+    if console.hasStatusLine { console.showProgress(text, isMilestone: true) }
     delayedMessage = Task {
       try await Task.sleep(for: .seconds(1))
-      if !screen.hasStatusLine { screen.showProgress(text, isMilestone: true) }
+      if !console.hasStatusLine { console.showProgress(text, isMilestone: true) }
     }
   }
 
-  /// A detail that is worth a changing line, and not worth a line.
+  /// Shows a detail on the status line, if there is one.
   package func update(_ text: String) { console.showProgress(text, isMilestone: false) }
 
   package func end() {

@@ -1,14 +1,14 @@
 package import Foundation
 
 extension String {
-  /// The text of a file, read the same whichever system and editor saved it.
+  /// Reads a UTF-8 file, removing any byte order mark and converting CRLF line endings.
   ///
-  /// Windows ends a line with two characters, which Swift takes for one that is not "\n". And some
-  /// editors there begin a file with a mark of three bytes.
+  /// Windows editors produce both. Swift treats CRLF as a single character that isn't equal to
+  /// "\n".
   package init(normalizingContentsOf file: URL) throws {
     var text = try String(contentsOf: file, encoding: .utf8)
     if text.unicodeScalars.first == "\u{FEFF}" { text.unicodeScalars.removeFirst() }
-    // Few files have any, and to search for a byte is quick.
+    // Most files have no carriage returns, and searching for one byte is fast.
     guard text.utf8.contains(UInt8(ascii: "\r")) else {
       self = text
       return

@@ -1,10 +1,10 @@
 extension String {
-  /// " Did you mean 'check'?", where a person who typed this probably meant one of `known`.
+  /// Returns a sentence such as " Did you mean 'check'?", or an empty string if nothing is close.
   package func suggestion(among known: [String]) -> String {
     closestMatch(among: known).map { " Did you mean '\($0)'?" } ?? ""
   }
 
-  /// Of `known`, the nearest: at most two letters off, and at most a half of them.
+  /// Returns the closest string in `known` that's at most two edits away, or one for a short word.
   package func closestMatch(among known: [String]) -> String? {
     let limit = Swift.min(2, Swift.max(1, count / 2))
     return known.map { (word: $0, distance: Self.editDistance(self, $0)) }
@@ -12,7 +12,8 @@ extension String {
       .min { $0.distance < $1.distance }?.word
   }
 
-  /// How many letters must be changed, added, dropped, or swapped with their neighbours.
+  /// Returns the number of substitutions, insertions, deletions, and adjacent swaps between two
+  /// strings.
   private static func editDistance(_ first: String, _ second: String) -> Int {
     let (a, b) = (Array(first), Array(second))
     var rows = [Array(0...b.count)]

@@ -1,48 +1,70 @@
 internal import Grading
 
-/// The help texts: of the whole, and of each command.
+// Help pages follow the layout of swift-argument-parser, which Swift developers already know.
+
 extension Subcommand {
-  /// What there is.
+  private static let helpOption = HelpEntry("-h, --help", "Show help information.")
+
+  /// Returns the top-level help page, which lists the subcommands.
   static func overview(style: TextStyle) -> [String] {
-    var lines = style.wrapped(
-      "The workbook: write Swift concurrency and Raft, step by step.", indent: 0)
-    lines += ["", "Usage: \(Subcommand.invocation("[command]"))"]
-    // The same columns in every group.
-    let width = all.map(\.name.count).max() ?? 0
+    var page = HelpPage(
+      style: style, summary: "Learn Swift concurrency and implement Raft, step by step.",
+      notes: [
+        "Without a subcommand, the workbook shows your progress and what to do next. You can also "
+          + "grade a chapter as a test suite, for example with `swift test --filter Chapter1`."
+      ],
+      usage: status.usage + ["<subcommand>"])
+    page.addSection("OPTIONS", status.options + [helpOption])
     for group in groups {
-      lines += ["", style.bold(group.title)]
-      lines += style.table(
-        group.commands.map { .init($0.name.isEmpty ? "(none)" : $0.name, $0.summary) },
-        minTermWidth: width)
+      let named = group.commands.filter { !$0.name.isEmpty }
+      page.addSection("\(group.title) SUBCOMMANDS", named.map { HelpEntry($0.name, $0.summary) })
     }
-    lines += ["", style.bold("More")]
-    lines += style.table([
-      .init(Subcommand.invocation("help check"), "all about one command"),
-      .init(Subcommand.invocation("--short"), "the short way to Raft, for those who know async"),
-      .init(Subcommand.invocation("--whole"), "every step again"),
-      .init("swift test --filter Chapter1", "the same grading, as tests"),
-    ])
-    return lines
+    let footer = "See '\(invocation("help <subcommand>"))' for detailed help."
+    return page.lines + [""] + style.wrapped(footer, indent: 2)
   }
 
-  /// All about one command.
+  /// Returns this subcommand's help page.
   func help(style: TextStyle) -> [String] {
-    var lines = style.wrapped(summary, indent: 0)
-    lines.append("")
-    for (index, usage) in usage.enumerated() {
-      let words = [name, usage].filter { !$0.isEmpty }.joined(separator: " ")
-      let line = style.wrapped(Subcommand.invocation(words), indent: 7, hanging: 9)
-      lines += index == 0 ? ["Usage: " + line[0].dropFirst(7)] + line.dropFirst() : line
-    }
-    func section(_ title: String, _ entries: [HelpEntry]) {
-      guard !entries.isEmpty else { return }
-      lines += ["", style.bold(title)] + style.table(entries)
-    }
-    section("Arguments", arguments)
-    section("Options", options + [.init("--help", "this text")])
-    section("Examples", examples.map { .init(Subcommand.invocation($0.term), $0.description) })
-    section("Exit codes", exitCodes)
+    var page = HelpPage(
+      style: style, summary: summary, notes: notes,
+      usage: usage.map { name.isEmpty ? $0 : "\(name) \($0)" })
+    page.addSection("ARGUMENTS", arguments)
+    page.addSection("OPTIONS", options + [Self.helpOption])
+    page.addSection(
+      "EXAMPLES", examples.map { HelpEntry(Self.invocation($0.term), $0.description) })
+    page.addSection("EXIT CODES", exitCodes)
+    return page.lines
+  }
+}
+
+/// An overview and usage lines, followed by sections of terms and their descriptions.
+private struct HelpPage {
+  private let style: TextStyle
+  private(set) var lines: [String]
+
+  init(style: TextStyle, summary: String, notes: [String], usage: [String]) {
+    self.style = style
+    lines = style.wrapped("OVERVIEW: \(summary)", indent: 0)
     for note in notes { lines += [""] + style.wrapped(note, indent: 0) }
-    return lines
+    let label = "USAGE: "
+    let forms = usage.flatMap {
+      style.wrapped(Subcommand.invocation($0), indent: label.count, hanging: label.count + 2)
+    }
+    lines += ["", label + forms[0].dropFirst(label.count)] + forms.dropFirst()
+  }
+
+  mutating func addSection(_ title: String, _ entries: [Subcommand.HelpEntry]) {
+    guard !entries.isEmpty else { return }
+    lines += ["", style.bold("\(title):")]
+    // A narrow terminal has no room for two columns.
+    let column = style.width < 50 ? 6 : 26
+    for entry in entries {
+      let term = "  \(entry.term)"
+      lines +=
+        term.count < column
+        ? style.wrapped(entry.description, after: term, column: column)
+        : style.wrapped(entry.term, indent: 2, hanging: 4)
+          + style.wrapped(entry.description, indent: column)
+    }
   }
 }

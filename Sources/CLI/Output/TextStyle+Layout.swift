@@ -2,7 +2,7 @@ package import Grading
 internal import Platform
 
 extension TextStyle {
-  /// A line as it is where it fits, colours not counted, and else in several.
+  /// Returns `line` unchanged if its visible characters fit, and otherwise wraps it without colors.
   func fitted(_ line: String) -> [String] {
     let visible = line.withoutANSICodes
     guard visible.count > width else { return [line] }
@@ -10,18 +10,16 @@ extension TextStyle {
     return wrapped(String(visible.dropFirst(indent)), indent: indent, hanging: indent + 2)
   }
 
-  /// A text whose lines all begin at one column, and a head before the first of them.
-  package func wrapped(_ text: String, after head: String, column: Int) -> [String] {
+  /// Wraps `text` so that every line starts at `column`, and puts `label` before the first line.
+  package func wrapped(_ text: String, after label: String, column: Int) -> [String] {
     var lines = wrapped(text, indent: column)
-    lines[0] = head.padded(to: column) + lines[0].dropFirst(column)
+    lines[0] = label.padded(to: column) + lines[0].dropFirst(column)
     return lines
   }
 
-  /// Two columns; where they do not fit side by side, the text stands below its word.
-  ///
-  /// - Parameter least: how wide the first one is at least.
-  package func table(_ entries: [Subcommand.HelpEntry], minTermWidth least: Int = 0) -> [String] {
-    let column = max(least, entries.map(\.term.count).max() ?? 0) + 5
+  /// Returns two columns, or puts each description below its term if they don't fit side by side.
+  package func table(_ entries: [Subcommand.HelpEntry]) -> [String] {
+    let column = (entries.map(\.term.count).max() ?? 0) + 5
     return entries.flatMap { entry in
       column + 24 > width
         ? wrapped(entry.term, indent: 2, hanging: 4) + wrapped(entry.description, indent: 6)
@@ -29,26 +27,26 @@ extension TextStyle {
     }
   }
 
-  /// What a command needs to go on with the code of the learner that is shown.
+  /// Returns the `--of` option that keeps `command` pointed at the learner being shown, if any.
   private func learnerOption(for command: String) -> String {
     guard let learner else { return "" }
     let command = Subcommand.all.first { $0.name == command.prefix { $0 != " " } }
-    let isForLearners = command?.options.contains {
+    let acceptsOption = command?.options.contains {
       $0.name == Subcommand.HelpEntry.learnerFolder.name
     }
-    return isForLearners == true ? " \(Subcommand.HelpEntry.learnerFolder.name) \(learner)" : ""
+    return acceptsOption == true ? " \(Subcommand.HelpEntry.learnerFolder.name) \(learner)" : ""
   }
 
-  /// A sentence, and below it commands with what they are for.
+  /// Returns a sentence followed by suggested commands and their purposes.
   package func advice(_ sentence: String, then commands: [(String, String)]) -> [String] {
     let lines = commands.map { (Subcommand.invocation($0.0 + learnerOption(for: $0.0)), $0.1) }
     let width = lines.map(\.0.count).max() ?? 0
     return wrapped(sentence, indent: 0)
-      + lines.flatMap { line, text -> [String] in
-        guard 2 + width + 3 + text.count <= self.width else {
-          return wrapped(line, indent: 2, hanging: 4) + wrapped(text, indent: 6)
+      + lines.flatMap { line, purpose -> [String] in
+        guard 2 + width + 3 + purpose.count <= self.width else {
+          return wrapped(line, indent: 2, hanging: 4) + wrapped(purpose, indent: 6)
         }
-        return ["  \(line.padded(to: width))   \(dim(text))"]
+        return ["  \(line.padded(to: width))   \(dim(purpose))"]
       }
   }
 }

@@ -1,13 +1,13 @@
 internal import Grading
 
 extension TextStyle {
-  /// A few paragraphs of Markdown, set for a screen: prose is wrapped, code stays as it is.
+  /// Formats Markdown for a terminal, reflowing prose and preserving the lines of code blocks.
   func markdown(_ source: [String], indent: Int) -> [String] {
     func isItem(_ line: String) -> Bool { line.firstMatch(of: #/^\s*([-*]|\d+\.)\s/#) != nil }
     var lines: [String] = []
     var paragraph: [String] = []
     var isCode = false
-    func close() {
+    func endParagraph() {
       guard let first = paragraph.first else { return }
       let text = paragraph.map { $0.trimmingPrefix { $0 == " " } }.joined(separator: " ")
       if !isItem(first), !lines.isEmpty { lines.append("") }
@@ -16,23 +16,23 @@ extension TextStyle {
     }
     for line in source {
       if line.hasPrefix("```") {
-        close()
+        endParagraph()
         isCode.toggle()
         if isCode, !lines.isEmpty { lines.append("") }
       } else if isCode {
         lines += hardWrapped(line, indent: indent + 2)
       } else if line.allSatisfy(\.isWhitespace) {
-        close()
+        endParagraph()
       } else {
-        if isItem(line) { close() }
+        if isItem(line) { endParagraph() }
         paragraph.append(line)
       }
     }
-    close()
+    endParagraph()
     return lines
   }
 
-  /// A line of source, indented; where it is too long, it goes on in the next line.
+  /// Indents a line of code and breaks it at the console's width, ignoring word boundaries.
   func hardWrapped(_ line: String, indent: Int) -> [String] {
     let margin = String(repeating: " ", count: indent)
     var rest = line[...]

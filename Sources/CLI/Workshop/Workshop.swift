@@ -2,9 +2,9 @@ internal import Grading
 internal import Platform
 internal import Synchronization
 
-/// The learners of a room: what came of grading each, and what has changed since.
+/// Tracks the results of a group of learners, and regrades their code when it changes.
 final class Workshop: Sendable {
-  /// What a learner had written in a chapter when it was graded, and what came of it.
+  /// A snapshot of a learner's chapter and its result.
   private struct GradedChapter {
     var submission: Submission?
     var result: ChapterResult
@@ -13,109 +13,110 @@ final class Workshop: Sendable {
   private let folders: [String]
   private let chapters: [Chapter]
   private let context: CommandContext
-  /// By folder, and by the chapter's number.
+  /// The latest results, keyed by folder and then by chapter number.
   private let graded = Mutex<[String: [Int: GradedChapter]]>([:])
 
-  /// - Parameter folders: each learner's copy of the workbook, as the mentor typed it.
-  init(_ folders: [String], chapters: [Chapter], _ surroundings: CommandContext) {
+  /// - Parameter folders: The path to each learner's copy of the workbook, as the mentor entered
+  ///   it.
+  init(_ folders: [String], chapters: [Chapter], _ context: CommandContext) {
     self.folders = folders
     self.chapters = chapters
-    self.context = surroundings
+    self.context = context
   }
 
-  /// What is known so far, in the order of the folders.
+  /// The results so far, in the order of the folders.
   var learners: [LearnerProgress] {
-    graded.withLock { looks in
+    graded.withLock { graded in
       folders.map { folder in
         LearnerProgress(
           name: folder,
           results: chapters.compactMap { chapter in
-            looks[folder]?[chapter.number].map { (chapter, $0.result) }
+            graded[folder]?[chapter.number].map { (chapter, $0.result) }
           })
       }
     }
   }
 
-  /// Grades what has changed since the last look, one learner at a time.
+  /// Grades whatever has changed since the last call, one learner at a time.
   ///
-  /// - Parameter tell: called whenever more is known.
-  func refresh(_ tell: @escaping @Sendable () -> Void = {}) async throws {
+  /// - Parameter onUpdate: Called whenever there is a new result.
+  func refresh(_ onUpdate: @escaping @Sendable () -> Void = {}) async throws {
     for folder in folders {
-      guard let theirs = try? context.forLearner(in: folder) else { continue }
-      let submissions = chapters.map { Submission(of: $0, in: theirs) }
+      guard let learnerContext = try? context.forLearner(in: folder) else { continue }
+      let submissions = chapters.map { Submission(of: $0, in: learnerContext) }
       let before = graded.withLock { $0[folder] }
       if submissions.contains(where: { before?[$0.chapter.number]?.submission != $0 }) {
-        try await grade(submissions, of: folder, tell)
+        try await grade(submissions, of: folder, onUpdate)
       }
     }
   }
 
   private func grade(
-    _ submissions: [Submission], of folder: String, _ tell: @escaping @Sendable () -> Void
+    _ submissions: [Submission], of folder: String, _ onUpdate: @escaping @Sendable () -> Void
   ) async throws {
     let progress = ProgressIndicator("grading \(folder) …", on: context.console)
     defer { progress.end() }
     let byChapter = Dictionary(uniqueKeysWithValues: submissions.map { ($0.chapter, $0) })
     // The learner may save meanwhile, so grade the snapshot and not their folder.
     try await context.substituting(submissions) { snapshot in
-      let grader = Grader(snapshot, drawsDiagrams: false) { chapter, verdict in
-        self.record(verdict, in: chapter, of: folder)
-        tell()
+      let grader = Grader(snapshot, drawsDiagrams: false) { chapter, stepResult in
+        self.record(stepResult, in: chapter, of: folder)
+        onUpdate()
       }
       try await grader.gradeAll(chapters) { chapter in
         byChapter[chapter].flatMap(cachedResult)
       } _: { chapter, result in
-        let look = GradedChapter(submission: byChapter[chapter], result: result)
-        graded.withLock { $0[folder, default: [:]][chapter.number] = look }
-        tell()
+        let entry = GradedChapter(submission: byChapter[chapter], result: result)
+        graded.withLock { $0[folder, default: [:]][chapter.number] = entry }
+        onUpdate()
       }
     }
   }
 
-  /// Puts a verdict in the place of the last one on the same step: the chapter is not done yet.
-  private func record(_ verdict: StepResult, in chapter: Chapter, of folder: String) {
-    graded.withLock { looks in
-      var verdicts = looks[folder]?[chapter.number]?.result.stepResults ?? []
-      verdicts.removeAll { $0.step == verdict.step }
-      looks[folder, default: [:]][chapter.number] = GradedChapter(
-        result: .graded(verdicts + [verdict]))
+  /// Updates one step's result while the rest of its chapter is still being graded.
+  private func record(_ stepResult: StepResult, in chapter: Chapter, of folder: String) {
+    graded.withLock { graded in
+      var stepResults = graded[folder]?[chapter.number]?.result.stepResults ?? []
+      stepResults.removeAll { $0.step == stepResult.step }
+      graded[folder, default: [:]][chapter.number] = GradedChapter(
+        result: .graded(stepResults + [stepResult]))
     }
   }
 
-  /// The result that the same code had before, in the folder of any learner.
+  /// Returns the result of an identical submission from any learner.
   private func cachedResult(of submission: Submission) -> ChapterResult? {
-    graded.withLock { looks in
-      looks.values.lazy.compactMap { $0[submission.chapter.number] }
+    graded.withLock { graded in
+      graded.values.lazy.compactMap { $0[submission.chapter.number] }
         .first { $0.submission == submission }?.result
     }
   }
 }
 
-// MARK: - On a wall
+// MARK: - Projector view
 
 extension Workshop {
-  /// Shows the room, and looks again and again, until the process is stopped.
+  /// Shows the projector view, and keeps it up to date until the process is stopped.
   func watch() async throws -> Never {
-    let screen = context.console
+    let console = context.console
     let shown = Mutex<[String]>([])
     let show: @Sendable () -> Void = {
       shown.withLock { shown in
-        let lines = WorkshopBoard(learners: self.learners, style: screen.style).projectorView(
+        let lines = WorkshopBoard(learners: self.learners, style: console.style).projectorView(
           of: self.chapters)
         guard lines != shown else { return }
         shown = lines
-        screen.redraw(with: lines)
+        console.redraw(with: lines)
       }
     }
-    screen.clear()
+    console.clear()
     show()
     while true {
       do {
         try await refresh(show)
         try await Task.sleep(for: .seconds(1))
-      } catch let trouble as WorkbookError {
-        // It may pass, and the room looks at this wall all day.
-        screen.writeError("\(trouble)")
+      } catch let error as WorkbookError {
+        // The error may be temporary, and this view has to stay up all day.
+        console.writeError("\(error)")
         try await Task.sleep(for: .seconds(10))
       }
     }

@@ -2,26 +2,26 @@ internal import Foundation
 internal import Grading
 internal import Platform
 
-/// One learner's folder, and what came of grading it.
+/// One learner's results.
 struct LearnerProgress: Sendable {
-  /// The folder, as the mentor typed it.
+  /// The learner's folder, as the mentor entered it.
   let name: String
   let results: [(chapter: Chapter, result: ChapterResult)]
 }
 
-/// Where the learners of a room are: in a table for the mentor, or on a wall for all.
+/// Formats a workshop's progress as a table for the mentor or as a view for the projector.
 struct WorkshopBoard {
   let learners: [LearnerProgress]
   let style: TextStyle
 
   private static let columnWidth = 13
 
-  /// Learners and chapters, and for each learner the first thing to look at.
+  /// A table of learners and chapters, with each learner's first problem below their row.
   var table: [String] {
     let width = min(learners.map(\.name.count).max() ?? 0, style.width / 2)
     return [style.dim(row("", learners.first?.results.map(\.chapter.title) ?? [], width))]
       + learners.flatMap { learner -> [String] in
-        // Paths of learners' folders differ at their ends, so the end is shown.
+        // Learners' paths usually differ at the end, so truncate the beginning.
         let name = learner.name.count > width ? "…" + learner.name.suffix(width - 1) : learner.name
         let counts = learner.results.map { progress($0.result) }
         return [style.bold(row(name, counts, width))] + firstProblem(of: learner) + [""]
@@ -34,26 +34,27 @@ struct WorkshopBoard {
   }
 
   private func progress(_ result: ChapterResult) -> String {
-    guard case .graded(let verdicts) = result else { return "no build" }
-    let required = verdicts.filter { !$0.step.isOptional }
+    guard case .graded(let stepResults) = result else { return "build error" }
+    let required = stepResults.filter { !$0.step.isOptional }
     let passed = required.count { $0.status == .passed }
-    let isUntouched = verdicts.allSatisfy { $0.status == .todo }
+    let isUntouched = stepResults.allSatisfy { $0.status == .todo }
     return isUntouched ? "–" : "\(passed) of \(required.count)"
   }
 
-  /// What a mentor looks at first, and what they type to see it.
+  /// Returns the learner's first problem and a command to inspect it, or else their next step.
   private func firstProblem(of learner: LearnerProgress) -> [String] {
     for (chapter, result) in learner.results {
       switch result {
       case .problem(let problem):
         return problemLines(problem.message(for: chapter), "diff \(chapter.number)", learner)
-      case .graded(let verdicts):
-        guard let verdict = verdicts.first(where: \.isFailure) else { continue }
-        let rule = verdict.violation.map { " \($0.rule.id)" } ?? ""
-        let place = verdict.position.map { ", \($0)" } ?? ""
-        let sentence = verdict.violation.map { " \($0.summary)" } ?? ""
+      case .graded(let stepResults):
+        guard let stepResult = stepResults.first(where: \.isFailure) else { continue }
+        let rule = stepResult.violation.map { " \($0.rule.id)" } ?? ""
+        let position = stepResult.position.map { ", \($0)" } ?? ""
+        let summary = stepResult.violation.map { " \($0.summary)" } ?? ""
         return problemLines(
-          "\(verdict.status.rawValue)\(rule)\(place).\(sentence)", "diff \(verdict.step.number)",
+          "\(stepResult.status.rawValue)\(rule)\(position).\(summary)",
+          "diff \(stepResult.step.number)",
           learner)
       }
     }
@@ -61,31 +62,31 @@ struct WorkshopBoard {
     return style.wrapped(next.map { "next: \($0.heading)" } ?? "every chapter is done", indent: 2)
   }
 
-  private func problemLines(_ sentence: String, _ command: String, _ learner: LearnerProgress)
+  private func problemLines(_ summary: String, _ command: String, _ learner: LearnerProgress)
     -> [String]
   {
-    style.wrapped("\(style.failure("✗")) \(sentence)", indent: 2, hanging: 4)
+    style.wrapped("\(style.failure("✗")) \(summary)", indent: 2, hanging: 4)
       + style.wrapped(
         style.dim(Subcommand.invocation("\(command) --of \(learner.name)")), indent: 4, hanging: 6)
   }
 }
 
 extension WorkshopBoard {
-  /// A line for each learner, and a mark for each step: what a whole room may see.
+  /// Returns a row for each learner with a mark for each step, and no details of their failures.
   func projectorView(of chapters: [Chapter]) -> [String] {
     let names: [String] = Self.shortNames(learners.map(\.name))
-    let rest: Int = style.width - chapters.map { width(of: $0) + 1 }.reduce(1, +)
-    let room: Int = min(names.map(\.count).max() ?? 0, max(4, rest))
+    let availableWidth: Int = style.width - chapters.map { width(of: $0) + 1 }.reduce(1, +)
+    let nameWidth: Int = min(names.map(\.count).max() ?? 0, max(4, availableWidth))
     func row(_ name: String, _ cells: [String]) -> String {
       let columns: [String] = zip(cells, chapters).map { $0.padded(to: width(of: $1)) }
-      return name.padded(to: room + 2) + columns.joined(separator: " ")
+      return name.padded(to: nameWidth + 2) + columns.joined(separator: " ")
     }
     var lines: [String] = [style.dim(row("", chapters.map(\.title)))]
     for (name, learner) in zip(names, learners) {
       let cells: [String] = chapters.map { marks(of: learner, in: $0) }
-      lines.append(row(style.bold(String(name.prefix(room))), cells))
+      lines.append(row(style.bold(String(name.prefix(nameWidth))), cells))
     }
-    return lines + [style.dim("✓ passes  ✗ not yet  ○ not written  ? no build")]
+    return lines + [style.dim("✓ passed  ✗ failed  ○ not implemented  ? build error")]
   }
 
   private func width(of chapter: Chapter) -> Int { max(chapter.steps.count, chapter.title.count) }
@@ -94,7 +95,7 @@ extension WorkshopBoard {
     let result = learner.results.first { $0.chapter == chapter }?.result
     return chapter.steps.map { step in
       switch result {
-      case .graded(let verdicts): mark(verdicts.first { $0.step == step }?.status)
+      case .graded(let stepResults): mark(stepResults.first { $0.step == step }?.status)
       case .problem: "?"
       case nil: mark(nil)
       }
@@ -110,7 +111,7 @@ extension WorkshopBoard {
     }
   }
 
-  /// The parts of the paths in which the learners differ: "ada" of "../ada/raft-workbook".
+  /// Strips the components that all the paths share, so that "../ada/raft-workbook" becomes "ada".
   static func shortNames(_ names: [String]) -> [String] {
     var paths: [ArraySlice<String>] = names.map {
       URL(fileURLWithPath: $0).standardizedFileURL.pathComponents[...]
@@ -124,7 +125,7 @@ extension WorkshopBoard {
   }
 }
 
-/// What `board --json` writes of each.
+/// One learner's entry in the output of `board --json`.
 struct LearnerReport: Encodable {
   private let folder: String
   private let chapters: [GradeReport]

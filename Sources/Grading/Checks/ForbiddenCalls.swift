@@ -1,24 +1,25 @@
 internal import Platform
 package import SwiftSource
 
-/// What no chapter may call: it would break the replay of a run, or the walls of an actor.
+/// The calls that chapters may not make, because they break deterministic replay or actor
+/// isolation.
 package struct ForbiddenCalls: Sendable {
   let pattern: [String]
   let rule: Rule
 
-  /// A forbidden call: where it stands, how it is written, and the rule that it breaks.
+  /// One use of a forbidden call.
   package struct Call: Hashable, Sendable {
     let rule: Rule
     let spelling: String
     let line: Int
 
-    /// Whether it asks for a number that is another one in each process.
+    /// Whether the call computes a hash value, which differs between processes.
     var isHash: Bool { [".hashValue", "Hasher"].contains(spelling) }
   }
 
-  /// The forbidden calls in `tokens`.
+  /// Returns the forbidden calls in `tokens`.
   ///
-  /// - Parameter declared: functions of one's own, which a bare name means instead.
+  /// - Parameter declared: The file's own functions, which shadow forbidden names.
   package static func calls(in tokens: some Collection<Token>, declared: Set<String> = []) -> [Call]
   {
     let tokens = Array(tokens)
@@ -29,14 +30,14 @@ package struct ForbiddenCalls: Sendable {
     }
   }
 
-  /// The call as one would write it: "Task.sleep", ".random", "exit".
+  /// The call as it appears in source, such as "Task.sleep", ".random", or "exit".
   private var spelling: String {
     let words = ["(", "{"].contains(pattern.last) ? pattern.dropLast() : pattern[...]
     return words.joined(separator: pattern[0].hasPrefix("@") ? " " : "")
   }
 
-  /// Whether the pattern begins at `start`. A bare name counts only as itself: not as a method of
-  /// something else, and not where it is declared.
+  /// Returns whether the pattern matches at `start`. A bare name doesn't match a member access or a
+  /// function declaration.
   private func matches(_ tokens: [Token], at start: Int, declared: Set<String>) -> Bool {
     guard start + pattern.count <= tokens.count,
       zip(pattern, tokens[start...]).allSatisfy({ $0 == $1.text }), !declared.contains(pattern[0])
@@ -45,7 +46,7 @@ package struct ForbiddenCalls: Sendable {
     return start == 0 || (tokens[start - 1].text != "." && tokens[start - 1].text != "func")
   }
 
-  /// Whether a call that draws on chance is handed where to draw from: `using: &generator`.
+  /// Returns whether a random call is given its own generator, as in `using: &generator`.
   private func hasGeneratorArgument(_ tokens: [Token], at start: Int) -> Bool {
     guard let open = tokens[start...].firstIndex(where: { $0.text == "(" }),
       let close = SourceFile.closingBracket(for: open, in: tokens)
@@ -55,54 +56,55 @@ package struct ForbiddenCalls: Sendable {
 
   static let time = Rule(
     "handed-in.time",
-    "Time is handed in: sleep on the clock you were given, and measure with it.",
-    section: "chapter 1, what is handed in")
+    "Sleep and measure time only with the injected clock.",
+    section: "chapter 1, injected dependencies")
   static let randomness = Rule(
     "handed-in.chance",
-    "Chance is handed in: with numbers of its own, no run could be repeated.",
-    section: "chapter 1, what is handed in")
+    "Don't use the system's randomness, because it makes runs impossible to reproduce.",
+    section: "chapter 1, injected dependencies")
   static let threads = Rule(
     "handed-in.threads",
-    "Threads are handed in: give blocking work to threads.run, and start no thread yourself.",
-    section: "chapter 1, what is handed in")
+    "Pass blocking work to threads.run instead of starting your own threads.",
+    section: "chapter 1, injected dependencies")
 
-  /// The rule as it is said in a chapter: each hands in something else, or has another reason.
+  /// Returns `rule` reworded for the step's chapter, since each chapter injects different
+  /// dependencies.
   static func rule(_ rule: Rule, in step: String) -> Rule {
     let chapter = String(step.prefix { $0 != "." })
-    let sentence: String? =
+    let statement: String? =
       switch (rule, chapter) {
       case (_, "1"): nil
       case (time, "2"):
-        "Nothing here needs a clock: a task that waits is woken by the one that it waits for."
+        "This chapter doesn't need a clock. A waiting task is resumed by the task it's waiting for."
       case (time, "3"), (time, "4"), (time, "5"):
-        "Time is handed in: a server has timers, which it restarts, and needs no clock."
-      case (time, "6"): "Nothing here needs a clock: the operations say when they happened."
+        "A server keeps time only by restarting its injected timers, so it doesn't need a clock."
+      case (time, "6"):
+        "This chapter doesn't need a clock. Each operation records when it happened."
       case (time, "7") where ["7.4", "7.5", "7.6"].contains(step):
-        "Time is handed in: to wait, a client calls network.pause()."
+        "A client waits only by calling network.pause()."
       case (time, "7"), (randomness, "7"):
-        "Every server carries out the same requests, and has to come to the same result. Here each "
-          + "would get another value."
+        "The state machine must be deterministic, but this call gives each server a different "
+          + "value."
       case (time, "8"):
-        "Time is handed in: a server has timers, which it restarts, and the clock of its lease."
+        "A server keeps time only with its injected timers and its lease's clock."
       case (threads, "2"):
-        "No step needs a thread or a lock of the system's. An actor lets in one task at a time. "
-          + "For threads there is tickets.withLock."
+        "No step needs a system thread or lock. An actor already runs one task at a time, and "
+          + "tickets.withLock synchronizes threads."
       case (threads, _):
-        "No step needs a thread or a lock of the system's: tasks do the work, and Swift keeps them "
-          + "apart."
+        "No step needs a system thread or lock. Use tasks, and let Swift isolate them."
       default: nil
       }
-    return sentence.map { Rule(rule.id, $0, section: "chapter \(chapter)") } ?? rule
+    return statement.map { Rule(rule.id, $0, section: "chapter \(chapter)") } ?? rule
   }
 
   static let isolation = Rule(
     "isolation.walls",
-    "The compiler keeps tasks apart; nothing here may tell it to look away.",
-    section: "chapter 1, what the compiler wants")
+    "Don't bypass the compiler's concurrency checks, which are what prevent data races.",
+    section: "chapter 1, compiler errors")
   static let termination = Rule(
     "isolation.ending",
-    "A server does not end its process: return, or throw an error that says why.",
-    section: "chapter 1, what is handed in")
+    "A server must not exit its process. Return, or throw an error that explains the problem.",
+    section: "chapter 1, injected dependencies")
 
   private static let all: [ForbiddenCalls] =
     entries(
@@ -121,7 +123,8 @@ package struct ForbiddenCalls: Sendable {
         [".", "random", "("], ["SystemRandomNumberGenerator"], ["UUID", "("],
         [".", "shuffled", "(", ")"], [".", "shuffle", "(", ")"],
         [".", "randomElement", "(", ")"], ["arc4random"], ["drand48"], ["rand", "("],
-        // Another number in each process: a file's checksum, for instance, must not be one.
+        // Hash values differ between processes, so they can't serve as a file's checksum, for
+        // example.
         [".", "hashValue"], ["Hasher", "("],
       ])
     + entries(
@@ -140,7 +143,7 @@ package struct ForbiddenCalls: Sendable {
     + entries(
       termination, [["exit", "("], ["_exit", "("], ["abort", "("], ["quick_exit", "("]])
 
-  /// A pattern can only match at a token that is its first word.
+  /// The patterns, indexed by their first token for fast lookup.
   private static let byFirstToken = Dictionary(grouping: all) { $0.pattern[0] }
 
   private static func entries(_ rule: Rule, _ patterns: [[String]]) -> [ForbiddenCalls] {
@@ -149,8 +152,8 @@ package struct ForbiddenCalls: Sendable {
 }
 
 extension SourceFile {
-  /// What stands in the way of judging a step: in its functions, in what they call, or outside of
-  /// every function, where it is part of all steps.
+  /// Returns the forbidden calls in a step's functions, in the functions that they call, and
+  /// outside all functions, where they affect every step.
   func violations(in step: Step) -> [ForbiddenCalls.Call] {
     let declared = Set(functions.map(\.name))
     let bodies = functions.map { $0.tokens.startIndex..<$0.tokens.endIndex }
@@ -158,9 +161,9 @@ extension SourceFile {
     let found =
       reachable(from: step.functions)
       .flatMap { function in
-        let head = tokens[function.start..<function.tokens.startIndex]
-        // Within one process, hash values do no harm. Bytes may be read by another.
-        let makesBytes = head.contains { $0.text == "UInt8" }
+        let signature = tokens[function.start..<function.tokens.startIndex]
+        // Hash values are harmless within one process, but another process may read these bytes.
+        let makesBytes = signature.contains { $0.text == "UInt8" }
         return ForbiddenCalls.calls(in: function.tokens, declared: declared)
           .filter { makesBytes || !$0.isHash }
       }
