@@ -29,48 +29,48 @@ public actor State: TasksChapter {
 
   /// Reads the files one after another, in the order asked.
   public func readInTurn(_ names: [String]) async throws -> [String] {
-    todo("1.1 In turn")
+    todo("1.1 Sequential awaits")
   }
 
   /// Reads three files at once: it takes as long as the slowest of them.
   public func readAtOnce(
     _ first: String, _ second: String, _ third: String
   ) async throws -> [String] {
-    todo("1.2 At once")
+    todo("1.2 Concurrent reads")
   }
 
   /// Reads any number of files at once. The first failure cancels the rest and is thrown.
   public func readAll(_ names: [String]) async throws -> [String] {
-    todo("1.3 Many")
+    todo("1.3 Task groups")
   }
 
   // MARK: - Sharing the pool
 
   /// Reads a file from a disk whose driver blocks, without stopping other tasks.
   public func load(_ name: String) async throws -> String {
-    todo("1.4 Never block")
+    todo("1.4 Wrapping blocking calls")
   }
 
   /// Adds up what the chunks compute. Gives way to others, and stops when it is cancelled.
   public func sum(_ chunks: [any Chunk]) async throws -> Int {
-    todo("1.5 Give way")
+    todo("1.5 Yielding")
   }
 
   // MARK: - Handing values over
 
   /// Sets the value and wakes all tasks that wait for it. Only the first call counts.
   public func fulfill(with value: Int) -> Bool {
-    todo("1.6 A value handed over")
+    todo("1.6 Continuations")
   }
 
   /// The value, as soon as it has been set.
   public func value() async -> Int {
-    todo("1.6 A value handed over")
+    todo("1.6 Continuations")
   }
 
   /// Counts `start`, `start - 1`, … 0, the first at once and then one each `interval`.
   public func countdown(from start: Int, every interval: Duration) -> AsyncStream<Int> {
-    todo("1.7 A stream of values")
+    todo("1.7 Async streams")
   }
 
   // MARK: - Time
@@ -81,7 +81,7 @@ public actor State: TasksChapter {
   public func withDeadline<Value: Sendable>(
     _ limit: Duration, _ operation: @escaping @Sendable () async throws -> Value
   ) async throws -> Value {
-    todo("1.8 A deadline")
+    todo("1.8 Deadlines")
   }
 
   /// Starts the timer: `action` runs once, `period` from now, unless it is stopped or reset.

@@ -32,18 +32,18 @@ public actor State: CounterChapter {
   /// The least and the greatest value that a counter can end with when `tasks` tasks each read
   /// it, wait, and write what they read plus one.
   public func finalValues(tasks: Int) -> ClosedRange<Int> {
-    todo("2.1 Predict")
+    todo("2.1 Predicting a race")
   }
 
   /// An order of two tasks' steps in which one of their two increments is lost.
   public func losingSchedule() -> [CounterEvent] {
-    todo("2.1 Predict")
+    todo("2.1 Predicting a race")
   }
 
   /// Adds one, waits out one `pause` as well, and returns the value that it made itself. No task
   /// waits for another task's pause.
   public func increment(pausing pause: any Pause) async -> Int {
-    todo("2.2 No suspension inside")
+    todo("2.2 Atomic updates")
   }
 
   /// Adds one if `permission` is given and the counter is below `limit`; says whether it did.
@@ -58,24 +58,24 @@ public actor State: CounterChapter {
   ///
   /// Throws `CancellationError`, without the lock, if the task is cancelled while it waits.
   public func acquire() async throws {
-    todo("2.4 A lock that suspends")
+    todo("2.4 An async lock")
   }
 
   /// Gives the lock to the task that has waited longest, if one waits.
   public func release() {
-    todo("2.4 A lock that suspends")
+    todo("2.4 An async lock")
   }
 
   /// Stops waiting for the lock, if it has not been handed over already.
   func leaveQueue(_ ticket: Int) {
-    todo("2.4 A lock that suspends")
+    todo("2.4 An async lock")
   }
 
   /// The next of the numbers 1, 2, 3, …: to each caller another one, on whatever thread it is.
   ///
   /// The number handed out last stands in `tickets`, which other servers may share.
   public nonisolated func nextTicket() -> Int {
-    todo("2.5 Tickets for threads")
+    todo("2.5 A thread-safe counter")
   }
 
   /// Moves `amount` from one account to the other, if the first has as much; says whether it had.
@@ -83,7 +83,7 @@ public actor State: CounterChapter {
   public nonisolated func transfer(
     _ amount: Int, from source: any Account, to target: any Account
   ) async throws -> Bool {
-    todo("2.6 A transfer")
+    todo("2.6 Lock ordering")
   }
 
   // MARK: - A counter per peer
@@ -115,6 +115,6 @@ public actor State: CounterChapter {
   /// Evaluates a sample and adds the result to `total`, holding its lock as briefly as possible.
   /// What `evaluate` throws is thrown on.
   public nonisolated func add(_ sample: any Sample, to total: any Account) async throws {
-    todo("2.8 Amdahl again")
+    todo("2.8 Lock contention")
   }
 }

@@ -1,15 +1,14 @@
 package import Grading
 
 extension Curriculum {
-  /// The steps of chapters 1 and 2 that the servers of Raft build on.
+  /// The steps of chapters 1 and 2 that a Raft server builds on.
   ///
-  /// A client waits for its answer as in 1.6, and a server has two timers like that of 1.9. What it
-  /// knew before an `await` may be out of date after it: 2.2 and 2.3. Every exchange with its peers
-  /// has the shape of 2.7.
+  /// A client waits on a continuation (1.6), a server has two restartable timers (1.9), its state
+  /// can change across an `await` (2.2 and 2.3), and it contacts its peers concurrently (2.7).
   private static let raftPrerequisites: Set = ["1.6", "1.9", "2.2", "2.3", "2.7"]
 
-  /// The chapters for those who know `async` and want to get to Raft soon: the other steps of
-  /// chapters 1 and 2 are extra.
+  /// The chapters for learners who already know `async`: every other step of chapters 1 and 2 is
+  /// optional.
   package static let shortTrack = chapters.map { chapter in
     guard chapter.number < 3 else { return chapter }
     let steps = chapter.steps.map { step in

@@ -1,13 +1,13 @@
 package import Contracts
 package import Raft
 
-/// What the changes in a log file add up to.
+/// The persistent state that results from replaying a write-ahead log on top of a snapshot.
 ///
-/// It collects the entries in an array and not in a `Log`: a file of a hundred thousand entries is
-/// read at once, and the log is needed only at the end.
+/// Entries are collected in an array because a file may hold a hundred thousand of them, and the
+/// `Log` is needed only at the end.
 package struct RecoveredState {
   private var metadata: PersistentState
-  /// The index after which the file's entries begin: where the snapshot ends, or earlier.
+  /// The index just before the file's first entry, which is at most the snapshot's last index.
   private var baseIndex: Int?
   private var entries: [LogEntry] = []
 
@@ -17,12 +17,12 @@ package struct RecoveredState {
 
   package var state: PersistentState {
     let term = metadata.snapshot?.lastIncludedTerm ?? 0
-    let known = snapshotIndex.number - (baseIndex ?? snapshotIndex.number)
-    // After a crash between the two files, the log is older than the snapshot. If it has another
-    // entry at the snapshot's end, nothing behind that counts.
-    let fits = known == 0 || known <= entries.count && entries[known - 1].term == term
+    let overlap = snapshotIndex.number - (baseIndex ?? snapshotIndex.number)
+    // A crash between the two writes leaves the log older than the snapshot. If it conflicts with
+    // the snapshot's last entry, everything after that entry is discarded.
+    let isConsistent = overlap == 0 || overlap <= entries.count && entries[overlap - 1].term == term
     var state = metadata
-    state.log = Log(fits ? Array(entries[known...]) : [], after: snapshotIndex, of: term)
+    state.log = Log(isConsistent ? Array(entries[overlap...]) : [], after: snapshotIndex, of: term)
     return state
   }
 
@@ -30,15 +30,15 @@ package struct RecoveredState {
     switch change {
     case .promise(let term, let votedFor):
       (metadata.currentTerm, metadata.votedFor) = (term, votedFor)
-    case .entries(let more, let index):
+    case .entries(let newEntries, let index):
       let base = baseIndex ?? max(0, min(index, snapshotIndex).number)
       let end = base + entries.count
       guard (base...end).contains(index.number) else {
-        throw MalformedDataError("it goes on after \(index), and the log ends at \(end)")
+        throw MalformedDataError("it appends after index \(index), but the log ends at \(end)")
       }
-      self.baseIndex = base
+      baseIndex = base
       entries.removeLast(end - index.number)
-      entries.append(contentsOf: more)
+      entries.append(contentsOf: newEntries)
     }
   }
 }

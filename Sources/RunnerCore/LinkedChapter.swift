@@ -5,7 +5,7 @@ internal import Platform
 
 /// A chapter's two `State` types, the learner's and the reference's, and their graders.
 package struct LinkedChapter: Sendable {
-  /// Returns the subject's `State` type.
+  /// Returns the target's `State` type.
   package let state: @Sendable (GradingTarget) -> Any
   let grader: @Sendable (GradingTarget) -> any ChapterGrader.Type
   /// Replaces the learner's `State`. Returns false if the type doesn't conform to the contract.
@@ -16,8 +16,8 @@ package struct LinkedChapter: Sendable {
     gradedBy grader: @escaping @Sendable (State) -> any ChapterGrader.Type
   ) {
     let learner = Locked(linked)
-    @Sendable func state(of subject: GradingTarget) -> State {
-      subject == .solution ? solution : learner.value
+    @Sendable func state(of target: GradingTarget) -> State {
+      target == .solution ? solution : learner.value
     }
     self.state = state
     self.grader = { grader(state(of: $0)) }

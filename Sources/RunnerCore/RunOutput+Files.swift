@@ -3,7 +3,7 @@ internal import Grading
 internal import Tracing
 
 extension RunOutput {
-  /// Writes the files that the options name, and hands back the lines to print.
+  /// Writes the files that the options request, and returns the lines to print.
   func writeFiles(_ options: RunOptions, using runner: any ChapterRunner.Type) throws -> [String] {
     switch self {
     case .lines(let lines): return lines
@@ -22,7 +22,7 @@ extension RunOutput {
 }
 
 extension Trace {
-  /// Writes the trace itself, its page and its picture, as far as the options name files for them.
+  /// Writes the trace in each format that the options request.
   fileprivate func write(_ options: RunOptions, page: (Trace) -> Data?) {
     if let path = options["trace"] { jsonLines.write(toPath: path) }
     if let path = options["html"] { page(self)?.write(toPath: path) }
@@ -30,27 +30,27 @@ extension Trace {
       let millisecond: Int64 = 1_000_000
       let start = options.number("from", default: Int64(0)) * millisecond
       let end = options.number("to", default: Int64(3_600_000)) * millisecond
-      let still = SVGDiagram(of: self, between: start...max(start, end))
-      Data(still.svg.utf8).write(toPath: path)
+      let diagram = SVGDiagram(of: self, between: start...max(start, end))
+      Data(diagram.svg.utf8).write(toPath: path)
     }
   }
 }
 
 extension Data {
-  /// Ends the process with a sentence, where the file cannot be written.
+  /// Writes the data to a file, or exits with an error message.
   fileprivate func write(toPath path: String) {
     do {
       let file = URL(fileURLWithPath: path)
       if path.contains("/\(StepRunner.pagesDirectory)/") {
-        // The folder of our own: the first picture makes it.
+        // Only the workbook's own directory is created on demand.
         try FileManager.default.createDirectory(
           at: file.deletingLastPathComponent(), withIntermediateDirectories: true)
       }
       try write(to: file, options: .atomic)
     } catch {
       fail(
-        "\(path) cannot be written: is there such a folder, may you write in it, is the disk "
-          + "full?", code: 74)
+        "Can't write \(path). Check that its directory exists and is writable, and that the disk "
+          + "isn't full.", code: 74)
     }
   }
 }

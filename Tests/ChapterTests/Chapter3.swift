@@ -1,6 +1,6 @@
 import Testing
 
-/// `swift test --filter Chapter3` tells you where you stand in Chapters/03-Elections/State.swift.
+/// Grades Chapters/03-Elections/State.swift. Run it with `swift test --filter Chapter3`.
 @Suite(.serialized) struct Chapter3 {
   @Test func `3.1 Adopting a higher term`() async throws { try await grade("3.1") }
   @Test func `3.2 Granting votes`() async throws { try await grade("3.2") }

@@ -1,6 +1,6 @@
 import Testing
 
-/// `swift test --filter Chapter4` tells you where you stand in Chapters/04-Replication/State.swift.
+/// Grades Chapters/04-Replication/State.swift. Run it with `swift test --filter Chapter4`.
 @Suite(.serialized) struct Chapter4 {
   @Test func `4.1 The election restriction`() async throws { try await grade("4.1") }
   @Test func `4.2 Accepting commands`() async throws { try await grade("4.2") }

@@ -1,6 +1,6 @@
 import Testing
 
-/// `swift test --filter Chapter7` tells you where you stand in Chapters/07-Clients/State.swift.
+/// Grades Chapters/07-Clients/State.swift. Run it with `swift test --filter Chapter7`.
 @Suite(.serialized) struct Chapter7 {
   @Test func `7.1 Deduplicating commands`() async throws { try await grade("7.1") }
   @Test func `7.2 Discarding responses`() async throws { try await grade("7.2") }

@@ -1,6 +1,6 @@
 import Testing
 
-/// `swift test --filter Chapter8` tells you where you stand in Chapters/08-Reads/State.swift.
+/// Grades Chapters/08-Reads/State.swift. Run it with `swift test --filter Chapter8`.
 @Suite(.serialized) struct Chapter8 {
   @Test func `8.1 The no-op entry`() async throws { try await grade("8.1") }
   @Test func `8.2 The read index`() async throws { try await grade("8.2") }

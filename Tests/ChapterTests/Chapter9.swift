@@ -1,6 +1,6 @@
 import Testing
 
-/// `swift test --filter Chapter9` tells you where you stand in Chapters/09-Snapshots/State.swift.
+/// Grades Chapters/09-Snapshots/State.swift. Run it with `swift test --filter Chapter9`.
 @Suite(.serialized) struct Chapter9 {
   @Test func `9.1 Serializing the store`() async throws { try await grade("9.1") }
   @Test func `9.2 Taking a snapshot`() async throws { try await grade("9.2") }

@@ -1,89 +1,86 @@
 import Curriculum
 import Foundation
-import Lab
+import Grading
 import Testing
 
-/// Whether a verdict on a chapter is wanted.
+/// Whether the run names a chapter, as in `CHAPTER=1 swift test` or `--filter Chapter1`.
 ///
-/// A plain `swift test` grades every chapter. An unwritten step doesn't fail it: its test is
-/// canceled, and `Summary` reports the totals. When a chapter is named, as in `CHAPTER=1 swift test`
-/// or `--filter Chapter1`, the run fails until all of that chapter's required steps pass.
-private let isVerdictAskedFor =
-  CommandLine.arguments.contains("--filter") || isOnlyChapter
+/// Such a run fails until all of that chapter's required steps pass. A plain `swift test` grades
+/// every chapter, cancels the tests of unimplemented steps, and lets `Summary` report the totals.
+private let requiresEveryStep = CommandLine.arguments.contains("--filter") || isSingleChapterBuild
 
-/// Whether `CHAPTER` has left out all others.
-private let isOnlyChapter =
+private let isSingleChapterBuild =
   ProcessInfo.processInfo.environment["CHAPTER"].flatMap(Int.init) != nil
 
-/// Whether all steps of a chapter are to be judged: `--filter Chapter3`, and nothing narrower.
-private let isChapterAskedFor =
-  zip(CommandLine.arguments, CommandLine.arguments.dropFirst())
-  .contains { $0 == "--filter" && $1.wholeMatch(of: /Chapter\d+/) != nil }
-  || isOnlyChapter && !CommandLine.arguments.contains("--filter")
-
-/// Whether the tests of a chapter are wanted: `--filter Chapter1` finds those of chapter 10, too.
-func isWanted(_ chapter: Int) -> Bool {
-  let words = zip(CommandLine.arguments, CommandLine.arguments.dropFirst())
-  let named = words.compactMap { word, value in
-    word == "--filter" ? value.wholeMatch(of: /Chapter(\d+)/).flatMap { Int($0.1) } : nil
+/// The chapters that `--filter` options name in full, such as `--filter Chapter3`.
+private let filteredChapters = zip(CommandLine.arguments, CommandLine.arguments.dropFirst())
+  .compactMap { option, value in
+    option == "--filter" ? value.wholeMatch(of: /Chapter(\d+)/).flatMap { Int($0.1) } : nil
   }
-  return named.isEmpty || named.contains(chapter)
+
+/// Whether every step of a chapter will be graded, so that the next one can be started early.
+private let gradesWholeChapter =
+  !filteredChapters.isEmpty || isSingleChapterBuild && !CommandLine.arguments.contains("--filter")
+
+/// Returns whether a chapter's tests should run. `--filter Chapter1` also matches chapter 10.
+func isSelected(_ chapter: Int) -> Bool {
+  filteredChapters.isEmpty || filteredChapters.contains(chapter)
 }
 
-/// A verdict that is not "passed". An error, because the test's output has it in one line.
+/// A step that didn't pass. It's an error because Swift Testing prints errors most compactly.
 struct NotPassed: Error, CustomStringConvertible {
   let description: String
 }
 
 private final class Anchor {}
 
-/// Verdicts that are being made: while a test waits for its own, the next step's is begun.
+/// Grades each step once, and starts the next step while a test waits for its own.
 ///
-/// So two steps are judged at a time, and their tests still report in the chapter's order.
-actor Verdicts {
-  private var begun: [String: Task<Verdict, any Error>] = [:]
+/// Two steps are graded at a time, but the tests still report in the chapter's order.
+actor StepResults {
+  private var tasks: [String: Task<StepResult, any Error>] = [:]
 
-  func verdict(on step: Step, of chapter: Chapter) async throws -> Verdict {
-    let verdict = begin(step, of: chapter)
-    let following = chapter.steps.drop { $0.number != step.number }.dropFirst().first
-    if isChapterAskedFor, let following { _ = begin(following, of: chapter) }
-    return try await verdict.value
+  func result(for step: Step, of chapter: Chapter) async throws -> StepResult {
+    let task = start(step, of: chapter)
+    let next = chapter.steps.drop { $0 != step }.dropFirst().first
+    if gradesWholeChapter, let next { _ = start(next, of: chapter) }
+    return try await task.value
   }
 
-  private func begin(_ step: Step, of chapter: Chapter) -> Task<Verdict, any Error> {
-    if let task = begun[step.number] { return task }
-    let examiner = Examiner.forTests(of: chapter, anchor: Anchor.self)
-    let task = Task { try await examiner.verdict(on: step, of: chapter, subject: .learner) }
-    begun[step.number] = task
+  private func start(_ step: Step, of chapter: Chapter) -> Task<StepResult, any Error> {
+    if let task = tasks[step.number] { return task }
+    let runner = StepRunner.forTests(of: chapter, anchor: Anchor.self)
+    let task = Task { try await runner.grade(step, of: chapter, target: .learner) }
+    tasks[step.number] = task
     return task
   }
 }
 
-let verdicts = Verdicts()
+let results = StepResults()
 
-/// Grades the learner's code for one step, and fails the test where it does not pass.
+/// Grades the learner's code for one step, and fails the current test unless it passes.
 func grade(_ number: String) async throws {
   let (chapter, step) = try #require(Curriculum.step(number))
-  let verdict = try await verdicts.verdict(on: step, of: chapter)
-  let text = Messages.testLines(for: verdict)
-  switch verdict.status {
+  let result = try await results.result(for: step, of: chapter)
+  let message = ResultFormatter.testOutput(for: result)
+  switch result.status {
   case .passed: break
-  case .todo where !isVerdictAskedFor || verdict.isSettled: try Test.cancel(Comment(rawValue: text))
+  case .todo where !requiresEveryStep || result.isComplete:
+    try Test.cancel(Comment(rawValue: message))
   case .todo, .failed, .crashed, .timeout:
-    let problem = NotPassed(description: text)
-    // What is thrown is marked at the test, and what is recorded at the learner's own line.
-    guard let place = verdict.place else { throw problem }
-    Issue.record(problem, sourceLocation: SourceLocation(place))
+    let error = NotPassed(description: message)
+    // A thrown error points at the test, while a recorded one can point at the learner's code.
+    guard let position = result.position else { throw error }
+    Issue.record(error, sourceLocation: SourceLocation(position))
   }
 }
 
 extension SourceLocation {
-  /// Where an editor finds a place of a verdict.
-  fileprivate init(_ place: Place) {
+  fileprivate init(_ position: SourcePosition) {
     self.init(
-      fileID: "Chapters/\(place.file.split(separator: "/").last ?? "")",
-      filePath: Examiner.root().appendingPathComponent(place.file).path,
-      // A backtrace has line 0 for code that the compiler made, and no editor has such a line.
-      line: max(1, place.line), column: 1)
+      fileID: "Chapters/\(position.file.split(separator: "/").last ?? "")",
+      filePath: StepRunner.root().appendingPathComponent(position.file).path,
+      // Backtraces use line 0 for compiler-generated code, which no editor can show.
+      line: max(1, position.line), column: 1)
   }
 }

@@ -1,37 +1,40 @@
 import Curriculum
 import Foundation
-import Lab
+import Grading
+import SwiftSource
 import Synchronization
 import Testing
 
 /// Reports overall progress in a plain `swift test`.
 ///
-/// The test of an unwritten step is canceled, and Swift Testing counts canceled tests as passed.
+/// The test of an unimplemented step is canceled, and Swift Testing counts canceled tests as
+/// passed.
 @Suite struct Summary {
-  @Test func `at least one step is written`() async throws {
-    var statuses: [Verdict.Status] = []
+  @Test func `at least one step is implemented`() async throws {
+    var statuses: [StepResult.Status] = []
     for chapter in Curriculum.chapters {
       for step in chapter.steps {
-        statuses.append(try await verdicts.verdict(on: step, of: chapter).status)
+        statuses.append(try await results.result(for: step, of: chapter).status)
       }
     }
     let passed = statuses.count { $0 == .passed }
-    let unwritten = statuses.count { $0 == .todo }
-    if unwritten == statuses.count, try Curriculum.chapters.allSatisfy(hasEveryTodo) {
+    let unimplemented = statuses.count { $0 == .todo }
+    if unimplemented == statuses.count, try Curriculum.chapters.allSatisfy(hasEveryTodo) {
       throw NotPassed(
-        description: "Nothing has been written yet. To get started, read "
+        description: "Nothing has been implemented yet. To get started, read "
           + "Chapters/01-Tasks/README.md and run `swift run workbook check 1.1`.")
     }
     printAtExit(
-      "\(passed) of \(statuses.count) steps passed, \(statuses.count - passed - unwritten) failed, "
-        + "and \(unwritten) \(unwritten == 1 ? "is" : "are") not written yet.")
+      "\(passed) of \(statuses.count) steps passed, \(statuses.count - passed - unimplemented) failed, "
+        + "and \(unimplemented) \(unimplemented == 1 ? "is" : "are") not implemented yet.")
   }
 
-  /// Whether no `todo` has been replaced. Verdicts alone don't tell, because a step that is written
-  /// still counts as unwritten while it depends on one that isn't.
+  /// Returns whether no `todo` has been replaced.
+  ///
+  /// Results can't tell, because a step counts as unimplemented while it depends on one that is.
   private func hasEveryTodo(_ chapter: Chapter) throws -> Bool {
     func text(_ path: String) throws -> String {
-      try String(contentsOf: Examiner.root().appendingPathComponent(path), encoding: .utf8)
+      try String(contentsOf: StepRunner.root().appendingPathComponent(path), encoding: .utf8)
     }
     let todos = try text(chapter.statePath).components(separatedBy: "todo(\"").count - 1
     return try todos >= MarkedSource(text(chapter.solutionPath)).regions.count

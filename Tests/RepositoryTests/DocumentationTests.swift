@@ -6,7 +6,7 @@ import Testing
 
 /// Checks the documentation against the code, the CI scripts and the mutant catalog.
 @Suite(.concurrent) struct DocumentationTests {
-  @Test func `every command in a text is one that CI runs`() throws {
+  @Test func `every command in the docs is run by CI`() throws {
     let scripted = try contents(under: ".ci")
       .matches(of: /(?m)^ *(?:expect \d+|interrupt '[^']*'|start|open_cluster) '([^']+)'/)
       .map { String($0.1) }
@@ -16,56 +16,56 @@ import Testing
       .map { "swift run workbook \($0.1)" }
     #expect(scripted.count > 10)
     let tried = Set((scripted + cataloged).map(shape))
-    for text in try documents() {
-      for command in commands(in: text.text) {
-        #expect(tried.contains(shape(command)), "\(text.path): \(command)")
+    for document in try documents() {
+      for command in commands(in: document.text) {
+        #expect(tried.contains(shape(command)), "\(document.path): \(command)")
       }
     }
   }
 
-  @Test func `a rule that a text names is one of the graders'`() throws {
-    // All that stands between two quotation marks, and so every text of the graders.
+  @Test func `every rule ID in the docs exists`() throws {
+    // This includes every string literal in the graders.
     let quoted = Set(
-      Repository.swiftFiles(in: "Sources/Curriculum", "Sources/RaftLab").flatMap { file in
+      Repository.swiftFiles(in: "Sources/Curriculum", "Sources/RaftTesting").flatMap { file in
         file.text.utf8.split(separator: UInt8(ascii: "\"")).compactMap(String.init)
       })
-    for text in try documents() {
-      for match in text.text.matches(of: /`(\d+\.\d+)\.([a-z-]+)`/) {
-        // A rule that several steps have is written once, without the step's number.
+    for document in try documents() {
+      for match in document.text.matches(of: /`(\d+\.\d+)\.([a-z-]+)`/) {
+        // A rule that's shared by several steps is declared without the step number.
         let ids = ["\(match.1).\(match.2)", "\\(step).\(match.2)", "\(match.2)"]
-        #expect(ids.contains(where: quoted.contains), "\(text.path): \(match.0)")
+        #expect(ids.contains(where: quoted.contains), "\(document.path): \(match.0)")
       }
     }
   }
 
-  @Test func `a link leads to a file`() throws {
-    for text in try documents() {
-      let folder = Repository.root.appendingPathComponent(text.path).deletingLastPathComponent()
-      for match in text.text.matches(of: /\]\(([^)#:]+)\)/) {
+  @Test func `every link points to a file`() throws {
+    for document in try documents() {
+      let folder = Repository.root.appendingPathComponent(document.path).deletingLastPathComponent()
+      for match in document.text.matches(of: /\]\(([^)#:]+)\)/) {
         let target = folder.appendingPathComponent(String(match.1))
-        #expect(FileManager.default.fileExists(atPath: target.path), "\(text.path): \(match.1)")
+        #expect(FileManager.default.fileExists(atPath: target.path), "\(document.path): \(match.1)")
       }
     }
   }
 
-  @Test func `a chapter's first step begins after a few minutes of reading`() throws {
+  @Test func `a chapter's first step starts within 500 words`() throws {
     for chapter in Curriculum.chapters {
-      let text = try String(
+      let document = try String(
         contentsOf: Repository.root.appendingPathComponent("Chapters/\(chapter.folder)/README.md"),
         encoding: .utf8)
-      let steps = text.components(separatedBy: "\n### ")
+      let steps = document.components(separatedBy: "\n### ")
       #expect(steps.dropFirst().first?.hasPrefix(chapter.steps[0].heading) == true)
       #expect(steps[0].split(whereSeparator: \.isWhitespace).count <= 500, "\(chapter.folder)")
     }
   }
 
-  @Test func `the steps that the short way needs are marked, and no others`() throws {
+  @Test func `exactly the steps of the short track are marked`() throws {
     let mark = "\n\n*On the [short way to Raft](../../README.md#sooner-to-raft).*\n\n"
     for (chapter, short) in zip(Curriculum.chapters, Curriculum.shortTrack) {
-      let text = try String(
+      let document = try String(
         contentsOf: Repository.root.appendingPathComponent("Chapters/\(chapter.folder)/README.md"),
         encoding: .utf8)
-      let marked = text.components(separatedBy: "\n### ")
+      let marked = document.components(separatedBy: "\n### ")
         .filter { $0.contains(mark) }
         .map { $0.prefix { $0 != " " } }
       let isShorter = short != chapter
@@ -75,11 +75,11 @@ import Testing
 
   @Test func `every step has three hints, and every hint has its step`() throws {
     for chapter in Curriculum.chapters {
-      let text = try String(
+      let document = try String(
         contentsOf: Repository.root.appendingPathComponent(chapter.hintsPath), encoding: .utf8)
-      let headings = text.split(separator: "\n").filter { $0.hasPrefix("## ") }
+      let headings = document.split(separator: "\n").filter { $0.hasPrefix("## ") }
       #expect(headings.map { String($0.dropFirst(3)) } == chapter.steps.map(\.heading))
-      for part in text.components(separatedBy: "\n## ").dropFirst() {
+      for part in document.components(separatedBy: "\n## ").dropFirst() {
         #expect(
           part.split(separator: "\n").filter { $0.hasPrefix("### ") }
             == ["### Where to look", "### The idea", "### Nearly the code"])
@@ -114,11 +114,11 @@ import Testing
     }
   }
 
-  /// What stands in a code block or between backquotes and begins like a command.
-  private func commands(in text: String) -> [String] {
-    let spans = text.matches(of: /`((?:swift (?:run|test|build)|[A-Z_]+=\S+ swift )[^`]*)`/)
+  /// Returns the code spans and lines that look like shell commands.
+  private func commands(in document: String) -> [String] {
+    let spans = document.matches(of: /`((?:swift (?:run|test|build)|[A-Z_]+=\S+ swift )[^`]*)`/)
       .map { String($0.1).replacing("\n", with: " ") }
-    let lines = text.split(separator: "\n").map(String.init)
+    let lines = document.split(separator: "\n").map(String.init)
       .filter {
         $0.prefixMatch(of: /(?:[A-Z_]+=\S+ )?swift (?:run|test) ?|redis-cli\b/) != nil
       }

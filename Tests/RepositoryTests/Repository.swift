@@ -2,17 +2,16 @@ import Foundation
 import Grading
 import Testing
 
-/// The workbook's folder and the files in it, as the tests of its order see them.
+/// The repository's source files.
 enum Repository {
-  /// The folder, which holds this file as Tests/HouseTests/House.swift.
   static let root = StepRunner.root()
 
-  /// A file's path from the root, and its text.
+  /// A file's contents and its path relative to the root.
   struct File {
     let path: String
     let text: String
 
-    /// The module that the file belongs to, as the floors name it.
+    /// The file's module, with all runners counted as `Runner` and all solutions as `Solutions`.
     var module: String {
       let parts = path.split(separator: "/").map(String.init)
       guard parts[0] == "Sources" else { return parts[0] }
@@ -26,7 +25,7 @@ enum Repository {
     var lines: [Substring] { text.split(separator: "\n", omittingEmptySubsequences: false) }
   }
 
-  /// Every Swift file below `folders`. A folder without any, or an unreadable file, fails the test.
+  /// Returns every Swift file in the folders. An empty folder or unreadable file fails the test.
   static func swiftFiles(in folders: String...) -> [File] {
     folders.flatMap { folder -> [File] in
       let base = root.appendingPathComponent(folder)

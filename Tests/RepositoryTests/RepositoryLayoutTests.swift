@@ -5,104 +5,88 @@ import Testing
 @testable import Grading
 @testable import SwiftSource
 
-/// The rules of the project's layout. Where a text differs from the floors here, these count.
+/// Enforces the repository's layout, module layering and size limits.
 @Suite(.concurrent) struct RepositoryLayoutTests {
-  @Test(.requiresUntouchedChapters) func `the top level holds six names, dot files besides`() throws
-  {
+  @Test(.requiresUntouchedChapters) func `the top level has only the six fixed entries`() throws {
     let names = try FileManager.default.contentsOfDirectory(atPath: Repository.root.path)
       .filter { !$0.hasPrefix(".") && $0 != "Package.resolved" }
     #expect(
       Set(names) == ["Package.swift", "README.md", "Chapters", "Sources", "Tests", "Solutions"])
   }
 
-  @Test func `the package depends on no other`() throws {
+  @Test func `the package has no dependencies`() throws {
     let manifest = try String(
       contentsOf: Repository.root.appendingPathComponent("Package.swift"), encoding: .utf8)
     #expect(!manifest.contains(".package("))
   }
 
-  /// What each module may import of this house: what stands on lower floors.
-  private static let allowedImports: [String: Set<String>] = [
-    "Curriculum": ["Lab", "Simulator", "Contracts", "Raft"],
-    "Raft": [],
-    "Contracts": ["Raft"],
-    "Platform": [],
-    "Solutions": ["Contracts", "Raft"],
-    "Simulator": ["Platform", "Contracts", "Raft"],
-    "Lab": ["Simulator", "Platform", "Contracts", "Raft"],
-    "RaftLab": ["Lab", "Simulator", "Platform", "Contracts", "Raft"],
-    "Running": ["Curriculum", "Lab", "Platform", "Contracts"],
-    "Live": ["Running", "Lab", "Simulator", "Platform", "Contracts", "Raft"],
-    "Runner": ["Live", "Running", "Contracts"],
-    "Commands": ["Curriculum", "Lab", "Platform", "Contracts"],
-    "workbook": ["Commands"],
-    "tools": [
-      "Commands", "Live", "Curriculum", "RaftLab", "Lab", "Simulator", "Platform", "Contracts",
-      "Raft",
-    ],
-  ]
-
-  /// What a module of the chapters' may import: what is graded there may build on the chapter that
-  /// it continues, and on no other.
-  private static func allowedImports(ofChapterIn module: String) -> Set<String>? {
-    guard let chapter = Curriculum.chapters.first(where: { module == "Curriculum\($0.digits)" })
-    else { return nil }
-    let continued = chapter.predecessor.flatMap(Curriculum.chapter)
-    return Set(continued.map { ["Curriculum\($0.digits)"] } ?? []).union([
-      "Curriculum", "RaftLab", "Lab", "Simulator", "Platform", "Contracts", "Raft",
-    ])
+  /// Returns each module's direct dependencies, as the table in `Sources/README.md` lists them.
+  private func documentedDependencies() throws -> [String: [String]] {
+    let page = try String(
+      contentsOf: Repository.root.appendingPathComponent("Sources/README.md"), encoding: .utf8)
+    var modules = ["Solutions": ["Contracts"], "Runner": ["ServerRunner"]]
+    for row in page.matches(of: /(?m)^\| `(\w+)` \|[^|]+\|([^|]*)\|$/) {
+      modules[String(row.1)] = row.2.matches(of: /\w+/).map { String($0.0) }
+    }
+    // A chapter's graders may build on those of its predecessor, but on no others.
+    for chapter in Curriculum.chapters {
+      let predecessor = chapter.predecessor.flatMap(Curriculum.chapter)
+      modules["Curriculum\(chapter.digits)"] =
+        ["Curriculum", "RaftTesting"] + (predecessor.map { ["Curriculum\($0.digits)"] } ?? [])
+    }
+    return modules
   }
 
-  /// What comes with the toolchain.
+  /// The modules that ship with the toolchain.
   private static let toolchain: Set<String> = [
     "Foundation", "Dispatch", "RegexBuilder", "Synchronization", "_Concurrency",
   ]
 
   private static let system: Set<String> = ["Glibc", "Musl", "Darwin"]
 
-  /// The modules that live in the real world.
+  /// The modules that may use real clocks, randomness and threads.
   private static let impureModules: Set<String> = [
-    "Platform", "Commands", "workbook", "tools", "Running", "Runner",
+    "Platform", "Networking", "CLI", "ClusterTools", "MutationTesting", "Benchmarks", "workbook",
+    "tools", "RunnerCore", "ServerRunner", "Runner",
   ]
 
-  @Test func `an import only goes down`() {
+  @Test func `modules import only their documented dependencies`() throws {
+    let modules = try documentedDependencies()
+    func closure(of module: String) -> [String] {
+      modules[module, default: []].flatMap { [$0] + closure(of: $0) }
+    }
+    let allowedImports = modules.mapValues { Set($0 + $0.flatMap(closure)) }
     for file in Repository.swiftFiles(in: "Sources", "Solutions") {
-      guard
-        let below = Self.allowedImports[file.module]
-          ?? Self.allowedImports(ofChapterIn: file.module)
-      else {
-        Issue.record("\(file.path) is in a room that the picture of the floors does not have")
-        continue
-      }
+      let allowed = try #require(allowedImports[file.module], "Add it to Sources/README.md.")
       for name in imports(of: file) where !Self.toolchain.contains(name) {
         let isChapter = name.wholeMatch(of: /(Chapter|Solution|Curriculum)\d\d/) != nil
         let isAllowed =
-          below.contains(name) || (isChapter && file.module == "Runner")
-          || (Self.system.contains(name) && file.module == "Platform")
+          allowed.contains(name) || (isChapter && file.module == "Runner")
+          || (Self.system.contains(name) && ["Platform", "Networking"].contains(file.module))
         #expect(isAllowed, "\(file.path) imports \(name)")
       }
     }
   }
 
-  @Test func `the picture for maintainers shows what stands on what`() throws {
+  @Test func `every type that the code map names exists`() throws {
     let page = try String(
-      contentsOf: Repository.root.appendingPathComponent("Solutions/CHANGING.md"), encoding: .utf8)
-    let picture = try #require(page.firstMatch(of: /```text\n((?:.|\n)*?)```/)).1.split(
-      separator: "\n")
-    let names = picture.compactMap { $0.split(separator: " ").first.map(String.init) }
-    #expect(Set(names + ["Solutions"]) == Set(Self.allowedImports.keys))
-    for (place, name) in names.enumerated() {
-      #expect(Self.allowedImports[name]?.isDisjoint(with: names[..<place]) == true, "\(name)")
-    }
+      contentsOf: Repository.root.appendingPathComponent("Sources/README.md"), encoding: .utf8)
+    let words = Set(
+      Repository.swiftFiles(in: "Sources").flatMap { file in
+        SourceFile(file.text).tokens.map(\.text) + file.path.components(separatedBy: "/")
+      })
+    let names = page.matches(of: /`([A-Z][a-z]\w+)[`.]/).map { String($0.1) }
+    #expect(names.count > 20)
+    #expect(names.filter { !words.contains($0) } == [])
   }
 
   private func imports(of file: Repository.File) -> [String] {
     file.lines.compactMap { line in
       let words = line.split(separator: " ").drop { $0.hasPrefix("@") }
-      guard let place = words.firstIndex(of: "import"), place <= words.startIndex + 1,
-        place + 1 < words.endIndex
+      guard let index = words.firstIndex(of: "import"), index <= words.startIndex + 1,
+        index + 1 < words.endIndex
       else { return nil }
-      return String(words[place + 1].prefix { $0 != "." })
+      return String(words[index + 1].prefix { $0 != "." })
     }
   }
 
@@ -110,7 +94,7 @@ import Testing
     for file in Repository.swiftFiles(in: "Sources", "Solutions", "Tests") {
       #expect(file.lines.count <= 301, "\(file.path)")
       for (number, line) in file.lines.enumerated() where line.count > 100 {
-        // A string that tests hold word for word may be as long as it is.
+        // Tests may hold long expected strings.
         #expect(file.path.hasPrefix("Tests/"), "\(file.path):\(number + 1)")
       }
     }
@@ -126,7 +110,7 @@ import Testing
     }
   }
 
-  /// A list of checks may be longer than a function: each check in it stands by itself.
+  /// A list of checks may exceed the function limit, because each check is read on its own.
   @Test func `checks have at most 70 lines`() throws {
     var checks = 0
     for file in Repository.swiftFiles(in: "Sources") {
@@ -141,43 +125,42 @@ import Testing
   }
 
   @Test(.requiresUntouchedChapters) func `a skeleton has at most 180 lines`() {
-    // What an earlier chapter has solved stands in files of its own, which is not written in.
+    // Inherited files don't count, since the learner doesn't edit them.
     for file in Repository.swiftFiles(in: "Chapters") where file.path.hasSuffix("/State.swift") {
       #expect(file.lines.count <= 181, "\(file.path)")
     }
   }
 
-  @Test func `time, chance and threads are handed in outside of Platform`() {
-    // Where a module meets the real world on purpose, and says why at the place.
+  @Test func `pure modules use only injected time, randomness and threads`() {
     let exceptions: [String: Set<String>] = [
       "Sources/Contracts/TaskHost.swift": ["handed-in.time"],
       "Sources/Simulator/RuntimeHooks.swift": ["isolation.walls"],
-      // Only to find what is the same, within one process.
-      "Sources/RaftLab/Search/ClusterSearch.swift": ["handed-in.chance"],
-      "Sources/RaftLab/Search/SearchLives.swift": ["handed-in.chance"],
+      // Hashes only deduplicate states within one process.
+      "Sources/RaftTesting/ModelChecker/ModelChecker.swift": ["handed-in.chance"],
+      "Sources/RaftTesting/ModelChecker/ExecutionTree.swift": ["handed-in.chance"],
       "Sources/Simulator/Watchdog.swift": ["handed-in.time", "handed-in.threads"],
-      "Sources/Lab/Checks/Examination.swift": ["isolation.ending"],
-      "Sources/Lab/Examiner/Examiner.swift": ["handed-in.chance"],
-      "Sources/Lab/Examiner/Examiner+Tests.swift": ["handed-in.chance"],
+      "Sources/Grading/Checks/StepExecution.swift": ["isolation.ending"],
+      "Sources/Grading/StepRunner/StepRunner.swift": ["handed-in.chance"],
+      "Sources/Grading/StepRunner/StepRunner+Tests.swift": ["handed-in.chance"],
       "Sources/Curriculum/02-Counter/Outline/RealThreads.swift": ["handed-in.threads"],
       "Sources/Contracts/Todo.swift": ["isolation.ending"],
-      // It calls a scenario of that name, and draws nothing itself.
+      // It refers to the scenario named `random`, and generates no random numbers itself.
       "Sources/Curriculum/03-Elections/Graders/ElectionScenario+Faults.swift": [
         "handed-in.chance"
       ],
     ]
     let files = Repository.swiftFiles(in: "Sources", "Solutions")
-      .filter { !Self.impureModules.contains($0.module) && !$0.path.contains("/Live/Process/") }
+      .filter { !Self.impureModules.contains($0.module) }
     let sources = files.map { SourceFile($0.text) }
     let declared = Set(sources.flatMap { $0.functions.map(\.name) })
     var calls = 0
     for (file, source) in zip(files, sources) {
       for call in ForbiddenCalls.calls(in: source.tokens, declared: declared) {
         calls += 1
-        // One thread alone touches what is unchecked there: the simulation's, or an event loop's.
+        // Unchecked state there is confined to the simulation's thread or to an event loop.
         let isConfined =
           call.rule.id == "isolation.walls"
-          && file.path.contains(#/Simulator/|RaftLab/(Cluster|Clients|Disks|Search)/|Live//#)
+          && ["Simulator", "RaftTesting", "Server", "Dashboard"].contains(file.module)
         #expect(
           isConfined || exceptions[file.path]?.contains(call.rule.id) == true,
           "\(file.path):\(call.line) \(call.spelling)")
@@ -187,7 +170,7 @@ import Testing
   }
 
   @Test(.requiresUntouchedChapters)
-  func `every chapter has its text, its hints, its skeleton and its reference`() {
+  func `every chapter has a README, hints, a skeleton and a solution`() {
     for chapter in Curriculum.chapters {
       for path in [
         "Chapters/\(chapter.folder)/README.md", chapter.hintsPath, chapter.statePath,
@@ -199,7 +182,7 @@ import Testing
     }
   }
 
-  @Test func `a chapter has one name, in every place that it needs`() throws {
+  @Test func `every chapter uses the same folder name throughout`() throws {
     let chapters = Curriculum.chapters
     func folders(_ path: String) throws -> Set<String> {
       let names = try FileManager.default.contentsOfDirectory(
@@ -241,6 +224,6 @@ import Testing
 }
 
 extension Chapter {
-  /// The number as modules have it: "03".
+  /// The two-digit number used in module names, such as "03".
   fileprivate var digits: String { String(folder.prefix(2)) }
 }

@@ -1,37 +1,37 @@
 internal import Platform
 
-/// A chapter: a folder with a text, a skeleton and hints, and the steps that are graded.
+/// A chapter's outline: its files and the steps that are graded.
+///
+/// All paths are relative to the workbook's root.
 public struct Chapter: Hashable, Sendable {
   public let number: Int
   public let folder: String
   public let title: String
   public let steps: [Step]
-  /// What the chapter takes over from those that it continues, each in a file beside State.swift.
+  /// The files beside `State.swift` that hold code from earlier chapters.
   public let inheritedFiles: [InheritedFile]
-  /// What `simulate` shows of it; nil where there is nothing to show.
+  /// What `simulate` shows for this chapter, if anything.
   public let simulation: ChapterSimulation?
-  /// What there is to play with once the chapter is done.
+  /// Commands to try after finishing the chapter.
   public let suggestions: [Suggestion]
 
-  /// The learner's file, from the workbook's folder.
+  /// The file that the learner edits.
   public var statePath: String { "Chapters/\(folder)/State.swift" }
-  /// The reference, from the workbook's folder.
   public var solutionPath: String { "Solutions/\(folder)/State.swift" }
   public var hintsPath: String { "Chapters/\(folder)/Hints.md" }
-  /// The program that links the chapter, and judges and runs what is written there.
+  /// The executable that links, grades and runs the chapter's code.
   public var runnerName: String { "Runner\(folder.prefix(2))" }
   /// The protocol in `Contracts` that the chapter's `State` conforms to.
   public var contractName: String { "\(folder.dropFirst(3))Chapter" }
-  /// All of the learner's files of this chapter; the one to write in comes first.
+  /// All of the learner's files, starting with `State.swift`.
   public var paths: [String] { [statePath] + inheritedFiles.map(path(of:)) }
-  /// The reference for each of them.
+  /// The solution's counterparts of `paths`.
   public var solutionPaths: [String] { [solutionPath] + inheritedFiles.map(solutionPath(of:)) }
-  /// The number of the chapter that it continues; nil where it begins something new.
+  /// The number of the chapter that this one builds on, if any.
   public var predecessor: Int? { inheritedFiles.last?.chapter }
-  /// The steps without which the chapter is not done.
   public var requiredSteps: [Step] { steps.filter { !$0.isOptional } }
 
-  /// A command to play with, without the program's name, and what it shows.
+  /// The arguments of a `workbook` command, and what it shows.
   public struct Suggestion: Hashable, Sendable {
     public let command: String
     public let purpose: String
@@ -44,44 +44,43 @@ public struct Chapter: Hashable, Sendable {
 
   public init(
     _ number: Int, _ folder: String, _ title: String, _ steps: [Step],
-    inheriting inherited: [InheritedFile] = [], simulation: ChapterSimulation? = nil,
+    inheriting inheritedFiles: [InheritedFile] = [], simulation: ChapterSimulation? = nil,
     suggestions: [Suggestion] = []
   ) {
     self.number = number
     self.folder = folder
     self.title = title
     self.steps = steps
-    self.inheritedFiles = inherited
+    self.inheritedFiles = inheritedFiles
     self.simulation = simulation
     self.suggestions = suggestions
   }
 
-  /// The step in which a function is written, found by its name with labels and types.
+  /// Returns the step that contains the function with the given labels and types.
   public func step(of signature: String) -> Step? {
     let name = String(signature.prefix { $0 != "(" })
     return steps.first { $0.functions.contains(signature) || $0.functions.contains(name) }
   }
 
-  /// Where the learner's file of what is taken over stands.
-  public func path(of inheritance: InheritedFile) -> String {
-    "Chapters/\(folder)/\(inheritance.file)"
+  /// Returns the path of the learner's copy of an inherited file.
+  public func path(of inheritedFiles: InheritedFile) -> String {
+    "Chapters/\(folder)/\(inheritedFiles.file)"
   }
 
-  /// Where the solved file stands, from which the learner's copy is made.
-  public func solutionPath(of inheritance: InheritedFile) -> String {
-    "Solutions/\(folder)/\(inheritance.file)"
+  /// Returns the path of the original that the learner's copy is made from.
+  public func solutionPath(of inheritedFiles: InheritedFile) -> String {
+    "Solutions/\(folder)/\(inheritedFiles.file)"
   }
 }
 
-/// A file of a chapter with the functions of an earlier one: solved, until `carry` puts the
-/// learner's own functions there.
+/// A file with an earlier chapter's solution, which `carry` can replace with the learner's own.
 public struct InheritedFile: Hashable, Sendable {
   public let file: String
-  /// The number of the chapter that they come from; nil where all of the file is given.
+  /// The chapter that its functions come from; nil if the whole file is provided code.
   public let chapter: Int?
-  /// Where the functions of a given file come from, if they have earlier versions.
+  /// The earlier versions of a provided file's functions.
   public let origins: [Origin]
-  /// Names from the earlier chapter's skeleton that are missing here, or mean something else.
+  /// Names from the earlier skeleton that don't exist here, or that mean something else.
   public let missingNames: [String]
   /// Whether the file was added after the chapter's first release, so older checkouts lack it.
   public let isAddedAfterRelease: Bool
@@ -123,20 +122,19 @@ public struct InheritedFile: Hashable, Sendable {
   }
 }
 
-/// A piece of work for a learner, which gets one verdict.
+/// One graded exercise.
 public struct Step: Hashable, Sendable {
-  /// Chapter and place in it, such as "1.4".
+  /// The chapter number and the position within it, such as "1.4".
   public let number: String
   public let title: String
-  /// The functions that the learner writes, by base name, or with labels, and the types where those
-  /// tell overloads apart. The first is where a message points. Then there may be functions of
-  /// earlier steps, in which this one asks for more. The last ones need not exist: they are not in
-  /// the skeleton, but learners who write the server in another way may have them.
+  /// The functions that the learner writes, by base name, with labels, or with labels and types.
+  ///
+  /// Failure messages point to the first. The list may go on to functions that this step extends,
+  /// and to functions that exist only in other designs. It's empty for a cluster step.
   public let functions: [String]
-  /// Whether a chapter is done without it.
+  /// Whether the chapter can be completed without this step.
   public let isOptional: Bool
-  /// The field of a message that the step is about. Where a learner gives the functions other
-  /// names, the step's code is found by this field: it is filled in or read there.
+  /// The message field that locates the step's code if the learner has renamed its functions.
   package let field: String?
 
   public init(
@@ -150,14 +148,14 @@ public struct Step: Hashable, Sendable {
     self.field = field
   }
 
-  /// The number and the title, as they stand in `todo` and between markers.
+  /// The number and title, as they appear in `todo` calls and solution markers.
   public var heading: String { "\(number) \(title)" }
 }
 
-/// What may go wrong in a chapter's clusters, by the name that `simulate --faults` takes.
+/// A cluster scenario, by the name that `simulate --faults` accepts.
 public struct FaultScenario: Hashable, Sendable {
   public let name: String
-  /// How many servers it takes.
+  /// The cluster sizes that it supports.
   public let servers: ClosedRange<Int>
 
   public init(_ name: String, servers: ClosedRange<Int>) {
@@ -166,21 +164,21 @@ public struct FaultScenario: Hashable, Sendable {
   }
 }
 
-/// What `simulate` shows of a chapter.
+/// What `simulate` shows for a chapter.
 public struct ChapterSimulation: Hashable, Sendable {
   public enum Kind: Hashable, Sendable {
-    /// Several parts one after the other, without seeds.
+    /// A fixed series of demonstrations.
     case parts
-    /// Servers that send each other messages, by seed.
+    /// A seeded run of servers exchanging messages.
     case servers
-    /// Clients of one store, by seed.
+    /// A seeded run of clients sharing a store.
     case clients
-    /// Clusters of Raft's servers, by seed, and what may go wrong in them.
+    /// A seeded run of a Raft cluster in one of these scenarios.
     case clusters([FaultScenario])
   }
 
   public let kind: Kind
-  /// What there is to see, for the command's help.
+  /// A description for the command's help.
   public let summary: String
 
   public init(_ kind: Kind, _ summary: String) {
@@ -190,8 +188,8 @@ public struct ChapterSimulation: Hashable, Sendable {
 }
 
 extension Chapter {
-  /// What may go wrong in its clusters; nothing where its servers form no cluster of Raft's.
+  /// The chapter's cluster scenarios; empty if it has no Raft cluster.
   public var scenarios: [FaultScenario] {
-    if case .clusters(let faults) = simulation?.kind { faults } else { [] }
+    if case .clusters(let scenarios) = simulation?.kind { scenarios } else { [] }
   }
 }

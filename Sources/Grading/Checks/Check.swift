@@ -1,36 +1,33 @@
 package import Simulator
 
-/// One rule of a step, and the runs that tell whether the learner's code keeps it.
+/// A rule, together with the test that decides whether the learner's code follows it.
 public struct Check: Sendable {
   public private(set) var rule: Rule
-  /// The call that is judged, as a learner would write it: shown when the call does not return.
+  /// The call under test, as a learner would write it. It's reported if it crashes or hangs.
   private(set) var call: String
-  /// Calls the rules of later steps that this check needs, to see whether they are written and
-  /// return.
+  /// Calls the handlers that this check needs from later steps, to see whether they work yet.
   package let preparation: (@Sendable (CheckContext) throws -> Void)?
   private let body: @Sendable (CheckContext) throws -> String?
 
-  /// `body` throws a `RuleViolation` when the rule is broken. Any other error comes from the learner's
-  /// code. What `Checks.all` says for a whole list need not be said here.
+  /// Creates a check whose body throws a `RuleViolation` if the rule is broken.
   ///
-  /// - Parameter preparation: calls the rules of later steps that the check needs. If the process
-  ///   ends there, the step is taken as far as it could be judged. Checks with a preparation come
-  ///   last in their step.
+  /// Any other error is attributed to the learner's code. If the process exits during the
+  /// preparation, the step passes "so far", so checks that have one must come last in their step.
   package init(
-    _ id: String, _ sentence: String, section: String = "", calling call: String = "",
+    _ id: String, _ statement: String, section: String = "", calling call: String = "",
     preparing preparation: (@Sendable (CheckContext) throws -> Void)? = nil,
     _ body: @escaping @Sendable (CheckContext) throws -> Void
   ) {
-    rule = Rule(id, sentence, section: section)
+    rule = Rule(id, statement, section: section)
     self.call = call
     self.preparation = preparation
-    self.body = { runs in
-      try body(runs)
+    self.body = { context in
+      try body(context)
       return nil
     }
   }
 
-  /// A check that may say how much it has tried. Where the step passes, its line shows these words.
+  /// Creates a check whose body may return a summary of its coverage, shown when the step passes.
   package init(
     _ rule: Rule, calling call: String,
     reportingCoverage body: @escaping @Sendable () throws -> String?
@@ -59,28 +56,28 @@ public struct Check: Sendable {
   ///
   /// A cluster run otherwise blames the rules of the chapter's cluster step.
   package func claimingFailures() -> Check {
-    @Sendable func claimed(_ finding: RuleViolation) -> RuleViolation {
-      var finding = finding
-      finding.rule = rule
-      return finding
+    @Sendable func claimed(_ violation: RuleViolation) -> RuleViolation {
+      var violation = violation
+      violation.rule = rule
+      return violation
     }
     return Check(rule, calling: call) {
       do {
         return try run()
-      } catch let found as ShrinkableViolation {
-        throw ShrinkableViolation(violation: claimed(found.violation)) {
-          try found.shrink().map(claimed)
+      } catch let shrinkable as ShrinkableViolation {
+        throw ShrinkableViolation(violation: claimed(shrinkable.violation)) {
+          try shrinkable.shrink().map(claimed)
         }
       }
     }
   }
 
-  private var runs: CheckContext { CheckContext(rule: rule, call: call) }
+  private var context: CheckContext { CheckContext(rule: rule, call: call) }
 
-  func prepare() throws { try preparation?(runs) }
+  func prepare() throws { try preparation?(context) }
 
   @discardableResult
-  func run() throws -> String? { try body(runs) }
+  func run() throws -> String? { try body(context) }
 
   func calling(_ call: String, section: String) -> Check {
     var check = self
@@ -97,16 +94,16 @@ struct Advice: Error {
   let note: String
 }
 
-/// The limits for runs in a process that judges one step and ends.
 extension SimulationLimits {
+  /// The limits for a process that grades one step, and so may trap.
   package static var grading: SimulationLimits {
     SimulationLimits(maxSteps: 200_000, trapsAtStepLimit: true, jobTimeout: 1)
   }
 }
 
-/// Runs `body` under `count` seeds, beginning with the plain order of arrival.
+/// Runs `body` under `count` schedules: first in FIFO order, then in seeded random orders.
 ///
-/// A finding gets the trace of its run, unless it brought one.
+/// A violation without a trace gets the trace of its run.
 package func runWithSeeds<Value: Sendable>(
   _ count: Int, _ body: @escaping @Sendable (Simulation) async throws -> Value
 ) throws {
@@ -115,18 +112,18 @@ package func runWithSeeds<Value: Sendable>(
       schedule: seed == 0 ? .inOrder : .seeded(seed), seed: seed, limits: .grading)
     do {
       _ = try simulation.run(body)
-    } catch var finding as RuleViolation {
-      if finding.trace.isEmpty { finding.trace = simulation.trace }
-      throw finding
+    } catch var violation as RuleViolation {
+      if violation.trace.isEmpty { violation.trace = simulation.trace }
+      throw violation
     }
     if let leak = simulation.leaks.first { throw leak }
   }
 }
 
-/// Something wrong in a long run, and how to find it again in a shorter one.
+/// A violation from a long run, with a way to reproduce it in a shorter one.
 package struct ShrinkableViolation: Error {
   package let violation: RuleViolation
-  /// A finding of the same rule, in as short a run as is found with so much work; nil for none.
+  /// Searches for a shorter run that violates the same rule; nil if its budget runs out first.
   package let shrink: @Sendable () throws -> RuleViolation?
 
   package init(violation: RuleViolation, shrink: @escaping @Sendable () throws -> RuleViolation?) {
@@ -135,21 +132,20 @@ package struct ShrinkableViolation: Error {
   }
 }
 
-/// Makes a list of what is written one below the other: single elements, and lists of them.
+/// Builds an array from single elements and arrays of elements.
 @resultBuilder package enum ListBuilder<Element> {
   package static func buildExpression(_ element: Element) -> [Element] { [element] }
   package static func buildExpression(_ elements: [Element]) -> [Element] { elements }
   package static func buildBlock(_ parts: [Element]...) -> [Element] { parts.flatMap(\.self) }
 }
 
-/// The checks of a step, in the order in which they are made.
+/// Builds a step's checks, which run in order.
 package typealias Checks = ListBuilder<Check>
 
 extension ListBuilder<Check> {
   package typealias Defaults = (call: String, section: String)
 
-  /// As the first line of a list: the call that its checks judge, and where their rules come from.
-  /// A check that names its own call or section keeps it.
+  /// Sets the default call and section for a list of checks. It must be the list's first line.
   package static func defaults(calling call: String = "", section: String = "") -> Defaults {
     (call, section)
   }

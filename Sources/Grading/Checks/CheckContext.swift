@@ -3,16 +3,14 @@ package import Simulator
 internal import Synchronization
 internal import Tracing
 
-/// The runs behind one rule: under every schedule, under seeds, or once.
+/// Runs a check's scenario in the simulator, and reports violations of its rule.
 ///
-/// A run in which every task waits is a finding here, with the table of how it came about: where
-/// code waits for locks or for answers, that is the most instructive mistake.
+/// A deadlock counts as a violation, and is reported with the events that led to it.
 package struct CheckContext: Sendable {
-  /// What it means if a run never ends because all tasks wait.
+  /// How to report a run in which every task is waiting.
   package enum DeadlockPolicy: Sendable {
     case violatesRule
-    /// It breaks the rule, and this is what happened; and the functions that may be wrong, where
-    /// the check does not call them itself.
+    /// Reports a violation with this summary, and blames these functions if any are given.
     case violatesRuleBecause(String, in: [String] = [])
     /// Another check of the step reports it.
     case ignored
@@ -88,14 +86,14 @@ package struct CheckContext: Sendable {
       let simulation = Simulation(schedule: .seeded(seed), seed: seed, limits: .grading)
       do {
         try grade(simulation, Result { try simulation.run(body) }, onDeadlock: onDeadlock)
-      } catch var finding as RuleViolation {
-        if finding.replayCommand == nil { finding.replayCommand = replay?(seed) }
-        throw finding
+      } catch var violation as RuleViolation {
+        if violation.replayCommand == nil { violation.replayCommand = replay?(seed) }
+        throw violation
       }
     }
   }
 
-  /// Runs `body` once, in the plain order of arrival.
+  /// Runs `body` once, with jobs scheduled in FIFO order.
   package func runOnce(
     onDeadlock: DeadlockPolicy = .violatesRule,
     _ body: @escaping @Sendable (Simulation) async throws -> Void
@@ -109,59 +107,55 @@ package struct CheckContext: Sendable {
   ) throws {
     do {
       try result.get()
-    } catch var finding as RuleViolation {
-      if finding.trace.isEmpty { finding.trace = simulation.trace }
-      finding.recording = recording(of: simulation, endingIn: finding)
-      throw finding
+    } catch var violation as RuleViolation {
+      if violation.trace.isEmpty { violation.trace = simulation.trace }
+      violation.recording = recording(of: simulation, endingIn: violation)
+      throw violation
     } catch SimulationError.deadlock(let time) {
-      let happened: String
-      var functions: [String] = []
+      var violation = RuleViolation.deadlock(in: call, violating: rule, at: time)
       switch onDeadlock {
       case .ignored: return
-      case .violatesRuleBecause(let sentence, let named): (happened, functions) = (sentence, named)
-      case .violatesRule:
-        happened =
-          "\(call) never came back: everything waits, and nothing is left that could wake it."
+      case .violatesRule: break
+      case .violatesRuleBecause(let summary, let functions):
+        (violation.summary, violation.functions) = (summary, functions)
       }
-      var finding = violation(
-        happened, [Fact("it waits", "since \(ResultFormatter.describe(time)) of virtual time")])
-      finding.functions = functions
-      finding.trace = simulation.trace
-      finding.recording = recording(of: simulation, endingIn: finding)
-      throw finding
+      violation.trace = simulation.trace
+      violation.recording = recording(of: simulation, endingIn: violation)
+      throw violation
     }
     if let leak = simulation.leaks.first { throw leak }
   }
 
-  /// The run, for a picture; nil where it has no servers.
-  private func recording(of simulation: Simulation, endingIn finding: RuleViolation) -> Trace? {
-    guard let own = simulation.events.first?.server, let chapter = Int(rule.id.prefix { $0 != "." })
+  /// Returns the run's trace for an HTML page, or nil if it has no servers.
+  private func recording(of simulation: Simulation, endingIn violation: RuleViolation) -> Trace? {
+    guard let server = simulation.events.first?.server,
+      let chapter = Int(rule.id.prefix { $0 != "." })
     else {
       return nil
     }
-    // A message to a server that is not a peer needs a lane as well.
-    let last = simulation.events.compactMap(\.server).max() ?? own
+    // A server that isn't a peer still needs a lane if it was sent a message.
+    let last = simulation.events.compactMap(\.server).max() ?? server
     var trace = Trace(
       header: Trace.Header(
         chapter: chapter, servers: last.number, seed: nil,
-        scenario: "\(call): \(own) is yours, its peers follow a script"),
+        scenario: "\(call): \(server) runs your code, and its peers are scripted"),
       events: simulation.events)
-    trace.fail(finding.rule.id, finding.summary, at: simulation.now, by: own)
+    trace.fail(violation.rule.id, violation.summary, at: simulation.now, by: server)
     return trace
   }
 }
 
-/// Runs tasks 1 to `count` at once, and waits for all of them.
+/// Runs tasks 1 through `count` concurrently, and waits for all of them.
 ///
-/// `task` makes the body of each: best, one call of a method of the actor and nothing after it.
-/// Each further job multiplies the number of schedules without adding different ones.
+/// Keep each task to a single actor call. Any further job multiplies the number of schedules
+/// without adding a new interleaving.
 package func runConcurrently(_ count: Int, _ task: (Int) -> @Sendable () async -> Void) async {
   await withDiscardingTaskGroup { group in
     for number in 1...count { group.addTask(operation: task(number)) }
   }
 }
 
-/// What each of several tasks came to, by its number.
+/// The results of concurrent tasks, keyed by task number.
 package final class TaskResults<Value: Sendable>: Sendable {
   private let values = Mutex<[Int: Value]>([:])
 
@@ -172,7 +166,7 @@ package final class TaskResults<Value: Sendable>: Sendable {
     set { values.withLock { $0[number] = newValue } }
   }
 
-  /// The values, in the order of the tasks' numbers.
+  /// The results, sorted by task number.
   package var inOrder: [Value] {
     values.withLock { values in values.sorted { $0.key < $1.key }.map(\.value) }
   }

@@ -4,18 +4,18 @@ internal import Platform
 internal import Simulator
 public import Tracing
 
-/// The child's side of grading: one step's checks, in order, up to the first broken rule.
+/// The child process's side of grading.
 extension [Check] {
-  /// Runs the checks and ends the process. Whatever the code under test does, the report stays.
+  /// Runs the checks until one fails, appends the outcome to the report, and exits.
   ///
-  /// - Parameter draw: makes a picture of a run that broke a rule, and says where it is.
+  /// - Parameter writePage: Writes the HTML page of a failed run, and returns its path.
   public func runAndExit(reportPath: String, writePage: (Trace) -> String?) -> Never {
-    precondition(!isEmpty, "a step without checks would pass whatever it holds")
+    precondition(!isEmpty, "a step without checks would accept any code")
     if !FileManager.default.fileExists(atPath: reportPath) {
       _ = FileManager.default.createFile(atPath: reportPath, contents: nil)
     }
     guard let file = FileHandle(forWritingAtPath: reportPath), (try? file.seekToEnd()) != nil else {
-      FileHandle.standardError.write(Data("cannot write the report \(reportPath)\n".utf8))
+      FileHandle.standardError.write(Data("can't write the report to \(reportPath)\n".utf8))
       exit(74)
     }
     @Sendable func report(_ line: ReportLine) { line.write(to: file) }
@@ -26,7 +26,7 @@ extension [Check] {
     for check in self {
       if check.preparation != nil {
         report(.preparing)
-        // If this fails, the step's own checks say which rule is broken.
+        // If this throws, the check itself will report the violation.
         try? check.prepare()
       }
       report(.checking(check.rule, call: check.call))
@@ -39,60 +39,78 @@ extension [Check] {
     exit(0)
   }
 
-  /// The line for the report if the rule is broken; nil if it is kept.
+  /// Runs a check, and returns its failure or nil if it passes.
   ///
-  /// - Parameter report: called with how much was tried, and with a finding before a shorter run is
-  ///   looked for. That runs the learner's code again, and if it crashes then, this finding is
-  ///   already in the report.
+  /// A violation is also reported before it's shrunk, in case the learner's code crashes then.
   private func outcome(
-    of check: Check, _ report: (ReportLine) -> Void, _ draw: (Trace) -> String?
+    of check: Check, _ report: (ReportLine) -> Void, _ writePage: (Trace) -> String?
   ) -> ReportLine? {
     do {
-      if let words = try check.run() { report(.coverage(words)) }
+      if let coverage = try check.run() { report(.coverage(coverage)) }
       return nil
     } catch let advice as Advice {
       report(.note(advice.note))
       return nil
-    } catch let found as ShrinkableViolation {
-      report(.failed(found.violation))
-      var finding = (try? found.shrink()) ?? found.violation
-      finding.pagePath = finding.recording.flatMap(draw)
-      return .failed(finding)
-    } catch var finding as RuleViolation {
-      finding.pagePath = finding.recording.flatMap(draw)
-      return .failed(finding)
+    } catch let shrinkable as ShrinkableViolation {
+      report(.failed(shrinkable.violation))
+      var violation = (try? shrinkable.shrink()) ?? shrinkable.violation
+      violation.pagePath = violation.recording.flatMap(writePage)
+      return .failed(violation)
+    } catch var violation as RuleViolation {
+      violation.pagePath = violation.recording.flatMap(writePage)
+      return .failed(violation)
     } catch SimulationError.deadlock(let time) {
-      return .deadlocked(ResultFormatter.deadlock(check, after: time))
+      return .deadlocked(.deadlock(in: check.call, violating: check.rule, at: time))
     } catch let error as SimulationError {
-      return .deadlocked(RuleViolation(check.rule, error.description))
+      return .deadlocked(RuleViolation(interrupting: check.rule, error.description))
     } catch let leak as SimulationLeak {
-      return .failed(ResultFormatter.leaked(leak, in: check))
+      return .failed(.leak(leak, in: check))
     } catch {
-      return .failed(ResultFormatter.threw(error, in: check))
+      return .failed(
+        check.rule.violation(
+          "\(check.call) threw an unexpected error.", expected: "no error", actual: "\(error)"))
     }
   }
 }
 
-/// A line of a child's report.
+extension RuleViolation {
+  static func deadlock(in call: String, violating rule: Rule, at time: Duration) -> RuleViolation {
+    rule.violation(
+      "\(call) never returned. Every task is waiting, and nothing is left to resume them.",
+      expected: "the call returns",
+      actual: "deadlock after \(ResultFormatter.describe(time)) of virtual time")
+  }
+
+  fileprivate static func leak(_ leak: SimulationLeak, in check: Check) -> RuleViolation {
+    let isSleep = leak == .realSleep
+    // A rule's ID starts with its step, as in "1.3.order".
+    let step = check.rule.id.split(separator: ".").prefix(2).joined(separator: ".")
+    return ForbiddenCalls.rule(isSleep ? ForbiddenCalls.time : ForbiddenCalls.threads, in: step)
+      .violation(
+        "\(check.call): \(leak.description)",
+        expected: isSleep ? "a sleep on the injected clock" : "all work runs in the simulator",
+        actual: isSleep ? "a sleep on the real clock" : "work on another thread")
+  }
+}
+
+/// One line of the report that a child process writes for its parent.
 ///
-/// The report is append-only and written line by line, so whatever ends the child, the lines
-/// before that say how far it came.
+/// The report is append-only, so it shows how far the child got even if the child is killed.
 enum ReportLine: Codable, Hashable, Sendable {
-  /// A check begins: if this is the last line, the code crashed or never returned in it.
+  /// A check has started. If this is the last line, the code crashed or hung during it.
   case checking(Rule, call: String)
-  /// Rules of later steps are called, to get to what is judged next. If this is the last line,
-  /// or the last but "unwritten", nothing is held against the step.
+  /// A check is calling handlers from later steps. Exiting here doesn't fail the step.
   case preparing
   case unimplemented(heading: String, path: String, line: Int)
-  /// The last one counts: a later one shows the same breach in a shorter run.
+  /// A violation. A later one supersedes it with a shorter run.
   case failed(RuleViolation)
-  /// Nothing is left to run, and the call has not come back.
+  /// The call can never return.
   case deadlocked(RuleViolation)
-  /// How much a check has tried that passed, in words.
+  /// How much a passing check tested.
   case coverage(String)
-  /// Advice that doesn't affect the verdict.
+  /// Advice that doesn't affect the result.
   case note(String)
-  /// Every check passed; the most memory that took, in bytes.
+  /// Every check passed, using at most this many bytes of memory.
   case passed(peakMemory: Int)
 }
 
@@ -103,7 +121,7 @@ extension ReportLine {
     try? report.write(contentsOf: data)
   }
 
-  /// The lines of a report; a last line that was cut off is left out.
+  /// Parses a report, ignoring a truncated last line.
   static func read(_ data: Data) -> [ReportLine] {
     data.split(separator: UInt8(ascii: "\n")).compactMap {
       try? JSONDecoder().decode(ReportLine.self, from: Data($0))

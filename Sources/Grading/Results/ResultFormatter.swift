@@ -3,45 +3,26 @@ internal import Platform
 internal import Simulator
 internal import Tracing
 
-/// The sentences of verdicts, and how they are set on a screen. Tests check their words.
+/// Formats step results for the terminal and for test output.
 public enum ResultFormatter {
-  static func deadlock(_ check: Check, after time: Duration) -> RuleViolation {
-    RuleViolation(
-      check.rule,
-      "\(check.call) never came back: everything waits, and nothing is left that could wake it.",
-      facts: [Fact("it waits", "since \(describe(time)) of virtual time")])
-  }
-
-  static func leaked(_ leak: SimulationLeak, in check: Check) -> RuleViolation {
-    let rule = leak == .realSleep ? ForbiddenCalls.time : ForbiddenCalls.threads
-    // A rule's id begins with its step: "1.3.order".
-    let step = check.rule.id.split(separator: ".").prefix(2).joined(separator: ".")
-    return RuleViolation(ForbiddenCalls.rule(rule, in: step), "\(check.call): \(leak.description)")
-  }
-
-  static func threw(_ error: any Error, in check: Check) -> RuleViolation {
-    RuleViolation(check.rule, "\(check.call) threw \(error).")
-  }
-
-  /// "not written yet", or the step that this one waits for.
-  private static func unimplementedNote(_ verdict: StepResult) -> String {
-    if verdict.isBlockedByAnotherStep, let unwritten = verdict.unimplementedStep {
-      return "waits: \(unwritten) is not written yet"
+  /// Describes a step that isn't implemented, or that depends on one that isn't.
+  private static func unimplementedNote(_ result: StepResult) -> String {
+    if result.isBlockedByAnotherStep, let prerequisite = result.unimplementedStep {
+      return "blocked until \(prerequisite) is implemented"
     }
-    return verdict.step.isOptional ? "extra, not written yet" : "not written yet"
+    return result.step.isOptional ? "optional, not implemented yet" : "not implemented yet"
   }
 
-  /// How much a pass covers: what was tried, or what is not judged yet; nil where there is nothing
-  /// to say.
-  private static func coverageNote(of verdict: StepResult) -> String? {
-    guard verdict.status == .passed else { return nil }
-    guard let later = verdict.unimplementedStep else {
-      return verdict.coverage.isEmpty ? nil : verdict.coverage.joined(separator: ", ")
+  /// Describes what a passing step tested, or what can't be tested yet.
+  private static func coverageNote(of result: StepResult) -> String? {
+    guard result.status == .passed else { return nil }
+    guard let later = result.unimplementedStep else {
+      return result.coverage.isEmpty ? nil : result.coverage.joined(separator: ", ")
     }
-    return "so far. The rest is judged after \(later.prefix { $0 != " " })"
+    return "so far (the remaining checks need \(later.prefix { $0 != " " }))"
   }
 
-  /// A duration as people say it: "0 s", "250 ms", "1.5 s".
+  /// Formats a duration, such as "0 s", "250 ms" or "1.5 s".
   public static func describe(_ time: Duration) -> String {
     let nanoseconds = time.nanoseconds
     if nanoseconds != 0, abs(nanoseconds) < 1_000 { return "\(nanoseconds) ns" }
@@ -50,94 +31,92 @@ public enum ResultFormatter {
     return "\(describe(milliseconds / 1000)) s"
   }
 
-  /// A number without needless digits: "3", "1.5", "2.667".
+  /// Formats a number with at most three decimal places, such as "3", "1.5" or "2.667".
   public static func describe(_ number: Double) -> String {
     guard number.isFinite else { return "\(number)" }
     let rounded = (number * 1000).rounded() / 1000
     return rounded == rounded.rounded() && abs(rounded) < 1e15
       ? String(Int(rounded)) : String(rounded)
   }
-}
 
-extension ResultFormatter {
-  /// The line of a step on a board, and below it what there is to say.
-  public static func lines(for verdict: StepResult, style: TextStyle = .plain) -> [String] {
-    switch verdict.status {
+  /// Returns a step's headline, followed by its notes or failure details.
+  public static func lines(for result: StepResult, style: TextStyle = .plain) -> [String] {
+    switch result.status {
     case .passed, .todo:
-      return [headline(for: verdict, style: style)]
-        + verdict.notes.flatMap { style.wrapped("Note: \($0)", indent: 4) }
-        + printed(by: verdict, style: style)
+      return [headline(for: result, style: style)]
+        + result.notes.flatMap { style.wrapped("Note: \($0)", indent: 4) }
+        + printed(by: result, style: style)
     case .failed, .crashed, .timeout:
-      return [headline(for: verdict, style: style)]
-        + (verdict.violation.map { details(of: $0, for: verdict, style: style) } ?? [])
-        + printed(by: verdict, style: style) + nextSteps(after: verdict)
+      return [headline(for: result, style: style)]
+        + (result.violation.map { details(of: $0, for: result, style: style) } ?? [])
+        + printed(by: result, style: style) + nextSteps(after: result)
     }
   }
 
-  /// The line of a step on a board, and nothing below it.
-  public static func headline(for verdict: StepResult, style: TextStyle = .plain) -> String {
-    let heading = "\(verdict.step.number.padded(to: 4)) \(verdict.step.title)"
-    switch verdict.status {
+  /// Returns a step's status and title on one line.
+  public static func headline(for result: StepResult, style: TextStyle = .plain) -> String {
+    let heading = "\(result.step.number.padded(to: 4)) \(result.step.title)"
+    switch result.status {
     case .passed:
-      let extent = coverageNote(of: verdict).map { style.dim(", \($0)") } ?? ""
-      return "  \(style.success("✓")) \(heading)\(extent)"
+      let coverage = coverageNote(of: result).map { style.dim(", \($0)") } ?? ""
+      return "  \(style.success("✓")) \(heading)\(coverage)"
     case .todo:
-      let place = verdict.position.map { " (\($0))" } ?? ""
-      return "  \(style.dim("○")) \(heading): \(unimplementedNote(verdict))\(place)"
+      let position = result.position.map { " (\($0))" } ?? ""
+      return "  \(style.dim("○")) \(heading): \(unimplementedNote(result))\(position)"
     case .failed, .crashed, .timeout:
       return "  \(style.failure("✗")) \(style.bold(heading))"
     }
   }
 
-  /// A verdict for a test's output: one line, and the story below it where there is one.
-  public static func testOutput(for verdict: StepResult) -> String {
-    let place = verdict.position.map { " — \($0)" } ?? ""
+  /// Returns a result as the message of a test.
+  public static func testOutput(for result: StepResult) -> String {
+    let position = result.position.map { " — \($0)" } ?? ""
     let first: String
-    switch verdict.status {
+    switch result.status {
     case .passed:
-      first = "\(verdict.step.heading): passed" + (coverageNote(of: verdict).map { " \($0)" } ?? "")
-    case .todo where verdict.isBlockedByAnotherStep:
-      first = "\(verdict.step.number) \(unimplementedNote(verdict))\(place)"
+      first = "\(result.step.heading): passed" + (coverageNote(of: result).map { " \($0)" } ?? "")
+    case .todo where result.isBlockedByAnotherStep:
+      first = "\(result.step.number) \(unimplementedNote(result))\(position)"
     case .todo:
-      first = "\(verdict.step.heading): \(unimplementedNote(verdict))\(place)"
+      first = "\(result.step.heading): \(unimplementedNote(result))\(position)"
     case .failed, .crashed, .timeout:
-      first = "\(verdict.step.heading): \(verdict.violation?.summary ?? "no verdict")\(place)"
+      first = "\(result.step.heading): \(result.violation?.summary ?? "no result")\(position)"
     }
-    guard let finding = verdict.violation else { return first }
+    guard let violation = result.violation else { return first }
     let rest =
-      details(of: finding, for: verdict, style: .plain, includingSummary: false)
-      + printed(by: verdict, style: .plain) + nextSteps(after: verdict)
+      details(of: violation, for: result, style: .plain, includingSummary: false)
+      + printed(by: result, style: .plain) + nextSteps(after: result)
     return ([first] + rest).joined(separator: "\n")
   }
 
-  // MARK: - The parts of a message
-
-  /// What happened; the rule and where it comes from; what was had, got and said; the trace.
+  /// Returns a failure's summary, rule, facts and trace.
   private static func details(
-    of finding: RuleViolation, for verdict: StepResult, style: TextStyle,
+    of violation: RuleViolation, for result: StepResult, style: TextStyle,
     includingSummary: Bool = true
   ) -> [String] {
-    // A rule that was still being checked is not broken yet.
-    let lead = verdict.status == .failed ? "" : "This was being checked: "
-    var lines = includingSummary ? style.wrapped(finding.summary, indent: 9) : []
-    lines += style.wrapped("\(lead)\(finding.rule.statement) (\(finding.rule.section))", indent: 9)
-    lines += facts(of: finding, style: style)
-    if !finding.trace.isEmpty {
-      let table = TraceTable(finding.trace, width: style.width - 11)
+    // After a crash or hang, the rule only gives context; it may not have been broken.
+    let lead = result.status == .failed ? "" : "The grader was checking this rule: "
+    var lines = includingSummary ? style.wrapped(violation.summary, indent: 9) : []
+    lines += style.wrapped(
+      "\(lead)\(violation.rule.statement) (\(violation.rule.section))", indent: 9)
+    lines += facts(of: violation, style: style)
+    if !violation.trace.isEmpty {
+      let table = TraceTable(violation.trace, width: style.width - 11)
       lines += [""] + table.lines.map { "           " + style.dim($0) } + [""]
     }
-    if let diagram = finding.diagram {
+    if let diagram = violation.diagram {
       lines += [""] + diagram.lines(width: style.width - 9).map { "         " + style.dim($0) }
       lines.append("")
     }
     return lines
   }
 
-  /// What was had, got and said; then, in a line of its own, what is right.
-  private static func facts(of finding: RuleViolation, style: TextStyle) -> [String] {
+  /// Returns the facts and the expected and actual values, in aligned columns.
+  private static func facts(of violation: RuleViolation, style: TextStyle) -> [String] {
     let facts =
-      finding.facts
-      + (finding.mismatch.map { [Fact("expected", $0.expected), Fact("actual", $0.actual)] } ?? [])
+      violation.facts
+      + (violation.mismatch.map { [Fact("expected", $0.expected), Fact("actual", $0.actual)] }
+        ?? [])
     let width = facts.map(\.label.count).max() ?? 0
     return facts.flatMap { fact in
       let label = fact.label.padded(to: width)
@@ -145,16 +124,18 @@ extension ResultFormatter {
     }
   }
 
-  private static func printed(by verdict: StepResult, style: TextStyle) -> [String] {
-    guard !verdict.printed.isEmpty else { return [] }
-    return ["         Your code printed:"] + verdict.printed.map { "           \(style.dim($0))" }
+  private static func printed(by result: StepResult, style: TextStyle) -> [String] {
+    guard !result.printed.isEmpty else { return [] }
+    return ["         Your code printed:"] + result.printed.map { "           \(style.dim($0))" }
   }
 
-  /// Where to look, the command for a hint, and the command that runs exactly this again.
-  private static func nextSteps(after verdict: StepResult) -> [String] {
-    let place = verdict.position.map { "\($0)    " } ?? ""
-    return ["         \(place)swift run workbook hint \(verdict.step.number)"]
-      + (verdict.violation?.replayCommand.map { ["         Again: \($0)"] } ?? [])
-      + (verdict.violation?.pagePath.map { ["         To see it, open \($0) in a browser."] } ?? [])
+  /// Returns the source position, the hint command and the ways to replay the failure.
+  private static func nextSteps(after result: StepResult) -> [String] {
+    let position = result.position.map { "\($0)    " } ?? ""
+    return ["         \(position)swift run workbook hint \(result.step.number)"]
+      + (result.violation?.replayCommand.map { ["         Replay: \($0)"] } ?? [])
+      + (result.violation?.pagePath.map {
+        ["         To step through the run, open \($0) in a browser."]
+      } ?? [])
   }
 }

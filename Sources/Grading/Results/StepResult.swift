@@ -1,7 +1,4 @@
-internal import Simulator
-internal import Tracing
-
-/// A line of a file, counted from 1; the path is from the workbook's folder.
+/// A file, relative to the workbook's root, and a one-based line number.
 public struct SourcePosition: Hashable, Codable, Sendable, CustomStringConvertible {
   public let file: String
   public let line: Int
@@ -14,12 +11,12 @@ public struct SourcePosition: Hashable, Codable, Sendable, CustomStringConvertib
   public var description: String { "\(file):\(line)" }
 }
 
-/// Whose code is judged.
+/// Whose code is graded.
 public enum GradingTarget: String, Hashable, Codable, Sendable {
   case learner, solution
 }
 
-/// What came of grading one step.
+/// The outcome of grading one step.
 public struct StepResult: Hashable, Sendable {
   public enum Status: String, Hashable, Codable, Sendable, CaseIterable {
     case passed, failed, todo, crashed, timeout
@@ -27,20 +24,21 @@ public struct StepResult: Hashable, Sendable {
 
   public let step: Step
   public let status: Status
-  /// The rule that is broken, or that was being checked when the code crashed or never returned.
+  /// The rule that was violated, or that was being checked when the code crashed or hung.
   public let violation: RuleViolation?
-  /// Where to look.
+  /// The line that the learner should look at.
   public let position: SourcePosition?
-  /// For `todo`: the heading of the body that is not written yet, which may be another step's. For
-  /// `passed`: the heading of the later one without which the rest of the step cannot be judged.
+  /// The heading of the step whose `todo` was reached.
+  ///
+  /// If the status is `passed`, it's a later step that the remaining checks need.
   public let unimplementedStep: String?
-  /// What the learner's code printed while it was judged, the last lines.
+  /// The last lines that the learner's code printed.
   public let printed: [String]
-  /// How much the checks of a passed step have tried, where they say so.
+  /// How much the checks of a passing step tested, for those that report it.
   public let coverage: [String]
-  /// Advice on a passed step.
+  /// Advice on a passing step.
   public let notes: [String]
-  /// The most memory that grading a passed step took, in bytes.
+  /// The peak memory use of a passing step, in bytes.
   public let peakMemory: Int?
 
   public init(
@@ -59,10 +57,10 @@ public struct StepResult: Hashable, Sendable {
     self.peakMemory = peakMemory
   }
 
-  /// Whether the chapter is done as far as this step goes: an extra step may stay unwritten.
+  /// Whether the step passed, or is optional and hasn't been started.
   public var isComplete: Bool { status == .passed || (step.isOptional && status == .todo) }
 
-  /// Whether the step cannot be judged before an earlier one is written.
+  /// Whether another step has to be implemented before this one can be graded.
   public var isBlockedByAnotherStep: Bool {
     guard status == .todo, let unimplementedStep else { return false }
     return !unimplementedStep.hasPrefix(step.number + " ")

@@ -1,17 +1,17 @@
-/// How text is set on the screen at hand: how wide, and whether in colour.
+/// The width and color settings for terminal output.
 public struct TextStyle: Hashable, Sendable {
   public let width: Int
   public let usesColor: Bool
-  /// The folder of the learner whose code is shown, as it was typed; nil for one's own.
+  /// The directory passed to `--of`, as it was typed; nil for the user's own code.
   public var learner: String?
 
-  /// A width below 40 columns is taken as 40: narrower, nothing would be readable.
+  /// Creates a style that's at least 40 columns wide, since anything narrower is unreadable.
   public init(width: Int, usesColor: Bool) {
     self.width = max(width, 40)
     self.usesColor = usesColor
   }
 
-  /// A hundred columns without colour: for files, pipes and tests.
+  /// The style for files, pipes and tests.
   public static let plain = TextStyle(width: 100, usesColor: false)
 
   public func success(_ text: String) -> String { styled(text, "32") }
@@ -23,12 +23,12 @@ public struct TextStyle: Hashable, Sendable {
     usesColor ? "\u{1B}[\(code)m\(text)\u{1B}[0m" : text
   }
 
-  /// `text` in lines of this width, every line indented; from the second on by `hanging`.
+  /// Word-wraps text, indenting the first line by `indent` and the rest by `hanging`.
   public func wrapped(_ text: String, indent: Int, hanging: Int? = nil) -> [String] {
     var lines: [String] = []
     var line = ""
     var margin = indent
-    // Words are parted at single spaces, so that columns set with several keep their places.
+    // Splitting at single spaces preserves columns that are aligned with several.
     for word in text.split(separator: " ", omittingEmptySubsequences: false) {
       if !line.isEmpty, margin + line.count + 1 + word.count > width {
         lines.append(String(repeating: " ", count: margin) + line)

@@ -1,11 +1,11 @@
 internal import Platform
 public import Simulator
 
-/// Events as a table that a person can read: time down, one column for each task or server.
+/// A table of events in time order, with one column per task or server.
 public struct TraceTable: Sendable {
   private enum Row {
     case event(TaskEvent)
-    /// So many events before this row came again, so many times, and for the last time then.
+    /// The preceding `events` rows repeated `times` more times, ending at `last`.
     case repeated(events: Int, times: Int, last: Duration)
 
     var time: Duration {
@@ -15,7 +15,7 @@ public struct TraceTable: Sendable {
       }
     }
 
-    /// How many events this row stands for.
+    /// The number of events that this row represents.
     var count: Int {
       switch self {
       case .event: 1
@@ -31,10 +31,10 @@ public struct TraceTable: Sendable {
 
   public let lines: [String]
 
-  /// At most `most` events are shown: the last ones, since the end is what needs explaining.
+  /// Creates a table of the last `maxRows` events.
   ///
-  /// Where that leaves some out, a round that comes again and again is shown once. Otherwise twenty
-  /// heartbeats would take the place of the events that led to the mistake.
+  /// If they don't all fit, repeating cycles are collapsed first, so that heartbeats don't crowd
+  /// out the events that led to the failure.
   public init(_ events: [TaskEvent], width: Int, maxRows: Int = 24) {
     let lanes = Self.lanes(of: events)
     let rows = events.count > maxRows ? Self.collapsed(events) : events.map(Row.event)
@@ -49,7 +49,7 @@ public struct TraceTable: Sendable {
     let earlier = events.count - shown.reduce(0) { $0 + $1.count }
     if earlier > 0 { lines.append("… \(earlier) earlier \(earlier == 1 ? "event" : "events")") }
     if isInColumns { lines.append(Self.row("time", timeWidth, Array(zip(lanes, laneWidths)))) }
-    // Too wide for columns: one event a line, with the name of its task or server.
+    // If the columns don't fit, each line names its task or server instead.
     let laneWidth = lanes.map(\.count).max() ?? 0
     for (row, time) in zip(shown, times) {
       switch row {
@@ -59,67 +59,66 @@ public struct TraceTable: Sendable {
       case .event(let event):
         lines.append(Self.row(time, timeWidth, [(event.lane, laneWidth), (event.text, 0)]))
       case .repeated(let events, let times, _):
-        let round = events == 1 ? "event" : "\(events) events"
-        lines.append("… the last \(round) \(times) times more, until \(time)")
+        let cycle = events == 1 ? "event" : "\(events) events"
+        lines.append("… previous \(cycle) repeated \(times) more times, until \(time)")
       }
     }
     self.lines = lines
   }
 
-  /// The events, with each round that comes again and again shown once.
+  /// Returns the rows with each repeating cycle shown once.
   private static func collapsed(_ events: [TaskEvent]) -> [Row] {
     var rows: [Row] = []
     var index = 0
     while index < events.count {
       let found = (1...maxCycleLength).lazy
-        .map { (round: $0, times: repeats(of: $0, at: index, in: events)) }
-        .first { $0.times > 1 && $0.round * $0.times >= minCollapsedEvents }
-      guard let (round, times) = found else {
+        .map { (cycle: $0, times: repeats(of: $0, at: index, in: events)) }
+        .first { $0.times > 1 && $0.cycle * $0.times >= minCollapsedEvents }
+      guard let (cycle, times) = found else {
         rows.append(.event(events[index]))
         index += 1
         continue
       }
-      rows += events[index..<index + round].map(Row.event)
-      index += (times + 1) * round
-      rows.append(.repeated(events: round, times: times, last: events[index - 1].time))
+      rows += events[index..<index + cycle].map(Row.event)
+      index += (times + 1) * cycle
+      rows.append(.repeated(events: cycle, times: times, last: events[index - 1].time))
     }
     return rows
   }
 
-  /// How often the `round` events at `index` come once more, one round right after the other.
-  private static func repeats(of round: Int, at index: Int, in events: [TaskEvent]) -> Int {
-    var end = index + round
-    while end < events.count, events[end].lane == events[end - round].lane,
-      events[end].text == events[end - round].text
+  /// Returns how many times the cycle of this length at `index` repeats after its first occurrence.
+  private static func repeats(of cycle: Int, at index: Int, in events: [TaskEvent]) -> Int {
+    var end = index + cycle
+    while end < events.count, events[end].lane == events[end - cycle].lane,
+      events[end].text == events[end - cycle].text
     {
       end += 1
     }
-    return (end - index) / round - 1
+    return (end - index) / cycle - 1
   }
 
-  /// Fewer events than this are shown: a line about them would be hardly shorter.
+  /// The fewest events worth replacing with a summary line.
   private static let minCollapsedEvents = 6
 
-  /// The longest round that is looked for: a leader, four peers, and what each says.
+  /// The longest cycle to look for, which is enough for a leader's round trip to four peers.
   private static let maxCycleLength = 12
 
-  /// The tasks and servers, in the order of first appearance; but task 1 stands before task 2.
+  /// Returns the tasks and servers, grouped by name in order of appearance and then by number.
   private static func lanes(of events: [TaskEvent]) -> [String] {
     let lanes = events.map(\.lane).unique
-    func word(_ lane: String) -> String { String(lane.reversed().drop(while: \.isNumber)) }
+    func name(_ lane: String) -> String { String(lane.reversed().drop(while: \.isNumber)) }
     func number(_ lane: String) -> Int {
       Int(lane.reversed().prefix(while: \.isNumber).reversed().map(String.init).joined()) ?? 0
     }
-    let words = lanes.map(word)
+    let names = lanes.map(name)
     return lanes.sorted { left, right in
-      let places = (words.firstIndex(of: word(left)) ?? 0, words.firstIndex(of: word(right)) ?? 0)
-      return places.0 == places.1 ? number(left) < number(right) : places.0 < places.1
+      let ranks = (names.firstIndex(of: name(left)) ?? 0, names.firstIndex(of: name(right)) ?? 0)
+      return ranks.0 == ranks.1 ? number(left) < number(right) : ranks.0 < ranks.1
     }
   }
 
   private static func row(_ time: String, _ width: Int, _ cells: [(String, Int)]) -> String {
-    let line = ([time.rightAligned(to: width)] + cells.map { $0.padded(to: $1) }).joined(
-      separator: "   ")
-    return String(line.reversed().drop { $0 == " " }.reversed())
+    ([time.rightAligned(to: width)] + cells.map { $0.padded(to: $1) })
+      .joined(separator: "   ").trimmedEnd
   }
 }

@@ -2,27 +2,27 @@ internal import Foundation
 internal import Platform
 internal import RegexBuilder
 
-/// What a child left on its output, read for why it crashed and where.
+/// The cause and location of a crash, parsed from a child process's output.
 public struct CrashLog: Sendable {
   /// The reason, as a phrase that fits after "crashed:".
   public let reason: String
-  /// The first line of a chapter or solution in the backtrace. Where there is none, as in what was
-  /// built for release on macOS, the line that the error itself names.
+  /// The innermost frame in a chapter or solution.
+  ///
+  /// If the backtrace has none, as in a macOS release build, it's the line in the error message.
   public let position: SourcePosition?
-  /// The line of the workbook's own code that crashed, where it was no code of a chapter's.
+  /// The innermost frame, if the crash was in the grader's own code.
   let graderPosition: SourcePosition?
-  /// How the watchdog, or the limit of steps, stopped code that ran without end or blocked its
-  /// thread; nil where neither did.
+  /// Why the watchdog or the step limit stopped the code, if either did.
   let hangReason: String?
-  /// What the code itself printed, the last lines, without the runtime's report.
+  /// The last lines that the code printed before the runtime's crash report.
   let printed: [String]
 
-  /// - Parameter paths: the files that an error may name by their module: `Chapter01/State.swift`.
+  /// Parses a child's output. `paths` lists the files that an error may name by `#fileID`.
   public init(_ text: String, signal: Int32?, paths: [String] = []) {
     position =
       Self.firstPosition(in: text, of: /(?:Chapters|Solutions)\/[^\n:]*\.swift/)
       ?? Self.positionInErrorMessage(in: text, among: paths)
-    // A crash in Raft's types or in the contracts is the mistake of the code that called them.
+    // A trap in `Raft` or `Contracts` is blamed on its caller.
     let first = Self.firstPosition(
       in: text,
       of: /(?:Chapters|Solutions|Sources\/(?!Raft\/|Contracts\/))[^\n:]*\.swift/)
@@ -33,17 +33,17 @@ public struct CrashLog: Sendable {
   }
 
   private static func hangReason(in text: String) -> String? {
-    // The first line counts: code that is stopped for one thing may go on for a while.
+    // Use the first report, since the code may keep running and trigger another.
     switch text.firstMatch(of: /watchdog: this (job computes|job blocks|process takes)/)?.1 {
-    case "job computes": "it computes on and on and never suspends (a loop without an end?)"
-    case "job blocks": "it blocks its thread, and nothing else can run"
+    case "job computes": "it keeps running without ever suspending (an infinite loop?)"
+    case "job blocks": "it blocks its thread, so nothing else can run"
     case nil where text.contains("it suspends again and again and never ends"):
-      "it suspends again and again and never ends"
+      "it keeps suspending and resuming without ever finishing"
     default: nil
     }
   }
 
-  static let outOfMemory = "it took more memory than it may have"
+  static let outOfMemory = "it exceeded the memory limit"
 
   private static func reason(in text: String, signal: Int32?) -> String {
     if text.contains("failed to allocate") || text.contains(ProcessGuard.memoryLimitMessage) {
@@ -52,7 +52,7 @@ public struct CrashLog: Sendable {
     if let match = text.firstMatch(
       of: /CONTINUATION MISUSE: (.*) tried to resume its continuation more than once/)
     {
-      return "the continuation of a task that waited in \(match.1) was resumed a second time"
+      return "the continuation created in \(match.1) was resumed twice"
     }
     if let match = text.firstMatch(
       of: /(?:Fatal error|Precondition failed|Assertion failed): ([^\n]*)/)
@@ -62,9 +62,9 @@ public struct CrashLog: Sendable {
     if let match = text.firstMatch(of: /Swift runtime failure: ([^*\n]*?)(?: \*| at |\n)/) {
       return phrase(String(match.1))
     }
-    if signal == SIGSEGV || signal == SIGBUS { return "the stack overflowed (endless recursion?)" }
-    if let signal { return "the system ended it with signal \(signal)" }
-    return "it ended without a word"
+    if signal == SIGSEGV || signal == SIGBUS { return "the stack overflowed (infinite recursion?)" }
+    if let signal { return "it was terminated by signal \(signal)" }
+    return "it exited without an error message"
   }
 
   private static func phrase(_ text: String) -> String {
@@ -72,7 +72,7 @@ public struct CrashLog: Sendable {
     return trimmed.isEmpty ? "a fatal error without a message" : trimmed
   }
 
-  /// The first frame of the backtrace whose file, from the workbook's folder on, is one of `files`.
+  /// Returns the first backtrace frame whose path, relative to the root, matches `files`.
   private static func firstPosition(in text: String, of files: Regex<Substring>) -> SourcePosition?
   {
     let frame = Regex {
@@ -86,7 +86,7 @@ public struct CrashLog: Sendable {
     return SourcePosition(file: String(match.1), line: line)
   }
 
-  /// The first line of one of `paths` that an error names.
+  /// Returns the first position in one of `paths` that an error message names.
   private static func positionInErrorMessage(in text: String, among paths: [String])
     -> SourcePosition?
   {
@@ -109,9 +109,9 @@ public struct CrashLog: Sendable {
     return parts[0] == "Chapters" ? [linked, loaded] : [linked]
   }
 
-  /// At most twelve lines, and none of the runtime's own.
+  /// Returns the last twelve lines before the runtime's own output begins.
   private static func printed(in text: String) -> [String] {
-    let marks = [
+    let runtimePrefixes = [
       "*** ", "swift-runtime: ", "Thread ", "Fatal error", "watchdog: ", "Backtrace took", "💣",
       "SWIFT TASK",
       "_Concurrency/", "Swift/", "Crash: ", "Illegal instruction",
@@ -120,7 +120,7 @@ public struct CrashLog: Sendable {
     for line in text.split(separator: "\n", omittingEmptySubsequences: true) {
       if line.firstMatch(of: /(?:Fatal error|\.swift:\d+: (?:Precondition|Assertion) failed):/)
         != nil
-        || marks.contains(where: { line.hasPrefix($0) })
+        || runtimePrefixes.contains(where: { line.hasPrefix($0) })
       {
         break
       }

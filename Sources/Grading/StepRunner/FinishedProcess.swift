@@ -3,33 +3,31 @@ internal import Platform
 internal import Simulator
 internal import SwiftSource
 
-/// A child that has ended, and what it left behind.
+/// The report, output and exit status of a child process that graded a step.
 struct FinishedProcess {
   let report: [ReportLine]
   let output: String
   let exitStatus: ExitStatus
-  /// What it was given.
   var timeout = StepRunner.timeout
-  /// Whether it printed more than was kept.
+  /// Whether the output exceeded `StepRunner.outputLimit`.
   var isOutputTruncated = false
 
   private var printed: [String] { CrashLog(output, signal: nil).printed }
 
-  /// The verdict that follows for the step.
+  /// Returns the step's result.
   ///
   /// - Parameters:
-  ///   - file: the path of the file that holds the steps, and `source` what is in it.
-  ///   - others: more files that every step needs, each with its path.
-  ///   - earlier: the steps that one without a body of its own is made of.
+  ///   - otherFiles: The chapter's other files, which are also scanned for forbidden calls.
+  ///   - prerequisites: The steps that a cluster step depends on.
   func result(
     for step: Step, file: String, source: SourceFile,
     otherFiles: [(path: String, source: SourceFile)] = [], prerequisites: [Step] = []
   ) -> StepResult {
-    let home = source.line(of: step).map { SourcePosition(file: file, line: $0) }
-    let judged = reportedResult(
-      for: step, stepPosition: home, paths: [file] + otherFiles.map(\.path), source: source)
-    guard judged.status != .todo else { return judged }
-    let violations =
+    let stepPosition = source.line(of: step).map { SourcePosition(file: file, line: $0) }
+    let reported = reportedResult(
+      for: step, stepPosition: stepPosition, paths: [file] + otherFiles.map(\.path), source: source)
+    guard reported.status != .todo else { return reported }
+    let forbidden =
       source.violations(in: step).map { (file, $0) }
       + otherFiles.flatMap { other in
         ForbiddenCalls.calls(
@@ -37,79 +35,81 @@ struct FinishedProcess {
         )
         .map { (other.path, $0) }
       }
-    if let (path, violation) = violations.first {
-      let finding = RuleViolation(
-        ForbiddenCalls.rule(violation.rule, in: step.number),
-        "Line \(violation.line) uses \(violation.spelling), which is not handed in.")
+    if let (path, call) = forbidden.first {
+      let violation = ForbiddenCalls.rule(call.rule, in: step.number).violation(
+        "Line \(call.line) uses \(call.spelling), which isn't allowed in this workbook.",
+        expected: "no use of \(call.spelling)", actual: "\(call.spelling) on line \(call.line)")
       return StepResult(
-        step: step, status: .failed, violation: finding,
-        position: SourcePosition(file: path, line: violation.line), printed: judged.printed)
+        step: step, status: .failed, violation: violation,
+        position: SourcePosition(file: path, line: call.line), printed: reported.printed)
     }
-    // A step that is not begun yet is "not written", and not wrong.
-    guard judged.status != .passed,
-      let unwritten = source.isUnimplemented(step)
+    // A step that hasn't been started is reported as unimplemented, not as wrong.
+    guard reported.status != .passed,
+      let unimplemented = source.isUnimplemented(step)
         ? step : step.functions.isEmpty ? prerequisites.first(where: source.isUnimplemented) : nil
-    else { return judged }
-    let place = source.line(of: unwritten).map { SourcePosition(file: file, line: $0) }
+    else { return reported }
+    let position = source.line(of: unimplemented).map { SourcePosition(file: file, line: $0) }
     return StepResult(
-      step: step, status: .todo, position: place, unimplementedStep: unwritten.heading)
+      step: step, status: .todo, position: position, unimplementedStep: unimplemented.heading)
   }
 
   private func reportedResult(
     for step: Step, stepPosition: SourcePosition?, paths: [String], source: SourceFile
   ) -> StepResult {
     let file = paths[0]
-    // Where the code waits, if it contains only one place at which it can.
+    // If the code has only one suspension point, that's where it must be waiting.
     let suspensions = source.suspensions(from: step.functions)
-    let wait =
+    let awaitPosition =
       suspensions.count == 1 ? SourcePosition(file: file, line: suspensions[0]) : stepPosition
     var checking: (rule: Rule, call: String)?
     var isPreparing = false
-    // What the rest of the step cannot be judged without.
-    var missing: String?
-    var (tried, notes) = ([String](), [String]())
-    let last = report.last { if case .failed = $0 { true } else { false } }
+    var missingStep: String?
+    var (coverage, notes) = ([String](), [String]())
+    let lastFailure = report.last { if case .failed = $0 { true } else { false } }
     for line in report {
       switch line {
       case .checking(let rule, let call):
         checking = (rule, call)
         isPreparing = false
       case .preparing: isPreparing = true
-      case .coverage(let words): tried.append(words)
+      case .coverage(let summary): coverage.append(summary)
       case .note(let note): notes.append(note)
       case .passed(let memory):
         return StepResult(
-          step: step, status: .passed, printed: printed, coverage: tried, notes: notes,
+          step: step, status: .passed, printed: printed, coverage: coverage, notes: notes,
           peakMemory: memory)
-      case .unimplemented(let heading, _, _) where isPreparing: missing = heading
+      case .unimplemented(let heading, _, _) where isPreparing: missingStep = heading
       case .unimplemented(let heading, let path, let line):
         return StepResult(
           step: step, status: .todo,
           position: line > 0
             ? SourcePosition(file: Self.relativePath(path), line: line) : stepPosition,
           unimplementedStep: heading)
-      case .failed where line != last: break
-      case .failed(let finding):
-        let functions = finding.functions.isEmpty ? [checking?.call ?? ""] : finding.functions
+      case .failed where line != lastFailure: break
+      case .failed(let violation):
+        let functions = violation.functions.isEmpty ? [checking?.call ?? ""] : violation.functions
         return StepResult(
-          step: step, status: .failed, violation: finding,
+          step: step, status: .failed, violation: violation,
           position: source.line(of: step, calling: functions).map {
             SourcePosition(file: file, line: $0)
           },
           printed: printed)
-      case .deadlocked(let finding):
+      case .deadlocked(let violation):
         return StepResult(
-          step: step, status: .timeout, violation: finding, position: wait, printed: printed)
+          step: step, status: .timeout, violation: violation, position: awaitPosition,
+          printed: printed)
       }
     }
     if isPreparing {
-      return StepResult(step: step, status: .passed, unimplementedStep: missing, printed: printed)
+      return StepResult(
+        step: step, status: .passed, unimplementedStep: missingStep, printed: printed)
     }
     guard let checking else {
       return StepResult(step: step, status: .crashed, position: stepPosition)
     }
     return crashResult(
-      for: step, stepPosition: stepPosition, awaitPosition: wait, paths: paths, rule: checking.rule,
+      for: step, stepPosition: stepPosition, awaitPosition: awaitPosition, paths: paths,
+      rule: checking.rule,
       call: checking.call)
   }
 
@@ -120,37 +120,39 @@ struct FinishedProcess {
     var signal: Int32?
     if case .signaled(let number) = exitStatus { signal = number }
     let log = CrashLog(output, signal: signal, paths: paths)
-    func verdict(_ status: StepResult.Status, _ happened: String) -> StepResult {
+    func result(_ status: StepResult.Status, _ outcome: String) -> StepResult {
       StepResult(
-        step: step, status: status, violation: RuleViolation(rule, "\(call) \(happened)."),
+        step: step, status: status,
+        violation: RuleViolation(interrupting: rule, "\(call) \(outcome)."),
         position: log.position ?? (status == .timeout ? awaitPosition : stepPosition),
         printed: log.printed)
     }
-    func noAnswer(_ reason: String) -> StepResult { verdict(.timeout, "gave no answer: \(reason)") }
+    func hang(_ reason: String) -> StepResult { result(.timeout, "never returned: \(reason)") }
     if isOutputTruncated {
-      return noAnswer("it printed more than \(StepRunner.outputLimit >> 20) MB")
+      return hang("it printed more than \(StepRunner.outputLimit >> 20) MB")
     }
-    if let silence = log.hangReason { return noAnswer(silence) }
+    if let reason = log.hangReason { return hang(reason) }
     switch exitStatus {
     case .timedOut:
-      return noAnswer("the check was still running after \(ResultFormatter.describe(timeout))")
+      return hang("the check was still running after \(ResultFormatter.describe(timeout))")
     case .exited(let code):
-      return verdict(.crashed, "ended the whole process, with exit code \(code)")
+      return result(.crashed, "terminated the process with exit code \(code)")
     case .signaled:
-      guard let place = log.graderPosition, log.reason != CrashLog.outOfMemory else {
-        return verdict(.crashed, "crashed: \(log.reason)")
+      guard let position = log.graderPosition, log.reason != CrashLog.outOfMemory else {
+        return result(.crashed, "crashed: \(log.reason)")
       }
-      // The rule has an id of its own, since it is not known which check was being made.
-      let finding = RuleViolation(
-        Rule("grader.crashed", rule.statement, section: rule.section),
-        "The grader crashed, and not your code: \(log.reason). That is a mistake of the workbook, "
-          + "in \(place).")
+      // A separate rule ID keeps a grader's crash from counting as a violation of the real rule.
+      let violation = RuleViolation(
+        interrupting: Rule("grader.crashed", rule.statement, section: rule.section),
+        "The grader crashed at \(position): \(log.reason). This is a bug in the workbook, not in "
+          + "your code.")
       return StepResult(
-        step: step, status: .crashed, violation: finding, position: place, printed: log.printed)
+        step: step, status: .crashed, violation: violation, position: position, printed: log.printed
+      )
     }
   }
 
-  /// A compiler's absolute path, from the workbook's folder on.
+  /// Makes a path from the compiler relative to the workbook's root.
   private static func relativePath(_ path: String) -> String {
     for folder in ["Chapters/", "Solutions/"] {
       if let range = path.range(of: folder, options: .backwards) {

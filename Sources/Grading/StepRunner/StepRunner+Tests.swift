@@ -2,12 +2,9 @@ public import Foundation
 internal import Platform
 
 extension StepRunner {
-  /// The examiner for a test target of this package.
+  /// Returns a step runner for use in this package's tests.
   ///
-  /// - Parameters:
-  ///   - chapter: the one whose code it judges.
-  ///   - anchor: a class of the test target, by which its bundle is found on macOS.
-  ///   - file: a file that stands two folders below the workbook's, as Tests/SomeTests/File.swift.
+  /// - Parameter anchor: Any class in the test target, used to locate its bundle on macOS.
   public static func forTests(
     of chapter: Chapter, anchor: AnyClass, file: String = #filePath
   ) -> StepRunner {
@@ -23,20 +20,20 @@ extension StepRunner {
   /// The runner's executable.
   public var runner: URL { program.executable }
 
-  /// What the runner prints when asked for `words`, in a process of its own.
-  public func output(for words: [String]) async throws -> String {
+  /// Starts the runner with the given arguments, and returns what it prints.
+  public func output(for arguments: [String]) async throws -> String {
     let file = FileManager.default.temporaryDirectory
       .appendingPathComponent("workbook-\(UUID().uuidString)")
     _ = FileManager.default.createFile(atPath: file.path, contents: nil)
     defer { try? FileManager.default.removeItem(at: file) }
-    let child = program.process(words, environment: Self.environment)
-    let end = try await child.run(output: FileHandle(forWritingTo: file), timeout: Self.timeout)
+    let child = program.process(arguments, environment: Self.environment)
+    let status = try await child.run(output: FileHandle(forWritingTo: file), timeout: Self.timeout)
     let text = try String(contentsOf: file, encoding: .utf8)
-    guard end == .exited(0) else { throw RunnerError(output: text) }
+    guard status == .exited(0) else { throw RunnerError(output: text) }
     return text
   }
 
-  /// The workbook's folder, for a file that stands two folders below it.
+  /// Returns the workbook's root, given a file such as `Tests/SomeTests/File.swift`.
   public static func root(file: String = #filePath) -> URL {
     URL(fileURLWithPath: file)
       .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()

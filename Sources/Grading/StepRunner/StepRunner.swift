@@ -3,8 +3,10 @@ internal import Platform
 internal import Simulator
 internal import SwiftSource
 
-/// The parent's side of grading: one child process a step, so that a trap, an endless loop or
-/// `exit()` costs that step and no other. This process never runs code under test.
+/// Grades each step in its own child process.
+///
+/// A trap, an infinite loop or a call to `exit()` therefore affects only that step. The parent
+/// process never runs the code under test.
 public struct StepRunner: Sendable {
   public let program: ChapterProgram
   private let root: URL
@@ -12,24 +14,24 @@ public struct StepRunner: Sendable {
   private let extraRuns: Int
   private let files: [String: SourceFile]
 
-  /// Where the pictures of broken rules are, from the workbook's folder on.
+  /// The directory for HTML pages of failed runs, relative to the workbook's root.
   public static let pagesDirectory = ".workbook/pictures"
 
-  /// The seconds that a step may take in all, however slow the machine is.
+  /// The wall-clock limit for one step.
   public static let timeout = Duration.seconds(60)
 
-  /// With more runs, a step may take more of them.
+  /// The limit with one more second for each extra run.
   private var timeout: Duration { Self.timeout + .seconds(extraRuns) }
 
-  /// The bytes that a child may print. What comes after them is lost, its last words as well.
+  /// The most bytes that a child may print. Anything beyond that is lost, even a crash report.
   public static let outputLimit = 16 << 20
 
+  /// Creates a step runner.
+  ///
   /// - Parameters:
-  ///   - program: the runner, and the submission that it loads.
-  ///   - root: the workbook's folder.
-  ///   - draws: whether a learner's broken rule leaves a picture there, where it can be drawn.
-  ///   - runs: how many more clusters are played than the checks of a chapter's last step do.
-  ///   - files: the texts of the learner's files, by path, where they do not stand in the workbook.
+  ///   - writesPages: Whether to write an HTML page when the learner's code fails.
+  ///   - extraRuns: How many additional clusters a cluster step runs.
+  ///   - files: The learner's source by path, if it differs from the files under `root`.
   public init(
     program: ChapterProgram, root: URL, writesPages: Bool = true, extraRuns: Int = 0,
     files: [String: String] = [:]
@@ -43,7 +45,7 @@ public struct StepRunner: Sendable {
 
   /// Grades one step.
   ///
-  /// - Throws: where the runner cannot be started, or has no such chapter.
+  /// - Throws: An error if the runner can't be started or doesn't have this chapter.
   public func grade(_ step: Step, of chapter: Chapter, target: GradingTarget) async throws
     -> StepResult
   {
@@ -59,61 +61,60 @@ public struct StepRunner: Sendable {
         + (extraRuns > 0 ? ["--runs", "\(extraRuns)"] : []) + pageArguments(for: step, target),
       environment: Self.environment)
     let output = try FileHandle(forWritingTo: log)
-    let end = try await child.run(output: output, timeout: timeout)
+    let status = try await child.run(output: output, timeout: timeout)
     try? output.close()
     let lines = ReportLine.read((try? Data(contentsOf: report)) ?? Data())
     let printed = Self.tail(of: log)
-    // The file that holds the steps comes first.
     let paths = target == .solution ? chapter.solutionPaths : chapter.paths
-    let ended = FinishedProcess(
-      report: lines, output: printed.text, exitStatus: end, timeout: timeout,
+    let process = FinishedProcess(
+      report: lines, output: printed.text, exitStatus: status, timeout: timeout,
       isOutputTruncated: printed.size >= Self.outputLimit)
     guard !lines.isEmpty else { throw RunnerError(output: printed.text) }
-    return ended.result(
+    return process.result(
       for: step, file: paths[0], source: sourceFile(paths[0]),
       otherFiles: paths.dropFirst().map { ($0, sourceFile($0)) },
       prerequisites: chapter.requiredSteps)
   }
 
-  /// Has the child leave a picture, and takes away that of the last time.
-  private func pageArguments(for step: Step, _ subject: GradingTarget) -> [String] {
-    guard writesPages, subject == .learner else { return [] }
+  /// Deletes the step's previous page, and returns the arguments that request a new one.
+  private func pageArguments(for step: Step, _ target: GradingTarget) -> [String] {
+    guard writesPages, target == .learner else { return [] }
     let folder = root.appendingPathComponent(Self.pagesDirectory)
     try? FileManager.default.removeItem(
       at: folder.appendingPathComponent("\(step.number).html"))
     return ["--pictures", folder.path]
   }
 
-  /// Grades every step of a chapter, one per core, and reports each verdict as it arrives.
+  /// Grades every step of a chapter, one per core, and reports each result as it arrives.
   public func grade(
     _ chapter: Chapter, target: GradingTarget,
     progress: @escaping @Sendable (StepResult) -> Void = { _ in }
   ) async throws -> [StepResult] {
     try await withThrowingTaskGroup(of: (Int, StepResult).self) { group in
-      var verdicts: [Int: StepResult] = [:]
+      var results: [Int: StepResult] = [:]
       // Cluster steps take longest, so they start first and don't hold up the end.
       let steps = Array(chapter.steps.enumerated())
       let ordered = steps.filter(\.1.functions.isEmpty) + steps.filter { !$1.functions.isEmpty }
       let cores = ProcessInfo.processInfo.activeProcessorCount
       for (started, (index, step)) in ordered.enumerated() {
-        if started >= cores, let (done, verdict) = try await group.next() {
-          verdicts[done] = verdict
-          progress(verdict)
+        if started >= cores, let (finishedIndex, result) = try await group.next() {
+          results[finishedIndex] = result
+          progress(result)
         }
         group.addTask { (index, try await grade(step, of: chapter, target: target)) }
       }
-      for try await (index, verdict) in group {
-        verdicts[index] = verdict
-        progress(verdict)
+      for try await (index, result) in group {
+        results[index] = result
+        progress(result)
       }
-      return chapter.steps.indices.compactMap { verdicts[$0] }
+      return chapter.steps.indices.compactMap { results[$0] }
     }
   }
 
-  /// The end of what a child printed, which is where a crash stands, and the size of it all.
+  /// Returns the end of a child's output, where any crash report is, and the output's total size.
   ///
-  /// Code that prints without an end may go on after the watchdog has stopped it, so the watchdog's
-  /// line is looked for from the beginning.
+  /// Code that prints in a loop may keep going after the watchdog fires, so the watchdog's line is
+  /// included wherever it appears.
   static func tail(of log: URL) -> (text: String, size: Int) {
     guard let data = try? Data(contentsOf: log) else { return ("", 0) }
     let end = data.suffix(256 << 10)
@@ -131,7 +132,7 @@ public struct StepRunner: Sendable {
     return SourceFile((try? String(contentsOf: url, encoding: .utf8)) ?? "")
   }
 
-  /// What a child needs to be the same every time, and to say where it crashed.
+  /// The environment that makes a child deterministic and turns on crash backtraces.
   public static let environment: [String: String] = {
     var environment = ProcessInfo.processInfo.environment
     environment["SWIFT_DETERMINISTIC_HASHING"] = "1"
@@ -142,10 +143,10 @@ public struct StepRunner: Sendable {
   }()
 }
 
-/// The runner did not get as far as the first check.
+/// The runner exited before starting its first check.
 public struct RunnerError: Error, CustomStringConvertible {
   public let output: String
   public var description: String {
-    output.isEmpty ? "the grader did not start" : output
+    output.isEmpty ? "the grader didn't start" : output
   }
 }
