@@ -4,118 +4,123 @@ internal import Raft
 internal import RaftTesting
 internal import Simulator
 
-/// 9.6: files from which no server may start.
+/// Step 9.6: files that a server must refuse to start from.
 extension SnapshotsChecks {
   @Checks static var corruptFiles: [Check] {
-    // Kills: a start with an empty store, or with half of a snapshot.
-    Check("9.6.damage", "Without its snapshot, or with a damaged file, a server does not start.") {
-      runs in
+    // Catches a server that starts with an empty store, or with part of a snapshot.
+    Check("9.6.damage", "A server doesn't start if its snapshot is missing or a file is corrupt.") {
+      check in
       for last in [11, 6] {
-        try runs.withServer(State.self, disk: DiskContents()) { scene in
-          try await scene.server.open()
-          await scene.follow(upTo: 6, applying: 6)
-          try await scene.server.save()
-          let old = scene.disk()
-          await scene.takeSnapshot()
-          await scene.follow(upTo: last, applying: 6)
-          try await scene.server.save()
-          let files = scene.disk().files
-          func judge(_ changed: [(name: String, bytes: [UInt8])], _ happened: String) async throws {
+        try check.withServer(State.self, disk: DiskContents()) { harness in
+          try await harness.server.open()
+          await harness.follow(upTo: 6, applying: 6)
+          try await harness.server.save()
+          let old = harness.disk()
+          await harness.takeSnapshot()
+          await harness.follow(upTo: last, applying: 6)
+          try await harness.server.save()
+          let files = harness.disk().files
+          func expectError(_ changed: [(name: String, bytes: [UInt8])], _ fault: String)
+            async throws
+          {
             let disk = DiskContents(namedFiles: changed)
-            guard let report = try? await scene.restarted(on: disk).server.report else { return }
-            // It may have all entries in its log, too, or in another file.
-            if await report.persistent == scene.persistent { return }
-            try runs.expect(
-              report.firstMismatch(after: 0, upTo: last) == nil, happened + " And S1 started.",
-              report,
-              reference: "an error")
+            guard let report = try? await harness.restarted(on: disk).server.report else { return }
+            // The server may have a second copy of everything, in its log or in another file.
+            if await report.persistent == harness.persistent { return }
+            try check.expect(
+              report.firstMismatch(after: 0, upTo: last) == nil, "S1 started although \(fault).",
+              [report.stateFact], expected: "`open` throws", actual: "`open` returned")
           }
           for name in files.map(\.name) {
-            let folder = SimulatedFolder(scene.disk(), in: scene.simulation)
+            let folder = SimulatedFolder(harness.disk(), in: harness.simulation)
             folder.isReadable = { $0 != name }
-            guard let report = try? await scene.restarted(in: folder).server.report else {
+            guard let report = try? await harness.restarted(in: folder).server.report else {
               continue
             }
-            try runs.expect(
-              report.persistent.isEquivalent(to: await scene.persistent),
-              "The disk failed to read “\(name)”. And S1 started.", report, reference: "an error")
+            try check.expect(
+              report.persistent.isEquivalent(to: await harness.persistent),
+              "S1 started although the disk failed to read “\(name)”.", [report.stateFact],
+              expected: "`open` throws", actual: "`open` returned")
           }
-          // The last record of a log may be taken for a torn one, so this is in the first.
+          // Corrupt the first record, because a corrupt last record can pass for a torn write.
           for index in files.indices where files[index].bytes.count > 20 {
             var changed = files
             changed[index].bytes[5] ^= 4
-            try await judge(changed, "One bit had changed in “\(files[index].name)”.")
+            try await expectError(changed, "a bit was flipped in “\(files[index].name)”")
           }
-          // Where a new log has a new name, too, it does not show which file has the snapshot.
+          // If the log was renamed too, there's no telling which new file is the snapshot.
           guard let offset = files.firstIndex(where: { old[$0.name] == nil }),
             files.count(where: { old[$0.name] == nil }) == 1
           else { return }
-          try await judge(
-            files.filter { old[$0.name] != nil }, "The file with S1's snapshot was gone.")
+          try await expectError(
+            files.filter { old[$0.name] != nil }, "its snapshot file was missing")
           for byte in stride(from: 0, to: files[offset].bytes.count, by: 7) {
             var changed = files
             changed[offset].bytes[byte] ^= 4
-            try await judge(changed, "One bit had changed in the file with S1's snapshot.")
+            try await expectError(changed, "a bit was flipped in its snapshot file")
           }
           var changed = files
           changed[offset].bytes =
             checksum(LogFixture.unreadableSnapshot.bytes).bytes
             + LogFixture.unreadableSnapshot.bytes
-          try await judge(changed, "The snapshot's file was whole, but its contents were no store.")
+          try await expectError(changed, "its snapshot had a valid checksum but invalid contents")
         }
       }
     }
 
-    Check("9.6.damage", "Without its log, a server that has a snapshot doesn't start.") { runs in
-      try runs.withServer(State.self, disk: DiskContents()) { scene in
-        try await scene.server.open()
-        let logs = Set(scene.disk().files.map(\.name))
-        try await scene.saveSnapshot(andEntriesUpTo: 8, applying: 3)
-        let disk = DiskContents(namedFiles: scene.disk().files.filter { !logs.contains($0.name) })
-        guard let state = try? await scene.restarted(on: disk).persistent else { return }
-        try runs.expect(await state.includes(scene.persistent), "S1 started without its log.")
+    Check("9.6.damage", "A server that has a snapshot doesn't start without its log.") { check in
+      try check.withServer(State.self, disk: DiskContents()) { harness in
+        try await harness.server.open()
+        let logs = Set(harness.disk().files.map(\.name))
+        try await harness.saveSnapshot(andEntriesUpTo: 8, applying: 3)
+        let disk = DiskContents(namedFiles: harness.disk().files.filter { !logs.contains($0.name) })
+        guard let state = try? await harness.restarted(on: disk).persistent else { return }
+        try check.expect(
+          await state.includes(harness.persistent), "S1 started although its log file was missing.",
+          expected: "`open` throws", actual: "`open` returned")
       }
     }.advising(
       "your server starts if it has a snapshot and no log, although it has lost its term and its "
         + "vote. It should throw `MissingLog`.")
 
-    Check("9.6.failed", "If the disk fails during a start, `open` throws.") { runs in
+    Check("9.6.failed", "If the disk fails during startup, `open` throws.") { check in
       for operation in 1...12 {
-        try runs.withServer(State.self, disk: DiskContents()) { scene in
-          try await scene.server.open()
-          try await scene.saveSnapshot(andEntriesUpTo: 8, applying: 3)
-          let folder = SimulatedFolder(scene.disk(), in: scene.simulation)
+        try check.withServer(State.self, disk: DiskContents()) { harness in
+          try await harness.server.open()
+          try await harness.saveSnapshot(andEntriesUpTo: 8, applying: 3)
+          let folder = SimulatedFolder(harness.disk(), in: harness.simulation)
           folder.faults[operation] = .ioError
-          let start = try? await scene.restarted(in: folder)
-          try runs.expect(
-            start == nil || !folder.hasFailed,
-            "While S1 started, its disk failed at operation \(operation).",
-            [Fact("`open`", "returned")], reference: "throws")
+          let restarted = try? await harness.restarted(in: folder)
+          try check.expect(
+            restarted == nil || !folder.hasFailed,
+            "S1 started although disk operation \(operation) failed during startup.",
+            expected: "`open` throws", actual: "`open` returned")
         }
       }
     }
 
     Check(
-      "9.6.gap", "Where entries are missing, `replay` throws a Gap.", calling: "replay(changes)"
-    ) { runs in
-      try runs.withServer(State.self) { scene in
-        await scene.follow(upTo: 5, applying: 5)
-        await scene.takeSnapshot()
-        for (indices, last) in [([8], 5), ([7], 5), ([6, 8], 6), ([5, 6, 8], 6)]
+      "9.6.gap", "If entries are missing, `replay` throws a `Gap`.", calling: "replay(changes)"
+    ) { check in
+      try check.withServer(State.self) { harness in
+        await harness.follow(upTo: 5, applying: 5)
+        await harness.takeSnapshot()
+        for (indexes, last) in [([8], 5), ([7], 5), ([6, 8], 6), ([5, 6, 8], 6)]
           as [([Int], LogIndex)]
         {
-          let right = Gap(after: last, before: LogIndex(indices[indices.count - 1]))
-          var said = "returned"
+          let gap = Gap(after: last, before: LogIndex(indexes[indexes.count - 1]))
+          var actual = "returned"
           do {
-            _ = try await scene.server.replay(
-              indices.map { .entries([LogFixture.entry($0)], after: LogIndex($0 - 1)) })
+            _ = try await harness.server.replay(
+              indexes.map { .entries([LogFixture.entry($0)], after: LogIndex($0 - 1)) })
           } catch {
-            if error as? Gap == right { continue }
-            said = "threw: \(error)"
+            if error as? Gap == gap { continue }
+            actual = "threw \(error)"
           }
-          throw runs.violation(
-            "S1 has a snapshot up to 5, and the log's file has the entries \(indices).",
-            [Fact("`replay`", said)], reference: "throws: \(right)")
+          throw check.violation(
+            "`replay` didn't report the gap after entry \(last).",
+            [Fact("snapshot", "up to 5"), Fact("log file", "entries \(indexes)")],
+            expected: "throws \(gap)", actual: actual)
         }
       }
     }

@@ -5,8 +5,10 @@ internal import RaftTesting
 internal import Simulator
 
 extension SnapshotsChapter {
-  /// Everything that a new server could know from the files on a disk: one state for each snapshot,
-  /// or none, with each log that fits it.
+  /// Returns every state that a server could recover from a disk.
+  ///
+  /// Solutions choose their own file names, so this pairs each readable log with each readable
+  /// snapshot, and with no snapshot.
   func recoverableStates(on contents: DiskContents) -> [PersistentState] {
     let files = contents.files.map(\.bytes)
     let snapshots = files.compactMap { try? snapshot(in: $0) }
@@ -20,14 +22,36 @@ extension SnapshotsChapter {
 }
 
 extension PersistentState {
-  /// Whether a server that starts with this has all that it had in an earlier state. In `LogFixture`, no
-  /// entry is ever removed.
+  /// Returns whether a server that recovers this state has lost nothing from an earlier one.
+  ///
+  /// It compares only the logs' lengths, because `LogFixture` never overwrites an entry.
   func includes(_ earlier: PersistentState) -> Bool {
     currentTerm >= earlier.currentTerm
       && (currentTerm > earlier.currentTerm || votedFor == earlier.votedFor
         || earlier.votedFor == nil)
       && log.lastIndex >= earlier.log.lastIndex
       && log.baseIndex == snapshot?.lastIncludedIndex ?? 0
+  }
+
+  /// Returns whether two states have the same term, vote and entries, wherever their snapshots end.
+  func isEquivalent(to other: PersistentState) -> Bool {
+    durableSummary == other.durableSummary && log.lastCommonIndex(with: other.log) == log.lastIndex
+  }
+
+  /// The term, the vote and the last entry.
+  var durableSummary: String {
+    "term \(currentTerm), votedFor \(votedFor.shortDescription), "
+      + "last entry \(log.lastIndex) (term \(log.lastTerm))"
+  }
+
+  /// Returns `durableSummary`, along with any difference from `expected` that it wouldn't show.
+  func summary(comparedWith expected: PersistentState) -> String {
+    let snapshotIndex = snapshot?.lastIncludedIndex ?? 0
+    if log.baseIndex != snapshotIndex {
+      return "\(durableSummary), baseIndex \(log.baseIndex), snapshot up to \(snapshotIndex)"
+    }
+    guard durableSummary == expected.durableSummary else { return durableSummary }
+    return "\(durableSummary), but entry \(log.lastCommonIndex(with: expected.log).next) differs"
   }
 }
 
@@ -36,8 +60,8 @@ extension DiskContents {
     self.init(Dictionary(uniqueKeysWithValues: files.map { ($0.name, $0.bytes) }))
   }
 
-  /// What a power cut may leave: of the names that were given since the folder was synced, the disk
-  /// may know any one, and not the others.
+  /// The disks that a power failure could leave if exactly one of the renames since the last
+  /// directory fsync survives.
   var variantsWithOneRename: [DiskContents] {
     let old = afterPowerFailure()
     return withSyncedDirectory.afterPowerFailure().files.filter { old[$0.name] != $0.bytes }.map {
@@ -48,35 +72,36 @@ extension DiskContents {
 }
 
 extension ServerHarness where State: SnapshotsChapter {
-  /// The disk as a power cut would leave it now.
-  func disk(leaving remains: DiskContents.SurvivingWrites = .nothing) -> DiskContents {
-    folder?.contents.afterPowerFailure(leaving: remains) ?? DiskContents()
+  /// Returns the disk as it would be after a power failure right now.
+  func disk(leaving writes: DiskContents.SurvivingWrites = .nothing) -> DiskContents {
+    folder?.contents.afterPowerFailure(leaving: writes) ?? DiskContents()
   }
 
-  /// Whether such a disk has all that the server knew in this state. Its names are what `open` sees
-  /// to, in the next step.
+  /// Returns whether `state` would survive a power failure right now.
+  ///
+  /// It assumes that the directory has been fsynced, which is the job of `open` in step 9.6.
   func isDurable(
-    _ state: PersistentState, leaving remains: DiskContents.SurvivingWrites = .nothing
+    _ state: PersistentState, leaving writes: DiskContents.SurvivingWrites = .nothing
   ) async -> Bool {
-    guard let disk = folder?.contents.withSyncedDirectory.afterPowerFailure(leaving: remains) else {
+    guard let disk = folder?.contents.withSyncedDirectory.afterPowerFailure(leaving: writes) else {
       return false
     }
     return await server.visit { $0.recoverableStates(on: disk).contains { $0.includes(state) } }
   }
 
-  /// What S1 knows that must survive a crash.
+  /// S1's persistent state.
   var persistent: PersistentState { get async { await server.report.persistent } }
 
-  /// Another life of S1, which has opened these files.
+  /// Returns a new incarnation of S1 that has recovered from the given disk.
   func restarted(on disk: DiskContents) async throws -> ServerHarness {
     try await restarted(in: SimulatedFolder(disk, in: simulation, seed: 7))
   }
 
   func restarted(in folder: SimulatedFolder) async throws -> ServerHarness {
-    let scene = ServerHarness(simulation, servers: peers.count + 1, folder: folder) { _, _ in
+    let harness = ServerHarness(simulation, servers: peers.count + 1, folder: folder) { _, _ in
       .unreachable()
     }
-    try await scene.server.open()
-    return scene
+    try await harness.server.open()
+    return harness
   }
 }

@@ -4,153 +4,186 @@ internal import Raft
 internal import RaftTesting
 internal import Simulator
 
-/// 9.8: a server that takes its leader's snapshot, whatever it has itself.
+/// Step 9.8: installing the leader's snapshot, whatever the follower already has.
 extension SnapshotsChecks {
   @Checks static var installingSnapshots: [Check] {
     Checks.defaults(calling: "receive(request)", section: "§7, Figure 13")
 
-    installCheck("9.8.beyond", "A snapshot that ends after the log takes the place of all of it.") {
-      has, _, last in last > has
-    }
-    installCheck("9.8.keeps-rest", "What follows the same entry in the own log stays.") {
-      has, applied, last in last > applied && last <= has
+    installCheck("9.8.beyond", "A snapshot that extends past the log replaces the entire log.") {
+      length, _, last in last > length
     }
     installCheck(
-      "9.8.drops-others", "If another entry stands there, nothing in the own log counts.",
+      "9.8.keeps-rest", "If the log has the snapshot's last entry, the entries after it stay."
+    ) {
+      length, applied, last in last > applied && last <= length
+    }
+    installCheck(
+      "9.8.drops-others", "If the log conflicts with the snapshot's last entry, it's discarded.",
       termOffsets: [1, -1]
-    ) { has, applied, last in last > applied + 3 && last <= has }
-    installCheck("9.8.old", "A snapshot of what is committed already changes nothing.") {
+    ) { length, applied, last in last > applied + 3 && last <= length }
+    installCheck("9.8.old", "A snapshot that covers only committed entries changes nothing.") {
       _, applied, last in last <= applied
     }
 
-    Check("9.8.same-store", "A later snapshot counts, also if the store in it is the same.") {
-      runs in
-      try runs.withServer(State.self) { scene in
-        await scene.follow(upTo: 0, applying: 0)
+    Check("9.8.same-store", "A newer snapshot is installed even if its contents are unchanged.") {
+      check in
+      try check.withServer(State.self) { harness in
+        await harness.follow(upTo: 0, applying: 0)
         let contents = State.Store().contents
         for last: LogIndex in [3, 12] {
           let snapshot = Snapshot(
             lastIncludedIndex: last, lastIncludedTerm: 2, servers: [1, 2, 3], contents: contents)
-          await scene.deliver(
+          await harness.deliver(
             InstallSnapshot(term: LogFixture.currentTerm, leaderID: 2, snapshot: snapshot))
         }
-        let report = await scene.server.report
-        try runs.expect(
-          report.lastApplied == 12, "S1 got snapshots up to 3 and up to 12. All entries were gets.",
-          report, reference: "a snapshot up to 12")
+        let report = await harness.server.report
+        try check.expect(
+          "S1 didn't install a snapshot up to 12 with the same contents as its snapshot up to 3.",
+          [report.stateFact],
+          equal: ComparedValue("lastApplied", expected: 12, actual: report.lastApplied))
       }
     }
 
-    // Kills: a log that begins at 1 again; a snapshot that is not the server's own from then on.
+    // Catches a log that restarts at index 1, and an installed snapshot that's never persisted.
     Check(
-      "9.8.goes-on", "After a snapshot, the log goes on at the next index, also after a restart."
-    ) { runs in
-      try runs.withServer(State.self, disk: DiskContents()) { scene in
-        try await scene.server.open()
-        await scene.follow(upTo: 4, applying: 2)
-        try await scene.server.save()
+      "9.8.goes-on", "After a snapshot, the log continues at the next index, even across a restart."
+    ) { check in
+      try check.withServer(State.self, disk: DiskContents()) { harness in
+        try await harness.server.open()
+        await harness.follow(upTo: 4, applying: 2)
+        try await harness.server.save()
         let snapshot = LogFixture.snapshot(upTo: 12, of: State.Store.self)
         let request = InstallSnapshot(term: LogFixture.currentTerm, leaderID: 2, snapshot: snapshot)
-        _ = try await scene.server.answer(AnyMessage(request))
-        let saved = try await scene.restarted(on: scene.disk()).server.report
-        try runs.expect(
-          saved.lastApplied == 12, "S1 confirmed a snapshot up to 12, and then it lost its power.",
-          saved, reference: "the snapshot up to 12")
-        let reply = await scene.follow(upTo: 15, applying: 14)
-        try await scene.server.save()
-        let report = await scene.server.report
-        let again = try await scene.restarted(on: scene.disk())
-        let later = await again.server.report
-        try runs.expect(
-          reply?.success == true && report.log.lastIndex == 15 && report.lastApplied == 14,
-          "S1 got a snapshot up to 12, and then entries 13 to 15, the last not committed.", report,
-          reference: "entries up to 15")
-        let happened =
-          "S1 got a snapshot up to 12, and the entries 13 to 15. It saved, and started again."
-        try runs.expect(
-          later.log.lastIndex == 15 && later.lastApplied >= 12, happened, later,
-          reference: "the snapshot, and entries up to 15")
-        try runs.expect(happened, await again.server.store, upTo: later.lastApplied)
+        _ = try await harness.server.answer(AnyMessage(request))
+        let saved = try await harness.restarted(on: harness.disk()).server.report
+        try check.expect(
+          "S1 acknowledged a snapshot up to 12, but lost it in a power failure.", [saved.stateFact],
+          equal: ComparedValue("lastApplied", expected: 12, actual: saved.lastApplied))
+        let reply = await harness.follow(upTo: 15, applying: 14)
+        try await harness.server.save()
+        let report = await harness.server.report
+        let restarted = try await harness.restarted(on: harness.disk())
+        let recovered = await restarted.server.report
+        try check.expect(
+          "After installing a snapshot up to 12, S1 mishandled entries 13 to 15.",
+          [Fact("leaderCommit", "14"), report.stateFact],
+          equal: ComparedValue("success", expected: true, actual: reply?.success == true),
+          ComparedValue("lastIndex", expected: 15, actual: report.log.lastIndex),
+          ComparedValue("lastApplied", expected: 14, actual: report.lastApplied))
+        let history = "S1 received a snapshot up to 12 and entries 13 to 15, saved, and restarted"
+        try check.expect(
+          "S1 didn't recover its snapshot and the entries after it.",
+          [Fact("history", history), recovered.stateFact],
+          equal: ComparedValue("lastIndex", expected: 15, actual: recovered.log.lastIndex),
+          ComparedValue(
+            "lastApplied", isValid: recovered.lastApplied >= 12, expected: "at least 12",
+            actual: "\(recovered.lastApplied)"))
+        try check.expectStore(
+          await restarted.server.store, upTo: recovered.lastApplied, history: history)
       }
     }
 
-    // Kills: a snapshot that is no sign of a leader; one of a term that is over.
-    Check("9.8.leader", "A server that sends a snapshot leads: S1 follows, and waits once more.") {
-      runs in
+    Check(
+      "9.8.leader",
+      "A snapshot counts as a heartbeat: the receiver follows the sender and restarts its "
+        + "election timer, unless the sender's term is stale."
+    ) {
+      check in
       for (term, applied) in [4, 12].flatMap({ [(9, $0), (10, $0), (12, $0)] }) as [(Term, Int)] {
-        try runs.withServer(State.self) { scene in
-          await scene.follow(upTo: applied, applying: applied)
-          _ = await scene.invoke(handler: "becomeCandidate") { $0.becomeCandidate() }
-          let before = await scene.server.report
-          _ = scene.timers.election.takeEffect()
+        try check.withServer(State.self) { harness in
+          await harness.follow(upTo: applied, applying: applied)
+          _ = await harness.invoke(handler: "becomeCandidate") { $0.becomeCandidate() }
+          let before = await harness.server.report
+          _ = harness.timers.election.takeEffect()
           let snapshot = LogFixture.snapshot(upTo: 12, of: State.Store.self)
-          let reply = await scene.deliver(
+          let reply = await harness.deliver(
             InstallSnapshot(term: term, leaderID: 2, snapshot: snapshot))
-          let report = await scene.server.report
-          let counts = term >= before.currentTerm
-          let waited = scene.timers.election.takeEffect()
-          let right =
-            counts
-            ? report.currentTerm == term && report.role == .follower && report.leader == 2
-              && report.votedFor == (term == before.currentTerm ? before.votedFor : nil)
-              && waited == .restarted && report.lastApplied == 12
-            : report == before && waited == nil
-          try runs.expect(
-            right && reply?.term == max(term, before.currentTerm),
-            "S1 stood in term \(before.currentTerm), and had applied \(applied) entries. Then S2 "
-              + "sent it a snapshot up to 12 in term \(term).",
-            [
-              Fact("it replied", reply.map { "from term \($0.term)" } ?? "nothing"),
-              Fact("its election timer", waited.map { "\($0)" } ?? "left alone"),
-              Fact("S1 has", report.shortDescription),
-            ],
-            reference: counts
-              ? "follower of S2 in term \(term), and its election timer starts again"
-              : "what it had: that term is over")
+          let report = await harness.server.report
+          let timer = harness.timers.election.takeEffect()
+          let facts = [
+            Fact("S1 before", "\(before.shortDescription), lastApplied \(applied)"),
+            Fact("received", "InstallSnapshot(term \(term), leader S2, up to 12)"),
+          ]
+          let isStale = term < before.currentTerm
+          try check.expect(
+            isStale
+              ? "S1 didn't simply reject a snapshot from the stale term \(term)."
+              : "S1 didn't treat S2's snapshot as a heartbeat from the leader of term \(term).",
+            facts,
+            equal: ComparedValue(
+              "currentTerm", expected: max(term, before.currentTerm), actual: report.currentTerm),
+            ComparedValue("role", expected: isStale ? before.role : .follower, actual: report.role),
+            ComparedValue("leader", expected: isStale ? before.leader : 2, actual: report.leader) {
+              $0.shortDescription
+            },
+            ComparedValue(
+              "votedFor", expected: term > before.currentTerm ? nil : before.votedFor,
+              actual: report.votedFor
+            ) { $0.shortDescription },
+            ComparedValue("election timer", expected: isStale ? nil : .restarted, actual: timer) {
+              $0.map { "\($0)" } ?? "unchanged"
+            },
+            ComparedValue(
+              "lastApplied", expected: isStale ? before.lastApplied : 12, actual: report.lastApplied
+            ),
+            ComparedValue(
+              "reply term", expected: max(term, before.currentTerm), actual: reply?.term
+            ) {
+              $0?.description ?? "none"
+            })
+          try check.expect(
+            !isStale || report == before,
+            "A snapshot from the stale term \(term) changed S1's state.", facts,
+            expected: "no change from \(before.snapshotDescription)",
+            actual: "changed to \(report.snapshotDescription)")
         }
       }
     }
 
-    // Kills: an empty store, or a shorter log, where the snapshot cannot be read.
-    Check("9.8.unreadable", "A snapshot that the store cannot read changes nothing.") { runs in
-      try runs.withServer(State.self) { scene in
-        await scene.follow(upTo: 5, applying: 4)
-        let before = await scene.server.report
-        let reply = await scene.deliver(
+    // Catches a server that empties its store or compacts its log although decoding failed.
+    Check("9.8.unreadable", "A snapshot that the store can't decode changes nothing.") { check in
+      try check.withServer(State.self) { harness in
+        await harness.follow(upTo: 5, applying: 4)
+        let before = await harness.server.report
+        let reply = await harness.deliver(
           InstallSnapshot(
             term: LogFixture.currentTerm, leaderID: 2, snapshot: LogFixture.unreadableSnapshot))
-        let report = await scene.server.report
-        let happened = "S1 had 5 entries. Then it got a snapshot whose contents no store has made."
-        try runs.expect(
-          reply == nil && report.log == before.log && report.lastApplied == 4, happened,
-          [
-            Fact("it replied", reply == nil ? "nothing" : "that it has the snapshot"),
-            Fact("S1 has", report.snapshotDescription),
-          ], reference: "no reply, and what it had before")
-        try runs.expect(happened, await scene.server.store, upTo: 4)
+        let report = await harness.server.report
+        let history = "S1 had 5 entries, and received a snapshot with invalid contents"
+        try check.expect(
+          "S1 acted on a snapshot that it couldn't decode.", [Fact("history", history)],
+          equal: ComparedValue(
+            "`receive`", isValid: reply == nil, expected: "throws", actual: "returned a reply"),
+          ComparedValue(
+            "log", isValid: report.log == before.log, expected: "unchanged",
+            actual: "changed (\(report.snapshotDescription))"),
+          ComparedValue("lastApplied", expected: 4, actual: report.lastApplied))
+        try check.expectStore(await harness.server.store, upTo: 4, history: history)
       }
     }
   }
 
-  /// S1 has `has` entries, `applied` of them applied, and gets a snapshot up to `last`.
+  /// Returns a check that sends S1 a snapshot up to `last` when it has `length` entries and has
+  /// applied `applied` of them.
   ///
-  /// - Parameter termsApart: how much later the snapshot's last term is than S1's at that index.
+  /// - Parameter termOffsets: How much the snapshot's last term exceeds the term of S1's entry at
+  ///   that index.
   private static func installCheck(
-    _ id: String, _ sentence: String, termOffsets: [Int] = [0],
-    where applies: @escaping @Sendable (_ has: Int, _ applied: Int, _ last: Int) -> Bool
+    _ id: String, _ statement: String, termOffsets: [Int] = [0],
+    where applies: @escaping @Sendable (_ length: Int, _ applied: Int, _ last: Int) -> Bool
   ) -> Check {
-    Check(id, sentence) { runs in
-      for (has, applied, own) in [
+    Check(id, statement) { check in
+      for (length, applied, compacted) in [
         (0, 0, 0), (5, 3, 0), (5, 5, 0), (10, 2, 0), (10, 0, 0), (10, 8, 0), (10, 5, 3),
         (10, 8, 8), (10, 10, 6), (1_200, 2, 0),
       ] {
-        for last in [12, 6, 3, 8, 9, 10, 11, 18] where applies(has, applied, last) {
-          for apart in termOffsets {
-            try runs.withServer(State.self) { scene in
-              await scene.follow(upTo: has, applying: own)
-              await scene.takeSnapshot()
-              await scene.follow(upTo: has, applying: applied)
-              try await verifyInstall(upTo: last, termOffset: apart, scene, runs)
+        for last in [12, 6, 3, 8, 9, 10, 11, 18] where applies(length, applied, last) {
+          for termOffset in termOffsets {
+            try check.withServer(State.self) { harness in
+              await harness.follow(upTo: length, applying: compacted)
+              await harness.takeSnapshot()
+              await harness.follow(upTo: length, applying: applied)
+              try await verifyInstall(upTo: last, termOffset: termOffset, harness, check)
             }
           }
         }
@@ -159,29 +192,35 @@ extension SnapshotsChecks {
   }
 
   private static func verifyInstall(
-    upTo last: Int, termOffset apart: Int, _ scene: ServerHarness<State>, _ runs: CheckContext
+    upTo last: Int, termOffset: Int, _ harness: ServerHarness<State>, _ check: CheckContext
   ) async throws {
-    let before = await scene.server.report
-    let term = Term(LogFixture.term(at: last).number + apart)
+    let before = await harness.server.report
+    let term = Term(LogFixture.term(at: last).number + termOffset)
     let snapshot = LogFixture.snapshot(upTo: last, term: term, of: State.Store.self)
-    let reply = await scene.deliver(
+    let reply = await harness.deliver(
       InstallSnapshot(term: LogFixture.currentTerm, leaderID: 2, snapshot: snapshot))
-    let report = await scene.server.report
+    let report = await harness.server.report
     let (log, committed) = (report.log, max(before.commitIndex, LogIndex(last)))
-    let end = apart != 0 ? last : max(before.log.lastIndex.number, last)
-    let happened =
-      "S1 had \(before.snapshotDescription). Then came a snapshot up to \(last)"
-      + (apart != 0 ? ", which ends with another entry than S1 has there." : ".")
-    try runs.expect(
-      reply != nil && log.lastIndex.number == end
-        && report.firstMismatch(after: max(log.baseIndex, LogIndex(last)), upTo: end) == nil
-        && log.baseIndex <= report.persistent.snapshot?.lastIncludedIndex ?? 0
-        && report.commitIndex == committed && report.lastApplied == committed,
-      happened, report, reference: "everything up to \(end), committed to \(committed)")
-    let known = log.term(at: LogIndex(last)) ?? term
-    try runs.expect(
-      known == term, happened, [Fact("entry \(last) is", "of term \(known)")],
-      reference: "of term \(term)")
-    try runs.expect(happened, await scene.server.store, upTo: committed)
+    let end = termOffset != 0 ? last : max(before.log.lastIndex.number, last)
+    let history =
+      "S1 had \(before.snapshotDescription), and received a snapshot up to \(last)"
+      + (termOffset != 0 ? " whose last entry conflicts with its own" : "")
+    let snapshotIndex = report.persistent.snapshot?.lastIncludedIndex ?? 0
+    try check.expect(
+      "S1 mishandled a snapshot up to \(last).", [Fact("history", history), report.stateFact],
+      equal: ComparedValue(
+        "`receive`", isValid: reply != nil, expected: "returns a reply", actual: "threw"),
+      ComparedValue("lastIndex", expected: end, actual: log.lastIndex.number),
+      report.comparedEntries(after: max(log.baseIndex, LogIndex(last)), upTo: end),
+      ComparedValue(
+        "snapshot", isValid: log.baseIndex <= snapshotIndex,
+        expected: "up to at least \(log.baseIndex)",
+        actual: snapshotIndex == 0 ? "missing" : "up to \(snapshotIndex)"),
+      ComparedValue("commitIndex", expected: committed, actual: report.commitIndex),
+      ComparedValue("lastApplied", expected: committed, actual: report.lastApplied))
+    try check.expect(
+      "S1's log has the wrong term for the snapshot's last entry.", [Fact("history", history)],
+      equal: ComparedValue("term", expected: term, actual: log.term(at: LogIndex(last)) ?? term))
+    try check.expectStore(await harness.server.store, upTo: committed, history: history)
   }
 }

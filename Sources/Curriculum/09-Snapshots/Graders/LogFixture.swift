@@ -3,10 +3,12 @@ internal import Grading
 internal import Raft
 internal import RaftTesting
 
-/// The log of a cluster in which S2 leads. Its entries put values, delete one, register clients,
-/// and have a client's numbers. So it shows in the store if one is left out, or carried out twice.
+/// The log of a cluster that S2 leads.
+///
+/// It mixes puts, deletes, registrations and session commands, so the store reveals any entry
+/// that's skipped or applied twice.
 enum LogFixture {
-  /// S2 leads in this term. The entries are older.
+  /// The term that S2 leads. Every entry is from an earlier one.
   static let currentTerm: Term = 9
 
   static func term(at index: Int) -> Term { index == 0 ? 0 : Term(min(index / 4 + 1, 8)) }
@@ -32,19 +34,19 @@ enum LogFixture {
     return ClientRequest.command(command).command
   }
 
-  /// A store to which the entries up to `last` were applied.
+  /// Returns a store that has applied the entries up to `last`.
   static func store<Store: StateMachine>(upTo last: Int, of _: Store.Type) -> Store {
     var store = Store()
     for index in stride(from: 1, through: last, by: 1) { _ = store.apply(entry(index).command) }
     return store
   }
 
-  /// A snapshot whose contents no store has made.
+  /// A snapshot whose contents aren't a valid store.
   static let unreadableSnapshot = Snapshot(
     lastIncludedIndex: 6, lastIncludedTerm: term(at: 6), servers: [1, 2, 3],
     contents: [UInt8](repeating: 0xFF, count: 50))
 
-  /// A snapshot of S2's, with a store of this type.
+  /// Returns S2's snapshot of the entries up to `last`.
   static func snapshot<Store: SnapshotMachine>(
     upTo last: Int, term: Term? = nil, of _: Store.Type
   ) -> Snapshot {
@@ -55,44 +57,58 @@ enum LogFixture {
 }
 
 extension StateMachine {
-  /// What a client would read at each of the four keys, and what it knows of clients.
+  /// The values of four keys and a summary of the client sessions, for comparing stores.
   var storeDescription: String {
     var copy = self
     let values = (1...4).map { key in
-      if case .value(let value?) = copy.apply(.get(key: "k\(key)")) { return "k\(key) \(value)" }
-      return "k\(key) nothing"
+      if case .value(let value?) = copy.apply(.get(key: "k\(key)")) { return "k\(key)=\(value)" }
+      return "k\(key) unset"
     }
-    let next =
+    let nextClient =
       if case .registered(let client) = copy.apply(ClientRequest.register.command) { client } else {
         0
       }
-    let again = copy.apply(LogFixture.sessionCommand(1, 7, .get(key: "none")))
-    return values.joined(separator: ", ") + ", \(next - 1) clients"
-      + (again == .value(nil) || next == 1
-        ? "" : ", \(again == .done ? "an" : "a later") answer for client 1")
+    let retry = copy.apply(LogFixture.sessionCommand(1, 7, .get(key: "none")))
+    return values.joined(separator: ", ") + ", \(nextClient - 1) clients"
+      + (retry == .value(nil) || nextClient == 1
+        ? "" : ", client 1's command 7 \(retry == .done ? "cached" : "no longer cached")")
+  }
+}
+
+extension ComparedValue {
+  /// Creates a value whose requirement isn't a plain equality.
+  init(
+    _ name: String, isValid: Bool, expected: @autoclosure () -> String,
+    actual: @autoclosure () -> String
+  ) {
+    self.init(name, expected: true, actual: isValid) { $0 ? expected() : actual() }
   }
 }
 
 extension CheckContext {
-  /// Expects of S1 what `reference` says, or tells what it has.
-  func expect(
-    _ isRight: Bool, _ happened: String, _ report: ServerReport, reference: String
+  /// Expects a store that has applied each entry up to `last` exactly once.
+  func expectStore<Store: StateMachine>(
+    _ store: Store?, upTo last: LogIndex, named name: String = "S1's store", history: String
   ) throws {
+    let actual = store?.storeDescription ?? "contents that can't be decoded"
+    let expected = LogFixture.store(upTo: last.number, of: Store.self).storeDescription
     try expect(
-      isRight, happened, [Fact("S1 has", report.snapshotDescription)], reference: reference)
+      actual == expected, "\(name) isn't the result of applying the log up to index \(last).",
+      [Fact("history", history)], expected: expected, actual: actual)
   }
 
-  /// Expects a store to which the entries up to `last` were applied, each of them once.
-  func expect<Store: StateMachine>(_ happened: String, _ store: Store?, upTo last: LogIndex) throws
-  {
-    let told = store?.storeDescription ?? "not to be read"
-    let right = LogFixture.store(upTo: last.number, of: Store.self).storeDescription
-    try expect(told == right, happened, [Fact("its store has", told)], reference: right)
+  /// Expects a snapshot's contents to reflect exactly the entries that it claims to cover.
+  func expectStore<Store: SnapshotMachine>(
+    in snapshot: Snapshot, of _: Store.Type, history: String
+  ) throws {
+    try expectStore(
+      try? Store(contents: snapshot.contents), upTo: snapshot.lastIncludedIndex,
+      named: "The store in the snapshot", history: history)
   }
 }
 
 extension ServerHarness where State: SnapshotsChapter {
-  /// S2 sends S1 what it lacks up to `last`, and says up to where that is committed.
+  /// Has S2 send S1 the entries it's missing up to `last`, with the given commit index.
   @discardableResult
   func follow(upTo last: Int, applying commit: Int) async -> AppendEntries.Reply? {
     let (log, term) = (await log, await server.report.currentTerm)
@@ -104,11 +120,11 @@ extension ServerHarness where State: SnapshotsChapter {
         entries: new.map(LogFixture.entry), leaderCommit: LogIndex(commit)))
   }
 
-  /// S2 sends S1 the entries `first` to `last`, whatever S1 has of them.
+  /// Has S2 send S1 the entries `first` through `last`, even if S1 already has them.
   @discardableResult
-  func receiveEntries(_ first: Int, through last: Int, applying commit: Int) async -> AppendEntries
-    .Reply?
-  {
+  func receiveEntries(
+    _ first: Int, through last: Int, applying commit: Int
+  ) async -> AppendEntries.Reply? {
     await deliver(
       AppendEntries(
         term: LogFixture.currentTerm, leaderID: 2, prevLogIndex: LogIndex(first - 1),
@@ -117,7 +133,7 @@ extension ServerHarness where State: SnapshotsChapter {
         leaderCommit: LogIndex(commit)))
   }
 
-  /// S1 saves a snapshot up to 3, and then the entries up to `last`.
+  /// Has S1 save a snapshot up to 3, and then the entries up to `last`.
   func saveSnapshot(andEntriesUpTo last: Int, applying commit: Int) async throws {
     await follow(upTo: 4, applying: 3)
     await takeSnapshot()
@@ -128,15 +144,35 @@ extension ServerHarness where State: SnapshotsChapter {
 }
 
 extension ServerReport {
-  /// What it has of S2's log: where its snapshot ends, and where its log begins and ends.
+  /// The extent of the snapshot and the log, and the commit index.
   var snapshotDescription: String {
-    let snapshot = persistent.snapshot.map { "a snapshot up to \($0.lastIncludedIndex)" }
+    let snapshot = persistent.snapshot.map { "snapshot up to \($0.lastIncludedIndex)" }
     return (snapshot ?? "no snapshot")
       + (log.isEmpty ? ", no entries" : ", entries \(log.baseIndex.next) to \(log.lastIndex)")
-      + ", committed to \(commitIndex)"
+      + ", commitIndex \(commitIndex)"
   }
 
-  /// The first entry after `index` that is not the one that S2 has sent, up to `last`.
+  var stateFact: Fact { Fact("S1 after", snapshotDescription) }
+
+  /// Compares the snapshot's last index, which counts as 0 if there's no snapshot.
+  func comparedSnapshotIndex(expected: LogIndex) -> ComparedValue {
+    ComparedValue(
+      "snapshot", expected: expected, actual: persistent.snapshot?.lastIncludedIndex ?? 0
+    ) {
+      $0 == 0 ? "none" : "up to \($0)"
+    }
+  }
+
+  /// Compares the entries after `index` with the fixture's, and reports the first that differs.
+  func comparedEntries(after index: LogIndex, upTo last: Int) -> ComparedValue {
+    let mismatch = firstMismatch(after: index, upTo: last)
+    return ComparedValue(
+      "entry \(mismatch ?? last)", expected: mismatch.map(LogFixture.entry),
+      actual: mismatch.flatMap { log[LogIndex($0)] }
+    ) { $0.map { "“\($0.command)” (term \($0.term))" } ?? "missing" }
+  }
+
+  /// Returns the first index after `index`, up to `last`, whose entry differs from the fixture's.
   func firstMismatch(after index: LogIndex, upTo last: Int) -> Int? {
     stride(from: index.number + 1, through: last, by: 1).first {
       log[LogIndex($0)] != LogFixture.entry($0)

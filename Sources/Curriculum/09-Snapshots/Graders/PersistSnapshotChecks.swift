@@ -4,7 +4,7 @@ internal import Raft
 internal import RaftTesting
 internal import Simulator
 
-/// 9.5: a snapshot is on the disk before the log loses what is in it.
+/// Step 9.5: a snapshot must be durable before its entries leave the log file.
 extension SnapshotsChecks {
   private static var powerFailureOutcomes: [DiskContents.SurvivingWrites] {
     [.nothing, .everything, .partial(1), .partial(2)]
@@ -13,162 +13,167 @@ extension SnapshotsChecks {
   @Checks static var persistingSnapshots: [Check] {
     Checks.defaults(calling: "save()", section: "§7; dissertation, §5.1")
 
-    Check("9.5.saved", "When `save` returns, the disk has the snapshot, and the log after it.") {
-      runs in
-      try runs.withServer(State.self, disk: DiskContents(), seeds: 60) { scene in
-        try await scene.runRandomSaves { happened, state in
-          let disk = scene.folder?.contents.withSyncedDirectory.afterPowerFailure(leaving: .nothing)
-          let saved = await scene.server.recoverableStates(on: disk ?? DiskContents())
-          try runs.expect(
-            saved.contains(where: state.isEquivalent), happened,
-            [
-              scene.filesFact, Fact("these have", saved.last?.durableSummary ?? "no log that fits"),
-            ],
-            reference: state.durableSummary)
+    Check("9.5.saved", "When `save` returns, the snapshot and the entries after it are durable.") {
+      check in
+      try check.withServer(State.self, disk: DiskContents(), seeds: 60) { harness in
+        try await harness.runRandomSaves { history, state in
+          let disk = harness.folder?.contents.withSyncedDirectory.afterPowerFailure(
+            leaving: .nothing)
+          let saved = await harness.server.recoverableStates(on: disk ?? DiskContents())
+          try check.expect(
+            saved.contains(where: state.isEquivalent),
+            "`save` returned before all of S1's state was durable.",
+            [Fact("history", history), harness.filesFact], expected: state.durableSummary,
+            actual: saved.last?.summary(comparedWith: state) ?? "no usable log file")
         }
       }
     }
 
     diskFaultCheck(
-      "9.5.order", .powerFailure, "Until the snapshot is on the disk, the old log stays there.")
+      "9.5.order", .powerFailure, "The old log file stays intact until the snapshot is durable.")
     diskFaultCheck(
-      "9.5.failed", .ioError, "If the snapshot cannot be saved, the log stays as it is.")
+      "9.5.failed", .ioError,
+      "If a write fails, nothing that was durable is lost, and no later `save` succeeds.")
 
-    // Kills: a log that is written with what the server knows later, when the snapshot on the disk
-    // is an older one.
-    Check("9.5.at-once", "Entries and snapshots may come while others are being saved.") { runs in
-      try runs.withServer(State.self, disk: DiskContents(), seeds: 60) { scene in
-        let simulation = scene.simulation
-        let known = TaskResults<PersistentState>()
+    // Catches a log file that's written from newer state than the snapshot on disk.
+    Check("9.5.at-once", "New entries and snapshots may arrive while a save is in progress.") {
+      check in
+      try check.withServer(State.self, disk: DiskContents(), seeds: 60) { harness in
+        let simulation = harness.simulation
+        let completed = TaskResults<PersistentState>()
         for number in 1...8 {
-          await scene.follow(upTo: 3 * number + 2, applying: 3 * number)
-          if simulation.randomInt(below: 2) == 0 { await scene.takeSnapshot() }
-          let state = await scene.persistent
+          await harness.follow(upTo: 3 * number + 2, applying: 3 * number)
+          if simulation.randomInt(below: 2) == 0 { await harness.takeSnapshot() }
+          let state = await harness.persistent
           simulation.spawn {
-            if (try? await scene.server.save()) != nil { known[number] = state }
+            if (try? await harness.server.save()) != nil { completed[number] = state }
           }
-          await scene.wait(
+          await harness.wait(
             until: simulation.now + .microseconds(simulation.randomInt(below: 6_000)))
-          guard let saved = known.inOrder.last else { continue }
-          let isThere = await scene.isDurable(
+          guard let saved = completed.inOrder.last else { continue }
+          let isDurable = await harness.isDurable(
             saved, leaving: powerFailureOutcomes[simulation.randomInt(below: 4)])
-          try runs.expect(
-            isThere,
-            "Several calls of `save` were under way. One had returned, and then S1 lost "
-              + "its power.",
-            [
-              Fact("it had to be there", "everything up to entry \(saved.log.lastIndex)"),
-              scene.filesFact,
-            ], reference: "all of that")
+          try check.expect(
+            isDurable,
+            "With several saves in flight, one returned before its state was durable.",
+            [harness.filesFact],
+            expected: "entries up to \(saved.log.lastIndex) survive a power failure",
+            actual: "some of that state is lost")
         }
       }
     }
 
-    // Kills: a server that saves a snapshot, and does not look at what is committed then.
-    Check("9.5.commits", "After a save, a leader looks at what its disk has, as in chapter 5.") {
-      runs in
-      try runs.withServer(State.self, servers: 1, disk: DiskContents()) { scene in
-        await scene.makeLeader()
+    Check("9.5.commits", "After every save, a leader advances its commit index, as in chapter 5.") {
+      check in
+      try check.withServer(State.self, servers: 1, disk: DiskContents()) { harness in
+        await harness.makeLeader()
         for number in 1...2 {
-          await scene.invoke(handler: "propose") { _ = $0.propose("put k1 new") }
-          if number == 2 { await scene.takeSnapshot() }
-          try await scene.server.save()
+          await harness.invoke(handler: "propose") { _ = $0.propose("put k1 new") }
+          if number == 2 { await harness.takeSnapshot() }
+          try await harness.server.save()
         }
-        let index = await scene.server.report.commitIndex
-        try runs.expect(
-          index == 2, "S1 leads alone. It saved its second entry together with a snapshot.",
-          [Fact("its commitIndex", "\(index)")], reference: "2")
+        let index = await harness.server.report.commitIndex
+        try check.expect(
+          "S1, the only server, saved entry 2 along with a snapshot but didn't commit it.",
+          equal: ComparedValue("commitIndex", expected: 2, actual: index))
       }
     }
 
-    Check("9.5.own-disk", "While it saves, a leader counts itself only for what its disk has.") {
-      runs in
-      for isCut in [true, false] {
-        try runs.withServer(State.self, disk: DiskContents()) { scene in
-          try await scene.saveSnapshot(andEntriesUpTo: 8, applying: 6)
-          await scene.makeLeader()
-          await scene.invoke(handler: "propose") { _ = $0.propose("put k1 new") }
-          if isCut { await scene.takeSnapshot() }
-          let (state, request) = (await scene.persistent, await scene.server.entries(for: 2))
-          scene.simulation.spawn { try? await scene.server.save() }
-          for _ in 1...500 where await scene.server.report.commitIndex == 6 {
-            await scene.wait(until: scene.simulation.now + .microseconds(100))
-            await scene.server.receive(
+    Check("9.5.own-disk", "During a save, a leader counts itself only for its durable entries.") {
+      check in
+      for takesSnapshot in [true, false] {
+        try check.withServer(State.self, disk: DiskContents()) { harness in
+          try await harness.saveSnapshot(andEntriesUpTo: 8, applying: 6)
+          await harness.makeLeader()
+          await harness.invoke(handler: "propose") { _ = $0.propose("put k1 new") }
+          if takesSnapshot { await harness.takeSnapshot() }
+          let (state, request) = (await harness.persistent, await harness.server.entries(for: 2))
+          harness.simulation.spawn { try? await harness.server.save() }
+          for _ in 1...500 where await harness.server.report.commitIndex == 6 {
+            await harness.wait(until: harness.simulation.now + .microseconds(100))
+            await harness.server.receive(
               AppendEntries.Reply(term: request.term, success: true), from: 2, to: request)
           }
-          let isSaved = await scene.isDurable(state)
-          try runs.expect(
+          let isSaved = await harness.isDurable(state)
+          try check.expect(
             isSaved,
-            "S1 leads three servers. While it saved a new entry\(isCut ? " and a snapshot" : ""), "
-              + "S2 confirmed the entry, and S1 committed it.",
-            [Fact("it was on", "S2's disk only")], reference: "two disks")
+            "S1 committed an entry while it was still saving it"
+              + "\(takesSnapshot ? " along with a snapshot" : "").",
+            [Fact("cluster", "3 servers"), Fact("acknowledged by", "S2")],
+            expected: "durable on S1 and S2", actual: "durable on S2 only")
         }
       }
     }
 
-    Check("9.5.once", "A snapshot that the disk has is not written again.") { runs in
-      try runs.withServer(State.self, disk: DiskContents()) { scene in
-        try await scene.saveSnapshot(andEntriesUpTo: 8, applying: 3)
-        await scene.follow(upTo: 9, applying: 3)
-        let done = TaskResults<String>()
-        scene.folder?.onOperation = { name, _ in
-          if name.hasPrefix("writing snapshot") { done[1] = name }
+    Check("9.5.once", "A snapshot that's already on disk isn't written again.") { check in
+      try check.withServer(State.self, disk: DiskContents()) { harness in
+        try await harness.saveSnapshot(andEntriesUpTo: 8, applying: 3)
+        await harness.follow(upTo: 9, applying: 3)
+        let snapshotWrite = TaskResults<String>()
+        harness.folder?.onOperation = { name, _ in
+          if name.hasPrefix("writing snapshot") { snapshotWrite[1] = name }
         }
-        try await scene.server.save()
-        try runs.expect(
-          done[1] == nil, "S1 had saved its snapshot. Then it saved one more entry.",
-          [Fact("its disk was", done[1] ?? "")], reference: "writing only the log")
+        try await harness.server.save()
+        try check.expect(
+          snapshotWrite[1] == nil, "S1 rewrote its unchanged snapshot to save one new entry.",
+          expected: "writing only the log", actual: snapshotWrite[1] ?? "")
       }
     }
 
-    boundedLogCheck("9.5.takes-it", "A server that saves takes a snapshot where one is due.") {
+    boundedLogCheck("9.5.takes-it", "`save` takes a snapshot whenever one is due.") {
       try await $0.server.save()
     }
   }
 
-  /// S1 has saved a snapshot and eight entries. It takes another snapshot, gets two more entries,
-  /// and saves again. At one of the operations of that save, the disk fails, or has no power.
+  /// Returns a check that injects a fault at each disk operation of a save.
+  ///
+  /// S1 has already saved a snapshot and eight entries. The interrupted save adds a second snapshot
+  /// and two more entries.
   private static func diskFaultCheck(
-    _ id: String, _ trouble: SimulatedFolder.OperationFault, _ sentence: String
+    _ id: String, _ fault: SimulatedFolder.OperationFault, _ statement: String
   ) -> Check {
-    Check(id, sentence) { runs in
-      for remains in powerFailureOutcomes {
+    Check(id, statement) { check in
+      for writes in powerFailureOutcomes {
         for operation in 1...20 {
-          try runs.withServer(State.self, disk: DiskContents()) { scene in
-            try await scene.saveSnapshot(andEntriesUpTo: 8, applying: 6)
-            let before = await scene.persistent
-            guard let folder = scene.folder else { return }
-            await scene.takeSnapshot()
-            await scene.follow(upTo: 10, applying: 6)
+          try check.withServer(State.self, disk: DiskContents()) { harness in
+            try await harness.saveSnapshot(andEntriesUpTo: 8, applying: 6)
+            let before = await harness.persistent
+            guard let folder = harness.folder else { return }
+            await harness.takeSnapshot()
+            await harness.follow(upTo: 10, applying: 6)
             let start = folder.operationCount
-            folder.faults[start + operation] = trouble
-            let (answers, ends) = (TaskResults<Bool>(), TaskResults<Int>())
-            scene.simulation.spawn {
-              answers[1] = (try? await scene.server.save()) != nil
-              ends[1] = folder.operationCount
-              // What the system could not write may be gone: no later save may return.
-              answers[2] = (try? await scene.server.save()) != nil
+            folder.faults[start + operation] = fault
+            let (didSucceed, operationCounts) = (TaskResults<Bool>(), TaskResults<Int>())
+            harness.simulation.spawn {
+              didSucceed[1] = (try? await harness.server.save()) != nil
+              operationCounts[1] = folder.operationCount
+              // The kernel may have dropped the data it couldn't write, so later saves must fail
+              // too.
+              didSucceed[2] = (try? await harness.server.save()) != nil
             }
-            await scene.wait(until: scene.simulation.now + .milliseconds(200))
-            // It may have been over by then.
-            guard ends[1] ?? .max >= start + operation, folder.operationCount >= start + operation
+            await harness.wait(until: harness.simulation.now + .milliseconds(200))
+            // The save may have finished before reaching the faulty operation.
+            guard operationCounts[1] ?? .max >= start + operation,
+              folder.operationCount >= start + operation
             else { return }
-            var isThere = await scene.isDurable(before, leaving: remains)
-            for disk in folder.contents.variantsWithOneRename where isThere {
-              isThere = await scene.server.recoverableStates(on: disk).contains {
+            var isDurable = await harness.isDurable(before, leaving: writes)
+            for disk in folder.contents.variantsWithOneRename where isDurable {
+              isDurable = await harness.server.recoverableStates(on: disk).contains {
                 $0.includes(before)
               }
             }
-            try runs.expect(
-              isThere && !answers.inOrder.contains(true),
-              "S1 had saved eight entries. Then it saved a snapshot up to 6, and at operation "
-                + "\(operation) of its disk "
-                + (trouble == .ioError ? "the disk failed." : "the power failed."),
+            try check.expect(
+              "S1 mishandled \(fault == .ioError ? "an I/O error" : "a power failure") at disk "
+                + "operation \(operation) of a save.",
               [
-                Fact("`save`", answers.inOrder.contains(true) ? "returned" : "did not return"),
-                scene.filesFact,
+                Fact("history", "S1 saved 8 entries, then began saving a snapshot up to 6"),
+                harness.filesFact,
               ],
-              reference: "the eight entries, in the log or in a snapshot, and no `save` returns")
+              equal: ComparedValue(
+                "entries 1 to 8", isValid: isDurable, expected: "recoverable", actual: "lost"),
+              ComparedValue(
+                "`save`", isValid: !didSucceed.inOrder.contains(true),
+                expected: "never succeeds again", actual: "succeeded"))
           }
         }
       }
@@ -177,9 +182,9 @@ extension SnapshotsChecks {
 }
 
 extension ServerHarness where State: SnapshotsChapter {
-  /// The files of S1 as a power cut would leave them.
+  /// The files that would survive a power failure right now.
   fileprivate var filesFact: Fact {
     let files = disk().files.map { "\($0.name): \($0.bytes.count) bytes" }
-    return Fact("on the disk", files.isEmpty ? "no files" : files.joined(separator: ", "))
+    return Fact("on disk", files.isEmpty ? "no files" : files.joined(separator: ", "))
   }
 }

@@ -3,73 +3,62 @@ internal import Raft
 internal import RaftTesting
 internal import Simulator
 
-/// What can happen to a follower between two saves.
+/// Something that can happen to a follower between two saves.
 private enum FollowerAction: String, CaseIterable {
   case votes = "voted in a new term"
-  case writes = "got a put"
-  case reads = "got a get"
-  case overwrites = "got a new leader's entry in place of what was not committed"
+  case writes = "received a put"
+  case reads = "received a get"
+  case overwrites = "had its uncommitted entries overwritten"
   case applies = "applied its log"
   case compacts = "took a snapshot"
 }
 
 extension ServerHarness where State: SnapshotsChapter {
-  /// S1 lives as chance wants it, and saves now and then. `judge` is called after each save, with
-  /// what has happened since the save before, and with what S1 knew.
-  func runRandomSaves(_ judge: (_ happened: String, PersistentState) async throws -> Void)
-    async throws
-  {
+  /// Alternates random activity with saves.
+  ///
+  /// - Parameter verify: Called after each save with a description of the activity since the
+  ///   previous one, and the state that should now be durable.
+  func runRandomSaves(
+    _ verify: (_ history: String, PersistentState) async throws -> Void
+  ) async throws {
     for number in 1...6 {
-      let happened = await performRandomActions()
+      let history = await performRandomActions()
       let state = await persistent
       try await server.save()
-      try await judge(
-        "\(happened), and saved\(number > 1 ? " again" : ""). It lost its power.", state)
+      try await verify("\(history), saved\(number > 1 ? " again" : ""), and lost power", state)
     }
   }
 
-  /// Lets some things happen to S1, by chance, and says which.
+  /// Performs a random subset of the actions, and returns a description of them.
   func performRandomActions() async -> String {
     if await persistent.currentTerm == 0 { await perform(.votes) }
-    var moves = FollowerAction.allCases.filter { _ in simulation.randomInt(below: 2) == 0 }
-    if moves.isEmpty { moves = [.reads, .applies, .compacts] }
-    for move in moves { await perform(move) }
-    return "S1 " + moves.map(\.rawValue).joined(separator: ", ")
+    var actions = FollowerAction.allCases.filter { _ in simulation.randomInt(below: 2) == 0 }
+    if actions.isEmpty { actions = [.reads, .applies, .compacts] }
+    for action in actions { await perform(action) }
+    return "S1 " + actions.map(\.rawValue).joined(separator: ", ")
   }
 
-  private func perform(_ move: FollowerAction) async {
-    let own = await server.report
-    let (term, last) = (own.currentTerm, own.log.lastIndex)
+  private func perform(_ action: FollowerAction) async {
+    let report = await server.report
+    let (term, last) = (report.currentTerm, report.log.lastIndex)
     func send(_ commands: [Command], in term: Term, after index: LogIndex) async {
       await deliver(
         AppendEntries(
-          term: term, leaderID: 2, prevLogIndex: index, prevLogTerm: own.log.term(at: index) ?? 0,
+          term: term, leaderID: 2, prevLogIndex: index,
+          prevLogTerm: report.log.term(at: index) ?? 0,
           entries: commands.map { LogEntry(term: term, command: $0) },
-          leaderCommit: commands.isEmpty ? last : own.commitIndex))
+          leaderCommit: commands.isEmpty ? last : report.commitIndex))
     }
-    switch move {
+    switch action {
     case .votes:
       await deliver(
         RequestVote(
-          term: term.next, candidateID: 2, lastLogIndex: last, lastLogTerm: own.log.lastTerm))
+          term: term.next, candidateID: 2, lastLogIndex: last, lastLogTerm: report.log.lastTerm))
     case .writes: await send([Command("put k1 \(last.next)")], in: term, after: last)
     case .reads: await send(["get k1"], in: term, after: last)
-    case .overwrites: await send(["no-op"], in: term.next, after: own.commitIndex)
+    case .overwrites: await send(["no-op"], in: term.next, after: report.commitIndex)
     case .applies: await send([], in: term, after: last)
     case .compacts: await takeSnapshot()
     }
-  }
-}
-
-extension PersistentState {
-  /// Whether both know the same, wherever their snapshots end.
-  func isEquivalent(to other: PersistentState) -> Bool {
-    durableSummary == other.durableSummary && log.lastCommonIndex(with: other.log) == log.lastIndex
-  }
-
-  /// The term, the vote, and where the log ends.
-  var durableSummary: String {
-    "term \(currentTerm), votedFor \(votedFor.shortDescription), up to entry \(log.lastIndex) of term "
-      + "\(log.lastTerm)"
   }
 }

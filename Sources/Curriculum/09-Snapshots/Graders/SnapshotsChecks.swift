@@ -7,12 +7,11 @@ extension SnapshotsChapter {
   package static var grader: any ChapterGrader.Type { SnapshotsChecks<Self>.self }
 }
 
-/// The checks of chapter 9, on any `State` that keeps its contract.
+/// The checks for chapter 9.
 enum SnapshotsChecks<State: SnapshotsChapter>: ClusterGrader {
   typealias Server = State
   typealias Scenario = SnapshotsScenario
 
-  /// - Parameter runs: how many more clusters step 9.10 plays than it always does.
   static func checks(for step: String, extraRuns runs: Int) -> [Check] {
     switch step {
     case "9.1": serialization

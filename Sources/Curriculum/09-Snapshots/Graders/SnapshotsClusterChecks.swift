@@ -5,7 +5,7 @@ internal import Raft
 internal import RaftTesting
 internal import Simulator
 
-/// 9.10: servers whose logs are cut all the time, and which lose their power at any moment.
+/// Step 9.10: clusters that compact constantly and can lose power at any moment.
 extension SnapshotsChecks {
   @Checks static var cluster: [Check] {
     check(.agrees, [.none], servers: 1...5, seeds: 2)
@@ -17,20 +17,22 @@ extension SnapshotsChecks {
   }
 }
 
-/// The promises of a cluster whose logs do not grow for ever.
+/// The properties of a cluster that compacts its logs.
 extension Rule {
   static let agrees = Rule(
-    "9.10.agrees", "A leader takes clients' commands, and every server soon applies them.",
+    "9.10.agrees", "A leader accepts client commands, and every server eventually applies them.",
     section: "§5.3")
   static let catchesUp = Rule(
-    "9.10.catches-up", "A server that lacks what is in no log any more gets the leader's snapshot.",
+    "9.10.catches-up",
+    "A server that needs compacted entries catches up from the leader's snapshot.",
     section: "§7")
   static let durable = Rule(
-    "9.10.keeps", "What a client was told stays true, whenever the power goes.", section: "§8, §7")
+    "9.10.keeps", "Every response to a client stays valid, no matter when the power fails.",
+    section: "§8, §7")
   static let safe = Rule(
-    "9.10.safe", "Whatever is cut from a log: what is committed stays.", section: "Figure 3, §7")
+    "9.10.safe", "Compaction never loses a committed entry.", section: "Figure 3, §7")
   static let traffic = Rule(
-    "9.10.manners", "A server sends to its peers alone, and not too much.",
+    "9.10.manners", "A server sends messages only to its peers, and doesn't flood the network.",
     section: "chapter 9, The cluster")
 }
 
@@ -38,11 +40,10 @@ extension SnapshotsScenario: ClusterScenario {
   static let chapter = 9
   static let properties = ClusterProperties(
     election: .agrees, agreement: .agrees, recovery: .catchesUp, linearizability: .durable,
-    safety: .safe,
-    hostContract: .traffic)
+    safety: .safe, hostContract: .traffic)
 
   func configure(_ options: inout ClusterOptions, servers count: Int, seed: UInt64) {
-    // Hosts ask for far more snapshots than a server would take by itself.
+    // The hosts request far more snapshots than a server would take on its own.
     options.snapshotInterval = [1, 3, 10][Int(seed % 3)]
     if self == .random { options.conditions = .unreliable }
   }
@@ -53,62 +54,63 @@ extension SnapshotsScenario: ClusterScenario {
       : .none
   }
 
-  func run(in scene: ClusterHarness, _ plan: FaultPlan) async throws -> [String] {
-    let load = ClientWorkload(
+  func run(in harness: ClusterHarness, _ plan: FaultPlan) async throws -> [String] {
+    let workload = ClientWorkload(
       clientCount: 2, keyCount: 2, thinkTime: 5...30, retryTimeout: .seconds(1))
-    return try await scene.withClients(load) {
-      scene.cluster.schedule(plan)
-      if self == .none { await scene.cluster.run(for: .milliseconds(800)) }
-      if self == .followerAway { try await leaveFollowerBehind(scene) }
+    return try await harness.withClients(workload) {
+      harness.cluster.schedule(plan)
+      if self == .none { await harness.cluster.run(for: .milliseconds(800)) }
+      if self == .followerAway { try await leaveFollowerBehind(harness) }
       if self == .powerCut {
-        try await cutPower(scene)
-      } else if let trouble = DiskFault(rawValue: rawValue) {
-        try await scene.injectDiskFault(trouble)
+        try await cutPower(harness)
+      } else if let fault = DiskFault(rawValue: rawValue) {
+        try await harness.injectDiskFault(fault)
       }
-      await scene.cluster.run(for: plan.end)
+      await harness.cluster.run(for: plan.end)
     } then: {
-      try await scene.recover()
+      try await harness.recover()
     }
   }
 
-  /// One server loses its power before an operation of its disk, and is soon back. What comes later
-  /// has nothing to do with the cut, so the run ends then.
+  /// Cuts one server's power before one of its disk operations.
   ///
-  /// Of several servers, the last one was away before, and has a snapshot to install.
-  private func cutPower(_ scene: ClusterHarness) async throws {
-    let (operation, offset) = Int(scene.seed).quotientAndRemainder(dividingBy: scene.servers.count)
-    let victim = scene.servers[offset]
-    if offset > 0, victim == scene.servers.last {
-      scene.cluster.apply(.crash(victim))
-      try await commitCommands(scene, without: victim)
+  /// The run ends soon after, since later events don't depend on the power failure. If the victim
+  /// is the last of several servers, it first falls behind so that it has a snapshot to install.
+  private func cutPower(_ harness: ClusterHarness) async throws {
+    let (operation, offset) = Int(harness.seed).quotientAndRemainder(
+      dividingBy: harness.servers.count)
+    let victim = harness.servers[offset]
+    if offset > 0, victim == harness.servers.last {
+      harness.cluster.apply(.crash(victim))
+      try await commitCommands(harness, without: victim)
     }
-    // Of what was not synced, nothing is left, all, or some.
-    let remains: [DiskContents.SurvivingWrites] = [.nothing, .everything, .partial(scene.seed)]
-    scene.cluster.apply(
-      .powerFailureAt(victim, operation: operation + 1, leaving: remains[(operation + offset) % 3]))
-    scene.cluster.apply(.restart(victim))
-    await scene.cluster.wait(atMost: .milliseconds(700)) { $0.server(victim) == nil }
-    await scene.cluster.run(for: .milliseconds(100))
+    // None, all or some of the unsynced writes survive.
+    let writes: [DiskContents.SurvivingWrites] = [.nothing, .everything, .partial(harness.seed)]
+    harness.cluster.apply(
+      .powerFailureAt(victim, operation: operation + 1, leaving: writes[(operation + offset) % 3]))
+    harness.cluster.apply(.restart(victim))
+    await harness.cluster.wait(atMost: .milliseconds(700)) { $0.server(victim) == nil }
+    await harness.cluster.run(for: .milliseconds(100))
   }
 
-  /// A follower is away while others agree on commands, until these are in snapshots.
-  private func leaveFollowerBehind(_ scene: ClusterHarness) async throws {
-    let others = scene.others(than: try await scene.waitForLeader("after the start"))
-    let follower = others[Int(scene.seed) % others.count]
-    scene.cluster.apply(scene.seed.isMultiple(of: 2) ? .crash(follower) : .isolate(follower))
-    try await commitCommands(scene, without: follower)
-    // Without a snapshot, nothing of this chapter would have been tried.
-    let isTaken = await scene.cluster.wait(atMost: .seconds(1)) { cluster in
+  /// Crashes or isolates a follower while the others commit and compact commands.
+  private func leaveFollowerBehind(_ harness: ClusterHarness) async throws {
+    let others = harness.others(than: try await harness.waitForLeader("after the cluster started"))
+    let follower = others[Int(harness.seed) % others.count]
+    harness.cluster.apply(harness.seed.isMultiple(of: 2) ? .crash(follower) : .isolate(follower))
+    try await commitCommands(harness, without: follower)
+    // A run without a snapshot wouldn't test anything in this chapter.
+    let hasSnapshot = await harness.cluster.wait(atMost: .seconds(1)) { cluster in
       cluster.servers.contains { cluster.state(of: $0)?.persistent.snapshot != nil }
     }
-    if isTaken { return }
+    if hasSnapshot { return }
     throw Rule.catchesUp.violation(
-      "The hosts asked for snapshots, and no server took one.",
-      scene.serverFacts)
+      "The hosts requested snapshots, but no server took one.", harness.serverFacts,
+      expected: "at least one snapshot", actual: "no snapshots")
   }
 
-  private func commitCommands(_ scene: ClusterHarness, without server: ServerID) async throws {
-    try await scene.replicate(
-      (1...12).map { Command("while it was away \($0)") }, on: scene.others(than: server))
+  private func commitCommands(_ harness: ClusterHarness, without server: ServerID) async throws {
+    try await harness.replicate(
+      (1...12).map { Command("while it was away \($0)") }, on: harness.others(than: server))
   }
 }

@@ -1,13 +1,12 @@
-/// What happens to a cluster whose servers take snapshots, by the name that `simulate 9 --faults`
-/// takes.
+/// The scenarios that `simulate 9 --faults` accepts.
 public enum SnapshotsScenario: String, Hashable, Sendable, CaseIterable {
-  /// Nothing, and clients.
+  /// Client traffic with no faults.
   case none
-  /// A follower is away until what it lacks is in no log any more.
+  /// A follower is unavailable until the entries it needs have been compacted.
   case followerAway = "follower-away"
-  /// One server loses its power before one of its disk's next operations. The seed says which.
+  /// One server loses power before a disk operation that the seed selects.
   case powerCut = "power-cut"
-  /// All servers lose their power at the same moment.
+  /// All servers lose power at the same moment.
   case allLosePower = "all-lose-power"
   /// A disk fails, and the host stops its server.
   case diskFails = "disk-fails"
@@ -16,7 +15,7 @@ public enum SnapshotsScenario: String, Hashable, Sendable, CaseIterable {
 }
 
 extension SnapshotsScenario {
-  /// How many servers it takes.
+  /// The cluster sizes that this scenario supports.
   public var sizes: ClosedRange<Int> {
     switch self {
     case .followerAway: 3...5

@@ -10,8 +10,7 @@ extension Chapter {
       Step("9.4", "Appending after compaction", ["withoutCompacted"]),
       Step("9.5", "Persisting a snapshot", ["save"]),
       Step("9.6", "Recovering from a snapshot", ["open", "replay"]),
-      Step(
-        "9.7", "Sending a snapshot", ["snapshot(for: ServerID)", "heartbeatIntervalElapsed"]),
+      Step("9.7", "Sending a snapshot", ["snapshot(for: ServerID)", "heartbeatIntervalElapsed"]),
       Step("9.8", "Installing a snapshot", ["receive(_: InstallSnapshot)"]),
       Step(
         "9.9", "Handling the snapshot reply",
@@ -28,11 +27,11 @@ extension Chapter {
     ],
     simulation: .init(
       .clusters(SnapshotsScenario.allCases.map { .init($0.rawValue, servers: $0.sizes) }),
-      "your servers of chapter 9, and logs that are cut"),
+      "your chapter 9 servers, with log compaction"),
     suggestions: [
       .init(
         "simulate 9 --faults follower-away --open",
-        "a server was away, and the log that it lacks is gone"),
-      .init("finale --chapter 9", "a store that has run for long, and starts at once"),
+        "a lagging follower catches up from a snapshot"),
+      .init("finale --chapter 9", "a long-running store that restarts quickly"),
     ])
 }

@@ -4,150 +4,153 @@ internal import Raft
 internal import RaftTesting
 internal import Simulator
 
-/// 10.4: what a newcomer needs before it joins.
+/// Step 10.4: a new server has to catch up before it can vote.
 extension MembershipChecks {
   @Checks static var catchUp: [Check] {
     Checks.defaults(calling: "teach(newcomer)", section: "dissertation, §4.2.1")
 
-    Check("10.4.catches-up", "A newcomer gets the log, and then it may join.") { runs in
-      for (count, isCut) in [(0, false), (50, false), (1_200, false), (50, true)] {
+    Check("10.4.catches-up", "A new server catches up on the log first, and then it can join.") {
+      check in
+      for (count, takesSnapshot) in [(0, false), (50, false), (1_200, false), (50, true)] {
         let followers = ModelFollowers([2, 3, 4])
-        try runs.withServer(State.self, disk: DiskContents(), peers: followers.replying()) {
-          scene in
-          await scene.makeLeader()
-          await scene.propose(count)
-          await scene.run(until: .seconds(1))
-          if isCut { await scene.takeSnapshot() }
+        try check.withServer(State.self, disk: DiskContents(), peers: followers.replying()) {
+          harness in
+          await harness.makeLeader()
+          await harness.propose(count)
+          await harness.run(until: .seconds(1))
+          if takesSnapshot { await harness.takeSnapshot() }
           try await expectJoin(
-            runs, scene, [1, 2, 3, 4], followers,
-            isCut ? "S1 leads, and has taken a snapshot." : "S1 leads.")
+            check, harness, [1, 2, 3, 4], followers,
+            takesSnapshot ? "S1 became leader and took a snapshot" : "S1 became leader")
         }
       }
     }
 
-    // Kills: a goal that is set once; a leader whose patience ends.
-    Check("10.4.waits", "A newcomer that has fallen behind doesn't join.") {
-      runs in
-      try runs.withServer(
-        State.self, disk: DiskContents(), peers: ModelFollowers([2, 3]).replying()
-      ) {
-        scene in
-        await scene.lead([1, 2, 3])
-        _ = await scene.server.teach(4)
-        await scene.acknowledge(from: [4])
-        _ = await scene.server.teach(4)
-        await scene.takeSnapshot()
-        await scene.propose(50)
-        for news in ["committed 50 more entries", "was elected again"] {
-          await scene.acknowledge(from: [2, 3])
-          // For one election timeout, S4's last quick round would still count.
-          await scene.wait(until: scene.simulation.now + .milliseconds(400))
-          let isTaken = await scene.requestChange(
-            to: [1, 2, 3, 4], until: scene.simulation.now + .seconds(3))
-          try runs.expect(
-            !isTaken, "S4 got S1's log, and has not answered since. S1 \(news).",
-            [Fact("asked for S4, S1", "took it in")],
-            reference: "refuses: with S4, it would need three of four")
-          await scene.makeLeader()
+    // Catches a goal that's never updated, and a leader that gives in after enough retries.
+    Check("10.4.waits", "A new server that has fallen behind can't join.") { check in
+      let peers = ModelFollowers([2, 3]).replying()
+      try check.withServer(State.self, disk: DiskContents(), peers: peers) { harness in
+        await harness.lead([1, 2, 3])
+        _ = await harness.server.teach(4)
+        await harness.acknowledge(from: [4])
+        _ = await harness.server.teach(4)
+        await harness.takeSnapshot()
+        await harness.propose(50)
+        for event in ["committed 50 more entries", "was elected again"] {
+          await harness.acknowledge(from: [2, 3])
+          // S4's last fast round would still count for one election timeout.
+          await harness.wait(until: harness.simulation.now + .milliseconds(400))
+          let isAccepted = await harness.requestChange(
+            to: [1, 2, 3, 4], until: harness.simulation.now + .seconds(3))
+          try check.expect(
+            !isAccepted, "S1 added S4, which has fallen behind and stopped replying.",
+            [Fact("history", "S4 caught up and went silent, then S1 \(event)")],
+            expected: "change rejected", actual: "change accepted")
+          await harness.makeLeader()
         }
       }
-      try runs.withServer(State.self, disk: DiskContents()) { scene in
-        await scene.lead([1, 2, 3])
-        await scene.propose(4)
-        await scene.acknowledge(from: [2, 3])
+      try check.withServer(State.self, disk: DiskContents()) { harness in
+        await harness.lead([1, 2, 3])
+        await harness.propose(4)
+        await harness.acknowledge(from: [2, 3])
         for index in 0...5 {
-          if index > 0 { await scene.acknowledge(from: [4], upTo: LogIndex(index)) }
-          try runs.expect(
-            await !scene.server.teach(4), "S1 has committed 6 entries, and S4 has \(index).",
-            [Fact("teach(S4)", "true")], reference: "false")
+          if index > 0 { await harness.acknowledge(from: [4], upTo: LogIndex(index)) }
+          try check.expect(
+            await !harness.server.teach(4),
+            "`teach(S4)` reported that S4 had caught up with only \(index) of 6 committed entries.",
+            expected: "false", actual: "true")
         }
       }
     }
 
-    // Kills: a leader that teaches the first newcomer for ever.
-    Check("10.4.another", "Another newcomer can take the place of one that is given up.") { runs in
+    Check("10.4.another", "A new server that never replies doesn't block other changes.") { check in
       let followers = ModelFollowers([2, 3, 5])
-      try runs.withServer(State.self, disk: DiskContents(), peers: followers.replying()) { scene in
-        await scene.makeLeader()
-        await scene.propose(10)
-        _ = await scene.requestChange(to: [1, 2, 3, 4], until: .milliseconds(200))
-        let happened = "S4 was to join, and did not answer."
-        try runs.expect(
-          await scene.server.mayChange(to: [1, 2]), happened,
-          [Fact("mayChange(to: S1 and S2)", "false")], reference: "true: no change has begun")
-        try await expectJoin(runs, scene, [1, 2, 3, 5], followers, happened)
+      try check.withServer(State.self, disk: DiskContents(), peers: followers.replying()) {
+        harness in
+        await harness.makeLeader()
+        await harness.propose(10)
+        _ = await harness.requestChange(to: [1, 2, 3, 4], until: .milliseconds(200))
+        let history = "a client asked to add S4, which never replied"
+        try check.expect(
+          await harness.server.mayChange(to: [1, 2]),
+          "`mayChange` didn't allow removing S3, although no other change has started.",
+          [Fact("history", history)], expected: "true", actual: "false")
+        try await expectJoin(check, harness, [1, 2, 3, 5], followers, history)
       }
     }
 
-    // Kills: what the leader knew of a server when it was there before.
-    Check("10.4.back-again", "A server that comes back has to catch up like any other.") { runs in
+    // Catches a leader that relies on a server's progress from its earlier membership.
+    Check("10.4.back-again", "A server that rejoins has to catch up like any other.") { check in
       for isAnotherFirst in [false, true] {
         let followers = ModelFollowers([2, 3, 4])
-        try runs.withServer(State.self, disk: DiskContents(), peers: followers.replying()) {
-          scene in
-          await scene.lead([1, 2, 3, 4, 5])
-          await scene.propose(9)
-          await scene.acknowledge(from: [4])
-          await scene.followS3(after: 2)
-          await scene.followS3(after: 3, with: "servers 1 2 3 5")
-          await scene.makeLeader()
-          await scene.acknowledge(from: [2, 3, 5])
-          if isAnotherFirst { _ = await scene.server.teach(6) }
+        try check.withServer(State.self, disk: DiskContents(), peers: followers.replying()) {
+          harness in
+          await harness.lead([1, 2, 3, 4, 5])
+          await harness.propose(9)
+          await harness.acknowledge(from: [4])
+          await harness.followS3(after: 2)
+          await harness.followS3(after: 3, with: "servers 1 2 3 5")
+          await harness.makeLeader()
+          await harness.acknowledge(from: [2, 3, 5])
+          if isAnotherFirst { _ = await harness.server.teach(6) }
           try await expectJoin(
-            runs, scene, [1, 2, 3, 5, 4], followers,
-            "S4 once confirmed 11 entries to S1. Another leader removed S4, and S1 leads again."
-              + (isAnotherFirst ? " S6 was to join, and did not answer." : ""))
+            check, harness, [1, 2, 3, 5, 4], followers,
+            "S4 acknowledged 11 entries, another leader removed it, and S1 was elected again"
+              + (isAnotherFirst ? "; a client then asked to add S6, which never replied" : ""))
         }
       }
     }
 
-    // Kills: a newcomer that must have everything at every moment.
-    Check("10.4.under-load", "A newcomer may join although new entries come all the time.") {
-      runs in
-      try runs.withServer(
-        State.self, disk: DiskContents(), peers: ModelFollowers([2, 3, 4]).replying()
-      ) {
-        scene in
-        await scene.makeLeader()
-        var isTaken = false
-        while !isTaken, scene.simulation.now < .seconds(4) {
-          await scene.run(until: scene.simulation.now + .milliseconds(7))
-          await scene.propose(1)
-          isTaken = await scene.requestChange(to: [1, 2, 3, 4])
+    // Catches a leader that waits for the new server to have the very last entry.
+    Check("10.4.under-load", "A new server can join while entries keep arriving.") { check in
+      let peers = ModelFollowers([2, 3, 4]).replying()
+      try check.withServer(State.self, disk: DiskContents(), peers: peers) { harness in
+        await harness.makeLeader()
+        var isAccepted = false
+        while !isAccepted, harness.simulation.now < .seconds(4) {
+          await harness.run(until: harness.simulation.now + .milliseconds(7))
+          await harness.propose(1)
+          isAccepted = await harness.requestChange(to: [1, 2, 3, 4])
         }
-        try runs.expect(
-          isTaken, "S1 leads, and gets a command every 7 ms. It was asked for S4 as often.",
-          [Fact("after 4 s, S1", "had refused every time")], reference: "takes it in before long")
+        try check.expect(
+          isAccepted, "S1 never added S4 while it was receiving a command every 7 ms.",
+          expected: "change accepted within 4 s", actual: "every retry rejected")
       }
-      try runs.withServer(State.self, disk: DiskContents()) { scene in
-        await scene.lead([1, 2, 3])
-        _ = await scene.server.teach(4)
-        await scene.propose(2)
-        await scene.acknowledge(from: [4])
-        try runs.expect(
-          await scene.server.teach(4), "S4 has S1's whole log, also what is not committed yet.",
-          [Fact("teach(S4)", "false")], reference: "true")
+      try check.withServer(State.self, disk: DiskContents()) { harness in
+        await harness.lead([1, 2, 3])
+        _ = await harness.server.teach(4)
+        await harness.propose(2)
+        await harness.acknowledge(from: [4])
+        try check.expect(
+          await harness.server.teach(4),
+          "`teach(S4)` reported that S4 hadn't caught up, although it has S1's entire log.",
+          [Fact("S1's log", "ends with two uncommitted entries")], expected: "true", actual: "false"
+        )
       }
     }
   }
 
-  /// Asks S1 again and again to take in the last of these servers, whose disk is empty.
+  /// Keeps asking S1 to add the last of `servers`, whose disk is empty, and expects it to join once
+  /// it has caught up.
   private static func expectJoin(
-    _ runs: CheckContext, _ scene: ServerHarness<State>, _ servers: [ServerID],
-    _ followers: ModelFollowers,
-    _ happened: String
+    _ check: CheckContext, _ harness: ServerHarness<State>, _ servers: [ServerID],
+    _ followers: ModelFollowers, _ history: String
   ) async throws {
-    let (new, committed) = (servers[servers.count - 1], await scene.server.report.commitIndex)
-    // Long enough for a leader that goes back through its log one entry at a time.
-    let end = scene.simulation.now + .milliseconds(60 * committed.number + 2_000)
-    let isTaken = await scene.requestChange(to: servers, until: end)
-    let has = followers.log(of: new).lastIndex
-    try runs.expect(
-      isTaken && has >= committed,
-      happened + " S1 was asked again and again to take in \(new), whose disk was empty.",
-      [
-        Fact("S1 had committed", "up to \(committed)"), Fact("\(new) got", "entries up to \(has)"),
-        Fact("S1", isTaken ? "took it in" : "refused every time"),
-      ], reference: "takes it in when it has what is committed")
+    let (new, committed) = (servers[servers.count - 1], await harness.server.report.commitIndex)
+    // This is long enough for a leader that backtracks one entry at a time.
+    let end = harness.simulation.now + .milliseconds(60 * committed.number + 2_000)
+    let isAccepted = await harness.requestChange(to: servers, until: end)
+    let replicated = followers.log(of: new).lastIndex
+    let facts = [
+      Fact("history", history), Fact("S1 committed", "up to \(committed)"),
+      Fact("\(new) has", "entries up to \(replicated)"),
+    ]
+    try check.expect(
+      isAccepted, "S1 never added \(new), although a client kept retrying.", facts,
+      expected: "change accepted", actual: "every retry rejected")
+    try check.expect(
+      replicated >= committed, "S1 added \(new) before it had caught up.", facts,
+      expected: "\(new)'s lastIndex at least \(committed)",
+      actual: "\(new)'s lastIndex \(replicated)")
   }
 }

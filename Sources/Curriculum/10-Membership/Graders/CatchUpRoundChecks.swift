@@ -4,80 +4,85 @@ internal import Raft
 internal import RaftTesting
 internal import Simulator
 
-/// 10.4: a newcomer catches up in rounds, because under load it never has the very last entry.
+/// Step 10.4: a new server catches up in rounds, because under load it never has the latest entry.
 extension MembershipChecks {
   @Checks static var catchUpRounds: [Check] {
     Checks.defaults(calling: "teach(newcomer)", section: "dissertation, §4.2.1")
 
-    Check("10.4.waits", "A newcomer whose rounds take longer than an election timeout waits.") {
-      runs in
-      try verifyJoinUnderLoad(runs, roundTrip: 400, expectingJoin: false)
+    Check(
+      "10.4.waits", "A new server can't join while its rounds take longer than an election timeout."
+    ) {
+      check in
+      try verifyJoinUnderLoad(check, roundTrip: 400, expectingJoin: false)
     }
 
-    Check("10.4.waits", "A newcomer that stops replying after a fast round waits.") { runs in
-      try runs.withServer(State.self, disk: DiskContents()) { scene in
-        await scene.lead([1, 2, 3])
-        _ = await scene.server.teach(4)
-        await scene.propose(5)
-        await scene.acknowledge(from: [2, 3])
-        await scene.acknowledge(from: [4], upTo: 2)
-        _ = await scene.server.teach(4)
-        await scene.wait(until: scene.simulation.now + .milliseconds(400))
-        try runs.expect(
-          await !scene.server.teach(4),
-          "S4 finished a round at once. It lacks five committed entries, and has been silent for "
-            + "400 ms.", [Fact("teach(S4)", "true")], reference: "false")
+    Check("10.4.waits", "A new server can't join if it stops replying after a fast round.") {
+      check in
+      try check.withServer(State.self, disk: DiskContents()) { harness in
+        await harness.lead([1, 2, 3])
+        _ = await harness.server.teach(4)
+        await harness.propose(5)
+        await harness.acknowledge(from: [2, 3])
+        await harness.acknowledge(from: [4], upTo: 2)
+        _ = await harness.server.teach(4)
+        await harness.wait(until: harness.simulation.now + .milliseconds(400))
+        try check.expect(
+          await !harness.server.teach(4),
+          "`teach(S4)` reported that S4 had caught up, although it has been silent for 400 ms.",
+          [Fact("history", "S4 finished one fast round, but is missing five committed entries")],
+          expected: "false", actual: "true")
       }
     }
 
-    Check("10.4.another", "One newcomer's progress says nothing about the next one's.") { runs in
-      try runs.withServer(State.self, disk: DiskContents()) { scene in
-        await scene.lead([1, 2, 3])
-        _ = await scene.server.teach(4)
-        await scene.acknowledge(from: [4])
-        for _ in 1...2 { _ = await scene.server.teach(4) }
-        await scene.wait(until: scene.simulation.now + .milliseconds(20))
+    Check("10.4.another", "One new server's progress doesn't carry over to the next.") { check in
+      try check.withServer(State.self, disk: DiskContents()) { harness in
+        await harness.lead([1, 2, 3])
+        _ = await harness.server.teach(4)
+        await harness.acknowledge(from: [4])
+        for _ in 1...2 { _ = await harness.server.teach(4) }
+        await harness.wait(until: harness.simulation.now + .milliseconds(20))
         for _ in 1...2 {
-          try runs.expect(
-            await !scene.server.teach(5), "S4 had just caught up. S5 has acknowledged nothing.",
-            [Fact("teach(S5)", "true")], reference: "false")
+          try check.expect(
+            await !harness.server.teach(5),
+            "`teach(S5)` reported that S5 had caught up, although it has acknowledged nothing.",
+            [Fact("history", "S4 had just caught up")], expected: "false", actual: "true")
         }
       }
     }
 
-    Check("10.4.under-load", "A distant newcomer joins after a fast round.") { runs in
-      // A client may retry far more slowly than a round takes.
+    Check("10.4.under-load", "A distant server can join after a fast round.") { check in
+      // A client's retry interval may be much longer than a round.
       for retry in [20, 700] {
-        try verifyJoinUnderLoad(runs, roundTrip: 60, retryingEvery: retry, expectingJoin: true)
+        try verifyJoinUnderLoad(check, roundTrip: 60, retryingEvery: retry, expectingJoin: true)
       }
     }.advising(
       "under steady writes, a server that's farther away than the others never gets to join. The "
         + "chapter's text explains how to catch up in rounds.")
   }
 
-  /// S1 commits an entry every 10 ms with two nearby followers, while a client asks to add S4.
+  /// Has S1 commit an entry every 10 ms with two nearby followers while a client asks to add S4.
   private static func verifyJoinUnderLoad(
-    _ runs: CheckContext, roundTrip: Int, retryingEvery retry: Int = 20, expectingJoin: Bool
+    _ check: CheckContext, roundTrip: Int, retryingEvery retry: Int = 20, expectingJoin: Bool
   ) throws {
     let followers = ModelFollowers([2, 3, 4])
-    try runs.withServer(State.self, disk: DiskContents()) { message, peer in
+    try check.withServer(State.self, disk: DiskContents()) { message, peer in
       await followers.replying(after: peer == 4 ? roundTrip : 3)(message, peer)
-    } _: { scene in
-      await scene.makeLeader()
+    } _: { harness in
+      await harness.makeLeader()
       var hasJoined = false
       for time in stride(from: 10, through: 1_500, by: 10) where !hasJoined {
-        await scene.propose(1)
-        await scene.run(until: .milliseconds(time))
+        await harness.propose(1)
+        await harness.run(until: .milliseconds(time))
         if time >= 100, (time - 100).isMultiple(of: retry) {
-          hasJoined = await scene.requestChange(to: [1, 2, 3, 4])
+          hasJoined = await harness.requestChange(to: [1, 2, 3, 4])
         }
       }
-      try runs.expect(
+      try check.expect(
         hasJoined == expectingJoin,
-        "S1 commits an entry every 10 ms. A round trip to S4 takes \(roundTrip) ms, and the "
-          + "minimum election timeout is 150 ms.",
-        [Fact("S1", hasJoined ? "added S4" : "refused to add S4")],
-        reference: expectingJoin ? "adds S4" : "refuses")
+        "S1 \(hasJoined ? "added" : "never added") S4, whose round trip takes \(roundTrip) ms.",
+        [Fact("load", "one entry every 10 ms"), Fact("election timeout", "at least 150 ms")],
+        expected: expectingJoin ? "change accepted" : "change rejected",
+        actual: hasJoined ? "change accepted" : "change rejected")
     }
   }
 }

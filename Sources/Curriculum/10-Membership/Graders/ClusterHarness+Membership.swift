@@ -7,26 +7,28 @@ internal import RaftTesting
 extension ClusterHarness {
   /// Isolates a follower for several election timeouts. Its return must not start a new term.
   func isolateFollower() async throws {
-    let leader = try await waitForLeader("after the start")
+    let leader = try await waitForLeader("after the cluster started")
     let follower = others(than: leader)[Int(seed) % (servers.count - 1)]
     let term = cluster.liveness.highestTerm
     cluster.apply(.isolate(follower))
     await cluster.run(for: .seconds(1))
     cluster.apply(.heal)
     await cluster.run(for: .milliseconds(500))
-    guard cluster.state(of: leader)?.currentTerm != term else { return }
+    let finalTerm = cluster.state(of: leader)?.currentTerm
+    if finalTerm == term { return }
     throw Rule.undisturbed.violation(
       "\(follower) was isolated for a second. When it returned, it deposed \(leader), the healthy "
-        + "leader of term \(term).", serverFacts)
+        + "leader of term \(term).", serverFacts, expected: "\(leader) in term \(term)",
+      actual: finalTerm.map { "\(leader) in term \($0)" } ?? "\(leader) is down")
   }
 
-  /// Plays two competing changes whose quorums don't overlap.
+  /// Runs two competing changes whose quorums don't overlap.
   ///
-  /// The first leader adds S5 and reaches only S5. A second leader tries to remove the first one,
-  /// and reaches only one other server. Then the first one is elected again, by S5 and the server
-  /// that knows of neither change.
+  /// The first leader adds S5 and can reach only S5. A second leader tries to remove the first,
+  /// and can reach only one other server. The first is then reelected by S5 and the server that
+  /// knows about neither change.
   func runCompetingChanges() async throws -> [String] {
-    let first = try await waitForLeader("after the start")
+    let first = try await waitForLeader("after the cluster started")
     let founders = Array(servers.prefix(4))
     let others = founders.filter { $0 != first }
     // With nothing committed, S5 would count as caught up and join before the partition.
@@ -38,7 +40,9 @@ extension ClusterHarness {
     await cluster.wait(atMost: .seconds(3)) { $0.latestLeader.map(others.contains) == true }
     guard let second = cluster.latestLeader, others.contains(second) else {
       throw Rule.elects.violation(
-        "Three of four servers reach each other, and none leads.", serverFacts)
+        "Three of the four servers can reach each other, but they didn't elect a leader.",
+        serverFacts,
+        expected: "a leader within 3 s", actual: "no leader")
     }
     let rest = others.filter { $0 != second }
     cluster.apply(.partition([[first, 5], [second, rest[0]], [rest[1]]]))
@@ -52,12 +56,12 @@ extension ClusterHarness {
     return []
   }
 
-  /// Makes a server the only voter after it has begun to catch up S3 in an earlier term.
+  /// Makes a server the only voter after it started catching up S3 in an earlier term.
   ///
   /// It wins without sending RequestVote, so nothing has made it persist its term. If it sends S3
   /// entries anyway and loses power, it leads the same term twice, with different entries.
   func runSoleLeader() async throws -> [String] {
-    let first = try await waitForLeader("after the start")
+    let first = try await waitForLeader("after the cluster started")
     let second: ServerID = first == 1 ? 2 : 1
     try await replicate("put x 1", on: [1, 2])
     await cluster.propose(Command(servers: [1, 2, 3]), at: first)
@@ -72,7 +76,7 @@ extension ClusterHarness {
       await cluster.propose(Command(servers: [first]), at: second)
       await cluster.run(for: .milliseconds(20))
     }
-    // Its disk is idle by then. The next two operations write the new term and sync it.
+    // Its disk is idle by then, so the next two operations write the new term and fsync it.
     await cluster.run(for: .milliseconds(50))
     cluster.apply(.powerFailureAt(first, operation: 2))
     await cluster.wait(atMost: .seconds(1)) { $0.server(first) == nil }

@@ -4,245 +4,253 @@ internal import Raft
 internal import RaftTesting
 internal import Simulator
 
-/// 10.8: what a server does when its election timer elapses.
+/// Step 10.8: pre-vote and CheckQuorum, which both run when the election timer fires.
 extension MembershipChecks {
   @Checks static var electionTimeouts: [Check] {
     Checks.defaults(calling: "electionTimeoutElapsed()", section: "dissertation, §9.6")
 
-    Check("10.8.stands", "A server that would win stands in the next term.") { runs in
+    Check("10.8.stands", "A server that wins the pre-vote starts an election in the next term.") {
+      check in
       for servers in 1...5 {
-        try runs.withServer(State.self, servers: servers, disk: DiskContents(), peers: voters()) {
-          scene in
-          scene.fireElectionTimer()
-          await scene.wait(until: .milliseconds(100))
-          let report = await scene.server.report
-          try runs.expect(
-            report.role == .leader && report.currentTerm == 1,
-            "S1 is one of \(servers) servers. Its election timer elapsed, and all would vote for "
-              + "it.", [Fact("100 ms later, S1 has", report.shortDescription)],
-            reference: "term 1, leader")
+        try check.withServer(State.self, servers: servers, disk: DiskContents(), peers: voters()) {
+          harness in
+          harness.fireElectionTimer()
+          await harness.wait(until: .milliseconds(100))
+          let report = await harness.server.report
+          try check.expect(
+            report, is: .leader, inTerm: 1,
+            "S1 wasn't the leader of term 1 within 100 ms of its election timeout.",
+            history: "the cluster size is \(servers), and every peer grants every request")
         }
       }
     }
 
-    // Kills: a candidate for which `hearsLeader()` is true.
-    Check("10.8.again", "A candidate that has not won asks again, and stands again.") { runs in
-      let hasTime = TaskResults<Bool>()
-      try runs.withServer(State.self, disk: DiskContents()) { message, _ in
+    // Catches a candidate for which `hearsLeader()` is true.
+    Check("10.8.again", "A candidate that times out runs another pre-vote and another election.") {
+      check in
+      let areVotersReachable = TaskResults<Bool>()
+      try check.withServer(State.self, disk: DiskContents()) { message, _ in
         if message.base is PreVote { return .preVote(true, after: 3) }
-        return hasTime[1] == true ? .vote(granted: true, after: .milliseconds(3)) : .unreachable()
-      } _: { scene in
-        scene.fireElectionTimer()
-        await scene.wait(until: .milliseconds(200))
-        hasTime[1] = true
-        scene.fireElectionTimer()
-        await scene.wait(until: .milliseconds(300))
-        let report = await scene.server.report
-        try runs.expect(
-          report.role == .leader && report.currentTerm == 2,
-          "S1 stood in term 1, and no votes came. Its timer elapsed again, and all were there.",
-          [Fact("S1 has", report.shortDescription)], reference: "term 2, leader")
+        return areVotersReachable[1] == true
+          ? .vote(granted: true, after: .milliseconds(3)) : .unreachable()
+      } _: { harness in
+        harness.fireElectionTimer()
+        await harness.wait(until: .milliseconds(200))
+        areVotersReachable[1] = true
+        harness.fireElectionTimer()
+        await harness.wait(until: .milliseconds(300))
+        let report = await harness.server.report
+        try check.expect(
+          report, is: .leader, inTerm: 2,
+          "S1 didn't win term 2 after its first election timed out.",
+          history: "S1's vote requests were lost in term 1, but its peers are reachable again")
       }
     }
 
-    // Kills: a term that rises while a server cannot win; a timer that is not started again.
-    Check("10.8.stays", "A server that would not win opens no new term, and tries again later.") {
-      runs in
-      try runs.withServer(State.self, disk: DiskContents(), peers: voters(false)) { scene in
-        await scene.deliver(RequestVote(term: 1, candidateID: 2))
+    Check("10.8.stays", "A server that loses the pre-vote keeps its term and tries again later.") {
+      check in
+      try check.withServer(State.self, disk: DiskContents(), peers: voters(false)) { harness in
+        await harness.deliver(RequestVote(term: 1, candidateID: 2))
         for number in 1...10 {
-          scene.fireElectionTimer()
-          await scene.wait(until: .milliseconds(number * 100))
-          let isWaiting = scene.timers.election.takeEffect() == .restarted
-          let report = await scene.server.report
-          try runs.expect(
-            report.currentTerm == 1 && report.votedFor == 2 && report.role == .follower
-              && scene.voteRequests.isEmpty && isWaiting,
-            "S1's election timer elapsed, and nobody would vote for S1.",
-            [
-              Fact("S1 has", report.shortDescription),
-              Fact("its election timer", isWaiting ? "runs again" : "does not run"),
-            ], reference: "term 1, votedFor S2, follower, and the timer runs again")
+          harness.fireElectionTimer()
+          await harness.wait(until: .milliseconds(number * 100))
+          let wasRestarted = harness.timers.election.takeEffect() == .restarted
+          let report = await harness.server.report
+          try check.expect(
+            "S1 mishandled a pre-vote that every peer rejected.",
+            [Fact("S1 before", "follower, term 1, votedFor S2")],
+            equal: ComparedValue("role", expected: .follower, actual: report.role),
+            ComparedValue("currentTerm", expected: 1, actual: report.currentTerm),
+            ComparedValue("votedFor", expected: 2, server: report.votedFor),
+            ComparedValue("RequestVotes sent:", expected: 0, actual: harness.voteRequests.count),
+            .electionTimer(wasRestarted: wasRestarted))
         }
-        _ = await scene.invoke(handler: "becomeCandidate") { $0.becomeCandidate() }
-        scene.fireElectionTimer()
-        await scene.wait(until: .seconds(4))
-        let report = await scene.server.report
-        try runs.expect(
-          report.currentTerm == 2,
-          "S1 stood in term 2. Its timer elapsed again, and nobody would vote for S1.",
-          [Fact("S1 has", report.shortDescription)], reference: "term 2")
+        _ = await harness.invoke(handler: "becomeCandidate") { $0.becomeCandidate() }
+        harness.fireElectionTimer()
+        await harness.wait(until: .seconds(4))
+        let report = await harness.server.report
+        try check.expect(
+          "As a candidate, S1 changed its term although every peer rejected its pre-vote.",
+          equal: ComparedValue("currentTerm", expected: 2, actual: report.currentTerm))
       }
     }
 
-    // Kills: a server that waits for a leader for ever.
-    Check("10.8.forgets", "A server whose timer has elapsed hears no leader any more.") { runs in
-      let pasts = LogFixture.all.filter { $0.servers != [1] }
-      try runs.play(State.self, after: pasts, peers: voters(false)) { scene, past in
-        scene.fireElectionTimer()
-        await scene.wait(until: .milliseconds(100))
-        let reply = await scene.deliver(
+    Check("10.8.forgets", "A server forgets its leader when its election timer fires.") { check in
+      let fixtures = LogFixture.all.filter { $0.servers != [1] }
+      try check.withServer(State.self, after: fixtures, peers: voters(false)) { harness, fixture in
+        harness.fireElectionTimer()
+        await harness.wait(until: .milliseconds(100))
+        let reply = await harness.deliver(
           PreVote(term: 9, candidateID: 3, lastLogIndex: 9, lastLogTerm: 8))
-        let vote = await scene.deliver(
+        let vote = await harness.deliver(
           RequestVote(term: 10, candidateID: 3, lastLogIndex: 9, lastLogTerm: 8))
-        try runs.expect(
-          reply?.voteGranted == true && vote?.voteGranted == true,
-          "S1 had heard S2, and then nothing until its timer elapsed. S3, with a longer log, asked "
-            + "whether it would get S1's vote, and then for the vote.",
-          past.facts + [
-            Fact("S1 replied", reply?.voteGranted == true ? "yes" : "no"),
-            Fact("and then", vote?.voteGranted == true ? "yes" : "no"),
-          ], reference: "yes, both times")
+        try check.expect(
+          "After timing out on S2, S1 still rejected S3, whose log is longer.", fixture.facts,
+          equal: ComparedValue(
+            "pre-vote granted", expected: true, actual: reply?.voteGranted == true),
+          ComparedValue("vote granted", expected: true, actual: vote?.voteGranted == true))
       }
     }
 
     Check(
-      "10.8.heard", "If a leader is heard while a server asks, or a term begins, it does not stand."
-    ) { runs in
-      try runs.withServer(State.self, disk: DiskContents(), peers: voters(after: 60)) { scene in
-        scene.fireElectionTimer()
-        await scene.wait(until: .milliseconds(30))
-        await scene.deliver(RequestVote(term: 4, candidateID: 3))
-        await scene.wait(until: .milliseconds(200))
-        let report = await scene.server.report
-        try runs.expect(
-          report.currentTerm == 4 && report.role == .follower,
-          "S1's timer elapsed, and S1 asked the others. Before they said yes, S3 stood in term 4.",
-          [Fact("S1 has", report.shortDescription)], reference: "term 4, follower")
+      "10.8.heard",
+      "A server doesn't start an election if it hears from a leader or changes its term during "
+        + "the pre-vote."
+    ) { check in
+      try check.withServer(State.self, disk: DiskContents(), peers: voters(after: 60)) { harness in
+        harness.fireElectionTimer()
+        await harness.wait(until: .milliseconds(30))
+        await harness.deliver(RequestVote(term: 4, candidateID: 3))
+        await harness.wait(until: .milliseconds(200))
+        let report = await harness.server.report
+        try check.expect(
+          report, is: .follower, inTerm: 4, "S1 acted on a pre-vote from an earlier term.",
+          history: "S3 started an election in term 4 while S1's pre-vote was in flight")
       }
-      for isYes in [true, false] {
-        try runs.withServer(State.self, disk: DiskContents(), peers: voters(isYes, after: 60)) {
-          scene in
-          await scene.follow(["put x 1"])
-          scene.fireElectionTimer()
-          await scene.wait(until: .milliseconds(30))
-          await scene.follow(["put x 2"])
-          await scene.wait(until: .milliseconds(200))
-          let report = await scene.server.report
-          try runs.expect(
-            report.currentTerm == 9 && report.role == .follower && report.leader == 2,
-            "S1's timer elapsed, and S1 asked the others. S2, the leader, was heard again before "
-              + "they said \(isYes ? "yes" : "no").",
+      for isGranted in [true, false] {
+        try check.withServer(State.self, disk: DiskContents(), peers: voters(isGranted, after: 60))
+        {
+          harness in
+          await harness.follow(["put x 1"])
+          harness.fireElectionTimer()
+          await harness.wait(until: .milliseconds(30))
+          await harness.follow(["put x 2"])
+          await harness.wait(until: .milliseconds(200))
+          let report = await harness.server.report
+          try check.expect(
+            "S1 heard from its leader, S2, during the pre-vote, but didn't keep following it.",
             [
-              Fact("S1 has", "\(report.shortDescription), leader \(report.leader.shortDescription)")
+              Fact("pre-vote", "\(isGranted ? "granted" : "rejected") after S2's heartbeat arrived")
             ],
-            reference: "term 9, follower, leader S2")
+            equal: ComparedValue("role", expected: .follower, actual: report.role),
+            ComparedValue("currentTerm", expected: 9, actual: report.currentTerm),
+            ComparedValue("leader", expected: 2, server: report.leader))
         }
       }
     }
 
-    // Kills: a leader that opens another term when a late yes arrives.
-    Check("10.8.once", "If a server leads by now, a late answer changes nothing.") {
-      runs in
-      for (votes, isYes) in [(10, true), (20, true), (30, true), (20, false)] {
-        try runs.withServer(State.self, disk: DiskContents()) { message, _ in
+    Check("10.8.once", "Once a server is the leader, late pre-vote replies change nothing.") {
+      check in
+      for (voteDelay, isGranted) in [(10, true), (20, true), (30, true), (20, false)] {
+        try check.withServer(State.self, disk: DiskContents()) { message, _ in
           guard let request = message.base as? PreVote else {
-            return .vote(granted: true, after: .milliseconds(votes))
+            return .vote(granted: true, after: .milliseconds(voteDelay))
           }
-          return request.term == 0 ? .preVote(true, after: 3) : .preVote(isYes, after: 80)
-        } _: { scene in
-          scene.fireElectionTimer()
-          await scene.wait(until: .milliseconds(9))
-          // It stands by now, and has no votes yet.
-          scene.fireElectionTimer()
-          await scene.wait(until: .milliseconds(70))
-          // It may have given up the first election when its timer elapsed.
-          guard await scene.server.report.role == .leader else { return }
-          await scene.wait(until: .milliseconds(300))
-          let report = await scene.server.report
-          try runs.expect(
-            report.role == .leader && report.currentTerm == 1,
-            "S1 stood in term 1, and asked once more before it had won. The answers came when it "
-              + "led.", [Fact("S1 has", report.shortDescription)], reference: "term 1, leader")
+          return request.term == 0 ? .preVote(true, after: 3) : .preVote(isGranted, after: 80)
+        } _: { harness in
+          harness.fireElectionTimer()
+          await harness.wait(until: .milliseconds(9))
+          // S1 is now a candidate that hasn't received any votes.
+          harness.fireElectionTimer()
+          await harness.wait(until: .milliseconds(70))
+          // A correct server may abandon the first election when its timer fires.
+          guard await harness.server.report.role == .leader else { return }
+          await harness.wait(until: .milliseconds(300))
+          let report = await harness.server.report
+          try check.expect(
+            report, is: .leader, inTerm: 1,
+            "A late pre-vote reply ended S1's leadership of term 1.",
+            history: "S1 started a second pre-vote, and won term 1 before the replies arrived")
         }
       }
     }
 
     Check(
-      "10.8.members", "Only members stand, and one that is removed may until that is committed.",
+      "10.8.members",
+      "Only members start elections, and a removed server is a member until its removal commits.",
       section: "dissertation, §4.2.2"
-    ) { runs in
-      try runs.play(State.self, after: LogFixture.all, peers: voters()) { scene, past in
-        scene.fireElectionTimer()
-        await scene.wait(until: .milliseconds(100))
-        let hasStood = await scene.server.report.currentTerm > 9
-        try runs.expect(
-          hasStood == past.isMember, "S1's election timer elapsed, and all would vote for it.",
-          past.facts + [Fact("S1", hasStood ? "stood" : "did not stand")],
-          reference: past.isMember ? "stands" : "does not stand")
+    ) { check in
+      try check.withServer(State.self, after: LogFixture.all, peers: voters()) { harness, fixture in
+        harness.fireElectionTimer()
+        await harness.wait(until: .milliseconds(100))
+        let didStart = await harness.server.report.currentTerm > 9
+        try check.expect(
+          didStart == fixture.isMember,
+          didStart
+            ? "S1 started an election although it isn't a member."
+            : "S1 didn't start an election, although it's a member and would win.", fixture.facts,
+          expected: fixture.isMember ? "an election" : "no election",
+          actual: didStart ? "an election" : "no election")
       }
       let members = LogFixture.all.filter { $0.isMember && $0.servers != [1] }
-      try runs.play(State.self, after: members, peers: voters(false)) { scene, past in
-        scene.fireElectionTimer()
-        await scene.wait(until: .milliseconds(100))
-        try runs.expect(
-          scene.timers.election.isRunning, "S1's election timer elapsed, and its peers said no.",
-          past.facts + [Fact("its election timer", "does not run")], reference: "runs again")
+      try check.withServer(State.self, after: members, peers: voters(false)) { harness, fixture in
+        harness.fireElectionTimer()
+        await harness.wait(until: .milliseconds(100))
+        try check.expect(
+          harness.timers.election.isRunning,
+          "S1 lost a pre-vote and didn't restart its election timer, so it will never try again.",
+          fixture.facts, expected: "election timer running", actual: "election timer stopped")
       }
     }
 
     checkQuorumCheck(
-      "10.8.steps-down", "A leader that no majority answers any more steps down.",
+      "10.8.steps-down", "A leader steps down when it no longer hears from a quorum.",
       remainsLeader: false)
     checkQuorumCheck(
-      "10.8.leads-on", "A leader that a majority answers goes on leading.",
+      "10.8.leads-on", "A leader keeps leading as long as it hears from a quorum.",
       remainsLeader: true)
   }
 
-  /// All peers answer after so many milliseconds: whether they would vote, and then with a vote.
+  /// Returns peers that all grant, or all reject, pre-votes and votes. Delays are in milliseconds.
   static func voters(
-    _ isYes: Bool = true, after delay: Int = 3, votesAfter late: Int = 3
+    _ isGranted: Bool = true, after delay: Int = 3, votesAfter voteDelay: Int = 3
   ) -> ScriptedPeers.Script {
     { message, _ in
       message.base is PreVote
-        ? .preVote(isYes, after: delay) : .vote(granted: isYes, after: .milliseconds(late))
+        ? .preVote(isGranted, after: delay)
+        : .vote(granted: isGranted, after: .milliseconds(voteDelay))
     }
   }
 
-  /// S1 leads with a list that is not committed, and teaches S6. All answer at first. Then only
-  /// some do, and its election timer elapses several times.
+  /// Returns a check in which S1 leads an uncommitted configuration while catching up S6.
   ///
-  /// - Parameter next: a second list that counts, too.
+  /// Every peer replies at first. Then only some do, and S1's election timer fires several times.
+  ///
+  /// - Parameter next: The new configuration during joint consensus, or an empty array.
   static func checkQuorumCheck(
-    _ id: String, _ sentence: String, remainsLeader: Bool, next: [ServerID] = []
+    _ id: String, _ statement: String, remainsLeader: Bool, next: [ServerID] = []
   ) -> Check {
-    Check(id, sentence, section: "dissertation, §6.2", calling: "electionTimeoutElapsed()") {
-      runs in
+    Check(id, statement, section: "dissertation, §6.2", calling: "electionTimeoutElapsed()") {
+      check in
       for servers in [[1, 2, 3], [1, 2, 3, 4], [1, 2, 3, 4, 5], [1, 2], [1], [2, 3]] as [[ServerID]]
       {
-        let list = Command(servers, next: next)
+        let configuration = Command(servers, next: next)
         let founders = next.isEmpty ? nil : servers
-        for answering in ([2, 3, 6] as [ServerID]).filter((servers + [6]).contains).subsets
-        where ([1] + answering).isQuorum(of: [servers, next]) == remainsLeader {
-          let isCut = TaskResults<Bool>()
-          try runs.withServer(State.self, servers: 6, disk: DiskContents(), founders: founders) {
+        for responders in ([2, 3, 6] as [ServerID]).filter((servers + [6]).contains).subsets
+        where ([1] + responders).isQuorum(of: [servers, next]) == remainsLeader {
+          let isPartitioned = TaskResults<Bool>()
+          try check.withServer(State.self, servers: 6, disk: DiskContents(), founders: founders) {
             message, peer in
-            guard isCut[1] == nil || answering.contains(peer) else { return .unreachable() }
-            // A refusal is an answer, too. With it, a change is not done.
+            guard isPartitioned[1] == nil || responders.contains(peer) else {
+              return .unreachable()
+            }
+            // A rejection counts as a reply too, and it keeps the change from committing.
             return .heartbeat(
               success: servers.contains(1) && next.isEmpty, term: message.term,
               after: .milliseconds(3))
-          } _: { scene in
-            await scene.follow([list])
-            await scene.makeLeader()
-            if answering.contains(6), next.isEmpty { _ = await scene.server.teach(6) }
+          } _: { harness in
+            await harness.follow([configuration])
+            await harness.makeLeader()
+            if responders.contains(6), next.isEmpty { _ = await harness.server.teach(6) }
             for number in 1...6 {
-              await scene.run(until: .milliseconds(200 * number), pollInterval: .milliseconds(10))
-              isCut[1] = true
-              scene.fireElectionTimer()
+              await harness.run(until: .milliseconds(200 * number), pollInterval: .milliseconds(10))
+              isPartitioned[1] = true
+              harness.fireElectionTimer()
             }
-            await scene.wait(until: .seconds(2))
-            let report = await scene.server.report
-            let isWaiting = scene.timers.election.takeEffect() == .restarted
+            await harness.wait(until: .seconds(2))
+            let report = await harness.server.report
+            let wasRestarted = harness.timers.election.takeEffect() == .restarted
             let role: Role = remainsLeader ? .leader : .follower
-            try runs.expect(
-              report.role == role && report.currentTerm == 10 && report.votedFor == 1 && isWaiting,
-              "S1 led with “\(list)”. Of the others, \(answering.namesOrNone) answered it "
-                + "for a second. Its election timer elapsed every 200 ms.",
+            try check.expect(
+              "S1 mishandled its election timeouts while \(responders.listed) kept replying.",
               [
-                Fact("its election timer", isWaiting ? "runs" : "does not run"),
-                Fact("S1 has", report.shortDescription),
-              ], reference: "term 10, votedFor S1, \(role.rawValue), and the timer runs")
+                Fact("configuration", "“\(configuration)”"),
+                Fact("history", "S1 won term 10, and its timer fired every 200 ms for a second"),
+              ],
+              equal: ComparedValue("role", expected: role, actual: report.role),
+              ComparedValue("currentTerm", expected: 10, actual: report.currentTerm),
+              ComparedValue("votedFor", expected: 1, server: report.votedFor),
+              .electionTimer(wasRestarted: wasRestarted))
           }
         }
       }

@@ -3,16 +3,16 @@ internal import Grading
 internal import Raft
 internal import RaftTesting
 
-/// What S1 has got from S2, its leader, and what that says of the cluster.
+/// A log that S1 has received from its leader, S2, and the configuration that it defines.
 ///
-/// The rules of this chapter must hold after any past, so their checks go through all of these.
+/// This chapter's rules must hold for any history, so most checks run against every fixture.
 struct LogFixture: Sendable {
   let founders: [ServerID]
   let commands: [Command]
-  /// How many of the commands are committed, and how many are in S1's snapshot.
+  /// The number of commands that are committed, and the number that are in S1's snapshot.
   let committed, compacted: Int
 
-  /// Logs in which S1 and others join and leave, each committed and cut at every place.
+  /// Logs in which servers join and leave, with every possible commit index and snapshot.
   static let all: [LogFixture] = {
     let logs: [(founders: [ServerID], commands: [Command])] = [
       ([1, 2, 3], []), ([1, 2, 3], ["put x 1", "put x 2"]), ([2, 3], ["put x 1"]),
@@ -33,7 +33,7 @@ struct LogFixture: Sendable {
     }
   }()
 
-  /// The only list is further from both ends of the log than one message reaches.
+  /// Logs whose only configuration is more than one batch away from either end.
   static let long: [LogFixture] = [0, 2_201].map { committed in
     let puts = [Command](repeating: "put x 1", count: 1_100)
     return LogFixture(
@@ -47,37 +47,37 @@ struct LogFixture: Sendable {
 
   var servers: [ServerID] { servers(upTo: commands.count) }
 
-  /// Whether the committed list has S1, or a later one has.
+  /// Whether the committed configuration or a later one includes S1.
   var isMember: Bool {
     ([servers(upTo: committed)] + commands.dropFirst(committed).compactMap(\.servers))
       .contains { $0.contains(1) }
   }
 
   var facts: [Fact] {
-    let lists = zip(1..., commands).filter { $1.servers != nil }.map { "“\($1)” at \($0)" }
+    let changes = zip(1..., commands).filter { $1.servers != nil }.map { "“\($1)” at \($0)" }
     return [
-      Fact("the founders", founders.namesOrNone),
-      Fact("S1 got", "entries up to \(commands.count), committed up to \(committed)"),
-      Fact("lists among them", lists.isEmpty ? "none" : lists.joined(separator: ", ")),
-    ] + (compacted > 0 ? [Fact("its snapshot", "up to entry \(compacted)")] : [])
+      Fact("initial servers", founders.listed),
+      Fact("S1's log", "lastIndex \(commands.count), commitIndex \(committed)"),
+      Fact("configurations", changes.isEmpty ? "none" : changes.joined(separator: ", ")),
+    ] + (compacted > 0 ? [Fact("snapshot", "up to \(compacted)")] : [])
   }
 }
 
 extension CheckContext {
-  /// Plays with a new S1 after each of these pasts.
-  func play<State: MembershipChapter>(
-    _: State.Type, after pasts: [LogFixture],
+  /// Runs `body` once for each fixture, with a new S1 that has received its log.
+  func withServer<State: MembershipChapter>(
+    _: State.Type, after fixtures: [LogFixture],
     peers script: @escaping ScriptedPeers.Script = { _, _ in .unreachable() },
     _ body: @escaping @Sendable (ServerHarness<State>, LogFixture) async throws -> Void
   ) throws {
-    for past in pasts {
+    for fixture in fixtures {
       try withServer(
-        State.self, servers: 5, disk: DiskContents(), founders: past.founders, peers: script
-      ) { scene in
-        await scene.follow(past.commands, committing: past.compacted)
-        if past.compacted > 0 { await scene.takeSnapshot() }
-        await scene.follow([], committing: past.committed)
-        try await body(scene, past)
+        State.self, servers: 5, disk: DiskContents(), founders: fixture.founders, peers: script
+      ) { harness in
+        await harness.follow(fixture.commands, committing: fixture.compacted)
+        if fixture.compacted > 0 { await harness.takeSnapshot() }
+        await harness.follow([], committing: fixture.committed)
+        try await body(harness, fixture)
       }
     }
   }

@@ -7,12 +7,11 @@ extension MembershipChapter {
   package static var grader: any ChapterGrader.Type { MembershipChecks<Self>.self }
 }
 
-/// The checks of chapter 10, on any `State` that keeps its contract.
+/// The checks for chapter 10.
 enum MembershipChecks<State: MembershipChapter>: ClusterGrader {
   typealias Server = State
   typealias Scenario = MembershipScenario
 
-  /// - Parameter runs: how many more clusters step 10.9 plays than it always does.
   static func checks(for step: String, extraRuns runs: Int) -> [Check] {
     switch step {
     case "10.1": currentConfiguration

@@ -5,7 +5,7 @@ internal import Raft
 internal import RaftTesting
 internal import Simulator
 
-/// 10.9: clusters whose servers are replaced while clients write.
+/// Step 10.9: clusters whose servers are replaced while clients write.
 extension MembershipChecks {
   @Checks static var cluster: [Check] {
     check(.agrees, [.none], servers: 1...5, seeds: 2)
@@ -21,27 +21,31 @@ extension MembershipChecks {
   }
 }
 
-/// The promises of a cluster whose servers come and go.
+/// The properties of a cluster whose membership changes.
 extension Rule {
   static let agrees = Rule(
-    "10.9.agrees", "A leader takes clients' commands, and every server soon applies them.",
+    "10.9.agrees", "A leader accepts client commands, and every server eventually applies them.",
     section: "§5.3")
   static let changes = Rule(
-    "10.9.changes", "A change that is asked for again and again is soon made.", section: "§6")
+    "10.9.changes", "A configuration change that a client keeps retrying eventually succeeds.",
+    section: "§6")
   static let undisturbed = Rule(
     "10.9.undisturbed", "A removed or isolated server doesn't depose the leader.",
     section: "dissertation, §4.2.3")
   static let elects = Rule(
-    "10.9.elects", "Where a majority can reach each other, there is soon a leader.",
+    "10.9.elects", "A quorum of servers that can reach each other eventually elects a leader.",
     section: "dissertation, §6.2")
   static let safe = Rule(
-    "10.9.safe", "While servers change: one leader a term, and what a client was told stays.",
+    "10.9.safe",
+    "During membership changes, each term has at most one leader, and every response to a client "
+      + "stays valid.",
     section: "Figure 3")
   static let traffic = Rule(
-    "10.9.manners", "A server sends to others alone, and not too much.",
+    "10.9.manners", "A server sends messages only to other servers, and doesn't flood the network.",
     section: "chapter 10, The cluster")
   static let jointConsensus = Rule(
-    "10.10.cluster", "All servers can be replaced in one step, while clients write.", section: "§6")
+    "10.10.cluster", "Every server can be replaced in one change while clients write.",
+    section: "§6")
 }
 
 extension MembershipScenario: ClusterScenario {
@@ -50,7 +54,7 @@ extension MembershipScenario: ClusterScenario {
     election: .elects, agreement: .agrees, recovery: .agrees, linearizability: .safe, safety: .safe,
     hostContract: .traffic)
 
-  /// How many of the servers begin the cluster. The others are there to join it.
+  /// Returns the size of the initial configuration. The remaining servers can join later.
   private func initialServerCount(of count: Int) -> Int {
     switch self {
     case .none, .removedServer, .followerReturns, .partialPartition: count
@@ -65,7 +69,7 @@ extension MembershipScenario: ClusterScenario {
     if self == .random || self == .reads && seed.isMultiple(of: 2) {
       options.conditions = .unreliable
     }
-    // The run goes on after the first broken invariant, to show the entry being overwritten.
+    // Continue past the first violation, so that the run shows the entry being overwritten.
     if self == .run2015 { (options.stopsAtFirstFailure, options.snapshotInterval) = (false, nil) }
   }
 
@@ -75,103 +79,103 @@ extension MembershipScenario: ClusterScenario {
       : .none
   }
 
-  func run(in scene: ClusterHarness, _ plan: FaultPlan) async throws -> [String] {
-    if self == .run2015 { return try await scene.runCompetingChanges() }
-    if self == .soleLeader { return try await scene.runSoleLeader() }
-    let load = ClientWorkload(
+  func run(in harness: ClusterHarness, _ plan: FaultPlan) async throws -> [String] {
+    if self == .run2015 { return try await harness.runCompetingChanges() }
+    if self == .soleLeader { return try await harness.runSoleLeader() }
+    let workload = ClientWorkload(
       clientCount: self == .reads ? 4 : 2, keyCount: 2, thinkTime: 5...30,
-      retryTimeout: .seconds(1),
-      readsFromAnyServer: self == .reads)
-    let founders = Array(scene.servers.prefix(initialServerCount(of: scene.servers.count)))
-    return try await scene.withClients(load) {
-      scene.cluster.schedule(plan)
+      retryTimeout: .seconds(1), readsFromAnyServer: self == .reads)
+    let founders = Array(harness.servers.prefix(initialServerCount(of: harness.servers.count)))
+    return try await harness.withClients(workload) {
+      harness.cluster.schedule(plan)
       switch self {
-      case .replaced: try await replaceAll(founders, scene)
+      case .replaced: try await replaceAll(founders, harness)
       case .jointConsensus:
-        let others = scene.servers.filter { !founders.contains($0) }
-        try await scene.change(to: others, by: Command(servers: founders, then: others))
-        for id in founders { scene.cluster.apply(.crash(id)) }
-      case .removedServer: try await removeFollower(scene)
+        let others = harness.servers.filter { !founders.contains($0) }
+        try await harness.change(to: others, by: Command(servers: founders, then: others))
+        for id in founders { harness.cluster.apply(.crash(id)) }
+      case .removedServer: try await removeFollower(harness)
       case .partialPartition:
-        let old = try await scene.waitForLeader("after the start")
-        try await scene.partitionPartially(old, isStar: !scene.seed.isMultiple(of: 2))
-        scene.cluster.apply(.heal)
-      case .followerReturns: try await scene.isolateFollower()
-      case .random, .reads: await reconfigureRandomly(scene, until: plan.end)
-      case .none, .run2015, .soleLeader: await scene.cluster.run(for: .milliseconds(800))
+        let old = try await harness.waitForLeader("after the cluster started")
+        try await harness.partitionPartially(old, isStar: !harness.seed.isMultiple(of: 2))
+        harness.cluster.apply(.heal)
+      case .followerReturns: try await harness.isolateFollower()
+      case .random, .reads: await reconfigureRandomly(harness, until: plan.end)
+      case .none, .run2015, .soleLeader: await harness.cluster.run(for: .milliseconds(800))
       }
-      await scene.cluster.run(for: plan.end - scene.cluster.now)
+      await harness.cluster.run(for: plan.end - harness.cluster.now)
     } then: {
-      try await recover(scene)
+      try await recover(harness)
     }
   }
 
-  /// Heals everything. Then the servers that the cluster has must agree.
-  private func recover(_ scene: ClusterHarness) async throws {
-    scene.cluster.apply(.heal)
-    scene.cluster.apply(.conditions(.reliable))
-    for id in scene.servers { scene.cluster.apply(.restart(id)) }
-    let leader = try await scene.waitForLeader("after all servers ran again")
-    try await scene.expectConvergence(
-      "after all servers ran again", on: scene.cluster.members(of: leader))
+  /// Ends every fault, and expects the current members to converge.
+  private func recover(_ harness: ClusterHarness) async throws {
+    harness.cluster.apply(.heal)
+    harness.cluster.apply(.conditions(.reliable))
+    for id in harness.servers { harness.cluster.apply(.restart(id)) }
+    let leader = try await harness.waitForLeader("after all servers restarted")
+    try await harness.expectConvergence(
+      "after all servers restarted", on: harness.cluster.members(of: leader))
   }
 
-  /// All others join, one after another. Then the founders leave, and are switched off.
-  private func replaceAll(_ founders: [ServerID], _ scene: ClusterHarness) async throws {
+  /// Adds the other servers one at a time, then removes the initial ones and shuts them down.
+  private func replaceAll(_ founders: [ServerID], _ harness: ClusterHarness) async throws {
     var members = founders
-    for id in scene.servers where !founders.contains(id) {
+    for id in harness.servers where !founders.contains(id) {
       members.append(id)
-      try await scene.change(to: members)
+      try await harness.change(to: members)
     }
     for id in founders {
       members.removeAll { $0 == id }
-      try await scene.change(to: members)
-      scene.cluster.apply(.crash(id))
+      try await harness.change(to: members)
+      harness.cluster.apply(.crash(id))
     }
   }
 
-  /// A follower is removed. It is not told, and its election timer elapses again and again.
-  private func removeFollower(_ scene: ClusterHarness) async throws {
-    let leader = try await scene.waitForLeader("after the start")
-    let gone = scene.others(than: leader)[Int(scene.seed) % (scene.servers.count - 1)]
-    try await scene.change(to: scene.others(than: gone))
-    let (start, term) = (scene.cluster.now, scene.cluster.liveness.highestTerm)
-    await scene.cluster.run(for: .seconds(3))
-    guard scene.cluster.liveness.termChanges(since: start) > 0 else { return }
+  /// Removes a follower, which never finds out and keeps timing out.
+  private func removeFollower(_ harness: ClusterHarness) async throws {
+    let leader = try await harness.waitForLeader("after the cluster started")
+    let removed = harness.others(than: leader)[Int(harness.seed) % (harness.servers.count - 1)]
+    try await harness.change(to: harness.others(than: removed))
+    let (start, term) = (harness.cluster.now, harness.cluster.liveness.highestTerm)
+    await harness.cluster.run(for: .seconds(3))
+    guard harness.cluster.liveness.termChanges(since: start) > 0 else { return }
     throw Rule.undisturbed.violation(
-      "\(gone) was removed in term \(term), and went on running. Nothing else was done, "
-        + "and a later term began.", scene.serverFacts)
+      "\(removed) kept running after it was removed in term \(term), and a new term began although "
+        + "there were no faults.", harness.serverFacts, expected: "term \(term)",
+      actual: "term \(harness.cluster.liveness.highestTerm)")
   }
 
-  /// Servers join and leave as chance wants it, and a change need not succeed.
-  private func reconfigureRandomly(_ scene: ClusterHarness, until end: Duration) async {
-    var random = SeededGenerator(seed: scene.seed)
-    while scene.cluster.now < end, !scene.cluster.hasFailures {
-      let id = scene.servers[random.pick(from: scene.servers.count)]
+  /// Adds and removes servers at random. A change doesn't have to succeed.
+  private func reconfigureRandomly(_ harness: ClusterHarness, until end: Duration) async {
+    var rng = SeededGenerator(seed: harness.seed)
+    while harness.cluster.now < end, !harness.cluster.hasFailures {
+      let id = harness.servers[rng.pick(from: harness.servers.count)]
       for _ in 0..<20 {
-        if let leader = scene.cluster.latestLeader {
-          let members = scene.cluster.members(of: leader)
+        if let leader = harness.cluster.latestLeader {
+          let members = harness.cluster.members(of: leader)
           let others = members.filter { $0 != id }
           let new = others.count < members.count ? others : members + [id]
-          if case .accepted? = await scene.cluster.propose(Command(servers: new), at: leader) {
+          if case .accepted? = await harness.cluster.propose(Command(servers: new), at: leader) {
             break
           }
         }
-        await scene.cluster.run(for: .milliseconds(20))
+        await harness.cluster.run(for: .milliseconds(20))
       }
-      await scene.cluster.run(for: .milliseconds(50 + random.pick(from: 200)))
+      await harness.cluster.run(for: .milliseconds(50 + rng.pick(from: 200)))
     }
   }
 }
 
 extension Cluster {
-  /// The leader of the latest term.
+  /// The leader with the highest term.
   var latestLeader: ServerID? {
     servers.filter { state(of: $0)?.role == .leader }
       .max { state(of: $0)?.currentTerm ?? 0 < state(of: $1)?.currentTerm ?? 0 }
   }
 
-  /// Whether the last change that this server knows of is committed.
+  /// Returns whether the latest configuration in a server's log is committed.
   fileprivate func hasCommittedConfiguration(_ id: ServerID) -> Bool {
     guard let log = state(of: id)?.log else { return false }
     let change = log.entries.lastIndex { $0.command.servers != nil }
@@ -180,21 +184,21 @@ extension Cluster {
       LogIndex(log.baseIndex.number + change + 1), of: log.entries[change].term)
   }
 
-  /// The servers that the cluster has, as this one knows it.
+  /// Returns the latest configuration that a server knows about.
   func members(of id: ServerID) -> [ServerID] {
-    guard let situation = state(of: id) else { return [] }
-    return situation.log.entries.reversed().lazy.compactMap(\.command.servers).first
-      ?? situation.persistent.snapshot?.servers
+    guard let state = state(of: id) else { return [] }
+    return state.log.entries.reversed().lazy.compactMap(\.command.servers).first
+      ?? state.persistent.snapshot?.servers
       ?? Array(servers.prefix(options.initialMemberCount ?? .max))
   }
 }
 
 extension ClusterHarness {
-  /// Asks for a change until it is committed.
+  /// Retries a configuration change until it's committed.
   ///
-  /// - Parameter other: what to ask for, if it is another command than the list itself.
-  func change(to new: [ServerID], by other: Command? = nil) async throws {
-    let command = other ?? Command(servers: new)
+  /// - Parameter joint: The joint configuration to propose, or nil for a single-server change.
+  func change(to new: [ServerID], by joint: Command? = nil) async throws {
+    let command = joint ?? Command(servers: new)
     let limit = cluster.options.maxElectionTimeout * 20
     let end = cluster.now + limit
     while cluster.now < end, !cluster.hasFailures {
@@ -209,8 +213,13 @@ extension ClusterHarness {
       }
       await cluster.run(for: .milliseconds(20))
     }
-    throw (other == nil ? Rule.changes : .jointConsensus).violation(
-      "A client asked for “\(command)” for \(ResultFormatter.describe(limit)), and "
-        + "the cluster did not change.", serverFacts)
+    let actual = cluster.latestLeader.map { leader in
+      let status = cluster.hasCommittedConfiguration(leader) ? "committed" : "uncommitted"
+      return "\(cluster.members(of: leader).listed), \(status)"
+    }
+    throw (joint == nil ? Rule.changes : .jointConsensus).violation(
+      "A client retried “\(command)” for \(ResultFormatter.describe(limit)), but the change never "
+        + "completed.", serverFacts, expected: "\(new.listed), committed in time",
+      actual: actual ?? "no leader")
   }
 }

@@ -4,24 +4,24 @@ internal import Raft
 internal import RaftTesting
 internal import Simulator
 
-/// 10.6: a server says whether it would vote for another one.
+/// Step 10.6: deciding whether to grant a pre-vote.
 extension MembershipChecks {
-  /// What S1 is when it is asked.
+  /// S1's state when the request arrives.
   fileprivate enum VoterState: String, CaseIterable {
-    case leaderless = "is in term 10, and hears no leader"
-    case voted = "has voted for S2 in term 10, and hears no leader"
-    case candidate = "stands for election in term 10"
-    case follower = "hears S2, which leads term 9"
-    case leader = "leads term 10"
+    case leaderless = "follower in term 10, with no leader"
+    case voted = "follower in term 10, voted for S2, with no leader"
+    case candidate = "candidate in term 10"
+    case follower = "follower of S2 in term 9"
+    case leader = "leader of term 10"
 
-    /// The pasts after which S1 can be that.
+    /// The logs with which S1 can reach this state.
     var fixtures: [LogFixture] {
-      LogFixture.all.filter { past in
+      LogFixture.all.filter { fixture in
         switch self {
         case .leaderless, .voted: true
-        case .candidate: past.isMember && past.servers != [1]
-        case .follower: past.servers(upTo: past.committed).contains(2)
-        case .leader: past.isMember
+        case .candidate: fixture.isMember && fixture.servers != [1]
+        case .follower: fixture.servers(upTo: fixture.committed).contains(2)
+        case .leader: fixture.isMember
         }
       }
     }
@@ -30,66 +30,72 @@ extension MembershipChecks {
   @Checks static var grantingPreVotes: [Check] {
     Checks.defaults(calling: "receive(request)", section: "dissertation, §9.6")
 
-    // Kills: a vote, a later term, or a timer that starts anew.
-    Check("10.6.changes-nothing", "It is only a question: whatever the answer, nothing changes.") {
-      runs in
-      for standing in VoterState.allCases {
-        // The leader's own question may arrive after its first heartbeat.
+    Check(
+      "10.6.changes-nothing", "Handling a pre-vote never changes the receiver's state or timers."
+    ) {
+      check in
+      for state in VoterState.allCases {
+        // The leader's own pre-vote request may arrive after its first heartbeat.
         for (term, id) in [(2, 3), (10, 3), (15, 3), (8, 2), (9, 2)] as [(Term, ServerID)] {
-          try runs.withServer(State.self) { scene in
-            await scene.follow(["put x 1", "put x 2"])
-            await scene.enter(state: standing)
-            let before = await scene.server.report
-            _ = (scene.timers.election.takeEffect(), scene.timers.heartbeat.takeEffect())
-            await scene.deliver(
+          try check.withServer(State.self) { harness in
+            await harness.follow(["put x 1", "put x 2"])
+            await harness.enter(state: state)
+            let before = await harness.server.report
+            _ = (harness.timers.election.takeEffect(), harness.timers.heartbeat.takeEffect())
+            await harness.deliver(
               PreVote(term: term, candidateID: id, lastLogIndex: 9, lastLogTerm: 9))
-            let after = await scene.server.report
-            let happened =
-              "S1 \(standing.rawValue). \(id), in term \(term), asked whether S1 would vote for it."
-            try runs.expect(
-              before == after, happened,
-              [
-                Fact("S1 had", before.shortDescription), Fact("now it has", after.shortDescription),
-              ],
-              reference: "what it had")
-            let timer = scene.timers.election.takeEffect() ?? scene.timers.heartbeat.takeEffect()
-            try runs.expect(
-              timer == nil, happened, [Fact("S1's timer was", timer.map { "\($0)" } ?? "")],
-              reference: "left alone")
+            let after = await harness.server.report
+            let facts = [
+              Fact("S1 before", state.rawValue),
+              Fact("received", "PreVote(term \(term), candidate \(id))"),
+            ]
+            try check.expectUnchanged(
+              before, after, "A pre-vote request changed S1's state.", facts)
+            let timer =
+              harness.timers.election.takeEffect() ?? harness.timers.heartbeat.takeEffect()
+            try check.expect(
+              "A pre-vote request affected one of S1's timers.", facts,
+              equal: ComparedValue("timer", expected: nil, actual: timer) {
+                $0.map { "\($0)" } ?? "unchanged"
+              })
           }
         }
       }
     }
 
-    decisionCheck("10.6.yes", "A server that hears no leader would vote for one with a good log.")
-    decisionCheck("10.6.log", "A candidate that lacks entries would not get the vote.")
-    decisionCheck("10.6.term", "A candidate of an earlier term would not get the vote.")
     decisionCheck(
-      "10.6.leader", "A server that hears a leader, or leads, would vote for nobody.",
+      "10.6.yes", "A server with no leader grants a pre-vote to an up-to-date candidate.")
+    decisionCheck("10.6.log", "A server rejects a pre-vote from a candidate whose log is behind.")
+    decisionCheck("10.6.term", "A server rejects a pre-vote with a stale term.")
+    decisionCheck(
+      "10.6.leader", "A server that is the leader, or has a current one, rejects every pre-vote.",
       [.follower, .leader])
     decisionCheck(
-      "10.6.anybody", "Who is in the own list does not matter for a vote: lists may be old.",
+      "10.6.anybody", "A voter ignores its own configuration, which may be out of date.",
       section: "dissertation, §4.1")
 
-    // Kills: a leader that steps down for any candidate with a later term.
     Check(
-      "10.6.undisturbed", "While a leader is heard, a candidate's later term changes nothing.",
+      "10.6.undisturbed", "A server with a current leader ignores a candidate's higher term.",
       section: "dissertation, §4.2.3", calling: "hearsLeader()"
-    ) { runs in
-      for leads in [true, false] {
-        try runs.withServer(State.self) { scene in
-          await scene.follow(["put x 1"])
-          if leads { await scene.makeLeader() }
-          let before = await scene.server.report
-          let reply = await scene.deliver(
+    ) { check in
+      for isLeader in [true, false] {
+        try check.withServer(State.self) { harness in
+          await harness.follow(["put x 1"])
+          if isLeader { await harness.makeLeader() }
+          let before = await harness.server.report
+          let reply = await harness.deliver(
             RequestVote(term: 40, candidateID: 3, lastLogIndex: 90, lastLogTerm: 30))
-          let after = await scene.server.report
-          try runs.expect(
-            reply?.voteGranted == false && before == after,
-            "S1 \(leads ? "leads" : "hears S2, which leads"). S3 stood in term 40. Perhaps it was "
-              + "removed, and does not know.",
-            [Fact("now S1 has", after.shortDescription)],
-            reference: "term \(before.currentTerm), \(before.role.rawValue)")
+          let after = await harness.server.report
+          let summary =
+            "S1 let S3's RequestVote for term 40 disrupt it while it "
+            + (isLeader ? "was the leader." : "was following S2.")
+          let facts = [Fact("S3", "may have been removed without knowing it")]
+          try check.expectUnchanged(before, after, summary, facts)
+          try check.expect(
+            summary, facts,
+            equal: ComparedValue("voteGranted", expected: false, actual: reply?.voteGranted) {
+              $0?.description ?? "missing"
+            })
         }
       }
     }
@@ -100,33 +106,37 @@ extension MembershipChecks {
         + "quicker if `hearsLeader()` turns false after the minimum election timeout.")
   }
 
-  /// S1 gets two heartbeats, and then none for this many milliseconds.
+  /// Returns a check in which S1 receives two heartbeats, then none for `silence` milliseconds.
   private static func hearsLeaderCheck(after silence: Int, expecting expected: Bool) -> Check {
     Check(
       "10.6.leader", "A server backs its leader for the minimum election timeout.",
       section: "dissertation, §4.2.3", calling: "hearsLeader()"
-    ) { runs in
-      try runs.withServer(State.self) { scene in
+    ) { check in
+      try check.withServer(State.self) { harness in
         for time in [100, 200] {
-          await scene.wait(until: .milliseconds(time))
-          await scene.follow([])
+          await harness.wait(until: .milliseconds(time))
+          await harness.follow([])
         }
-        await scene.wait(until: .milliseconds(200 + silence))
-        let actual = await scene.server.hearsLeader()
-        try runs.expect(
+        await harness.wait(until: .milliseconds(200 + silence))
+        let actual = await harness.server.hearsLeader()
+        try check.expect(
           actual == expected,
-          "S1 last heard from S2 \(silence) ms ago. The minimum election timeout is 150 ms.",
-          [Fact("hearsLeader()", "\(actual)")], reference: "\(expected)")
+          "`hearsLeader()` returned \(actual) \(silence) ms after S2's last heartbeat.",
+          [Fact("election timeout", "at least 150 ms")], expected: "\(expected)",
+          actual: "\(actual)")
       }
     }
   }
 
-  /// Questions of S3 from an earlier, the same and a later term, with worse and better logs.
-  private static func preVoteRequests(to own: ServerReport) -> [PreVote] {
-    [0, 3, -1].flatMap { later in
-      [(0, 0), (1, 0), (-1, 0), (-1, 1), (5, -1)].compactMap { longer, newer in
-        let (index, last) = (own.log.lastIndex.number + longer, own.log.lastTerm.number + newer)
-        let term = own.currentTerm.number + later
+  /// Returns requests from S3 with lower, equal and higher terms, and with logs that are behind,
+  /// equal and ahead.
+  private static func preVoteRequests(to report: ServerReport) -> [PreVote] {
+    [0, 3, -1].flatMap { termOffset in
+      [(0, 0), (1, 0), (-1, 0), (-1, 1), (5, -1)].compactMap { indexOffset, lastTermOffset in
+        let (index, last) = (
+          report.log.lastIndex.number + indexOffset, report.log.lastTerm.number + lastTermOffset
+        )
+        let term = report.currentTerm.number + termOffset
         guard index > 0 ? (1...term).contains(last) : index == 0 && last == 0 else { return nil }
         return PreVote(
           term: Term(term), candidateID: 3, lastLogIndex: LogIndex(index), lastLogTerm: Term(last))
@@ -134,45 +144,45 @@ extension MembershipChecks {
     }
   }
 
-  /// The right answer, and the rule that decides it.
+  /// Returns the correct decision, and the ID of the rule that determines it.
   private static func expectedDecision(
-    on question: PreVote, _ own: ServerReport, _ standing: VoterState, _ past: LogFixture
-  ) -> (isYes: Bool, rule: String) {
-    if [.follower, .leader].contains(standing) { return (false, "10.6.leader") }
-    if question.term < own.currentTerm { return (false, "10.6.term") }
-    if (question.lastLogTerm, question.lastLogIndex) < (own.log.lastTerm, own.log.lastIndex) {
+    on request: PreVote, _ report: ServerReport, _ state: VoterState, _ fixture: LogFixture
+  ) -> (isGranted: Bool, rule: String) {
+    if [.follower, .leader].contains(state) { return (false, "10.6.leader") }
+    if request.term < report.currentTerm { return (false, "10.6.term") }
+    if (request.lastLogTerm, request.lastLogIndex) < (report.log.lastTerm, report.log.lastIndex) {
       return (false, "10.6.log")
     }
-    return (true, Set(past.servers).isSuperset(of: [1, 3]) ? "10.6.yes" : "10.6.anybody")
+    return (true, Set(fixture.servers).isSuperset(of: [1, 3]) ? "10.6.yes" : "10.6.anybody")
   }
 
-  /// Asks S1 all questions that this rule decides.
+  /// Returns a check that sends S1 every request that the given rule decides.
   private static func decisionCheck(
-    _ id: String, _ sentence: String,
-    _ standings: [VoterState] = [.leaderless, .voted, .candidate],
+    _ id: String, _ statement: String,
+    _ states: [VoterState] = [.leaderless, .voted, .candidate],
     section: String = ""
   ) -> Check {
-    Check(id, sentence, section: section) { runs in
-      for standing in standings {
-        try runs.play(State.self, after: standing.fixtures) { scene, past in
-          await scene.enter(state: standing)
-          let own = await scene.server.report
-          // A yes to one server is no reason to say no to the next one.
-          _ = await scene.server.receive(
+    Check(id, statement, section: section) { check in
+      for state in states {
+        try check.withServer(State.self, after: state.fixtures) { harness, fixture in
+          await harness.enter(state: state)
+          let report = await harness.server.report
+          // Granting one server a pre-vote is no reason to reject the next.
+          _ = await harness.server.receive(
             PreVote(term: 10, candidateID: 4, lastLogIndex: 9, lastLogTerm: 9))
-          for question in preVoteRequests(to: own) {
-            let (right, rule) = expectedDecision(on: question, own, standing, past)
+          for request in preVoteRequests(to: report) {
+            let (isGranted, rule) = expectedDecision(on: request, report, state, fixture)
             guard rule == id else { continue }
-            let reply = await scene.server.receive(question)
-            try runs.expect(
-              reply.voteGranted == right && reply.term == own.currentTerm,
-              "S1 \(standing.rawValue). After S4, S3 asked in term \(question.term) whether it "
-                + "would get S1's vote.",
-              past.facts + [
-                Fact("S1's log ends", "at \(own.log.lastIndex), term \(own.log.lastTerm)"),
-                Fact("S3's log ends", "at \(question.lastLogIndex), term \(question.lastLogTerm)"),
-                Fact("S1 replied", "\(reply.voteGranted), term \(reply.term)"),
-              ], reference: "\(right), term \(own.currentTerm)")
+            let reply = await harness.server.receive(request)
+            try check.expect(
+              "S1 replied incorrectly to S3's pre-vote request in term \(request.term).",
+              fixture.facts + [
+                Fact("S1 before", "\(state.rawValue); it has already replied to S4"),
+                Fact("S1's last entry", "\(report.log.lastIndex) (term \(report.log.lastTerm))"),
+                Fact("S3's last entry", "\(request.lastLogIndex) (term \(request.lastLogTerm))"),
+              ],
+              equal: ComparedValue("voteGranted", expected: isGranted, actual: reply.voteGranted),
+              ComparedValue("term", expected: report.currentTerm, actual: reply.term))
           }
         }
       }
@@ -181,13 +191,13 @@ extension MembershipChecks {
 }
 
 extension ServerHarness where State: MembershipChapter {
-  fileprivate func enter(state standing: MembershipChecks<State>.VoterState) async {
-    switch standing {
+  fileprivate func enter(state: MembershipChecks<State>.VoterState) async {
+    switch state {
     case .follower: break
     case .leaderless: await invoke(handler: "observe(10)") { $0.observe(10) }
     case .voted:
       let request = RequestVote(term: 10, candidateID: 2, lastLogIndex: 9, lastLogTerm: 9)
-      await invoke(handler: "S2's request for a vote") { _ = $0.receive(request) }
+      await invoke(handler: "RequestVote from S2") { _ = $0.receive(request) }
     case .candidate: await invoke(handler: "becomeCandidate") { _ = $0.becomeCandidate() }
     case .leader: await makeLeader()
     }

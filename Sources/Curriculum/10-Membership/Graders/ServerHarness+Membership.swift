@@ -3,10 +3,9 @@ internal import Raft
 internal import RaftTesting
 internal import Simulator
 
-// S1 among servers that come and go. At first S2 leads, in term 9, and its entries are of term 8.
-
+/// Setup for chapter 10's checks. S2 starts as the leader of term 9, with entries from term 8.
 extension ServerHarness where State: MembershipChapter {
-  /// S2 sends S1 these commands, and says how many entries are committed.
+  /// Has S2 send S1 these commands, with the given commit index.
   @discardableResult
   func follow(_ commands: [Command], committing commit: Int = 0) async -> AppendEntries.Reply? {
     let log = await log
@@ -16,7 +15,7 @@ extension ServerHarness where State: MembershipChapter {
         entries: commands.map { LogEntry(term: 8, command: $0) }, leaderCommit: LogIndex(commit)))
   }
 
-  /// S3 leads the next term, and puts its own entry after `index` in S1's log.
+  /// Has S3 lead the next term and write its own entry after `index` in S1's log.
   func followS3(after index: LogIndex, with command: Command = "no-op") async {
     let (log, term) = (await log, await server.report.currentTerm.next)
     await deliver(
@@ -25,9 +24,9 @@ extension ServerHarness where State: MembershipChapter {
         entries: [LogEntry(term: term, command: command)]))
   }
 
-  /// Clients hand S1 so many commands, each with a key of its own: then no snapshot is due.
+  /// Proposes `count` commands. Each uses a new key, so a snapshot never becomes due.
   func propose(_ count: Int) async {
-    // Not all at the same moment: then a server may take its time with what is not committed yet.
+    // Propose in batches, because a solution may be slow when it has many uncommitted entries.
     for first in stride(from: 1, through: count, by: 50) {
       await invoke(handler: "propose") { server in
         for number in first..<min(first + 50, count + 1) {
@@ -38,9 +37,9 @@ extension ServerHarness where State: MembershipChapter {
     }
   }
 
-  /// S1 leads a cluster of these servers. What the others had before is committed.
+  /// Makes S1 the leader of a committed configuration.
   ///
-  /// - Parameter isSettled: whether an entry of S1's own term is committed, too.
+  /// - Parameter committingOwnEntry: Whether S1 also commits an entry from its own term.
   func lead(_ servers: [ServerID], committingOwnEntry: Bool = true) async {
     await follow([Command(servers: servers)], committing: 1)
     await lead(withVotesOf: servers.filter { $0 != 1 })
@@ -49,9 +48,9 @@ extension ServerHarness where State: MembershipChapter {
     await acknowledge(from: servers)
   }
 
-  /// S1 stands, and these servers vote for it.
+  /// Has S1 start an election and receive these servers' votes.
   func lead(withVotesOf voters: [ServerID]) async {
-    await invoke(handler: "becomeCandidate, and votes of \(voters.listed)") { server in
+    await invoke(handler: "becomeCandidate, with votes from \(voters.listed)") { server in
       let request = server.becomeCandidate()
       for peer in voters {
         let reply = RequestVote.Reply(term: request.term, voteGranted: true)
@@ -60,22 +59,21 @@ extension ServerHarness where State: MembershipChapter {
     }
   }
 
-  /// These peers say that they have S1's log, up to `index` or all of it.
+  /// Has these peers acknowledge S1's log up to `index`, or all of it.
   func acknowledge(from peers: [ServerID], upTo index: LogIndex? = nil) async {
-    await invoke(handler: "replies of \(peers.filter { $0 != 1 }.listed)") { server in
+    await invoke(handler: "replies from \(peers.filter { $0 != 1 }.listed)") { server in
       let (log, term) = (server.report.log, server.report.currentTerm)
       let last = index ?? log.lastIndex
       let request = AppendEntries(
         term: term, leaderID: 1, prevLogIndex: last, prevLogTerm: log.term(at: last) ?? 0,
         leaderCommit: server.report.commitIndex)
       for peer in peers where peer != 1 {
-        server.receive(
-          AppendEntries.Reply(term: term, success: true), from: peer, to: request)
+        server.receive(AppendEntries.Reply(term: term, success: true), from: peer, to: request)
       }
     }
   }
 
-  /// Asks S1 for a change of the cluster; says whether it took the entry.
+  /// Proposes a configuration change, and returns whether S1 accepted it.
   func requestChange(to servers: [ServerID]) async -> Bool {
     let proposal = await invoke(handler: "propose") { $0.propose(Command(servers: servers)) }
     try? await server.save()
@@ -83,7 +81,7 @@ extension ServerHarness where State: MembershipChapter {
     return false
   }
 
-  /// Asks for a change every 20 ms, until S1 takes it or the time has come.
+  /// Retries a configuration change every 20 ms, until S1 accepts it or time reaches `end`.
   func requestChange(to servers: [ServerID], until end: Duration) async -> Bool {
     while simulation.now < end {
       await run(until: simulation.now + .milliseconds(20), pollInterval: .milliseconds(5))
@@ -94,27 +92,26 @@ extension ServerHarness where State: MembershipChapter {
 }
 
 extension [ServerID] {
-  /// "S1, S2 and S3", or that there is none.
-  var namesOrNone: String { isEmpty ? "no server" : listed }
-
-  /// Whether these are more than half of each list that is not empty.
-  func isQuorum(of lists: [[ServerID]]) -> Bool {
-    lists.allSatisfy { $0.isEmpty || Quorum(of: $0.count).isReached(by: $0.count(where: contains)) }
+  /// Returns whether these servers are a majority of each nonempty configuration.
+  func isQuorum(of configurations: [[ServerID]]) -> Bool {
+    configurations.allSatisfy {
+      $0.isEmpty || Quorum(of: $0.count).isReached(by: $0.count(where: contains))
+    }
   }
 
-  /// Every choice among these servers, beginning with none.
+  /// Every subset of these servers, starting with the empty one.
   var subsets: [[ServerID]] { reduce([[]]) { sets, id in sets + sets.map { $0 + [id] } } }
 }
 
 extension Command {
-  /// One list, or two if `next` is not empty.
+  /// Creates a configuration entry, which is a joint one if `next` isn't empty.
   init(_ servers: [ServerID], next: [ServerID]) {
     self = next.isEmpty ? Command(servers: servers) : Command(servers: servers, then: next)
   }
 }
 
 extension ModelFollowers {
-  /// They answer everything after so many milliseconds.
+  /// Returns a script that replies to every request after `delay` milliseconds.
   func replying(after delay: Int = 3) -> ScriptedPeers.Script {
     { self.reply($0, $1, after: .milliseconds(delay), withHints: true) }
   }

@@ -4,84 +4,89 @@ internal import Raft
 internal import RaftTesting
 internal import Simulator
 
-/// 10.3: when a change of the cluster may begin.
+/// Step 10.3: when a configuration change can start.
 extension MembershipChecks {
   @Checks static var singleServerChanges: [Check] {
     Checks.defaults(calling: "mayChange(to: servers)", section: "dissertation, §4.1")
 
-    mayChangeCheck("10.3.one", "A change adds one server or removes one.", expecting: true) {
+    mayChangeCheck("10.3.one", "A change can add or remove a single server.", expecting: true) {
       new, changes in
       changes == 1 && !new.isEmpty
     }
     mayChangeCheck(
-      "10.3.no-more", "Two servers at once are one too many: there could be two majorities.",
+      "10.3.no-more",
+      "A change can't involve more than one server, or two quorums might not overlap.",
       expecting: false
     ) { _, changes in changes > 1 }
     mayChangeCheck(
-      "10.3.some", "A cluster never has no servers, and a change changes something.",
+      "10.3.some", "A change must alter the configuration, and must not leave it empty.",
       expecting: false
     ) { new, changes in changes == 0 || new.isEmpty }
 
-    // The mistake that was found in 2015: see the text.
+    // This is the bug that was reported in 2015. The chapter describes it.
     Check(
-      "10.3.own-term", "A leader first commits an entry of its own term.",
-      section: "chapter 10, One server at a time"
-    ) { runs in
-      try runs.play(State.self, after: LogFixture.all.filter { $0.servers.contains(1) }) {
-        scene, past in
-        // What it has committed in an earlier term of its own does not help either.
+      "10.3.own-term", "A leader commits an entry from its own term before it starts a change.",
+      section: "chapter 10, Single-server changes"
+    ) { check in
+      try check.withServer(State.self, after: LogFixture.all.filter { $0.servers.contains(1) }) {
+        harness, fixture in
+        // An entry that it committed as the leader of an earlier term doesn't count either.
         for term in 10...11 {
-          await scene.lead(withVotesOf: [2, 3, 4, 5])
-          for new in [past.servers + [6], past.servers.dropLast()] as [[ServerID]] {
+          await harness.lead(withVotesOf: [2, 3, 4, 5])
+          for new in [fixture.servers + [6], fixture.servers.dropLast()] as [[ServerID]] {
             try await expectMayChange(
-              runs, scene, new, false,
-              "S1 leads \(past.servers.namesOrNone) in term \(term). No entry of this term is committed."
-            )
+              check, harness, new, false,
+              "S1 leads \(fixture.servers.listed) in term \(term), and has committed no entry "
+                + "from that term")
           }
-          try await scene.server.save()
-          await scene.acknowledge(from: past.servers)
+          try await harness.server.save()
+          await harness.acknowledge(from: fixture.servers)
           try await expectMayChange(
-            runs, scene, past.servers + [6], true,
-            "S1 leads \(past.servers.namesOrNone) in term \(term), and its whole log is committed.")
+            check, harness, fixture.servers + [6], true,
+            "S1 leads \(fixture.servers.listed) in term \(term), and its whole log is committed"
+          )
         }
       }
     }
 
     Check(
-      "10.3.refused", "A client whose change can't begin is told so.", calling: "submit(command)"
-    ) { runs in
-      try runs.withServer(State.self, disk: DiskContents()) { scene in
-        await scene.lead([1, 2, 3], committingOwnEntry: false)
+      "10.3.refused", "If a change can't start yet, the leader rejects it.",
+      calling: "submit(command)"
+    ) { check in
+      try check.withServer(State.self, disk: DiskContents()) { harness in
+        await harness.lead([1, 2, 3], committingOwnEntry: false)
         let outcome = TaskResults<Contracts.Outcome>()
-        scene.simulation.spawn { outcome[1] = await scene.server.submit("servers 1 2") }
-        await scene.wait(until: .milliseconds(50))
-        try runs.expect(
+        harness.simulation.spawn { outcome[1] = await harness.server.submit("servers 1 2") }
+        await harness.wait(until: .milliseconds(50))
+        try check.expect(
           outcome[1] == .refused(leader: 1),
-          "S1 has just been elected, and a client submitted “servers 1 2”.",
-          [Fact("the client", outcome[1].map { "got \($0)" } ?? "is still waiting")],
-          reference: "refused, with S1 as the leader")
+          "S1 didn't reject “servers 1 2”, which a client submitted right after the election.",
+          expected: Contracts.Outcome.refused(leader: 1).shortDescription,
+          actual: outcome[1]?.shortDescription ?? "still waiting")
       }
     }
 
-    Check("10.3.one-by-one", "A change begins when the one before it is committed.") { runs in
-      for (before, after, cuts) in [0, 2, 1_100].flatMap({
+    Check(
+      "10.3.one-by-one", "A change can start once the previous one is committed, and no sooner."
+    ) { check in
+      for (before, after, takesSnapshots) in [0, 2, 1_100].flatMap({
         [($0, 0, false), ($0, 2, false), ($0, 2, true)]
       }) {
-        try runs.withServer(State.self, disk: DiskContents()) { scene in
-          await scene.lead([1, 2, 3])
-          await scene.propose(before)
-          _ = await scene.requestChange(to: [1, 2])
-          await scene.propose(after)
-          try await scene.server.save()
+        try check.withServer(State.self, disk: DiskContents()) { harness in
+          await harness.lead([1, 2, 3])
+          await harness.propose(before)
+          _ = await harness.requestChange(to: [1, 2])
+          await harness.propose(after)
+          try await harness.server.save()
           let (change, last) = (3 + before, 3 + before + after)
           for committed in 2...last where committed < 4 || committed > before {
-            await scene.acknowledge(from: [2], upTo: LogIndex(committed))
-            if cuts { await scene.takeSnapshot() }
+            await harness.acknowledge(from: [2], upTo: LogIndex(committed))
+            if takesSnapshots { await harness.takeSnapshot() }
             for new in committed < change ? allConfigurations : [[1, 2, 3]] {
               try await expectMayChange(
-                runs, scene, new, committed >= change,
-                "S1 leads with \(last) entries, of which \(committed) are committed. Entry "
-                  + "\(change) is “servers 1 2”." + (cuts ? " S1 has just taken a snapshot." : ""))
+                check, harness, new, committed >= change,
+                "S1 has committed \(committed) of its \(last) entries, and entry \(change) is "
+                  + "“servers 1 2”" + (takesSnapshots ? "; it has just taken a snapshot" : ""))
             }
           }
         }
@@ -90,42 +95,45 @@ extension MembershipChecks {
   }
 
   private static func expectMayChange(
-    _ runs: CheckContext, _ scene: ServerHarness<State>, _ new: [ServerID], _ right: Bool,
-    _ happened: String
+    _ check: CheckContext, _ harness: ServerHarness<State>, _ new: [ServerID], _ expected: Bool,
+    _ history: String
   ) async throws {
-    let mayChange = await scene.invoke(handler: "mayChange") { $0.mayChange(to: new) }
-    try runs.expect(
-      mayChange == right, happened, [Fact("mayChange(to: \(new.namesOrNone))", "\(mayChange)")],
-      reference: "\(right)")
+    let mayChange = await harness.invoke(handler: "mayChange") { $0.mayChange(to: new) }
+    try check.expect(
+      mayChange == expected,
+      "`mayChange` \(mayChange ? "allowed" : "rejected") a change to \(new.listed).",
+      [Fact("history", history)], expected: "\(expected)", actual: "\(mayChange)")
   }
 
   private static var allConfigurations: [[ServerID]] { [5, 4, 3, 2, 1].subsets }
 
-  /// - Parameter applies: by a new list, and by how many servers it differs from the old one.
+  /// Returns a check of `mayChange` on the configurations that `applies` selects.
+  ///
+  /// - Parameter applies: Takes a new configuration and the number of servers it adds or removes.
   private static func mayChangeCheck(
-    _ id: String, _ sentence: String, expecting right: Bool,
+    _ id: String, _ statement: String, expecting expected: Bool,
     where applies: @escaping @Sendable (_ new: [ServerID], _ changes: Int) -> Bool
   ) -> Check {
-    Check(id, sentence) { runs in
-      // A leader that has just been removed may refuse every change.
-      let lists: [[ServerID]] =
-        [[1, 2, 3], [1, 2], [1], [4, 1, 3, 2]] + (right ? [] : [[2, 3]])
-      for old in lists {
-        try runs.withServer(State.self, servers: 4, disk: DiskContents()) { scene in
-          var happened = "S1 leads a cluster of \(old.namesOrNone)."
-          func ask(_ news: String) async throws {
-            happened += " " + news
+    Check(id, statement) { check in
+      // A leader that has just been removed is allowed to reject every change.
+      let configurations: [[ServerID]] =
+        [[1, 2, 3], [1, 2], [1], [4, 1, 3, 2]] + (expected ? [] : [[2, 3]])
+      for old in configurations {
+        try check.withServer(State.self, servers: 4, disk: DiskContents()) { harness in
+          var history = "S1 leads \(old.listed)"
+          func verify(after event: String) async throws {
+            history += "; " + event
             for new in allConfigurations where applies(new, Set(new).symmetricDifference(old).count)
             {
-              try await expectMayChange(runs, scene, new, right, happened)
+              try await expectMayChange(check, harness, new, expected, history)
             }
           }
-          await scene.lead(old)
-          try await ask("It has committed an entry of its term.")
-          await scene.takeSnapshot()
-          try await ask("Then it took a snapshot.")
-          await scene.propose(2)
-          try await ask("Two commands of clients are under way.")
+          await harness.lead(old)
+          try await verify(after: "it committed an entry from its term")
+          await harness.takeSnapshot()
+          try await verify(after: "it took a snapshot")
+          await harness.propose(2)
+          try await verify(after: "two client commands are in flight")
         }
       }
     }

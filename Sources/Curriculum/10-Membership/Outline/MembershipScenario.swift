@@ -1,30 +1,31 @@
-/// What happens to a cluster whose servers come and go, by the name that `simulate 10 --faults`
-/// takes.
+/// The scenarios that `simulate 10 --faults` accepts.
 public enum MembershipScenario: String, Hashable, Sendable, CaseIterable {
-  /// Nothing, and clients.
+  /// Client traffic with no faults.
   case none
-  /// Half of the servers begin. The others join, one after another, and then the first ones leave.
+  /// The cluster starts with half of the servers. The rest join one at a time, and the first half
+  /// leaves.
   case replaced
-  /// The first half of the servers is replaced by the other half, all at once (10.10).
+  /// Joint consensus replaces the first half of the servers with the second half (10.10).
   case jointConsensus = "at-once"
-  /// A server is removed. It is not told, and goes on running.
+  /// A server is removed, never finds out, and keeps running.
   case removedServer = "removed-server"
   /// A follower is isolated for a while and then returns, without deposing the leader.
   case followerReturns = "follower-returns"
-  /// A leader reaches one server only, which reaches all. Nothing is healed.
+  /// A partial partition leaves the leader connected to just one server, which can reach all the
+  /// others.
   case partialPartition = "partly-cut"
   /// Two leaders each start a change: the bug that was reported in 2015 (10.3).
   case run2015 = "run-of-2015"
   /// A server becomes the only voter, wins without a vote request, and loses power at once.
   case soleLeader = "sole-leader"
-  /// Changes, crashes and cuts by chance, on a rough network.
+  /// Random configuration changes, crashes and partitions, on an unreliable network.
   case random
   /// Like `random`, with more clients, which read from any server (10.11).
   case reads
 }
 
 extension MembershipScenario {
-  /// How many servers it takes, those that join later included.
+  /// The cluster sizes that this scenario supports, including the servers that join later.
   public var sizes: ClosedRange<Int> {
     switch self {
     case .none: 1...5

@@ -43,10 +43,10 @@ extension Chapter {
     ],
     simulation: .init(
       .clusters(MembershipScenario.allCases.map { .init($0.rawValue, servers: $0.sizes) }),
-      "your servers of chapter 10, which are replaced one by one"),
+      "your chapter 10 servers, with membership changes"),
     suggestions: [
       .init(
-        "simulate 10 --faults replaced --open", "in the end, none of the first servers is left"),
-      .init("finale --chapter 10", "five servers, each replaced while clients count"),
+        "simulate 10 --faults replaced --open", "every original server gets replaced"),
+      .init("finale --chapter 10", "five servers are replaced while clients keep writing"),
     ])
 }

@@ -1,0 +1,48 @@
+internal import Contracts
+internal import Grading
+internal import Raft
+internal import RaftTesting
+
+extension CheckContext {
+  /// Expects S1 to have the given role and term.
+  func expect(
+    _ report: ServerReport, is role: Role, inTerm term: Term, _ summary: String, history: String
+  ) throws {
+    try expect(
+      summary, [Fact("history", history)],
+      equal: ComparedValue("role", expected: role, actual: report.role),
+      ComparedValue("currentTerm", expected: term, actual: report.currentTerm))
+  }
+
+  /// Expects S1's state not to have changed.
+  func expectUnchanged(
+    _ before: ServerReport, _ after: ServerReport, _ summary: String, _ facts: [Fact]
+  ) throws {
+    if before == after { return }
+    try expect(
+      summary, facts,
+      equal: ComparedValue("role", expected: before.role, actual: after.role),
+      ComparedValue("currentTerm", expected: before.currentTerm, actual: after.currentTerm),
+      ComparedValue("votedFor", expected: before.votedFor, server: after.votedFor),
+      ComparedValue("leader", expected: before.leader, server: after.leader),
+      ComparedValue("votes from", expected: before.votes, actual: after.votes) { $0.listed },
+      ComparedValue("lastIndex", expected: before.log.lastIndex, actual: after.log.lastIndex),
+      ComparedValue("commitIndex", expected: before.commitIndex, actual: after.commitIndex))
+    throw violation(
+      summary, facts, expected: "no change", actual: "a change to its log or its indexes")
+  }
+}
+
+extension ComparedValue {
+  /// Compares two optional servers.
+  init(_ name: String, expected: ServerID?, server actual: ServerID?) {
+    self.init(name, expected: expected, actual: actual) { $0.shortDescription }
+  }
+
+  /// Requires the election timer to have been restarted.
+  static func electionTimer(wasRestarted: Bool) -> Self {
+    Self("election timer", expected: true, actual: wasRestarted) {
+      $0 ? "restarted" : "not restarted"
+    }
+  }
+}
