@@ -3,7 +3,7 @@ internal import Curriculum
 internal import Grading
 internal import RaftTesting
 
-/// 3.8: the rules and the conversations together, in clusters of one to five servers.
+/// Step 3.8: the complete server, in clusters of one to five.
 extension ElectionsChecks {
   @Checks static var cluster: [Check] {
     check(.elects, [.none], servers: 1...5, seeds: 5)
@@ -20,26 +20,26 @@ extension ElectionsChecks {
   }
 }
 
-/// The promises of a cluster.
+/// The safety and liveness properties of leader election.
 extension Rule {
   static let elects = Rule(
-    "3.8.elects", "A majority that can reach each other elects a leader before long.",
+    "3.8.elects", "A quorum of servers that can communicate soon elects a leader.",
     section: "§5.2")
   static let stays = Rule(
-    "3.8.stays", "A leader that every server hears from stays the leader.", section: "§5.2")
+    "3.8.stays", "A leader that can reach every server remains the leader.", section: "§5.2")
   static let reelects = Rule(
-    "3.8.reelects", "When the leader is gone, the others elect one of a later term.",
+    "3.8.reelects", "When the leader fails, the other servers elect a new one in a higher term.",
     section: "§5.2")
   static let waits = Rule(
-    "3.8.waits", "No server is elected without the votes of a majority.", section: "§5.2")
+    "3.8.waits", "No server is elected without votes from a quorum.", section: "§5.2")
   static let returns = Rule(
-    "3.8.returns", "When all can reach each other again, they agree on one leader of one term.",
+    "3.8.returns", "Once the network heals, all servers agree on one leader and one term.",
     section: "§5.2")
   static let safe = Rule(
     "3.8.safe",
-    "Whatever is lost, late, repeated or crashes: a term has one leader, and promises are kept.",
+    "No fault can produce two leaders in one term or break any other safety invariant.",
     section: "Figure 3, §5.2")
   static let manners = Rule(
-    "3.8.manners", "A server sends to its peers alone, and not too much.",
+    "3.8.manners", "A server sends messages only to its peers, and doesn't flood them.",
     section: "chapter 3, The cluster")
 }

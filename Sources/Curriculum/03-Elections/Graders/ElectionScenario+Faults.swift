@@ -7,8 +7,7 @@ extension ElectionScenario: ClusterScenario {
   static let chapter = 3
   static let properties = ClusterProperties(
     election: .elects, agreement: .elects, recovery: .returns, linearizability: .safe,
-    safety: .safe,
-    quorum: .waits, hostContract: .manners)
+    safety: .safe, quorum: .waits, hostContract: .manners)
 
   func configure(_ options: inout ClusterOptions, servers count: Int, seed: UInt64) {
     if self == .splitVotes {
@@ -23,26 +22,26 @@ extension ElectionScenario: ClusterScenario {
     return FaultPlan.seeded(seed, servers: count, until: .seconds(4), leavingDown: down)
   }
 
-  func run(in scene: ClusterHarness, _ plan: FaultPlan) async throws -> [String] {
+  func run(in harness: ClusterHarness, _ plan: FaultPlan) async throws -> [String] {
     if self == .random {
-      try await scene.runRandomFaults(plan)
+      try await harness.runRandomFaults(plan)
       return []
     }
-    if self == .minorityDown { scene.crashMinority() }
-    let leader = try await scene.waitForLeader("after the start")
+    if self == .minorityDown { harness.crashMinority() }
+    let leader = try await harness.waitForLeader("after the cluster started")
     switch self {
-    // A leader does not need the servers that never reply.
-    case .none, .splitVotes, .minorityDown: try await scene.expectStableLeader()
-    case .leaderLost: try await scene.replaceLeader(leader, byCrashing: false)
-    case .leaderKilled: try await scene.replaceLeader(leader, byCrashing: true)
-    case .followerReturns: try await scene.followerReturns(to: leader)
-    case .noMajority: try await scene.loseQuorum(leader: leader)
-    case .allApart: try await scene.isolateAll()
+    // A leader must stay in place even if a minority never replies.
+    case .none, .splitVotes, .minorityDown: try await harness.expectStableLeader()
+    case .leaderLost: try await harness.replaceLeader(leader, byCrashing: false)
+    case .leaderKilled: try await harness.replaceLeader(leader, byCrashing: true)
+    case .followerReturns: try await harness.followerReturns(to: leader)
+    case .noMajority: try await harness.loseQuorum(leader: leader)
+    case .allApart: try await harness.isolateAll()
     case .manyElections:
       for _ in 1...4 {
-        try await scene.replaceLeader(try await scene.waitForLeader("later"), byCrashing: false)
+        try await harness.replaceLeader(try await harness.waitForLeader("later"), byCrashing: false)
       }
-    case .partlyCut: try await scene.partitionPartially(leader)
+    case .partlyCut: try await harness.partitionPartially(leader)
     case .random: break
     }
     return []
@@ -58,10 +57,10 @@ extension ClusterHarness {
 
   fileprivate func replaceLeader(_ old: ServerID, byCrashing: Bool) async throws {
     cluster.apply(byCrashing ? .crash(old) : .isolate(old))
-    let how = byCrashing ? "crashed" : "was cut off"
-    try await waitForLeader("after \(old) \(how)", excluding: old, rule: .reelects)
+    let fault = byCrashing ? "crashed" : "was isolated"
+    try await waitForLeader("after \(old) \(fault)", excluding: old, rule: .reelects)
     cluster.apply(byCrashing ? .restart(old) : .heal)
-    try await waitForLeader("after \(old) came back", rule: .returns)
+    try await waitForLeader("after \(old) rejoined", rule: .returns)
   }
 
   fileprivate func followerReturns(to old: ServerID) async throws {
@@ -69,44 +68,45 @@ extension ClusterHarness {
     cluster.apply(.isolate(follower))
     await cluster.run(for: .seconds(2))
     cluster.apply(.heal)
-    try await waitForLeader("after \(follower) came back, after 2 s alone", rule: .returns)
+    try await waitForLeader("after \(follower) rejoined from 2 s of isolation", rule: .returns)
   }
 
   fileprivate func loseQuorum(leader old: ServerID) async throws {
     for id in [old] + others(than: old).prefix((servers.count - 1) / 2) {
       cluster.apply(.isolate(id))
     }
-    // No server may be elected now. The invariants check that.
+    // The invariants verify that nobody is elected in the meantime.
     await cluster.run(for: .seconds(2))
     cluster.apply(.heal)
-    try await waitForLeader("after a majority could be reached again", rule: .returns)
+    try await waitForLeader("after a quorum was reconnected", rule: .returns)
   }
 
   fileprivate func isolateAll() async throws {
     cluster.apply(.partition(servers.map { [$0] }))
     await cluster.run(for: .seconds(2))
     cluster.apply(.heal)
-    try await waitForLeader("after the servers could reach each other again", rule: .returns)
+    try await waitForLeader("after the partition healed", rule: .returns)
   }
 
   fileprivate func runRandomFaults(_ plan: FaultPlan) async throws {
     cluster.schedule(plan)
     await cluster.run(for: plan.end)
-    // Messages that were on their way when the faults ended may still raise a term.
+    // Messages that are still in flight when the faults end can raise a term.
     await cluster.run(for: .seconds(1))
-    try await waitForLeader("after the faults were over", rule: .returns)
+    try await waitForLeader("after the faults ended", rule: .returns)
     try await expectStableLeader()
   }
 
-  /// With a leader, and without faults, no new term begins.
+  /// Checks that a healthy cluster with a leader starts no new terms.
   fileprivate func expectStableLeader() async throws {
-    // The term of the leader's own election may have begun at this very moment.
+    // The leader's own term may have started at this very instant.
     let start = cluster.now + .nanoseconds(1)
     await cluster.run(for: .seconds(10))
     let changes = cluster.liveness.termChanges(since: start)
     guard changes > 0 else { return }
     throw Rule.stays.violation(
-      "The servers had a leader, nothing stood in its way, and within 10 s \(changes) "
-        + "new \(changes == 1 ? "term" : "terms") began.")
+      "The cluster had a leader and no faults, but it held another election within 10 s.",
+      serverFacts, expected: "no new terms",
+      actual: "\(changes) new \(changes == 1 ? "term" : "terms")")
   }
 }

@@ -8,28 +8,28 @@ extension ElectionTransitions {
 
   package static let startingElection: [TransitionRule<BecomeCandidateCall>] = transitionRules {
     TransitionRule(
-      "3.4.next-term", "§5.2", "To begin an election, a server raises its term by one."
+      "3.4.next-term", "§5.2", "A server increments its term when it starts an election."
     )
     .then(.currentTerm, is: \.before.currentTerm.next)
-    TransitionRule("3.4.candidate", "§5.2", "A server that stands for election is a candidate.")
+    TransitionRule("3.4.candidate", "§5.2", "A server that starts an election becomes a candidate.")
       .then(.role, isOneOf: { _ in [.candidate, .leader] })
 
     given({ !$0.isSingleServer }) {
       TransitionRule(
         "3.4.counts-anew", "§5.2",
-        "Each election is counted anew: the candidate's own vote, and no other yet."
+        "Each election starts with only the candidate's own vote."
       )
       .whenOutcome { $0.after.votes.count > 1 }
       .then(.votes) { [$0.serverID] }
       TransitionRule(
-        "3.4.needs-others", "§5.2", "With peers, a candidate's own vote is not a majority."
+        "3.4.needs-others", "§5.2", "A candidate that has peers can't win with its own vote alone."
       )
       .then(.role, is: .candidate)
     }
 
     TransitionRule(
       "3.4.votes-for-itself", "§5.2",
-      "A candidate votes for itself, and for no other server in its term."
+      "A candidate votes for itself, and for nobody else in that term."
     )
     .then(.votedFor, is: \.serverID)
     .then(.votes) { $0.isSingleServer ? $0.after.votes : [$0.serverID] }
@@ -37,7 +37,7 @@ extension ElectionTransitions {
     given({ !$0.isSingleServer }) {
       TransitionRule(
         "3.4.request", "Figure 2",
-        "The request names the new term and the candidate; of a log, nothing yet (0, 0)."
+        "The request has the new term, the candidate's ID, and an empty log position (0, 0)."
       )
       .then(.output) {
         RequestVote(
@@ -47,18 +47,18 @@ extension ElectionTransitions {
       }
       TransitionRule(
         "3.4.restarts-timer", "§5.2",
-        "Standing restarts the election timer, for when no candidate wins."
+        "Starting an election restarts the election timer, in case nobody wins."
       )
       .then(.electionTimer, is: .restarted)
       TransitionRule(
-        "3.4.no-heartbeat-yet", "§5.2", "Heartbeats begin with winning, not with standing."
+        "3.4.no-heartbeat-yet", "§5.2", "A candidate doesn't start heartbeats until it wins."
       )
       .leavesHeartbeatTimerAlone()
     }
-    // A learner meets the small case last, as in the text.
+    // The special case comes last, as it does in the chapter.
     TransitionRule(
       "3.4.single-server", "§5.2",
-      "A server without peers is a majority: it leads as soon as it stands, and stands no more."
+      "A server with no peers is a quorum by itself, so it wins at once and stays the leader."
     )
     .when(\.isSingleServer)
     .then(.role, is: .leader)
@@ -68,13 +68,13 @@ extension ElectionTransitions {
   // MARK: - 3.5 Counting votes
 
   package static let countingVotes: [TransitionRule<VoteReplyCall>] = transitionRules {
-    TransitionRule.allow("§5.2", "A reply of an election that is over may be dropped unread.")
+    TransitionRule.allow("§5.2", "A reply from an election that's over may be ignored.")
       .when {
         ($0.call.request.term != $0.before.currentTerm || $0.before.role != .candidate)
           && $0.changesNothing
       }
     TransitionRule(
-      "3.5.later-term", "§5.1", "A reply that carries a later term ends the candidacy."
+      "3.5.later-term", "§5.1", "A candidate steps down when a reply has a higher term."
     )
     .when(\.hasHigherTerm)
     .becomesFollower(in: \.call.reply.term)
@@ -82,70 +82,73 @@ extension ElectionTransitions {
     given({ !$0.hasHigherTerm }) {
       TransitionRule(
         "3.5.same-election", "§5.2",
-        "A vote counts only in the election for which it was asked."
+        "A vote counts only in the election that requested it."
       )
       .when { $0.call.request.term != $0.before.currentTerm }
       .keepsState()
       TransitionRule(
         "3.5.wins-once", "§5.2",
-        "An election is won once; later votes fire nothing and stop nothing."
+        "A server wins an election once. Later votes don't fire or stop any timer."
       )
       .when { $0.before.role == .leader }
       .then(.heartbeatTimer, is: nil)
       .keepsElectionTimerRunning()
       TransitionRule(
         "3.5.candidates-only", "§5.2",
-        "Only a candidate counts votes; what comes later changes nothing."
+        "Only a candidate counts votes. Once it has won or lost, they change nothing."
       )
       .when { $0.before.role != .candidate }
       .keepsState()
       TransitionRule.allow(
-        "§5.2", "A candidate that cannot win any more may be a follower until its timer elapses."
+        "§5.2", "A candidate that can no longer win may become a follower until its timer fires."
       )
       .when(\.concedesElection)
-      TransitionRule("3.5.refusal-is-no-vote", "§5.2", "A refusal is not a vote.")
-        .when { !$0.call.reply.voteGranted }
-        .keepsState()
+      TransitionRule(
+        "3.5.refusal-is-no-vote", "§5.2",
+        "A rejection doesn't count as a vote, and changes nothing."
+      )
+      .when { !$0.call.reply.voteGranted }
+      .keepsState()
       TransitionRule(
         "3.5.once-per-peer", "§5.2",
-        "A peer's vote counts once, however often its reply arrives."
+        "A peer's vote counts once, even if its reply is duplicated."
       )
       .when { $0.isValidVote && $0.before.votes.contains($0.call.peer) }
       .keepsState()
       TransitionRule(
         "3.5.counts", "§5.2",
-        "A vote for this term's election is counted for the peer that gave it."
+        "A vote in the current election adds the peer that granted it to votes."
       )
       .when { $0.isValidVote && $0.after.role == .candidate }
       .then(.votes, is: \.expectedVotes)
       TransitionRule(
         "3.5.majority", "§5.2",
-        "An election is won with votes of more than half of all servers, itself included."
+        "A candidate wins with votes from more than half of all servers, including itself."
       )
       .when(\.isValidVote)
       .then(.role) { $0.winsElection ? .leader : .candidate }
       .then(.currentTerm, is: \.before.currentTerm)
       .then(.votedFor, is: \.before.votedFor)
-      .summary { turn in
-        turn.after.role == .leader
-          ? "\(turn.serverID) leads with the votes of \(turn.expectedVotes.listed)."
-          : "\(turn.serverID) has the votes of \(turn.expectedVotes.listed), and does not lead."
+      .summary {
+        $0.after.role == .leader
+          ? "\($0.serverID) became the leader with votes from \($0.expectedVotes.listed)."
+          : "\($0.serverID) has votes from \($0.expectedVotes.listed), but isn't the leader."
       }
       TransitionRule(
         "3.5.becomes-leader", "§5.2",
-        "A server that wins calls becomeLeader(), which fires the heartbeat timer."
+        "A candidate that wins calls becomeLeader(), which fires the heartbeat timer."
       )
       .when(\.winsElection)
       .whenOutcome { $0.electionTimer == nil && $0.heartbeatTimer == nil }
       .then(.heartbeatTimer, is: .fired)
       TransitionRule(
         "3.4.first-heartbeat", "§5.2",
-        "A server that wins sends heartbeats at once: winning fires the heartbeat timer."
+        "A new leader fires the heartbeat timer, so that heartbeats go out immediately."
       )
       .when(\.winsElection)
       .then(.heartbeatTimer, is: .fired)
       TransitionRule(
-        "3.5.keeps-timer", "§5.2", "Counting leaves the candidate's election timer alone."
+        "3.5.keeps-timer", "§5.2", "Counting a vote leaves the candidate's election timer alone."
       )
       .leavesElectionTimerAlone()
       .then(where: { !$0.winsElection }) { $0.leavesHeartbeatTimerAlone() }
@@ -153,13 +156,14 @@ extension ElectionTransitions {
   }
 
   static let handlingHeartbeatReplies: [TransitionRule<AppendReplyCall>] = transitionRules {
-    TransitionRule.allow("§5.2", "A reply of a leadership that is over may be dropped unread.")
+    TransitionRule.allow("§5.2", "A reply may be ignored once the leader has stepped down.")
       .when {
         ($0.call.request.term != $0.before.currentTerm || $0.before.role != .leader)
           && $0.changesNothing
       }
     TransitionRule(
-      "3.5.heartbeat-reply", "§5.1", "A heartbeat's reply with a later term ends the leadership."
+      "3.5.heartbeat-reply", "§5.1",
+      "A heartbeat reply makes a leader step down if it has a higher term, and only then."
     )
     .then(where: { $0.call.reply.term > $0.before.currentTerm }) {
       $0.becomesFollower(in: \.call.reply.term)
@@ -169,23 +173,22 @@ extension ElectionTransitions {
 }
 
 extension Transition<VoteReplyCall> {
-  /// The reply carries a later term.
   var hasHigherTerm: Bool { call.reply.term > before.currentTerm }
 
-  /// The reply is a vote in the election that goes on.
+  /// Whether the reply grants a vote in the current election.
   var isValidVote: Bool {
     before.role == .candidate && call.request.term == before.currentTerm && call.reply.voteGranted
   }
 
-  /// The votes that the candidate has with this one.
+  /// The candidate's votes, including this one.
   var expectedVotes: Set<ServerID> { before.votes.union([call.peer]) }
   package var winsElection: Bool { isValidVote && Quorum(of: servers).isReached(by: expectedVotes) }
 
-  /// Too many have refused, and the candidate is a follower again.
+  /// Whether the candidate stepped down because it has too many rejections to win.
   var concedesElection: Bool {
     let replies = history.elections[call.request.term]?.replies ?? [:]
-    let refusing = replies.values.count { !$0.voteGranted }
-    return !call.reply.voteGranted && !Quorum(of: servers).isReached(by: servers - refusing)
+    let rejections = replies.values.count { !$0.voteGranted }
+    return !call.reply.voteGranted && !Quorum(of: servers).isReached(by: servers - rejections)
       && after.role == .follower && after.currentTerm == before.currentTerm
       && after.votedFor == before.votedFor && keepsElectionTimerRunning && leavesHeartbeatTimerAlone
   }

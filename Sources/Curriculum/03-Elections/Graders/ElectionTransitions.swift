@@ -3,36 +3,36 @@ package import Raft
 package import RaftTesting
 internal import Simulator
 
-/// Raft's rules of elections (§5.1, §5.2), as a server is asked about them.
+/// The specification of the election handlers (§5.1, §5.2).
 package enum ElectionTransitions {
   // MARK: - 3.1 Adopting a higher term
 
   static let observingTerm: [TransitionRule<ObserveCall>] = transitionRules {
     TransitionRule(
-      "3.1.ignores-earlier", "§5.1", "Terms only rise: one that is not later changes nothing."
+      "3.1.ignores-earlier", "§5.1", "Terms never decrease: an equal or lower term changes nothing."
     )
     .when { $0.call.term <= $0.before.currentTerm }
     .changesNothing()
 
     given({ $0.call.term > $0.before.currentTerm }) {
       TransitionRule(
-        "3.1.takes-later-term", "§5.1", "A server that sees a later term takes it at once."
+        "3.1.takes-later-term", "§5.1", "A server adopts a higher term as soon as it sees one."
       )
       .then(.currentTerm, is: \.call.term)
       TransitionRule(
         "3.1.steps-down", "§5.1",
-        "A candidate or leader that sees a later term becomes a follower at once."
+        "A candidate or leader that sees a higher term immediately becomes a follower."
       )
       .then(.role, is: .follower)
       TransitionRule(
         "3.1.frees-vote", "Figure 2",
-        "A vote is given for one term; in a new term no candidate has it yet."
+        "A vote lasts for one term, so a server enters a higher term without one."
       )
       .then(.votedFor, is: nil)
     }
 
     TransitionRule(
-      "3.1.waits-again", "§5.2", "A server that does not lead has its election timer running."
+      "3.1.waits-again", "§5.2", "Every server except the leader keeps its election timer running."
     )
     .keepsElectionTimerRunning()
     .leavesHeartbeatTimerAlone()
@@ -42,48 +42,50 @@ package enum ElectionTransitions {
 
   package static let voting: [TransitionRule<RequestVote>] = transitionRules {
     TransitionRule.allow(
-      "§6", "A server that hears from a leader may refuse all others, and stay in its term."
+      "§6", "A server that has a leader may reject all candidates and stay in its term."
     )
     .when(\.staysWithLeader)
     TransitionRule(
       "3.2.grants", "§5.2",
-      "A vote that is still free goes to the first candidate that asks for it."
+      "A server that hasn't voted in this term votes for the first candidate that asks."
     )
     .when { $0.call.term == $0.before.currentTerm && $0.before.votedFor == nil }
     .then(.voteGranted, is: true)
     .summary {
-      "\($0.serverID) had not voted in term \($0.call.term), and refused \($0.call.candidateID) its vote."
+      "\($0.serverID) rejected \($0.call.candidateID), although it hadn't voted in term "
+        + "\($0.call.term)."
     }
     TransitionRule(
       "3.2.one-vote-per-term", "§5.2",
-      "A server gives at most one vote per term, first come, first served."
+      "A server grants at most one vote per term."
     )
     .when {
       $0.call.term == $0.before.currentTerm && $0.before.votedFor != nil
         && $0.before.votedFor != $0.call.candidateID
     }
     .then(.voteGranted, is: false)
-    .summary { turn in
-      let first = turn.before.votedFor.map { $0 == turn.serverID ? "itself" : "\($0)" } ?? ""
-      return "\(turn.serverID) voted twice in term \(turn.call.term): for \(first), then for "
-        + "\(turn.call.candidateID)."
+    .summary { transition in
+      let (id, request) = (transition.serverID, transition.call)
+      let first = transition.before.votedFor.map { $0 == id ? "itself" : "\($0)" } ?? ""
+      return "\(id) voted twice in term \(request.term): first for \(first), then for "
+        + "\(request.candidateID)."
     }
     TransitionRule(
       "3.2.same-candidate", "Figure 2, RequestVote RPC 2",
-      "The candidate that has this term's vote gets the same answer when it asks again."
+      "A candidate that already has this term's vote gets it again if it retries."
     )
     .when { $0.call.term == $0.before.currentTerm && $0.before.votedFor == $0.call.candidateID }
     .then(.voteGranted, is: true)
     .summary {
-      "\($0.serverID) gave \($0.call.candidateID) its vote in term \($0.call.term), and refused when asked "
-        + "again."
+      "\($0.serverID) voted for \($0.call.candidateID) in term \($0.call.term), but rejected the "
+        + "same request the second time."
     }
-    TransitionRule("3.2.stale-term", "§5.1", "A request of an earlier term is refused.")
+    TransitionRule("3.2.stale-term", "§5.1", "A server rejects a request from a lower term.")
       .when { $0.call.term < $0.before.currentTerm }
       .then(.voteGranted, is: false)
       .keepsState()
     TransitionRule(
-      "3.2.steps-down", "§5.1", "A request of a later term makes candidates and leaders followers."
+      "3.2.steps-down", "§5.1", "A candidate or leader steps down when a request has a higher term."
     )
     .when {
       $0.call.term > $0.before.currentTerm && $0.before.role != .follower
@@ -91,7 +93,8 @@ package enum ElectionTransitions {
     }
     .then(.role, is: .follower)
     TransitionRule(
-      "3.2.later-term", "§5.1", "A request of a later term opens that term, with a vote still free."
+      "3.2.later-term", "§5.1",
+      "A server adopts a request's higher term, and is then free to vote in it."
     )
     .when { $0.call.term > $0.before.currentTerm }
     .then(.currentTerm, is: \.call.term)
@@ -99,25 +102,25 @@ package enum ElectionTransitions {
     .then(.role, is: .follower)
     TransitionRule(
       "3.2.remembers-vote", "Figure 2",
-      "A vote that is given is remembered in votedFor, for the whole term."
+      "A server records the vote it grants in votedFor, for the rest of the term."
     )
     .when(\.output.voteGranted)
     .then(.votedFor, is: \.call.candidateID)
     .then(.role) { $0.call.term > $0.before.currentTerm ? .follower : $0.before.role }
     TransitionRule(
       "3.2.refusal-changes-nothing", "§5.2",
-      "A request that is refused in the same term changes nothing."
+      "Rejecting a request from the current term changes nothing."
     )
     .when { !$0.output.voteGranted }
     .keepsState()
     TransitionRule(
       "3.2.reply-term", "Figure 2",
-      "A reply carries the current term, so that a late candidate learns it."
+      "A reply carries the current term, so that a stale candidate learns about it."
     )
     .then(.replyTerm, is: \.after.currentTerm)
     TransitionRule(
       "3.2.restarts-timer", "§5.2",
-      "Giving a vote restarts the election timer: the candidate gets time."
+      "Granting a vote restarts the election timer, to give the candidate time to win."
     )
     .when {
       $0.output.voteGranted
@@ -125,7 +128,7 @@ package enum ElectionTransitions {
     }
     .then(.electionTimer, is: .restarted)
     TransitionRule(
-      "3.2.refusal-keeps-timer", "§5.2", "Refusing a vote leaves the election timer alone."
+      "3.2.refusal-keeps-timer", "§5.2", "Rejecting a request leaves the election timer alone."
     )
     .then(where: { !$0.output.voteGranted }) { $0.leavesElectionTimerAlone() }
     .keepsElectionTimerRunning()
@@ -143,7 +146,7 @@ package enum ElectionTransitions {
   static let acceptingLeader: [TransitionRule<AppendEntries>] = transitionRules {
     staleTerm("3.3").then(.success, is: false)
     TransitionRule(
-      "3.3.accepts", "§5.2", "A message of this term's leader is accepted, and followed."
+      "3.3.accepts", "§5.2", "A follower accepts a heartbeat from the leader of its current term."
     )
     .when { $0.call.term == $0.before.currentTerm && $0.before.role == .follower }
     .then(.success, is: true)
@@ -151,7 +154,7 @@ package enum ElectionTransitions {
     .then(.currentTerm, is: \.call.term)
     TransitionRule(
       "3.3.candidate-yields", "§5.2",
-      "A candidate that hears from its term's leader becomes a follower."
+      "A candidate becomes a follower when it hears from the leader of its term."
     )
     .when { $0.call.term == $0.before.currentTerm }
     .then(.role, is: .follower)
@@ -159,7 +162,7 @@ package enum ElectionTransitions {
     .then(.currentTerm, is: \.call.term)
     TransitionRule(
       "3.3.leader-yields", "§5.1",
-      "A leader that hears from a later term's leader becomes a follower."
+      "A leader steps down when it hears from the leader of a higher term."
     )
     .when { $0.call.term > $0.before.currentTerm && $0.before.role != .follower }
     .then(.role, is: .follower)
@@ -168,34 +171,34 @@ package enum ElectionTransitions {
   }
 }
 
-/// What any leader's message does to the server that gets it, whatever is in it (§5.1, §5.2).
+/// The rules for every `AppendEntries` request, whatever entries it carries (§5.1, §5.2).
 ///
-/// A chapter puts clauses of its own between `hearing` and `heard`.
+/// Each chapter puts its own rules between `leadingHeartbeatRules` and `trailingHeartbeatRules`.
 extension ElectionTransitions {
-  /// The rule for a message of an earlier term's leader. What it demands is added where it is used.
+  /// Returns the rule for a request from a stale leader. The caller adds the requirements.
   package static func staleTerm(_ step: String) -> TransitionRule<AppendEntries> {
     TransitionRule(
       "\(step).stale-term", "§5.1",
-      "A message of an earlier term's leader is refused, and changes nothing."
+      "A server rejects a request from a stale leader, and changes nothing."
     )
     .when { $0.call.term < $0.before.currentTerm }
   }
 
-  /// The rule for a message of a later term's leader. What it demands is added where it is used.
+  /// Returns the rule for a request with a higher term. The caller adds the requirements.
   private static func higherTerm(_ step: String) -> TransitionRule<AppendEntries> {
     TransitionRule(
-      "\(step).later-term", "§5.1", "A message of a later term's leader opens that term."
+      "\(step).later-term", "§5.1", "A server adopts the term of a leader that's ahead of it."
     )
     .when { $0.call.term > $0.before.currentTerm }
   }
 
-  /// - Parameter step: the step that asks for it, as in "4.4".
+  /// - Parameter step: The prefix of the rule IDs, such as "4.4".
   @ListBuilder<TransitionRule<AppendEntries>>
   package static func leadingHeartbeatRules(_ step: String) -> [TransitionRule<AppendEntries>] {
     staleTerm(step).keepsState().keepsLeader()
     TransitionRule(
       "\(step).stale-keeps-timer", "§5.2",
-      "An earlier term's leader does not restart the election timer."
+      "A request from a stale leader doesn't restart the election timer."
     )
     .when { $0.call.term < $0.before.currentTerm }
     .leavesElectionTimerAlone()
@@ -205,21 +208,22 @@ extension ElectionTransitions {
 
   @ListBuilder<TransitionRule<AppendEntries>>
   package static func trailingHeartbeatRules(_ step: String) -> [TransitionRule<AppendEntries>] {
-    // A follower may note its leader as the one that it would have voted for.
+    // A follower may record the leader as its vote.
     higherTerm(step).then(.votedFor, isOneOf: { [nil, $0.call.leaderID] })
     TransitionRule(
-      "\(step).keeps-vote", "Figure 2", "A leader's message leaves this term's vote where it is."
+      "\(step).keeps-vote", "Figure 2",
+      "A request from the leader doesn't change a vote cast in this term."
     )
     .when { $0.call.term == $0.before.currentTerm }
     .then(.votedFor, isOneOf: { [$0.before.votedFor, $0.before.votedFor ?? $0.call.leaderID] })
     TransitionRule(
       "\(step).reply-term", "Figure 2",
-      "A reply carries the current term, so that an old leader learns it."
+      "A reply carries the current term, so that a stale leader learns about it."
     )
     .then(.replyTerm) { $0.after.currentTerm }
     TransitionRule(
       "\(step).restarts-timer", "§5.2",
-      "Hearing from this term's leader restarts the election timer."
+      "Hearing from the current leader restarts the election timer."
     )
     .when { $0.call.term >= $0.before.currentTerm }
     .then(.electionTimer, is: .restarted)
@@ -228,7 +232,7 @@ extension ElectionTransitions {
 }
 
 extension Transition<RequestVote> {
-  /// A follower that knows its leader says no, and does not even take a later term.
+  /// Whether a follower that knows its leader rejected the request without adopting its term.
   package var staysWithLeader: Bool {
     before.role == .follower && history.leaders[before.currentTerm] != nil
       && call.term >= before.currentTerm

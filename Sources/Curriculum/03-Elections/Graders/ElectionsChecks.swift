@@ -1,19 +1,19 @@
 internal import Contracts
 internal import Curriculum
-internal import Grading
-internal import Raft
+package import Grading
+package import Raft
 internal import RaftTesting
 internal import Simulator
 
-/// The checks of chapter 3, on any `State` that keeps its contract.
+/// The grader for chapter 3.
 enum ElectionsChecks<State: ElectionsChapter>: ClusterGrader {
   typealias Server = State
   typealias Scenario = ElectionScenario
   private typealias Rules = HandlerChecks<ElectionRules<State>>
 
-  /// The checks of one step, in the order in which they are made.
+  /// Returns a step's checks, in the order they run.
   ///
-  /// - Parameter runs: how many more clusters the last step plays than it always does.
+  /// - Parameter runs: The number of additional random clusters for step 3.8.
   static func checks(for step: String, extraRuns runs: Int = 0) -> [Check] {
     switch step {
     case "3.1": Rules.checks(forStep: 1, calling: "observe(term)") + [restoresPersistedState]
@@ -21,9 +21,8 @@ enum ElectionsChecks<State: ElectionsChapter>: ClusterGrader {
     case "3.3": Rules.checks(forStep: 3, calling: "receive(request)")
     case "3.4": Rules.checks(forStep: 4, calling: "becomeCandidate()")
     case "3.5":
-      Rules.checks(forStep: 5, calling: "receive(reply, from: peer, to: request)") + [
-        quorumInLargeClusters
-      ]
+      Rules.checks(forStep: 5, calling: "receive(reply, from: peer, to: request)")
+        + [quorumInLargeClusters]
     case "3.6": voteRequestChecks
     case "3.7": heartbeatRoundChecks
     case "3.8": cluster + extraRuns(runs, of: [(.random, servers: 1...5)])
@@ -33,53 +32,73 @@ enum ElectionsChecks<State: ElectionsChapter>: ClusterGrader {
 
   private static var restoresPersistedState: Check {
     Check(
-      "3.1.starts-as-saved", "A server starts as a follower, in the term that was saved.",
+      "3.1.starts-as-saved", "A server starts as a follower, with its persisted term and vote.",
       section: "Figure 2", calling: "init(setup)"
-    ) { runs in
+    ) { check in
       for saved in [PersistentState(currentTerm: 3), .init(currentTerm: 3, votedFor: 1)] {
-        try runs.withServer(State.self, servers: 3, saved: saved) { scene in
-          let report = await scene.server.report
-          try runs.expect(
-            report.persistent == saved && report.role == .follower,
-            "S1 started, with what its host had saved.", [Fact("S1 has", report.shortDescription)],
-            reference: ServerReport(persistent: saved, role: .follower, votes: []).shortDescription)
+        try check.withServer(State.self, servers: 3, saved: saved) { harness in
+          let report = await harness.server.report
+          try check.expect(
+            "S1 didn't start as a follower with the state that its host had persisted.",
+            equal: ComparedValue("role", expected: .follower, actual: report.role) { $0.rawValue },
+            ComparedValue("state", expected: saved, actual: report.persistent) {
+              "term \($0.currentTerm), votedFor \($0.votedFor.shortDescription), "
+                + "log \($0.log.shortDescription)"
+            })
         }
       }
     }
   }
 
-  /// Kills: a majority that is right for up to five servers.
+  /// Catches a quorum calculation that works only for up to five servers.
   private static var quorumInLargeClusters: Check {
     Check(
-      "3.5.any-size", "More than half of all servers voted for it: of nine servers, that is five.",
+      "3.5.any-size", "A quorum is more than half of a cluster of any size, such as five of nine.",
       section: "§5.2", calling: "receive(reply, from: peer, to: request)"
-    ) { runs in
+    ) { check in
       for servers in 6...9 {
-        try runs.withServer(State.self, servers: servers) { scene in
-          let request = await scene.invoke(handler: "becomeCandidate") { $0.becomeCandidate() }
+        try check.withServer(State.self, servers: servers) { harness in
+          let request = await harness.invoke(handler: "becomeCandidate") { $0.becomeCandidate() }
           let vote = RequestVote.Reply(term: request.term, voteGranted: true)
-          // As many refuse first as a candidate can do without.
+          // Start with as many rejections as a candidate can afford.
           let size = Quorum(of: servers).size
-          for peer in scene.peers.suffix(servers - size) {
-            await scene.invoke(handler: "a refusal of \(peer)") {
+          for peer in harness.peers.suffix(servers - size) {
+            await harness.invoke(handler: "a rejection from \(peer)") {
               $0.receive(
                 RequestVote.Reply(term: request.term, voteGranted: false), from: peer, to: request)
             }
           }
-          for (place, peer) in scene.peers.prefix(size - 1).enumerated() {
-            await scene.invoke(handler: "a vote of \(peer)") {
+          for (offset, peer) in harness.peers.prefix(size - 1).enumerated() {
+            await harness.invoke(handler: "a vote from \(peer)") {
               $0.receive(vote, from: peer, to: request)
             }
-            let voters = place + 2
-            let role = await scene.server.report.role
-            try runs.expect(
-              (role == .leader) == Quorum(of: servers).isReached(by: voters),
-              "S1 has \(voters) votes of \(servers) servers, and is \(role.rawValue).",
-              [Fact("S1 is", role.rawValue)],
-              reference: "leader once \(Quorum(of: servers).size) voted for it")
+            let voters = offset + 2
+            let role = await harness.server.report.role
+            let hasQuorum = Quorum(of: servers).isReached(by: voters)
+            try check.expect(
+              (role == .leader) == hasQuorum,
+              "S1 \(hasQuorum ? "didn't win" : "won") with \(voters) votes out of \(servers).",
+              [Fact("quorum", "\(size) servers")],
+              expected: hasQuorum ? "leader" : "candidate", actual: role.rawValue)
           }
         }
       }
     }
   }
+}
+
+extension CheckContext {
+  /// Throws a violation unless the server has the given role and term.
+  package func expect(
+    _ report: ServerReport, is role: Role, in term: Term, _ summary: @autoclosure () -> String
+  ) throws {
+    try expect(
+      report.role == role && report.currentTerm == term, summary(),
+      expected: "\(role.rawValue) in term \(term)", actual: report.roleAndTerm)
+  }
+}
+
+extension ServerReport {
+  /// A description such as "leader in term 2".
+  var roleAndTerm: String { "\(role.rawValue) in term \(currentTerm)" }
 }

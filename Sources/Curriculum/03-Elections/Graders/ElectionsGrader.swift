@@ -9,19 +9,20 @@ extension ElectionsChapter {
 }
 
 extension ElectionsChecks {
-  /// Runs so many clusters for so many virtual seconds each, with every invariant checked.
+  /// Simulates the requested number of clusters, checking every invariant.
   ///
-  /// - Throws: where a run finds a mistake, since it ends early then, and did less work.
+  /// - Throws: A violation if a run fails, because ending early would skew the measurement.
   static func benchmark(_ options: RunOptions) throws -> RunOutput? {
-    var hosts = ClusterOptions()
-    hosts.isTraced = options["trace"] == "all"
+    var clusterOptions = ClusterOptions()
+    clusterOptions.isTraced = options["trace"] == "all"
     for seed in 1...max(options.number("runs", default: 1 as UInt64), 1) {
       let run = ClusterRun(
         Array(repeating: State.self, count: options.number("servers", default: 5)), seed: seed,
-        duration: .seconds(options.number("seconds", default: 10)), options: hosts,
+        duration: .seconds(options.number("seconds", default: 10)), options: clusterOptions,
         limits: SimulationLimits(maxSteps: .max))
-      if let broken = try run.outcome().violations.first {
-        throw Rule.safe.violation(broken.summary)
+      if let violation = try run.outcome().violations.first {
+        throw Rule.safe.violation(
+          violation.summary, expected: violation.expected, actual: violation.actual)
       }
     }
     return .lines([])

@@ -4,7 +4,7 @@ internal import Raft
 internal import RaftTesting
 internal import Simulator
 
-/// 3.7: the conversation that sends heartbeats to all peers.
+/// Step 3.7: sending heartbeats.
 extension ElectionsChecks {
   @Checks static var heartbeatRoundChecks: [Check] {
     let shared = HeartbeatChecks<State>(step: "3.7", reply: .heartbeat(success: true))
@@ -21,93 +21,100 @@ extension ElectionsChecks {
     shared.slowReplies
     shared.everyReply
 
-    Check("3.7.now-and-then", "A message that is lost now and then ends no leadership.") { runs in
-      try runs.runOnce { simulation in
-        let scene = ServerHarness<State>(simulation, servers: 3) { _, peer in
+    Check("3.7.now-and-then", "An occasional lost message doesn't make a leader step down.") {
+      check in
+      try check.runOnce { simulation in
+        let harness = ServerHarness<State>(simulation, servers: 3) { _, peer in
           Int(simulation.now / .milliseconds(50)) % 10 == 5 * (peer.number - 2)
             ? .unreachable(after: .milliseconds(20)) : .heartbeat(success: true)
         }
-        await scene.makeLeader()
-        await scene.run(until: .seconds(3))
-        let report = await scene.server.report
-        try runs.expect(
+        await harness.makeLeader()
+        await harness.run(until: .seconds(3))
+        let report = await harness.server.report
+        try check.expect(
           report.role == .leader,
-          "S1 led for 3 s. Each peer missed one heartbeat in ten, and never both the same.",
-          [Fact("S1 has", report.shortDescription)], reference: "term 1, leader")
+          "S1 stepped down, although each peer missed only one heartbeat in ten, and never the "
+            + "same one.", expected: "leader", actual: report.role.rawValue)
       }
     }
 
-    Check("3.7.first", "The first heartbeats go out as soon as the election is won.") { runs in
-      try runs.runOnce { simulation in
-        let scene = ServerHarness<State>(simulation, servers: 3) { message, peer in
+    Check("3.7.first", "A leader sends its first heartbeats as soon as it wins.") { check in
+      try check.runOnce { simulation in
+        let harness = ServerHarness<State>(simulation, servers: 3) { message, peer in
           if message.base is RequestVote {
             return .vote(granted: true, after: .milliseconds(peer == 2 ? 10 : 500))
           }
           return .heartbeat(success: true, after: .milliseconds(10))
         }
         for start in [.zero, .milliseconds(200)] as [Duration] {
-          scene.fireElectionTimer()
-          await scene.run(until: start + .milliseconds(15))
-          let told = Set(scene.sentAppendEntries.filter { $0.time >= start }.map(\.peer))
-          try runs.expect(
-            told == Set(scene.peers),
-            "S2 gave S1 the vote that it won with, and 5 ms later not all peers had heard of it."
-              + (start > .zero ? " S1 had led once before." : ""),
-            [Fact("it had told", told.listed)], reference: scene.peers.listed)
-          await scene.deliverTerm5VoteRequest()
-          await scene.run(until: .milliseconds(200))
+          harness.fireElectionTimer()
+          await harness.run(until: start + .milliseconds(15))
+          let recipients = Set(harness.sentAppendEntries.filter { $0.time >= start }.map(\.peer))
+          try check.expect(
+            recipients == Set(harness.peers),
+            "S1 won\(start > .zero ? " a second time" : "") with S2's vote, but 5 ms later it "
+              + "hadn't sent every peer a heartbeat.",
+            expected: "heartbeats to \(harness.peers.listed)",
+            actual: "heartbeats to \(recipients.listed)")
+          await harness.deliverTerm5VoteRequest()
+          await harness.run(until: .milliseconds(200))
         }
       }
     }
 
     shared.ownTerm
 
-    // Kills: a round that ends in a later leadership, and ends that too.
-    Check("3.7.leads-on", "A leader leads until it sees a later term, however long that takes.") {
-      runs in
-      try runs.runOnce { simulation in
-        let scene = ServerHarness<State>(simulation, servers: 3) { message, _ in
+    // Catches a round from an earlier term that ends the current leadership.
+    Check("3.7.leads-on", "A healthy leader keeps leading until it sees a higher term.") {
+      check in
+      try check.runOnce { simulation in
+        let harness = ServerHarness<State>(simulation, servers: 3) { message, _ in
           if message.term == 1 { return .unreachable(after: .milliseconds(300)) }
           return simulation.now < .seconds(120)
             ? .heartbeat(success: true) : .heartbeat(success: false, term: 7)
         }
-        await scene.makeLeader()
-        await scene.run(until: .milliseconds(100))
-        await scene.deliverTerm5VoteRequest()
-        await scene.makeLeader()
-        await scene.run(until: .seconds(121), pollInterval: .milliseconds(10))
-        let report = await scene.server.report
-        let last = scene.network.sentRPCs.last?.time ?? .zero
-        try runs.expect(
-          report.role == .follower && report.currentTerm == 7 && last >= .seconds(120),
-          "S1 led in term 1, where no peer replied. Then it led in term 6, and after 120 s its "
-            + "peers replied from term 7.",
-          [
-            Fact("S1 has", report.shortDescription),
-            Fact("its last heartbeat", "after \(ResultFormatter.describe(last))"),
-          ], reference: "follower of term 7, and a heartbeat every 50 ms until then")
+        await harness.makeLeader()
+        await harness.run(until: .milliseconds(100))
+        await harness.deliverTerm5VoteRequest()
+        await harness.makeLeader()
+        await harness.run(until: .seconds(121), pollInterval: .milliseconds(10))
+        let report = await harness.server.report
+        let last = harness.network.sentRPCs.last?.time ?? .zero
+        let history = Fact(
+          "history",
+          "S1 led term 1 with no replies, then won term 6. After 120 s, its peers moved to term 7.")
+        try check.expect(
+          last >= .seconds(120), "S1 stopped sending heartbeats before it saw a higher term.",
+          [history, Fact("S1 after", report.shortDescription)],
+          expected: "last heartbeat at 120 s or later",
+          actual: "last heartbeat at \(ResultFormatter.describe(last))")
+        try check.expect(
+          report, is: .follower, in: 7,
+          "After S1 had led for 120 s, its peers replied with term 7, but it didn't step down and "
+            + "adopt that term.")
       }
     }
 
     Check(
-      "3.7.keeps-timer", "What becomes of a heartbeat leaves the election timer alone.",
+      "3.7.keeps-timer", "A heartbeat's reply or timeout leaves the election timer alone.",
       section: "chapter 3, Counting votes"
-    ) { runs in
-      try runs.runOnce { simulation in
-        let scene = ServerHarness<State>(simulation, servers: 3) { _, peer in
+    ) { check in
+      try check.runOnce { simulation in
+        let harness = ServerHarness<State>(simulation, servers: 3) { _, peer in
           peer == 2
             ? .heartbeat(success: true, after: .milliseconds(200))
             : .unreachable(after: .milliseconds(300))
         }
-        await scene.makeLeader()
-        await scene.run(until: .milliseconds(10))
-        await scene.deliverTerm5VoteRequest()
-        _ = scene.timers.election.takeEffect()
-        await scene.wait(until: .seconds(1))
-        guard let called = scene.timers.election.takeEffect() else { return }
-        throw runs.violation(
-          "S1 led in term 1 and follows in term 5. Then S2 replied to its last heartbeat, and S3 "
-            + "did not.", [Fact("its election timer", "\(called)")], reference: "left alone")
+        await harness.makeLeader()
+        await harness.run(until: .milliseconds(10))
+        await harness.deliverTerm5VoteRequest()
+        _ = harness.timers.election.takeEffect()
+        await harness.wait(until: .seconds(1))
+        guard let effect = harness.timers.election.takeEffect() else { return }
+        throw check.violation(
+          "After S1 stepped down, its last heartbeats finished and changed its election timer.",
+          [Fact("history", "S1 led term 1 and adopted term 5. Then S2 replied and S3 timed out.")],
+          expected: "election timer unchanged", actual: "election timer \(effect)")
       }
     }
   }

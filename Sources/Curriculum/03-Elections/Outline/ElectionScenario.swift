@@ -1,31 +1,32 @@
-/// What goes wrong in a cluster while it is watched, and what has to come of it.
+/// The fault scenarios for chapter 3, as named by `simulate 3 --faults`.
 ///
-/// The names are those of `simulate 3 --faults`. Among them are the scenarios of well-known test
-/// suites: those of MIT 6.5840 3A, and of the Go series' Part 1.
+/// The names in parentheses are the equivalent tests in MIT 6.5840 (lab 3A) and in part 1 of the Go
+/// series.
 public enum ElectionScenario: String, Hashable, Sendable, CaseIterable {
-  /// Nothing (InitialElection; ElectionBasic).
+  /// No faults (InitialElection; ElectionBasic).
   case none
-  /// Election timeouts are nearly equal, so candidates compete. With some seeds, the vote splits.
+  /// Election timeouts are nearly equal, so candidates compete. Some seeds produce a split vote.
   case splitVotes = "split-votes"
-  /// As many servers as a cluster can do without never start.
+  /// The largest possible minority never starts.
   case minorityDown = "minority-down"
-  /// The leader is cut off, and comes back (ReElection; LeaderDisconnect, and ThenReconnect).
+  /// The leader is isolated and then rejoins (ReElection; LeaderDisconnect and ThenReconnect).
   case leaderLost = "leader-lost"
-  /// The leader crashes, and starts again from what its host saved.
+  /// The leader crashes and restarts from its persisted state.
   case leaderKilled = "leader-killed"
-  /// A follower is cut off for a while, stands again and again, and comes back.
+  /// A follower is isolated, starts one election after another, and then rejoins.
   case followerReturns = "follower-returns"
-  /// The leader and others are cut off until no majority is left (LeaderAndAnotherDisconnect).
+  /// The leader and other servers are isolated until no quorum is left
+  /// (LeaderAndAnotherDisconnect).
   case noMajority = "no-majority"
-  /// Every server is alone for a while (DisconnectAllThenRestore).
+  /// Every server is isolated for a while (DisconnectAllThenRestore).
   case allApart = "all-apart"
-  /// One leader after another is cut off (ManyElections; DisconnectLoop).
+  /// One leader after another is isolated (ManyElections; DisconnectLoop).
   case manyElections = "many-elections"
-  /// The leader loses its majority, but one of the others still hears it. Nothing heals.
+  /// The leader loses its quorum but can still reach one follower. The partition never heals.
   case partlyCut = "partly-cut"
-  /// Faults by chance: crashes, pauses, cuts, and messages lost, repeated and late.
+  /// Random crashes, pauses, and partitions, with dropped, duplicated, and delayed messages.
   case random
 
-  /// Among three servers, a leader with one follower still has a majority.
+  /// The supported cluster sizes. With three servers, a leader and one follower are still a quorum.
   public var sizes: ClosedRange<Int> { self == .partlyCut ? 4...5 : 1...5 }
 }

@@ -20,6 +20,8 @@ extension Chapter {
     ],
     simulation: .init(
       .clusters(ElectionScenario.allCases.map { .init($0.rawValue, servers: $0.sizes) }),
-      "your cluster of chapter 3: who stood, who voted for whom, who led"),
-    suggestions: [.init("simulate 3 --servers 5 --faults random", "your cluster in bad weather")])
+      "your chapter 3 cluster, showing each election, vote, and leader"),
+    suggestions: [
+      .init("simulate 3 --servers 5 --faults random", "run your cluster under random faults")
+    ])
 }

@@ -4,14 +4,14 @@ internal import RaftTesting
 internal import Tracing
 
 extension ClusterHarness {
-  /// The network is rough, and clients go on all the same.
+  /// Runs clients over an unreliable network.
   func unreliable() async throws -> [String] {
     try await withClients {
       await cluster.run(for: .milliseconds(1_500))
       cluster.apply(.conditions(.reliable))
       await cluster.run(for: .milliseconds(600))
     } then: {
-      try await recover("after the network was calm")
+      try await recover("after the network became reliable")
     }
   }
 
@@ -19,16 +19,16 @@ extension ClusterHarness {
     try await withClients {
       cluster.schedule(plan)
       await cluster.run(for: plan.end)
-      // Messages that were on their way when the faults ended may still raise a term.
+      // Messages that are still in flight when the faults end can raise a term.
       await cluster.run(for: .milliseconds(700))
     } then: {
-      // Some servers may be down for good.
-      try await expectConvergence("after the faults were over", on: runningServers)
-      try await replicate("and nothing stood in the way")
+      // Some servers may be down permanently.
+      try await expectConvergence("after the faults ended", on: runningServers)
+      try await replicate("after the cluster stabilized")
     }
   }
 
-  /// Connects these servers, and cuts off all others.
+  /// Connects the given servers to each other and isolates the rest.
   func connect(only ids: [ServerID]) { cluster.apply(.partition([ids])) }
 
   func blockLinks(from: [ServerID], to: [ServerID]) {
@@ -39,23 +39,20 @@ extension ClusterHarness {
     }
   }
 
-  /// So many commands with a name of their own.
+  /// Returns `count` distinct commands.
   func makeCommands(_ count: Int, named name: String) -> [Command] {
     (1...max(count, 1)).map { Command("\(name) \($0)") }
   }
 }
 
 extension SubmitResult {
-  /// What a client has heard, after "heard".
+  /// The response as the client saw it.
   var responseDescription: String {
     switch self {
-    case .answered(.applied(let answer)):
-      "that it was applied, with the answer: \(Trace.describe(answer))"
-    case .answered(.refused): "that it was refused"
-    case .answered(.unknown): "that the outcome is unknown"
-    case .unreachable: "that the server takes no commands"
-    case .crashed: "that the server crashed"
-    case .timedOut: "nothing"
+    case .answered(let outcome): outcome.shortDescription
+    case .unreachable: "the server was unreachable"
+    case .crashed: "the server crashed"
+    case .timedOut: "no response"
     }
   }
 }

@@ -4,9 +4,9 @@ internal import Raft
 internal import RaftTesting
 internal import Simulator
 
-/// The logs of the paper's figures, as they stand on disks.
+/// The logs in the paper's figures, as persisted state.
 enum PaperLogs {
-  /// A log of entries of these terms. What a leader of one term put at one index is one command.
+  /// Returns a state whose log has the given terms. Entries with the same index and term are equal.
   static func disk(_ terms: Term..., term: Term) -> PersistentState {
     let entries = terms.enumerated().map { offset, term in
       LogEntry(term: term, command: Command("\(term).\(offset + 1)"))
@@ -14,8 +14,8 @@ enum PaperLogs {
     return PersistentState(currentTerm: term, log: Log(entries))
   }
 
-  /// Figure 7: the leader of term 8 to be, and four of the six followers; by seed, (a) and (c) or
-  /// (b) and (d), and always (e) and (f).
+  /// Returns Figure 7's future leader of term 8 and four of its six followers: (e), (f), and either
+  /// (a) and (c) or (b) and (d), depending on the seed.
   static func figure7(seed: UInt64) -> [PersistentState] {
     let leader = disk(1, 1, 1, 4, 4, 5, 5, 6, 6, 6, term: 7)
     let followers =
@@ -27,7 +27,7 @@ enum PaperLogs {
     ]
   }
 
-  /// Figure 8, before (c): S1 and S2 hold an entry of term 2, S5 one of term 3.
+  /// Figure 8, just before (c): S1 and S2 have an entry from term 2, and S5 has one from term 3.
   static let figure8 = [
     disk(1, 2, term: 3), disk(1, 2, term: 3), disk(1, term: 3), disk(1, term: 3),
     disk(1, 3, term: 3),
@@ -36,49 +36,63 @@ enum PaperLogs {
 
 extension ClusterHarness {
   func figure7() async throws {
-    // Of S1, S4 and S5 only S1 can be elected: its log is ahead of theirs.
+    // Of S1, S4, and S5, only S1 can win, because its log is the most up to date.
     for id in [ServerID(2), 3] { cluster.apply(.crash(id)) }
-    let leader = try await waitForLeader("with S2 and S3 down")
+    let leader = try await waitForLeader("after starting with S2 and S3 down")
     guard leader == 1 else {
-      throw Rule.elects.violation("\(leader) was elected, and its log was behind that of S1.")
+      throw Rule.elects.violation(
+        "\(leader) was elected, although its log is less up to date than S1's.", serverFacts,
+        expected: "leader S1", actual: "leader \(leader)")
     }
-    try await recover("after S2 and S3 started again")
+    try await recover("after S2 and S3 restarted")
     let log = cluster.state(of: 1)?.log
     let isSame = await cluster.wait(atMost: catchUpTimeLimit(entries: 12)) { cluster in
-      // Logs with the same last entry are the same, wherever they begin.
+      // Logs with the same last entry are identical, even if they've been compacted differently.
       cluster.servers.map { cluster.state(of: $0)?.log }.allSatisfy {
         $0?.lastIndex == log?.lastIndex && $0?.lastTerm == log?.lastTerm
       }
     }
     guard isSame else {
-      throw Rule.catchesUp.violation("The servers agreed on a command, and their logs differed.")
+      func lastEntry(of log: Log?) -> String {
+        log.map { "index \($0.lastIndex), term \($0.lastTerm)" } ?? "down"
+      }
+      throw Rule.catchesUp.violation(
+        "Every server applied a new command, but their logs still differ.",
+        expected: "every log ends at \(lastEntry(of: log))",
+        actual: servers.map { "\($0): \(lastEntry(of: cluster.state(of: $0)?.log))" }
+          .joined(separator: "; "))
     }
   }
 
   func figure8() async throws {
-    // (c): of S1, S3 and S4 only S1 can be elected. It brings S3 the entry of term 2. That is on a
-    // majority now, and still not committed.
+    // (c): Of S1, S3, and S4, only S1 can win. It replicates its entry from term 2 to S3, which
+    // puts that entry on a quorum but doesn't commit it.
     for id in [ServerID(2), 5] { cluster.apply(.crash(id)) }
-    let first = try await waitForLeader("with S2 and S5 down")
+    let first = try await waitForLeader("after starting with S2 and S5 down")
     blockLinks(from: [1], to: [4])
     blockLinks(from: [4], to: [1])
     cluster.apply(.restart(2))
-    let holds = await cluster.wait(atMost: catchUpTimeLimit(entries: 2)) { cluster in
-      // With an entry of S1's own term, it is committed, and may be in a snapshot.
+    let isReplicated = await cluster.wait(atMost: catchUpTimeLimit(entries: 2)) { cluster in
+      // If S1 appended a no-op, the entry is committed and may already be in a snapshot.
       cluster.hasCommitted(2, of: 2)
         || [ServerID(2), 3].allSatisfy { cluster.state(of: $0)?.log.term(at: 2) == 2 }
     }
-    guard holds else {
-      throw Rule.catchesUp.violation("\(first) led, and S3 never got its entry of term 2.")
+    guard isReplicated else {
+      let terms = [ServerID(2), 3].map {
+        "term \(cluster.state(of: $0)?.log.term(at: 2).shortDescription ?? "none") on \($0)"
+      }
+      throw Rule.catchesUp.violation(
+        "\(first) became the leader, but never replicated its entry from term 2 at index 2.",
+        serverFacts, expected: "term 2 on S2, term 2 on S3", actual: terms.joined(separator: ", "))
     }
     await cluster.run(for: applyTimeLimit())
-    // (d): S1 crashes. Where its term has left no entry, S5 can be elected, and puts its own there.
+    // (d): S1 crashes. Unless it left an entry from its own term, S5 can win and overwrite index 2.
     cluster.apply(.crash(1))
     cluster.apply(.heal)
     cluster.apply(.crash(2))
     cluster.apply(.restart(5))
     try await waitForLeader("after S1 crashed", excluding: 1)
     await cluster.run(for: applyTimeLimit())
-    try await recover("after all started again")
+    try await recover("after every server restarted")
   }
 }

@@ -5,168 +5,169 @@ internal import RaftTesting
 internal import Simulator
 internal import Synchronization
 
-/// 4.7, with a consumer of `commits` that is slow, late, or gone.
+/// Step 4.7: consumers of `commits` that are slow, late, or gone.
 extension ReplicationChecks {
-
   @Checks static var commitConsumerChecks: [Check] {
     Checks.defaults(calling: "commits", section: "§5.3, Figure 2")
 
-    // Kills: a buffer that forgets what is not read in time, and a rule that waits for the reader.
+    // Catches a bounded buffer that drops commits, and a handler that waits for the consumer.
     Check(
-      "4.7.slow-consumer", "A consumer that is slow, or late, loses nothing, and delays no rule."
-    ) { runs in
+      "4.7.slow-consumer", "A slow or late consumer misses nothing and delays no handler."
+    ) { check in
       for (count, pause, start) in [
         (20, Duration.seconds(1), Duration.zero), (12_000, .zero, .seconds(5)),
       ] {
-        try runs.runOnce { simulation in
+        try check.runOnce { simulation in
           let log = Log(Array(repeating: LogEntry(term: 1, command: "x"), count: count))
-          let scene = ServerHarness<State>(
+          let harness = ServerHarness<State>(
             simulation, servers: 3, saved: PersistentState(currentTerm: 1, log: log)
           ) { _, _ in .unreachable() }
-          let reader = CommitReader(scene.server, simulation, pause: pause, start: start)
-          await scene.deliver(
+          let reader = CommitReader(harness.server, simulation, pause: pause, start: start)
+          await harness.deliver(
             AppendEntries(
               term: 1, leaderID: 2, prevLogIndex: log.lastIndex, prevLogTerm: 1,
               leaderCommit: log.lastIndex))
-          await scene.wait(until: .milliseconds(1))
-          let report = await scene.server.report
-          try runs.expect(
+          await harness.wait(until: .milliseconds(1))
+          let report = await harness.server.report
+          try check.expect(
             report.lastApplied == log.lastIndex,
-            "A consumer was slow to read the commits, and S1 waited for it.",
-            [Fact("lastApplied", "\(report.lastApplied)")], reference: "\(log.lastIndex)")
-          await scene.wait(until: .seconds(60))
+            "S1 didn't apply all of its committed entries while the consumer was behind.",
+            expected: "lastApplied \(log.lastIndex)", actual: "lastApplied \(report.lastApplied)")
+          await harness.wait(until: .seconds(60))
           let isInOrder = reader.commits.enumerated().allSatisfy { $0 + 1 == $1.index.number }
           if !isInOrder || reader.commits.count != report.lastApplied.number {
-            throw runs.violation(
-              "A consumer \(pause > .zero ? "took 1 s for each commit" : "began 5 s late").",
-              [Fact("it got", reader.commits.abbreviated)],
-              reference: "all \(report.lastApplied), in order")
+            throw check.violation(
+              "A consumer that \(pause > .zero ? "took 1 s per commit" : "started 5 s late") "
+                + "didn't receive every commit once, in order.",
+              expected: "indexes 1 to \(report.lastApplied), in order",
+              actual: reader.commits.abbreviated)
           }
           reader.stop()
         }
       }
     }
 
-    // Kills: a server that stops applying when the stream ends, or that relies on the result of
+    // Catches a server that stops applying when the stream ends, or relies on the result of
     // `yield`.
-    Check("4.7.gone-consumer", "A server goes on when its commits are not read any more.") { runs in
-      for isRead in [true, false] {
-        try runs.withServer(State.self, servers: 3, peers: { _, _ in .heartbeat(success: true) }) {
-          scene in
-          await scene.makeLeader()
-          let reader = isRead ? CommitReader(scene.server, scene.simulation) : nil
+    Check("4.7.gone-consumer", "A server keeps applying entries when nobody reads its commits.") {
+      check in
+      for hasConsumer in [true, false] {
+        try check.withServer(State.self, servers: 3, peers: { _, _ in .heartbeat(success: true) }) {
+          harness in
+          await harness.makeLeader()
+          let reader = hasConsumer ? CommitReader(harness.server, harness.simulation) : nil
           for number in 1...3 {
-            await scene.propose(Command("x\(number)"))
-            scene.fireHeartbeatTimer()
-            await scene.wait(until: .milliseconds(10 * number))
+            await harness.propose(Command("x\(number)"))
+            harness.fireHeartbeatTimer()
+            await harness.wait(until: .milliseconds(10 * number))
             if number == 2 { reader?.stop() }
           }
-          // One round more, for a leader that begins its term with an entry, and sends one at a
-          // time.
-          scene.fireHeartbeatTimer()
-          await scene.wait(until: .seconds(1))
-          let report = await scene.server.report
-          try runs.expect(
+          // Run an extra round for a leader that appends a no-op and sends one entry at a time.
+          harness.fireHeartbeatTimer()
+          await harness.wait(until: .seconds(1))
+          let report = await harness.server.report
+          try check.expect(
             report.lastApplied == report.persistent.log.lastIndex,
-            isRead
-              ? "The consumer of commits was cancelled, and S1 stopped applying."
-              : "No consumer read commits, and S1 did not apply them.",
-            [Fact("lastApplied", "\(report.lastApplied)")],
-            reference: "\(report.persistent.log.lastIndex)")
+            hasConsumer
+              ? "S1 stopped applying entries after the consumer of commits was canceled."
+              : "S1 didn't apply its entries when nobody was reading commits.",
+            expected: "lastApplied \(report.persistent.log.lastIndex)",
+            actual: "lastApplied \(report.lastApplied)")
         }
       }
     }
 
-    // Kills: a copy of the log, or a search through it, for each entry applied. The watchdog stops
-    // a server that needs a second for one message.
+    // Catches copying or scanning the log for each applied entry. The hang detector stops a server
+    // that spends a second on one message.
     Check(
-      "4.7.thousands", "Applying an entry costs the same, however long the log is.",
+      "4.7.thousands", "The cost of applying an entry doesn't depend on the log's length.",
       calling: "receive(request)"
-    ) { runs in
-      try runs.withServer(State.self, servers: 3) { scene in
+    ) { check in
+      try check.withServer(State.self, servers: 3) { harness in
         let count = 40_000
         let entry = LogEntry(term: 1, command: "x")
         for start in stride(from: 0, through: count, by: 1_000) {
           let entries = Array(repeating: entry, count: min(1_000, count - start))
-          // The last message brings no entries: it says that all of them are committed.
-          _ = await scene.server.receive(
+          // The last request has no entries, and commits all the previous ones.
+          _ = await harness.server.receive(
             AppendEntries(
               term: 1, leaderID: 2, prevLogIndex: LogIndex(start),
               prevLogTerm: start == 0 ? 0 : 1, entries: entries,
               leaderCommit: start == count ? LogIndex(count) : 0))
         }
-        await scene.wait(until: .milliseconds(1))
-        let applied = await scene.server.report.lastApplied
-        try runs.expect(
+        await harness.wait(until: .milliseconds(1))
+        let applied = await harness.server.report.lastApplied
+        try check.expect(
           applied.number == count,
-          "A leader brought \(count) committed entries, and S1 did not apply them all.",
-          [Fact("lastApplied", "\(applied)")], reference: "\(count)")
+          "The leader committed \(count) entries at once, but S1 didn't apply them all.",
+          expected: "lastApplied \(count)", actual: "lastApplied \(applied)")
       }
     }
   }
 
-  /// Kills: a lastApplied that outlives the life of its store, and commits that begin elsewhere.
+  /// Catches a `lastApplied` that outlives the store, and a stream that doesn't start at index 1.
   static var reappliesAfterRestart: Check {
     Check(
       "4.7.after-restart",
-      "A life begins with an empty store: it applies everything again, from the first entry on.",
+      "A restarted server has an empty store, so it reapplies its log from the first entry.",
       section: "Figure 2", calling: "commits"
-    ) { runs in
+    ) { check in
       let log = Log((1...5).map { LogEntry(term: Term($0), command: Command("a\($0)")) })
       for isLeader in [true, false] {
-        try runs.withServer(
+        try check.withServer(
           State.self, servers: 3, saved: PersistentState(currentTerm: 5, log: log),
           peers: { _, _ in .heartbeat(success: true) }
-        ) { scene in
-          let reader = CommitReader(scene.server, scene.simulation)
-          await scene.wait(until: .milliseconds(1))
+        ) { harness in
+          let reader = CommitReader(harness.server, harness.simulation)
+          await harness.wait(until: .milliseconds(1))
           let before = reader.commits
           if isLeader {
-            await scene.makeLeader()
-            await scene.propose("x")
-            scene.fireHeartbeatTimer()
+            await harness.makeLeader()
+            await harness.propose("x")
+            harness.fireHeartbeatTimer()
           } else {
-            await scene.deliver(
+            await harness.deliver(
               AppendEntries(
                 term: 6, leaderID: 2, prevLogIndex: 5, prevLogTerm: 5, leaderCommit: 5))
           }
-          await scene.wait(until: .milliseconds(10))
-          let got = reader.commits
-          let isInOrder = got.enumerated().allSatisfy { $0 + 1 == $1.index.number }
-          if before.isEmpty, got.count >= 5, isInOrder {
-            return reader.stop()
-          }
-          throw runs.violation(
-            "S1 started with five entries on its disk and learned that they are committed. It did "
-              + "not apply them from the first one on.",
-            [Fact("before that", before.abbreviated), Fact("commits gave", got.abbreviated)],
-            reference: "nothing before that, then 1 to 5")
+          await harness.wait(until: .milliseconds(10))
+          let commits = reader.commits
+          let isInOrder = commits.enumerated().allSatisfy { $0 + 1 == $1.index.number }
+          try check.expect(
+            before.isEmpty, "S1 restarted and yielded entries before it knew they were committed.",
+            expected: "no commits yet", actual: before.abbreviated)
+          try check.expect(
+            commits.count >= 5 && isInOrder,
+            "S1 restarted with five entries and learned that they were committed, but didn't "
+              + "apply them from the beginning.",
+            expected: "indexes 1 to 5, in order", actual: commits.abbreviated)
+          reader.stop()
         }
       }
     }
   }
 }
 
-/// Reads a server's commits in a task of its own, and keeps them.
+/// Collects a server's commits in a separate task.
 final class CommitReader: Sendable {
   private let received = Mutex<[Commit]>([])
   private let task = Mutex<Task<Void, Never>?>(nil)
 
   /// - Parameters:
-  ///   - pause: how long it works on each commit.
-  ///   - start: when it begins to read.
+  ///   - pause: The time spent processing each commit.
+  ///   - start: The delay before the first read.
   init<State: ReplicationChapter>(
     _ server: State, _ simulation: Simulation, pause: Duration = .zero, start: Duration = .zero
   ) {
     let stream = server.commits
-    let isTold = pause > .zero
+    let isSlow = pause > .zero
     task.withLock {
       $0 = Task {
         if start > .zero { try? await simulation.clock.sleep(for: start) }
         for await commit in stream {
           received.withLock { $0.append(commit) }
-          if isTold {
-            simulation.record("consumer", "works on \(commit.shortDescription)")
+          if isSlow {
+            simulation.record("consumer", "processes \(commit.shortDescription)")
             try? await simulation.clock.sleep(for: pause)
           }
         }
@@ -174,7 +175,7 @@ final class CommitReader: Sendable {
     }
   }
 
-  /// What has come so far.
+  /// The commits received so far.
   var commits: [Commit] { received.withLock { $0 } }
 
   func stop() { task.withLock { $0?.cancel() } }

@@ -4,124 +4,135 @@ internal import Raft
 internal import RaftTesting
 internal import Simulator
 
-/// 4.6 in larger clusters, and after a second election of the same leader.
+/// Step 4.6: larger clusters, and a leader that's elected a second time.
 extension ReplicationChecks {
   @Checks static var commitQuorumChecks: [Check] {
     Checks.defaults(calling: "advanceCommitIndex()", section: "§5.3, §5.4.2")
 
-    // Kills: a majority that is right for up to five servers.
-    Check("4.6.any-size", "More than half of all servers hold it: of nine servers, that is five.") {
-      runs in
+    // Catches a quorum calculation that works only for up to five servers.
+    Check(
+      "4.6.any-size", "A quorum is more than half of a cluster of any size, such as five of nine."
+    ) {
+      check in
       for servers in 6...9 {
-        try runs.withServer(State.self, servers: servers) { scene in
-          await scene.makeLeader()
-          guard let index = await scene.proposeAndGetIndex("x") else { return }
-          for (place, peer) in scene.peers.enumerated() {
-            await scene.acknowledge(upTo: index, by: peer)
-            let holding = place + 2
-            let report = await scene.server.report
-            if (report.commitIndex >= index) == Quorum(of: servers).isReached(by: holding) {
+        try check.withServer(State.self, servers: servers) { harness in
+          await harness.makeLeader()
+          guard let index = await harness.proposeAndGetIndex("x") else { return }
+          for (offset, peer) in harness.peers.enumerated() {
+            await harness.acknowledge(upTo: index, by: peer)
+            let replicas = offset + 2
+            let report = await harness.server.report
+            if (report.commitIndex >= index) == Quorum(of: servers).isReached(by: replicas) {
               continue
             }
-            throw runs.violation(
-              "\(holding) of \(servers) servers hold x, and S1 "
-                + (report.commitIndex >= index ? "has committed it." : "has not committed it."),
-              [Fact("commitIndex", "\(report.commitIndex)"), Fact("x is at", "\(index)")],
-              reference: "committed once \(Quorum(of: servers).size) hold it")
+            let isCommitted = report.commitIndex >= index
+            throw check.violation(
+              "S1 \(isCommitted ? "committed" : "didn't commit") an entry that's on \(replicas) of "
+                + "\(servers) servers.",
+              [Fact("quorum", "\(Quorum(of: servers).size) servers")],
+              expected: "commitIndex \(isCommitted ? "below " : "")\(index)",
+              actual: "commitIndex \(report.commitIndex)")
           }
         }
       }
     }
 
-    Check("4.6.any-reply", "A reply may complete a majority for an entry before its own last one.")
-    { runs in
-      try runs.withServer(State.self, servers: 5) { scene in
-        await scene.makeLeader()
-        var held: [LogIndex] = [0, 0, 0, 0, 0]
-        for peer in scene.peers {
-          held[0] = await scene.proposeAndGetIndex("x") ?? 0
-          held[peer.number - 1] = held[0]
-          await scene.acknowledge(upTo: held[0], by: peer, advancingCommitIndex: false)
-          await scene.settle()
-          let (index, right) = (await scene.server.report.commitIndex, held.sorted()[2])
-          try runs.expect(
-            index == right, "S1 leads five servers, and \(peer) has just replied.",
-            [Fact("they hold its log up to", "\(held)"), Fact("commitIndex", "\(index)")],
-            reference: "\(right)")
+    Check("4.6.any-reply", "A reply can complete a quorum for an entry before its last one.") {
+      check in
+      try check.withServer(State.self, servers: 5) { harness in
+        await harness.makeLeader()
+        var lastIndexes: [LogIndex] = [0, 0, 0, 0, 0]
+        for peer in harness.peers {
+          lastIndexes[0] = await harness.proposeAndGetIndex("x") ?? 0
+          lastIndexes[peer.number - 1] = lastIndexes[0]
+          await harness.acknowledge(upTo: lastIndexes[0], by: peer, advancingCommitIndex: false)
+          await harness.settle()
+          let (index, expected) = (await harness.server.report.commitIndex, lastIndexes.sorted()[2])
+          try check.expect(
+            index == expected,
+            "After \(peer)'s reply, S1's commitIndex wasn't the highest index stored on a quorum.",
+            [Fact("last index on S1 to S5", "\(lastIndexes)")], expected: "commitIndex \(expected)",
+            actual: "commitIndex \(index)")
         }
       }
     }
 
-    // Kills: acknowledgements kept from an earlier term, by index alone; a leader's own first entry
-    // with an earlier term.
+    // Catches acknowledgments that are kept from an earlier term, and a record of the leader's
+    // first entry that's never updated.
     Check(
       "4.6.counts-anew",
-      "A server that leads again counts anew: what it was told in an earlier term is over."
-    ) { runs in
-      try runs.runOnce { simulation in
-        let scene = await makeReelectedLeader(simulation)
-        let (old, most) = (await scene.log, await scene.server.report.commitIndex)
-        if old.lastTerm < 6 {
-          for peer in [ServerID(2), 3, 4] { await scene.acknowledge(upTo: old.lastIndex, by: peer) }
+      "A reelected leader counts only acknowledgments from its new term."
+    ) { check in
+      try check.runOnce { simulation in
+        let harness = await makeReelectedLeader(simulation)
+        let (log, limit) = (await harness.log, await harness.server.report.commitIndex)
+        if log.lastTerm < 6 {
+          for peer in [ServerID(2), 3, 4] {
+            await harness.acknowledge(upTo: log.lastIndex, by: peer)
+          }
           try await expectCommitIndex(
-            scene, atMost: most, "Then S2, S3 and S4 said that they hold S3's z.", runs)
+            harness, atMost: limit, "Then S2, S3, and S4 acknowledged z.", check)
         }
       }
-      try runs.runOnce { simulation in
-        let scene = await makeReelectedLeader(simulation)
-        let most = await scene.server.report.commitIndex
-        guard let index = await scene.proposeAndGetIndex("y") else { return }
-        await scene.acknowledge(upTo: index, by: 4)
+      try check.runOnce { simulation in
+        let harness = await makeReelectedLeader(simulation)
+        let limit = await harness.server.report.commitIndex
+        guard let index = await harness.proposeAndGetIndex("y") else { return }
+        await harness.acknowledge(upTo: index, by: 4)
         try await expectCommitIndex(
-          scene, atMost: most, "Then y came, and S4 said that it holds it, and all before.", runs)
+          harness, atMost: limit, "Then it appended y, which only S4 acknowledged.", check)
       }
     }
   }
 
-  /// S1 of five led in term 1. It committed x0, and S2 holds two more. In term 5, S3 has
-  /// overwritten these two with one of its own. Now S1 leads in term 6.
+  /// Returns S1 as the leader of term 6 in a cluster of five. In term 1, it committed x0 and
+  /// replicated two more entries to S2. In term 5, S3 overwrote those two with its own entry.
   private static func makeReelectedLeader(_ simulation: Simulation) async -> ServerHarness<State> {
-    let scene = ServerHarness<State>(simulation, servers: 5) { _, _ in .unreachable() }
-    await scene.makeLeader()
-    if let committed = await scene.proposeAndGetIndex("x0") {
-      for peer in [ServerID(2), 3] { await scene.acknowledge(upTo: committed, by: peer) }
+    let harness = ServerHarness<State>(simulation, servers: 5) { _, _ in .unreachable() }
+    await harness.makeLeader()
+    if let committed = await harness.proposeAndGetIndex("x0") {
+      for peer in [ServerID(2), 3] { await harness.acknowledge(upTo: committed, by: peer) }
     }
-    let first = await scene.proposeAndGetIndex("x1") ?? 1
-    if let last = await scene.proposeAndGetIndex("x2") {
-      await scene.acknowledge(upTo: last, by: 2)
+    let first = await harness.proposeAndGetIndex("x1") ?? 1
+    if let last = await harness.proposeAndGetIndex("x2") {
+      await harness.acknowledge(upTo: last, by: 2)
     }
-    await scene.deliver(
+    await harness.deliver(
       AppendEntries(
         term: 5, leaderID: 3, prevLogIndex: first.previous,
-        prevLogTerm: await scene.log.term(at: first.previous) ?? 0,
+        prevLogTerm: await harness.log.term(at: first.previous) ?? 0,
         entries: [LogEntry(term: 5, command: "z")]))
-    await scene.makeLeader()
-    return scene
+    await harness.makeLeader()
+    return harness
   }
 
   private static func expectCommitIndex(
-    _ scene: ServerHarness<State>, atMost most: LogIndex, _ happened: String, _ runs: CheckContext
+    _ harness: ServerHarness<State>, atMost limit: LogIndex, _ history: String,
+    _ check: CheckContext
   ) async throws {
-    let commitIndex = await scene.server.report.commitIndex
-    if commitIndex <= most { return }
-    throw runs.violation(
-      "S1 of five led in term 1, committed x0, and S2 held its x1 and x2. In term 5, S3's z took "
-        + "their place. "
-        + "S1 leads in term 6. " + happened,
-      [Fact("S1 has", await scene.log.fullDescription), Fact("commitIndex", "\(commitIndex)")],
-      reference: "\(most)")
+    let commitIndex = await harness.server.report.commitIndex
+    if commitIndex <= limit { return }
+    throw check.violation(
+      "S1 was reelected and committed entries without a quorum for an entry from its new term.",
+      [
+        Fact(
+          "history",
+          "In term 1, S1 committed x0 and replicated x1 and x2 to S2. In term 5, S3 overwrote "
+            + "them with z. S1 won term 6. " + history),
+        Fact("S1's log", await harness.log.fullDescription),
+      ], expected: "commitIndex \(limit)", actual: "commitIndex \(commitIndex)")
   }
 }
 
 extension ServerHarness where State: ReplicationChapter {
-  /// `peer` gets all that it is missing up to `index`, and acknowledges it.
+  /// Makes `peer` receive and acknowledge every entry up to `index`.
   ///
-  /// - Parameter counting: whether the check then calls `advanceCommitIndex` itself.
+  /// - Parameter advancingCommitIndex: Whether to call `advanceCommitIndex` afterward.
   fileprivate func acknowledge(
     upTo index: LogIndex, by peer: ServerID, advancingCommitIndex: Bool = true
   ) async {
-    await invoke(handler: "entries(for:), and a yes of \(peer)") { server in
-      // A server that sends one entry at a time needs a message for each.
+    await invoke(handler: "entries(for:) and an acknowledgment from \(peer)") { server in
+      // A server that sends one entry at a time needs a request for each.
       var messages = 0
       while server.report.matchIndex[peer] ?? 0 < index, messages < index.number {
         messages += 1

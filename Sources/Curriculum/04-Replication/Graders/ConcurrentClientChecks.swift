@@ -4,68 +4,64 @@ internal import Raft
 internal import RaftTesting
 internal import Simulator
 
-/// 4.9, when several clients come at once: with the same command, or one right after the other.
+/// Step 4.9: clients that submit the same command, or that arrive in quick succession.
 extension ReplicationChecks {
-
   @Checks static var concurrentClientChecks: [Check] {
     Checks.defaults(calling: "submit(command)", section: "§8")
 
-    // Kills: a command taken for a repetition of one that is the same, in the log or in the store.
+    // Catches a log or store that treats equal commands as duplicates.
     Check(
       "4.9.same-command",
-      "Clients may submit the same command: each is carried out, and each client is answered."
-    ) { runs in
+      "If clients submit equal commands, each one is applied and answered separately."
+    ) { check in
       for servers in [1, 3] {
-        try runs.withServer(
+        try check.withServer(
           State.self, servers: servers,
           peers: { _, _ in .heartbeat(success: true, after: .milliseconds(5)) }
-        ) { scene in
-          await scene.makeLeader()
-          let clients = HarnessClients(scene)
+        ) { harness in
+          await harness.makeLeader()
+          let clients = HarnessClients(harness)
           let create = KeyValue.Operation.compareAndSet(key: "a", expected: nil, value: "1")
           for _ in 1...3 { clients.submit(create) }
-          await scene.run(until: .seconds(1))
+          await harness.run(until: .seconds(1))
           let outcomes = clients.outcomes(of: create.command)
           let swaps = outcomes.count { $0 == .applied(.swapped(true)) }
-          let others = outcomes.count { $0 == .applied(.swapped(false)) }
-          if swaps == 1, others == 2 { return }
-          throw runs.violation(
-            "Three clients submitted the same: \(create.shortDescription).",
-            [
-              Fact("S1 has", await scene.log.fullDescription),
-              Fact(
-                "they got",
-                outcomes.isEmpty
-                  ? "nothing" : outcomes.map(\.shortDescription).joined(separator: "; ")),
-            ],
-            reference: "one of them that it swapped, and two that it did not")
+          let failedSwaps = outcomes.count { $0 == .applied(.swapped(false)) }
+          if swaps == 1, failedSwaps == 2 { return }
+          throw check.violation(
+            "Three clients each submitted \(create.shortDescription), but didn't get the results "
+              + "of three separate operations.",
+            [Fact("S1's log", await harness.log.fullDescription)],
+            expected: "one swapped: true and two swapped: false",
+            actual: outcomes.isEmpty
+              ? "no responses" : outcomes.map(\.shortDescription).joined(separator: "; "))
         }
       }
     }
 
-    // Kills: a timer that each client restarts, so that it never elapses.
-    Check("4.9.heartbeats-go-on", "However often clients come, peers hear from their leader.") {
-      runs in
-      try runs.runOnce { simulation in
-        let scene = ServerHarness<State>(simulation, servers: 3) { _, _ in
-          // Lost messages have to be sent again, and no reply makes S1 do so.
+    // Catches a heartbeat timer that every client restarts, so that it never fires.
+    Check("4.9.heartbeats-go-on", "A steady stream of clients doesn't hold up heartbeats.") {
+      check in
+      try check.runOnce { simulation in
+        let harness = ServerHarness<State>(simulation, servers: 3) { _, _ in
+          // With every request lost, only the timer can make S1 send again.
           simulation.now < .milliseconds(700)
             ? .unreachable(after: .milliseconds(30))
             : .heartbeat(success: true, after: .milliseconds(5))
         }
-        await scene.makeLeader()
-        let clients = HarnessClients(scene)
+        await harness.makeLeader()
+        let clients = HarnessClients(harness)
         for number in 1...20 {
           clients.submit(Command("x\(number)"))
-          await scene.run(until: .milliseconds(30 * number))
+          await harness.run(until: .milliseconds(30 * number))
         }
-        for peer in scene.peers {
-          let count = scene.appendEntries(to: peer, since: .milliseconds(100)).count
-          try runs.expect(
+        for peer in harness.peers {
+          let count = harness.appendEntries(to: peer, since: .milliseconds(100)).count
+          try check.expect(
             count >= 5,
-            "A client came every 30 ms, for 600 ms, and what S1 sent was lost.",
-            [Fact("in 500 ms it sent", "\(peer) \(count) messages")],
-            reference: "one in each interval of 50 ms")
+            "S1 fell behind on heartbeats to \(peer) while a client arrived every 30 ms.",
+            [Fact("history", "Every request was lost, so S1 got no replies.")],
+            expected: "at least 5 requests in 500 ms", actual: "\(count) in 500 ms")
         }
       }
     }

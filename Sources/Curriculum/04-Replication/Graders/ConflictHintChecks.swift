@@ -4,68 +4,68 @@ internal import Raft
 internal import RaftTesting
 internal import Simulator
 
-/// 4.11: the hint that lets a leader back up by a term at a time, given and taken.
+/// Step 4.11: the conflict hints that let a leader backtrack a whole term at a time.
 extension ReplicationChecks {
-
   @Checks static var conflictHintChecks: [Check] {
     Checks.defaults(calling: "receive(reply, from: peer, to: request)", section: "end of §5.3")
 
-    // Kills: a hint that is not given, that names another term, or another index of that term.
+    // Catches a hint that's missing, or that has the wrong term or index.
     Check(
       "4.11.hint",
-      "Who refuses an entry says where its own log parts: a term and its first index there.",
+      "A rejection's hint gives the conflicting term and that term's first index in the log.",
       calling: "receive(request)"
-    ) { runs in
-      try runs.runOnce { simulation in
+    ) { check in
+      try check.runOnce { simulation in
         for terms in allLogs(maxLength: 4, maxTerm: 3) {
           let saved = PersistentState(
             currentTerm: 3, log: Log(terms.map { LogEntry(term: Term($0), command: "a") }))
           for index in 1...terms.count + 2 {
             for term in 1...3 where index > terms.count || terms[index - 1] != term {
-              let scene = ServerHarness<State>(simulation, servers: 3, saved: saved) { _, _ in
+              let harness = ServerHarness<State>(simulation, servers: 3, saved: saved) { _, _ in
                 .unreachable()
               }
               let request = AppendEntries(
                 term: 4, leaderID: 2, prevLogIndex: LogIndex(index), prevLogTerm: Term(term))
-              let given = await scene.deliver(request)?.conflict
-              let right = expectedHint(for: terms, at: index)
-              try runs.expect(
-                given == right,
-                "S2 leads, and sent S1 a message for what comes after \(index)/\(term).",
+              let hint = await harness.deliver(request)?.conflict
+              let expected = expectedHint(for: terms, at: index)
+              try check.expect(
+                hint == expected,
+                "S1 failed the consistency check at index \(index), but didn't reply with the "
+                  + "right conflict hint.",
                 [
-                  Fact("S1 had", saved.log.fullDescription),
-                  Fact("it got", request.fullDescription),
-                  Fact("its hint", given?.shortDescription ?? "none"),
-                ], reference: right.shortDescription)
+                  Fact("S1's log", saved.log.fullDescription),
+                  Fact("received", request.fullDescription),
+                ], expected: expected.shortDescription, actual: hint?.shortDescription ?? "no hint")
             }
           }
         }
       }
     }
 
-    // Kills: a leader that goes back by one entry, whatever the hint.
+    // Catches a leader that ignores the hint and backtracks by one entry.
     Check(
       "4.11.terms-at-a-time",
-      "With hints a peer is repaired in a round trip for each term, or fewer."
-    ) { runs in
-      // The leader's terms, and the peer's.
-      for (own, peers) in [
+      "With hints, repairing a peer takes at most one round trip per term."
+    ) { check in
+      // Each pair lists the terms in the leader's log and in the peer's.
+      for (leaderTerms, peerTerms) in [
         ([1, 3, 5], [1]), ([1, 3, 5], []), ([1, 1, 5, 5], [1, 2, 3, 4]),
         ([1, 2, 3, 4], [1, 1, 1]),
         ([4, 4, 4], [1, 2, 3, 3, 3]), ([1, 2, 2, 6], [1, 2, 2, 2, 2, 3]),
       ] {
-        try checkRepair(of: peers, from: own, entriesPerTerm: 40, runs)
+        try checkRepair(of: peerTerms, from: leaderTerms, entriesPerTerm: 40, check)
       }
     }
 
-    // Kills: a search that copies the log for each entry that it goes back. The watchdog stops a
-    // server that needs a second for one reply.
-    Check("4.11.any-hint", "Any hint is followed at once, however far back it leads.") { runs in
-      try checkRepair(of: [1, 2], from: [1, 3], entriesPerTerm: 100_000, runs)
+    // Catches copying the log for each entry it backtracks over. The hang detector stops a server
+    // that spends a second on one reply.
+    Check("4.11.any-hint", "A leader follows a hint quickly, no matter how far back it points.") {
+      check in
+      try checkRepair(of: [1, 2], from: [1, 3], entriesPerTerm: 100_000, check)
     }
   }
 
-  /// Every log of up to `count` entries, as terms that never fall.
+  /// Returns every log of up to `count` entries, as a nondecreasing list of terms.
   private static func allLogs(maxLength count: Int, maxTerm: Int) -> [[Int]] {
     var all: [[Int]] = [[]]
     var longest = all
@@ -76,7 +76,7 @@ extension ReplicationChecks {
     return all
   }
 
-  /// What the messages' comment says of a log of these terms.
+  /// Returns the hint that `AppendEntries.Conflict` documents for a log with the given terms.
   private static func expectedHint(for terms: [Int], at index: Int) -> AppendEntries.Conflict {
     guard index <= terms.count else {
       return AppendEntries.Conflict(term: nil, firstIndex: LogIndex(terms.count + 1))
@@ -86,45 +86,43 @@ extension ReplicationChecks {
     return AppendEntries.Conflict(term: Term(term), firstIndex: LogIndex(first))
   }
 
-  /// S1 leads, and S2 refuses with hints. Each log has so many entries of each of its terms.
+  /// Checks that S1 uses S2's hints to find where their logs match.
   private static func checkRepair(
-    of peers: [Int], from own: [Int], entriesPerTerm count: Int, _ runs: CheckContext
+    of peerTerms: [Int], from leaderTerms: [Int], entriesPerTerm count: Int, _ check: CheckContext
   ) throws {
-    try runs.runOnce { simulation in
+    try check.runOnce { simulation in
       func saved(_ terms: [Int]) -> PersistentState {
         let entries = terms.flatMap {
           Array(repeating: LogEntry(term: Term($0), command: "a"), count: count)
         }
         return PersistentState(currentTerm: 6, log: Log(entries))
       }
-      let followers = ModelFollowers([2], saved: [2: saved(peers)])
-      let scene = ServerHarness<State>(simulation, servers: 2, saved: saved(own)) {
+      let followers = ModelFollowers([2], saved: [2: saved(peerTerms)])
+      let harness = ServerHarness<State>(simulation, servers: 2, saved: saved(leaderTerms)) {
         followers.reply($0, $1, after: .milliseconds(1), withHints: true)
       }
-      await scene.makeLeader()
-      // One message for each term of either log, and the first one, which is sent before any hint.
-      let most = Set(own + peers).count + 1
-      for _ in 0...most {
+      await harness.makeLeader()
+      // Allow one request per distinct term, plus the first one, which precedes any hint.
+      let maxRejections = Set(leaderTerms + peerTerms).count + 1
+      for _ in 0...maxRejections {
         let start = simulation.now
-        scene.fireHeartbeatTimer()
-        await scene.wait(until: start + .milliseconds(2))
+        harness.fireHeartbeatTimer()
+        await harness.wait(until: start + .milliseconds(2))
       }
-      let log = await scene.log
-      let held = followers.log(of: 2)
-      // A server that sends one entry at a time has more to send, but it has found the place.
-      if let last = scene.appendEntries(to: 2).last?.message,
-        held.term(at: last.prevLogIndex) == last.prevLogTerm
+      let log = await harness.log
+      let peerLog = followers.log(of: 2)
+      // Finding the match is enough. A server that sends one entry at a time has more to send.
+      if let last = harness.appendEntries(to: 2).last?.message,
+        peerLog.term(at: last.prevLogIndex) == last.prevLogTerm
       {
         return
       }
-      throw runs.violation(
-        "S2's log parts from S1's. Their terms are \(most - 1), of \(count) entries or more each.",
-        [
-          Fact("S1 has", log.fullDescription), Fact("S2 has", held.fullDescription),
-          Fact(
-            "S1 sent", scene.appendEntries(to: 2).abbreviated { "after \($0.message.prevLogIndex)" }
-          ),
-        ], reference: "a place where they agree, after \(most + 1) messages")
+      throw check.violation(
+        "S1 didn't find where its log matches S2's, although the logs span only "
+          + "\(maxRejections - 1) terms.",
+        [Fact("S1's log", log.fullDescription), Fact("S2's log", peerLog.fullDescription)],
+        expected: "a matching prevLogIndex within \(maxRejections + 1) rounds",
+        actual: "no match after trying \(harness.prevLogIndexes(sentTo: 2))")
     }
   }
 }

@@ -4,141 +4,137 @@ internal import Raft
 internal import RaftTesting
 internal import Simulator
 
-/// 4.11: commands are sent before the next heartbeat, without needless messages.
+/// Step 4.11: sending commands before the next heartbeat, without flooding the network.
 extension ReplicationChecks {
   @Checks static var optimizationChecks: [Check] {
-    Checks.defaults(section: "chapter 4, Fewer round trips")
+    Checks.defaults(section: "chapter 4, Fast log backtracking")
 
     conflictHintChecks
 
-    // Kills: a command that waits for the interval, always or where older entries are under way.
+    // Catches a command that waits for the next heartbeat, always or only behind older entries.
     Check(
-      "4.11.at-once", "A command is sent at once when no other is under way.",
+      "4.11.at-once", "A leader sends a command immediately if no other is in flight.",
       calling: "propose(command)"
-    ) { runs in
+    ) { check in
       for servers in 2...5 {
         for older in [0, 2] {
-          try runs.runOnce { simulation in
+          try check.runOnce { simulation in
             let saved = PersistentState(
               currentTerm: 1,
               log: Log(Array(repeating: LogEntry(term: 1, command: "a"), count: older)))
-            let scene = ServerHarness<State>(simulation, servers: servers, saved: saved) { _, _ in
+            let harness = ServerHarness<State>(simulation, servers: servers, saved: saved) { _, _ in
               .heartbeat(success: true, after: .milliseconds(5))
             }
-            await scene.makeLeader()
-            // What was under way in an earlier term is so no longer.
-            await scene.propose("earlier")
-            await scene.deliverTerm5VoteRequest()
-            await scene.makeLeader()
-            // Between two intervals, when all replies are in.
-            await scene.run(until: .milliseconds(120))
+            await harness.makeLeader()
+            // An entry from an earlier term no longer counts as in flight.
+            await harness.propose("earlier")
+            await harness.deliverTerm5VoteRequest()
+            await harness.makeLeader()
+            // Stop between two heartbeats, after all replies have arrived.
+            await harness.run(until: .milliseconds(120))
             for command: Command in ["x", "y"] {
               let start = simulation.now
-              let index = await scene.proposeAndGetIndex(command) ?? 0
-              await scene.run(until: start + .milliseconds(4))
+              let index = await harness.proposeAndGetIndex(command) ?? 0
+              await harness.run(until: start + .milliseconds(4))
               try await expectEntrySent(
-                scene, index, since: start, "nothing else was under way", runs)
-              await scene.run(until: start + .milliseconds(15))
+                harness, index, since: start, "no other was in flight", check)
+              await harness.run(until: start + .milliseconds(15))
             }
           }
         }
       }
     }
 
-    // Kills: commands that came during a round trip and are left for the interval.
+    // Catches commands that arrive during a round trip and wait for the next heartbeat.
     Check(
       "4.11.meanwhile",
-      "What came while a command was under way goes out when that one is answered.",
+      "Commands that arrive during a round trip go out as soon as it completes.",
       calling: "receive(reply, from: peer, to: request)"
-    ) { runs in
+    ) { check in
       for servers in 2...5 {
-        try runs.withServer(
+        try check.withServer(
           State.self, servers: servers,
           peers: { _, peer in .heartbeat(success: true, after: .milliseconds(10)) }
-        ) { scene in
-          await scene.makeLeader()
-          await scene.run(until: .milliseconds(120))
-          let start = scene.simulation.now
-          await scene.propose("x")
-          await scene.run(until: start + .milliseconds(5))
-          // A server that sends one entry at a time sends only the first of them when the reply
-          // comes.
-          let index = await scene.proposeAndGetIndex("y") ?? 0
-          await scene.propose("z")
-          await scene.run(until: start + .milliseconds(18))
-          try await expectEntrySent(scene, index, since: start, "another one was under way", runs)
+        ) { harness in
+          await harness.makeLeader()
+          await harness.run(until: .milliseconds(120))
+          let start = harness.simulation.now
+          await harness.propose("x")
+          await harness.run(until: start + .milliseconds(5))
+          // Check only y, because a server that sends one entry at a time won't send z yet.
+          let index = await harness.proposeAndGetIndex("y") ?? 0
+          await harness.propose("z")
+          await harness.run(until: start + .milliseconds(18))
+          try await expectEntrySent(harness, index, since: start, "another was in flight", check)
         }
       }
     }
 
-    // Kills: a reply that is answered with a message, a message to all for each reply, or more.
+    // Catches a leader that responds to every reply with another request or a whole new round.
     Check(
-      "4.11.no-storm", "Sending at once takes few messages: never more than two for each command.",
+      "4.11.no-storm", "Sending eagerly takes at most two requests per command for each peer.",
       calling: "heartbeatIntervalElapsed()"
-    ) { runs in
+    ) { check in
       for servers in 3...5 {
-        try runs.runSeeds(2) { simulation in
+        try check.runSeeds(2) { simulation in
           let followers = ModelFollowers(RaftTesting.peers(of: 1, in: servers))
-          let scene = ServerHarness<State>(simulation, servers: servers) {
+          let harness = ServerHarness<State>(simulation, servers: servers) {
             followers.reply(
               $0, $1, after: .microseconds(5_000 + simulation.randomInt(below: 10_000)))
           }
-          await scene.makeLeader()
-          // The host looks often, so that it does not slow a flood of messages down.
-          let pause = Duration.microseconds(100)
-          await scene.run(until: .milliseconds(100), pollInterval: pause)
+          await harness.makeLeader()
+          // Poll the timer often, so that the harness doesn't throttle a flood of messages.
+          let interval = Duration.microseconds(100)
+          await harness.run(until: .milliseconds(100), pollInterval: interval)
           let commands = 150
           for number in 1...commands {
-            await scene.propose(Command("x\(number)"))
-            await scene.run(until: simulation.now + .milliseconds(1), pollInterval: pause)
+            await harness.propose(Command("x\(number)"))
+            await harness.run(until: simulation.now + .milliseconds(1), pollInterval: interval)
           }
-          await scene.run(until: .milliseconds(400), pollInterval: pause)
+          await harness.run(until: .milliseconds(400), pollInterval: interval)
           try await expectMessageCount(
-            scene, since: .milliseconds(100), atMost: 2 * commands + 8,
-            "\(commands) commands came, one each millisecond.", runs)
-          // A server that sends one entry at a time needs a while.
-          for _ in 1...50 where await !followers.peers(differingFrom: scene.log).isEmpty {
-            await scene.run(until: simulation.now + .milliseconds(100))
+            harness, since: .milliseconds(100), atMost: 2 * commands + 8,
+            "S1 accepted \(commands) commands, one per millisecond.", check)
+          // Give a server that sends one entry at a time a chance to finish.
+          for _ in 1...50 where await !followers.peers(differingFrom: harness.log).isEmpty {
+            await harness.run(until: simulation.now + .milliseconds(100))
           }
           let start = simulation.now + .milliseconds(100)
-          await scene.run(until: start + .milliseconds(500), pollInterval: pause)
+          await harness.run(until: start + .milliseconds(500), pollInterval: interval)
           try await expectMessageCount(
-            scene, since: start, atMost: 14,
-            "No command came for half a second, and everything was committed.", runs)
+            harness, since: start, atMost: 14,
+            "S1 was idle for 500 ms, with everything committed.", check)
         }
       }
     }
   }
 
-  /// Every peer has been sent what stands at `index`.
+  /// Checks that the entry at `index` has been sent to every peer.
   private static func expectEntrySent(
-    _ scene: ServerHarness<State>, _ index: LogIndex, since start: Duration, _ when: String,
-    _ runs: CheckContext
+    _ harness: ServerHarness<State>, _ index: LogIndex, since start: Duration, _ when: String,
+    _ check: CheckContext
   ) async throws {
-    for peer in scene.peers {
-      let sent = scene.appendEntries(to: peer, since: start)
+    for peer in harness.peers {
+      let sent = harness.appendEntries(to: peer, since: start)
       if sent.contains(where: { $0.message.lastIndex >= index }) { continue }
-      throw runs.violation(
-        "A command came when \(when), and \(peer) was not sent it before the next heartbeat.",
-        [
-          Fact("S1 has", await scene.log.fullDescription),
-          Fact(
-            "\(peer) was sent",
-            sent.isEmpty ? "nothing" : sent.abbreviated(as: \.message.fullDescription)),
-        ], reference: "the entry at \(index)")
+      throw check.violation(
+        "A command arrived while \(when), but S1 didn't send it to \(peer) before the next "
+          + "heartbeat.",
+        [Fact("S1's log", await harness.log.fullDescription)],
+        expected: "a request with the entry at index \(index)",
+        actual: sent.isEmpty ? "no request" : sent.abbreviated(as: \.message.fullDescription))
     }
   }
 
   private static func expectMessageCount(
-    _ scene: ServerHarness<State>, since start: Duration, atMost: Int, _ happened: String,
-    _ runs: CheckContext
+    _ harness: ServerHarness<State>, since start: Duration, atMost: Int, _ history: String,
+    _ check: CheckContext
   ) async throws {
-    for peer in scene.peers {
-      let count = scene.appendEntries(to: peer, since: start).count
-      try runs.expect(
-        count <= atMost,
-        happened, [Fact("\(peer) was sent", "\(count) messages")],
-        reference: "\(atMost) at the most, heartbeats included")
+    for peer in harness.peers {
+      let count = harness.appendEntries(to: peer, since: start).count
+      try check.expect(
+        count <= atMost, "S1 sent \(peer) too many requests.", [Fact("history", history)],
+        expected: "at most \(atMost) requests, including heartbeats", actual: "\(count) requests")
     }
   }
 }

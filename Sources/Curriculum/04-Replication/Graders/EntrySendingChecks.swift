@@ -4,10 +4,10 @@ internal import Raft
 internal import RaftTesting
 internal import Simulator
 
-/// 4.3: the conversation that brings every peer what it is missing.
+/// Step 4.3: sending each peer the entries it's missing.
 ///
-/// No reply arrives here, since the rule that reads one is written in 4.5. So all peers are out of
-/// reach, and lack every command that the leader has taken since its election.
+/// The reply handler isn't written until step 4.5, so every peer is unreachable here, and is
+/// missing every command that the leader has accepted since its election.
 extension ReplicationChecks {
   @Checks static var entrySendingChecks: [Check] {
     let shared = HeartbeatChecks<State>(
@@ -23,45 +23,46 @@ extension ReplicationChecks {
     shared.unreachablePeer
     shared.slowReplies
 
-    // Kills: a message that is made once; commands that are cut short, or taken for nothing where
-    // they are empty; a late vote that makes S1 forget what its peers are missing.
+    // Catches a cached request, truncated commands, skipped empty commands, and a late vote that
+    // resets `nextIndex`.
     Check(
-      "4.3.as-of-now", "A message is made when it is sent: it has the commands that came before."
-    ) { runs in
+      "4.3.as-of-now", "Each request is built when it's sent, so it includes the latest commands."
+    ) { check in
       for (servers, saved) in [
         (2, Log()), (3, [LogEntry(term: 1, command: "a"), LogEntry(term: 3, command: "b")]),
         (5, []),
       ] {
-        try runs.withServer(
+        try check.withServer(
           State.self, servers: servers, saved: PersistentState(currentTerm: 3, log: saved),
           peers: { _, _ in .unreachable(after: .milliseconds(40)) }
-        ) { scene in
-          await scene.makeLeader()
-          await scene.run(until: .milliseconds(60))
-          // The first command alone is larger than a message should be.
+        ) { harness in
+          await harness.makeLeader()
+          await harness.run(until: .milliseconds(60))
+          // The first command alone exceeds a sensible request size.
           let first =
-            await scene.proposeAndGetIndex(Command(String(repeating: "x", count: 1 << 20 + 1))) ?? 0
+            await harness.proposeAndGetIndex(Command(String(repeating: "x", count: 1 << 20 + 1)))
+            ?? 0
           for text in ["", "x", " ", "\u{0}"] {
-            await scene.propose(Command(text))
+            await harness.propose(Command(text))
           }
-          if servers > 2 { await scene.deliverLateVote() }
-          let start = scene.simulation.now
-          await scene.run(until: start + .milliseconds(160))
-          let log = await scene.log
-          for peer in scene.peers {
-            let sent = scene.appendEntries(to: peer, since: start)
-            let isBrought = sent.contains {
+          if servers > 2 { await harness.deliverLateVote() }
+          let start = harness.simulation.now
+          await harness.run(until: start + .milliseconds(160))
+          let log = await harness.log
+          for peer in harness.peers {
+            let sent = harness.appendEntries(to: peer, since: start)
+            let wasSent = sent.contains {
               $0.message.prevLogIndex < first && !$0.message.entries.isEmpty
             }
             let wrong = sent.first { !$0.isSlice(of: log) }
-            try runs.expect(
-              isBrought && wrong == nil,
-              "Commands came, three intervals elapsed, and no peer had answered anything.",
-              [
-                Fact("S1 had", log.fullDescription),
-                Fact(
-                  "\(peer) was sent", (wrong ?? sent.last)?.message.fullDescription ?? "nothing"),
-              ], reference: "a piece of the log, from \(first) on or earlier")
+            try check.expect(
+              wasSent && wrong == nil,
+              wrong == nil
+                ? "S1 still hadn't sent \(peer) the new commands three heartbeats later."
+                : "S1 sent \(peer) entries that don't match its log.",
+              [Fact("S1's log", log.fullDescription)],
+              expected: "a slice of S1's log, starting at index \(first) or earlier",
+              actual: (wrong ?? sent.last)?.message.fullDescription ?? "no request")
           }
         }
       }
@@ -69,167 +70,165 @@ extension ReplicationChecks {
 
     shared.ownTerm
 
-    // Needs the rule of 4.5 to get peers that miss different things.
-    //
-    // Kills: one message for all peers, and the part of another peer (a variable that all share).
+    // Catches one request shared by all peers, or a request sent to the wrong peer. It needs the
+    // handler from step 4.5 to give the peers different progress.
     Check(
-      "4.3.its-own-part", "Each peer gets what it is missing itself.",
+      "4.3.its-own-part", "Each peer gets the entries that it's missing.",
       preparing: {
         try $0.runOnce { simulation in
           _ = await makeLeaderWithUnevenPeers(simulation)
         }
       },
-      { runs in
-        try runs.runSeeds(20) { simulation in
-          let scene = await makeLeaderWithUnevenPeers(simulation)
-          // Step 4.5 reports a server that steps down because of a refusal.
-          guard await scene.server.report.role == .leader else { return }
+      { check in
+        try check.runSeeds(20) { simulation in
+          let harness = await makeLeaderWithUnevenPeers(simulation)
+          // Step 4.5 reports a server that steps down on a rejection.
+          guard await harness.server.report.role == .leader else { return }
           let start = simulation.now
-          let right = await scene.server.visit { server in
-            scene.peers.map { server.entries(for: $0) }
+          let expected = await harness.server.visit { server in
+            harness.peers.map { server.entries(for: $0) }
           }
-          await scene.run(until: start + .milliseconds(160))
-          for (peer, message) in zip(scene.peers, right) {
-            let sent = scene.appendEntries(to: peer, since: start).map(\.message)
-            let isBrought = sent.contains {
+          await harness.run(until: start + .milliseconds(160))
+          for (peer, message) in zip(harness.peers, expected) {
+            let sent = harness.appendEntries(to: peer, since: start).map(\.message)
+            let wasSent = sent.contains {
               $0.prevLogIndex == message.prevLogIndex
                 && $0.entries.isEmpty == message.entries.isEmpty
             }
-            try runs.expect(
-              isBrought,
-              "S1's peers miss different entries, and three intervals elapsed.",
-              [
-                Fact("entries(for: \(peer))", message.fullDescription),
-                Fact(
-                  "\(peer) was sent",
-                  sent.isEmpty ? "nothing" : sent.abbreviated(as: \.fullDescription)),
-              ], reference: "what entries(for: \(peer)) says")
+            try check.expect(
+              wasSent,
+              "S1's peers are missing different entries, but S1 didn't send \(peer) the request "
+                + "from entries(for: \(peer)).",
+              expected: message.fullDescription,
+              actual: sent.isEmpty ? "no request" : sent.abbreviated(as: \.fullDescription))
           }
         }
       })
 
-    // Needs the rule of 4.4, by which another leader changes S1's log.
-    //
-    // Kills: a message of which a part is read later than the rest.
+    // Catches a request whose fields are read at different times. It needs the handler from step
+    // 4.4 so that another leader can change S1's log.
     Check(
       "4.3.one-moment",
-      "A message is made in one moment: it has the log of then, not of before or after.",
+      "A request is built atomically, so all of its fields reflect the same moment.",
       preparing: {
         try $0.runOnce { simulation in
-          let scene = await deposedWhileSending(simulation, servers: 2).scene
-          await scene.wait(until: .milliseconds(10))
+          let harness = await deposedWhileSending(simulation, servers: 2).harness
+          await harness.wait(until: .milliseconds(10))
         }
       },
-      { runs in
+      { check in
         for servers in 2...3 {
-          try runs.runEverySchedule { simulation in
-            let (scene, before) = await deposedWhileSending(simulation, servers: servers)
-            await scene.wait(until: .milliseconds(10))
-            for sent in scene.sentAppendEntries {
+          try check.runEverySchedule { simulation in
+            let (harness, before) = await deposedWhileSending(simulation, servers: servers)
+            await harness.wait(until: .milliseconds(10))
+            for sent in harness.sentAppendEntries {
               let request = sent.message
-              // A leader may begin its term with an entry of its own, in its first heartbeat.
+              // A leader may append a no-op when it sends its first heartbeat.
               var log = before.log
-              let known = log.lastIndex.number - request.prevLogIndex.number
+              let overlap = log.lastIndex.number - request.prevLogIndex.number
               log.append(
-                contentsOf: request.entries.dropFirst(max(0, known)).filter { $0.term == 3 })
-              // Step 4.6 judges whether that commit was right.
+                contentsOf: request.entries.dropFirst(max(0, overlap)).filter { $0.term == 3 })
+              // Step 4.6 checks whether the commit index itself is correct.
               if request.term == 3, request.leaderCommit <= before.commitIndex,
                 sent.isSlice(of: log)
               {
                 continue
               }
-              throw runs.violation(
-                "S1 led in term 3. While its messages went out, S3 led in term 5, and committed "
-                  + "an entry of its own in the place of S1's x.",
-                [Fact("S1 sent", "\(sent.peer) \(request.fullDescription)")],
-                reference: "a message as S1 would have written it while it led, or nothing")
+              throw check.violation(
+                "S1 was deposed while sending, and its request to \(sent.peer) includes state from "
+                  + "after it stepped down.",
+                [Fact("history", "S3 won term 5, overwrote S1's x, and committed its own entry.")],
+                expected: "term 3, leaderCommit at most \(before.commitIndex), and entries from "
+                  + before.log.fullDescription, actual: request.fullDescription)
             }
           }
         }
-        try runs.runOnce { simulation in try await checkRequestsAfterReelection(simulation, runs) }
+        try check.runOnce { simulation in try await checkRequestsAfterReelection(simulation, check)
+        }
       })
   }
 
-  /// S1 leads: S2 has all but the last command, S3 has refused, S4 and S5 have not answered.
-  private static func makeLeaderWithUnevenPeers(_ simulation: Simulation) async -> ServerHarness<
-    State
-  > {
+  /// Returns S1 as the leader. S2 lacks only the last command, S3 has rejected a request, and S4
+  /// and S5 haven't replied.
+  private static func makeLeaderWithUnevenPeers(
+    _ simulation: Simulation
+  ) async -> ServerHarness<State> {
     let saved = PersistentState(
       currentTerm: 3, log: Log((1...3).map { LogEntry(term: Term($0), command: "a") }))
-    let scene = ServerHarness<State>(simulation, servers: 5, saved: saved) { _, _ in
+    let harness = ServerHarness<State>(simulation, servers: 5, saved: saved) { _, _ in
       .unreachable(after: .milliseconds(20))
     }
-    await scene.makeLeader()
-    await scene.server.visit { server in
+    await harness.makeLeader()
+    await harness.server.visit { server in
       _ = server.propose("x")
-      for (peer, isRight) in [(ServerID(2), true), (3, false)] {
+      for (peer, succeeds) in [(ServerID(2), true), (3, false)] {
         let request = server.entries(for: peer)
-        let reply = AppendEntries.Reply(term: request.term, success: isRight)
+        let reply = AppendEntries.Reply(term: request.term, success: succeeds)
         server.receive(reply, from: peer, to: request)
       }
       _ = server.propose("y")
     }
-    return scene
+    return harness
   }
 
-  /// Another leader has changed S1's log, and S1 leads again. Its log is as long as before.
-  private static func checkRequestsAfterReelection(_ simulation: Simulation, _ runs: CheckContext)
-    async throws
-  {
+  /// Checks S1's requests after it's reelected with a log that's as long as before, but different.
+  private static func checkRequestsAfterReelection(
+    _ simulation: Simulation, _ check: CheckContext
+  ) async throws {
     let saved = PersistentState(currentTerm: 2, log: [LogEntry(term: 2, command: "a")])
-    let scene = ServerHarness<State>(simulation, servers: 3, saved: saved) { _, _ in
+    let harness = ServerHarness<State>(simulation, servers: 3, saved: saved) { _, _ in
       .unreachable(after: .milliseconds(1))
     }
-    await scene.makeLeader()
-    await scene.propose("x")
-    await scene.run(until: .milliseconds(60))
-    await scene.deliver(
+    await harness.makeLeader()
+    await harness.propose("x")
+    await harness.run(until: .milliseconds(60))
+    await harness.deliver(
       AppendEntries(term: 5, leaderID: 3, entries: [LogEntry(term: 5, command: "z")]))
-    await scene.makeLeader()
-    await scene.propose("y")
+    await harness.makeLeader()
+    await harness.propose("y")
     let start = simulation.now
-    await scene.run(until: start + .milliseconds(10))
-    let log = await scene.log
+    await harness.run(until: start + .milliseconds(10))
+    let log = await harness.log
     guard
-      let wrong = scene.sentAppendEntries.first(where: {
+      let wrong = harness.sentAppendEntries.first(where: {
         $0.time >= start && !$0.isSlice(of: log)
       })
     else { return }
-    throw runs.violation(
-      "S1 led with a and x. Then S3 led, and its z took their place. Then S1 led again, with y.",
-      [Fact("S1 has", log.fullDescription), Fact("S1 sent", wrong.message.fullDescription)],
-      reference: "a piece of its log")
+    throw check.violation(
+      "After S1 was reelected, it sent a request that doesn't match its log.",
+      [Fact("history", "S1 led with a and x. S3 overwrote them with z. S1 won and appended y.")],
+      expected: "a slice of \(log.fullDescription)", actual: wrong.message.fullDescription)
   }
 
-  /// - Returns: the scene, with what S1 had while it led.
+  /// Deposes S1 during a heartbeat round, and returns the harness and S1's state as the leader.
   private static func deposedWhileSending(
     _ simulation: Simulation, servers: Int
-  ) async -> (scene: ServerHarness<State>, before: ServerReport) {
+  ) async -> (harness: ServerHarness<State>, before: ServerReport) {
     let saved = PersistentState(currentTerm: 2, log: [LogEntry(term: 2, command: "a")])
-    let scene = ServerHarness<State>(simulation, servers: servers, saved: saved) { _, _ in
+    let harness = ServerHarness<State>(simulation, servers: servers, saved: saved) { _, _ in
       .unreachable(after: .milliseconds(1))
     }
-    await scene.makeLeader()
-    await scene.propose("x")
-    let before = await scene.server.report
-    scene.fireHeartbeatTimer()
+    await harness.makeLeader()
+    await harness.propose("x")
+    let before = await harness.server.report
+    harness.fireHeartbeatTimer()
     simulation.spawn {
-      await scene.deliver(
+      await harness.deliver(
         AppendEntries(
           term: 5, leaderID: 3, prevLogIndex: 1, prevLogTerm: 2,
           entries: [LogEntry(term: 5, command: "z")], leaderCommit: 2))
     }
-    return (scene, before)
+    return (harness, before)
   }
 }
 
 extension ServerHarness where State: ReplicationChapter {
-  /// The last peer's vote, which S1 did not need to win.
+  /// Delivers the last peer's vote, which S1 didn't need to win.
   fileprivate func deliverLateVote() async {
     let report = await server.report
     guard let voter = peers.last else { return }
     let request = RequestVote(term: report.persistent.currentTerm, candidateID: id)
     let vote = RequestVote.Reply(term: request.term, voteGranted: true)
-    await invoke(handler: "a vote of \(voter)") { $0.receive(vote, from: voter, to: request) }
+    await invoke(handler: "a vote from \(voter)") { $0.receive(vote, from: voter, to: request) }
   }
 }

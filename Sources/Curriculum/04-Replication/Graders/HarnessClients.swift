@@ -4,7 +4,7 @@ internal import RaftTesting
 internal import Simulator
 internal import Synchronization
 
-/// Clients of S1, each a task of its own that submits one command and notes the answer.
+/// Simulated clients of S1. Each is a task that submits one command and records the outcome.
 final class HarnessClients<State: ReplicationChapter>: Sendable {
   private struct Records {
     var outcomes: [Command: [Contracts.Outcome]] = [:]
@@ -14,9 +14,9 @@ final class HarnessClients<State: ReplicationChapter>: Sendable {
   private let harness: ServerHarness<State>
   private let records = Mutex(Records())
 
-  init(_ scene: ServerHarness<State>) { self.harness = scene }
+  init(_ harness: ServerHarness<State>) { self.harness = harness }
 
-  /// Submits a command, for a client of its own: others may submit the same.
+  /// Submits a command from a new client, even if another client has submitted the same one.
   func submit(_ command: Command) {
     harness.simulation.record("client", "submits \(command.text.abbreviated)")
     let task = Task {
@@ -30,29 +30,35 @@ final class HarnessClients<State: ReplicationChapter>: Sendable {
 
   func submit(_ operation: KeyValue.Operation) { submit(operation.command) }
 
-  /// The client goes away, the last one of those that submitted the command.
+  /// Cancels the most recent client that submitted `command`.
   func cancel(_ command: Command) {
-    harness.simulation.record("client", "goes away, with \(command.text.abbreviated)")
+    harness.simulation.record("client", "cancels \(command.text.abbreviated)")
     records.withLock { $0.tasks[command] }?.cancel()
   }
 
-  /// What the clients of a command were answered, in the order of the answers.
+  /// Returns the responses to `command`, in the order they arrived.
   func outcomes(of command: Command) -> [Contracts.Outcome] {
     records.withLock { $0.outcomes[command, default: []] }
   }
 
-  /// The answer to the first client that submitted the command; nil while none has one.
+  /// The first response to `command`, or `nil` if there's none yet.
   subscript(command: Command) -> Contracts.Outcome? { outcomes(of: command).first }
 
   subscript(operation: KeyValue.Operation) -> Contracts.Outcome? { self[operation.command] }
 
   func describeOutcome(of command: Command) -> String {
-    self[command]?.shortDescription ?? "nothing yet"
+    self[command]?.shortDescription ?? "no response"
+  }
+
+  /// Returns the failure summary for a client whose response is missing or wrong.
+  func summarizeWrongOutcome(of command: Command) -> String {
+    "The client that submitted \"\(command.text.abbreviated)\" "
+      + (self[command] == nil ? "never got a response." : "got the wrong response.")
   }
 }
 
 extension ServerHarness where State: ReplicationChapter {
-  /// What the store answers at each index of S1's log, as far as it is applied.
+  /// Returns a correct store's answer to each command that S1 has applied.
   func expectedAnswers<Store: StateMachine>(_: Store.Type) async -> [Command: KeyValue.Answer] {
     let report = await server.report
     var store = Store()
@@ -63,7 +69,7 @@ extension ServerHarness where State: ReplicationChapter {
     return answers
   }
 
-  /// Another leader's log takes the place of S1's from `index` on, and all of it is committed.
+  /// Replaces S1's log from `index` onward with another leader's entries, and commits them.
   func overwriteLog(from index: LogIndex, by leader: ServerID = 3, term: Term = 5) async {
     let log = await log
     let count = max(1, log.lastIndex.number - index.number + 1)
@@ -75,6 +81,6 @@ extension ServerHarness where State: ReplicationChapter {
         leaderCommit: LogIndex(index.number + count - 1)))
   }
 
-  /// Lets a few milliseconds pass, in which the server can answer its clients.
+  /// Waits a few milliseconds, so that the server can respond to its clients.
   func settle() async { await wait(until: simulation.now + .milliseconds(5)) }
 }

@@ -4,56 +4,57 @@ internal import Raft
 internal import RaftTesting
 internal import Simulator
 
-/// 4.8: the key-value store, a value that is given operations and answers them.
+/// Step 4.8: the key-value store.
 ///
-/// Swift's `String` takes some keys for the same that have different bytes ("é" as one character,
-/// and as an e followed by an accent). A dictionary of strings has one value for both, a store of
-/// bytes two. Either is right, since it is the same on every server. So no check asks for that.
+/// Swift treats canonically equivalent strings as equal, such as "é" and "e" followed by a
+/// combining accent. A store keyed by `String` has one value for both, and a store keyed by bytes
+/// has two. Either is deterministic, so the checks accept both.
 extension ReplicationChecks {
   @Checks static var keyValueStoreChecks: [Check] {
     Checks.defaults(calling: "apply(operation)", section: section)
 
     scriptedCheck(
-      "4.8.put", "What was put last is what a get finds, and each key has a value of its own.",
+      "4.8.put", "A get returns the last value that was put for its key.",
       [
-        (.put(key: "colour", value: "red"), .done),
-        (.get(key: "colour"), .value("red")),
+        (.put(key: "color", value: "red"), .done),
+        (.get(key: "color"), .value("red")),
         (.put(key: "size", value: "4"), .done),
-        (.put(key: "colour", value: "blue"), .done),
-        (.get(key: "colour"), .value("blue")),
+        (.put(key: "color", value: "blue"), .done),
+        (.get(key: "color"), .value("blue")),
         (.get(key: "size"), .value("4")),
       ])
 
     scriptedCheck(
-      "4.8.missing", "A key that nothing was put at has no value.",
+      "4.8.missing", "A key that was never put has no value.",
       [
-        (.get(key: "colour"), .value(nil)),
-        (.put(key: "colour", value: "red"), .done),
+        (.get(key: "color"), .value(nil)),
+        (.put(key: "color", value: "red"), .done),
         (.get(key: "size"), .value(nil)),
-        (.get(key: "Colour"), .value(nil)),
+        (.get(key: "Color"), .value(nil)),
       ])
 
     scriptedCheck(
-      "4.8.delete", "A deleted key has no value. The answer says whether it had one.",
+      "4.8.delete", "A delete removes the key, and reports whether it had a value.",
       [
-        (.delete(key: "colour"), .deleted(false)),
-        (.get(key: "colour"), .value(nil)),
-        (.put(key: "colour", value: "red"), .done),
+        (.delete(key: "color"), .deleted(false)),
+        (.get(key: "color"), .value(nil)),
+        (.put(key: "color", value: "red"), .done),
         (.put(key: "size", value: "4"), .done),
-        (.delete(key: "colour"), .deleted(true)),
-        (.delete(key: "colour"), .deleted(false)),
-        (.get(key: "colour"), .value(nil)),
+        (.delete(key: "color"), .deleted(true)),
+        (.delete(key: "color"), .deleted(false)),
+        (.get(key: "color"), .value(nil)),
         (.get(key: "size"), .value("4")),
-        (.put(key: "colour", value: "red"), .done),
-        (.get(key: "colour"), .value("red")),
+        (.put(key: "color", value: "red"), .done),
+        (.get(key: "color"), .value("red")),
       ])
 
     compareAndSetChecks
 
-    // Kills: texts that are trimmed, folded to lower case, normalized, cut, or split.
+    // Catches strings that are trimmed, lowercased, normalized, truncated, or split.
     Check(
-      "4.8.any-text", "Any text is a key, and any text is a value: empty, long, in any writing."
-    ) { runs in
+      "4.8.any-text",
+      "Any string is a valid key or value, whether it's empty, long, or in any script."
+    ) { check in
       let long = String(repeating: "v", count: 1 << 20)
       try runScript(
         trickyStrings.map { (.put(key: $0, value: $0), .done) }
@@ -64,52 +65,53 @@ extension ReplicationChecks {
             (.get(key: "long"), .value("")),
           ]
           + trickyStrings.map { (.delete(key: $0), .deleted(true)) }
-          + trickyStrings.map { (.get(key: $0), .value(nil)) }, runs)
+          + trickyStrings.map { (.get(key: $0), .value(nil)) }, check)
     }
 
     manyKeys
 
-    // Kills: values kept outside the store, or in an object that copies of it share.
-    Check("4.8.independent", "A store is a value: what is done to one is done to no other.") {
-      runs in
-      var first = State.Store()
-      _ = first.apply(.put(key: "colour", value: "red"))
-      var others = [("A second store", State.Store(), KeyValue.Answer.value(nil))]
-      others.append(("A copy of the store", first, .value("red")))
-      _ = first.apply(.put(key: "colour", value: "blue"))
-      for (name, store, right) in others {
+    // Catches values that are kept outside the store, or in an object that its copies share.
+    Check("4.8.independent", "A store has value semantics: changing one never affects another.") {
+      check in
+      var original = State.Store()
+      _ = original.apply(.put(key: "color", value: "red"))
+      var others = [("a new store", State.Store(), KeyValue.Answer.value(nil))]
+      others.append(("an earlier copy", original, .value("red")))
+      _ = original.apply(.put(key: "color", value: "blue"))
+      for (name, store, expected) in others {
         var store = store
-        let answer = store.apply(.get(key: "colour"))
-        _ = store.apply(.put(key: "colour", value: "green"))
-        let own = first.apply(.get(key: "colour"))
-        try runs.expect(
-          answer == right && own == .value("blue"),
-          "\(name) was there before colour was set to blue in the first one.",
-          [
-            Fact("it has", answer.shortDescription),
-            Fact("then it put green, and the first has", own.shortDescription),
-          ],
-          reference: "\(right.shortDescription), and the first keeps \"blue\"")
+        let answer = store.apply(.get(key: "color"))
+        _ = store.apply(.put(key: "color", value: "green"))
+        let originalAnswer = original.apply(.get(key: "color"))
+        try check.expect(
+          "Writing to one store changed another.",
+          [Fact("history", "The original was set to \"blue\", and \(name) to \"green\".")],
+          equal: ComparedValue("\(name), before its put, has", expected: expected, actual: answer) {
+            $0.shortDescription
+          },
+          ComparedValue("the original has", expected: .value("blue"), actual: originalAnswer) {
+            $0.shortDescription
+          })
       }
     }
 
-    // Kills: whatever goes wrong only after some other operation.
+    // Catches bugs that appear only after a particular sequence of operations.
     Check(
       "4.8.same-everywhere",
-      "The same operations in the same order lead to the same answers, on every server."
-    ) { runs in
+      "The same sequence of operations produces the same answers on every server."
+    ) { check in
       for seed in UInt64(1)...20 {
-        var chance = SeededGenerator(seed: seed)
+        var rng = SeededGenerator(seed: seed)
         var store = State.Store()
-        var again = State.Store()
+        var secondStore = State.Store()
         var reference = KeyValue.Store()
         var before: [KeyValue.Operation] = []
         for _ in 1...200 {
-          let operation = KeyValue.Operation.random(using: &chance)
-          let answers = [store.apply(operation), again.apply(operation)]
-          let right = reference.apply(operation)
-          for answer in answers where answer != right {
-            throw wrongAnswer(operation, answer, right, after: before, runs)
+          let operation = KeyValue.Operation.random(using: &rng)
+          let answers = [store.apply(operation), secondStore.apply(operation)]
+          let expected = reference.apply(operation)
+          for answer in answers where answer != expected {
+            throw wrongAnswer(operation, answer, expected, after: before, check)
           }
           before.append(operation)
         }
@@ -117,80 +119,80 @@ extension ReplicationChecks {
     }
   }
 
-  private static var section: String { "§2, chapter 4, the key-value store" }
+  private static var section: String { "§2, chapter 4, The key-value store" }
 
-  /// Kills: a comparison forgotten, turned round, or made with "" where there is no value; a value
-  /// put although the comparison failed, or not put although it held; a wrong answer about that.
+  /// Catches a comparison that's missing, inverted, or treats a missing key as "", a value that's
+  /// stored or skipped regardless of the comparison, and a wrong answer.
   @Checks private static var compareAndSetChecks: [Check] {
     scriptedCheck(
       "4.8.compare-and-set",
-      "compareAndSet puts its value where it finds what it expects, and nothing elsewhere.",
+      "compareAndSet stores its value if and only if the key has the expected one.",
       [
-        (.put(key: "colour", value: "red"), .done),
-        (.compareAndSet(key: "colour", expected: "red", value: "blue"), .swapped(true)),
-        (.get(key: "colour"), .value("blue")),
-        (.compareAndSet(key: "colour", expected: "red", value: "green"), .swapped(false)),
-        (.get(key: "colour"), .value("blue")),
+        (.put(key: "color", value: "red"), .done),
+        (.compareAndSet(key: "color", expected: "red", value: "blue"), .swapped(true)),
+        (.get(key: "color"), .value("blue")),
+        (.compareAndSet(key: "color", expected: "red", value: "green"), .swapped(false)),
+        (.get(key: "color"), .value("blue")),
         (.compareAndSet(key: "size", expected: "4", value: "5"), .swapped(false)),
         (.get(key: "size"), .value(nil)),
-        (.compareAndSet(key: "colour", expected: "blue", value: "blue"), .swapped(true)),
+        (.compareAndSet(key: "color", expected: "blue", value: "blue"), .swapped(true)),
       ])
 
     scriptedCheck(
       "4.8.expects-nothing",
-      "To expect nil is to expect no value. An empty value is a value.",
+      "Expecting nil means that the key must be missing. An empty string is a value.",
       [
-        (.compareAndSet(key: "colour", expected: "", value: "red"), .swapped(false)),
-        (.get(key: "colour"), .value(nil)),
-        (.compareAndSet(key: "colour", expected: nil, value: ""), .swapped(true)),
-        (.get(key: "colour"), .value("")),
-        (.compareAndSet(key: "colour", expected: nil, value: "red"), .swapped(false)),
-        (.compareAndSet(key: "colour", expected: "", value: "red"), .swapped(true)),
-        (.get(key: "colour"), .value("red")),
-        (.delete(key: "colour"), .deleted(true)),
-        (.compareAndSet(key: "colour", expected: "red", value: "blue"), .swapped(false)),
-        (.compareAndSet(key: "colour", expected: nil, value: "blue"), .swapped(true)),
-        (.get(key: "colour"), .value("blue")),
+        (.compareAndSet(key: "color", expected: "", value: "red"), .swapped(false)),
+        (.get(key: "color"), .value(nil)),
+        (.compareAndSet(key: "color", expected: nil, value: ""), .swapped(true)),
+        (.get(key: "color"), .value("")),
+        (.compareAndSet(key: "color", expected: nil, value: "red"), .swapped(false)),
+        (.compareAndSet(key: "color", expected: "", value: "red"), .swapped(true)),
+        (.get(key: "color"), .value("red")),
+        (.delete(key: "color"), .deleted(true)),
+        (.compareAndSet(key: "color", expected: "red", value: "blue"), .swapped(false)),
+        (.compareAndSet(key: "color", expected: nil, value: "blue"), .swapped(true)),
+        (.get(key: "color"), .value("blue")),
       ])
   }
 
   private typealias Exchange = (operation: KeyValue.Operation, answer: KeyValue.Answer)
 
   private static func scriptedCheck(
-    _ id: String, _ sentence: String, _ exchanges: [Exchange]
+    _ id: String, _ statement: String, _ exchanges: [Exchange]
   ) -> Check {
-    Check(id, sentence, section: section, calling: "apply(operation)") { runs in
-      try runScript(exchanges, runs)
+    Check(id, statement, section: section, calling: "apply(operation)") { check in
+      try runScript(exchanges, check)
     }
   }
 
-  /// Gives an empty store the operations, and compares each answer.
-  private static func runScript(_ exchanges: [Exchange], _ runs: CheckContext) throws {
+  /// Applies the operations to an empty store and checks each answer.
+  private static func runScript(_ exchanges: [Exchange], _ check: CheckContext) throws {
     var store = State.Store()
     var before: [KeyValue.Operation] = []
-    for (operation, right) in exchanges {
+    for (operation, expected) in exchanges {
       let answer = store.apply(operation)
-      if answer != right { throw wrongAnswer(operation, answer, right, after: before, runs) }
+      if answer != expected { throw wrongAnswer(operation, answer, expected, after: before, check) }
       before.append(operation)
     }
   }
 
   private static func wrongAnswer(
-    _ operation: KeyValue.Operation, _ answer: KeyValue.Answer, _ right: KeyValue.Answer,
-    after before: [KeyValue.Operation], _ runs: CheckContext
+    _ operation: KeyValue.Operation, _ answer: KeyValue.Answer, _ expected: KeyValue.Answer,
+    after before: [KeyValue.Operation], _ check: CheckContext
   ) -> RuleViolation {
-    runs.violation(
-      "\(before.isEmpty ? "A new store" : "A store") gave a wrong answer to \(operation.shortDescription).",
+    check.violation(
+      "The store gave the wrong answer to \(operation.shortDescription).",
       [
         Fact(
-          "it had got",
+          "history",
           before.isEmpty
-            ? "nothing" : before.suffix(4).map(\.shortDescription).joined(separator: "; ")),
-        Fact("it got", operation.shortDescription), Fact("it said", answer.shortDescription),
-      ], reference: right.shortDescription)
+            ? "a new, empty store"
+            : before.suffix(4).map(\.shortDescription).joined(separator: "; "))
+      ], expected: expected.shortDescription, actual: answer.shortDescription)
   }
 
-  /// Texts that are different in every way of comparing them.
+  /// Strings that are distinct both as `String` values and as bytes.
   static var trickyStrings: [String] {
     [
       "", " ", "  ", "\n", "\r\n", "\t", "\u{0}", "a", "A", "a ", " a", "a b", "a%20b", "%", "%2",
@@ -199,27 +201,27 @@ extension ReplicationChecks {
     ]
   }
 
-  /// Kills: a store that holds only so many keys, or forgets the first ones.
+  /// Catches a store that limits the number of keys or evicts old ones.
   private static var manyKeys: Check {
     let keys = (1...5_000).map { "k\($0)" }
     return scriptedCheck(
-      "4.8.many-keys", "A key has its value until it is deleted, however many others there are.",
+      "4.8.many-keys", "A key keeps its value until it's deleted, however many keys there are.",
       keys.map { (.put(key: $0, value: $0), .done) } + keys.map { (.get(key: $0), .value($0)) })
   }
 }
 
 extension KeyValue.Operation {
-  /// One of all operations, on few keys and values, so that they meet.
-  static func random(using chance: inout SeededGenerator) -> KeyValue.Operation {
-    func text(_ texts: [String]) -> String { texts.randomElement(using: &chance) ?? "" }
-    let key = text(["a", "b", ""])
+  /// Returns a random operation. There are only a few keys and values, so operations often collide.
+  static func random(using rng: inout SeededGenerator) -> KeyValue.Operation {
+    func pick(_ options: [String]) -> String { options.randomElement(using: &rng) ?? "" }
+    let key = pick(["a", "b", ""])
     let values = ["", "1", "2"]
-    switch Int.random(in: 0..<5, using: &chance) {
+    switch Int.random(in: 0..<5, using: &rng) {
     case 0: return .get(key: key)
     case 1: return .delete(key: key)
-    case 2: return .put(key: key, value: text(values))
-    case 3: return .compareAndSet(key: key, expected: nil, value: text(values))
-    default: return .compareAndSet(key: key, expected: text(values), value: text(values))
+    case 2: return .put(key: key, value: pick(values))
+    case 3: return .compareAndSet(key: key, expected: nil, value: pick(values))
+    default: return .compareAndSet(key: key, expected: pick(values), value: pick(values))
     }
   }
 }

@@ -7,10 +7,10 @@ internal import Simulator
 internal import Synchronization
 internal import Tracing
 
-/// Work of a known size for clusters that replicate, so that their pace can be measured.
+/// Fixed workloads for measuring the simulator's speed.
 extension ReplicationChecks {
-  /// Runs `runs` clusters of so many servers for `seconds` virtual seconds each, with clients,
-  /// faults and every invariant.
+  /// Simulates `runs` clusters for `seconds` virtual seconds each, with clients and faults,
+  /// checking every invariant.
   static func churn(_ runs: Int, servers: Int, seconds: Int) throws {
     for seed in 1...UInt64(max(runs, 1)) {
       let end = Duration.seconds(seconds)
@@ -26,8 +26,8 @@ extension ReplicationChecks {
     }
   }
 
-  /// Hands `commands` commands to the leader of so many servers, fifty a virtual millisecond, and
-  /// runs until all of them have been read from every server.
+  /// Proposes `commands` commands, 50 per virtual millisecond, and runs until every server has
+  /// applied them all.
   static func replicate(_ commands: Int, servers: Int) throws {
     let isDone = Mutex(false)
     let run = ClusterRun(
@@ -42,17 +42,17 @@ extension ReplicationChecks {
           if number.isMultiple(of: 50) { await cluster.run(for: .milliseconds(1)) }
         }
         let last = LogIndex(commands)
-        let ends = await cluster.wait(atMost: .seconds(60)) { cluster in
+        let didFinish = await cluster.wait(atMost: .seconds(60)) { cluster in
           cluster.servers.allSatisfy { cluster.lastApplied(by: $0) ?? 0 >= last }
         }
-        isDone.withLock { $0 = ends }
+        isDone.withLock { $0 = didFinish }
       })
     guard isDone.withLock({ $0 }) else {
-      throw WorkbookError("Not all of the \(commands) commands were read everywhere.")
+      throw WorkbookError("Not every server applied all \(commands) commands.")
     }
   }
 
-  /// The first `count` events of five servers with clients, so that a long run can be drawn.
+  /// Returns the first `count` events of a five-server run, for testing how long traces render.
   static func trace(events count: Int) throws -> Trace {
     var options = ClusterOptions()
     options.isTraced = true
@@ -61,7 +61,7 @@ extension ReplicationChecks {
       limits: SimulationLimits(maxSteps: .max))
     let outcome = try run.outcome { cluster in
       let clients = ClientPool(of: cluster, seed: 1)
-      // Five servers and their clients make more than a thousand events a second.
+      // Five servers and their clients produce over 1,000 events per second.
       await cluster.run(for: .milliseconds(max(count, 1)))
       await clients.stop()
     }
@@ -70,7 +70,7 @@ extension ReplicationChecks {
       header: Trace.Header(chapter: 4, servers: 5, seed: 1, scenario: "none"),
       events: outcome.events)
     guard trace.events.count >= count else {
-      throw WorkbookError("The run has \(trace.events.count) events, and not \(count).")
+      throw WorkbookError("The run produced only \(trace.events.count) of \(count) events.")
     }
     trace.events = Array(trace.events.prefix(count))
     return trace
@@ -81,7 +81,7 @@ extension ReplicationChecks {
   }
 
   private static func requireNoViolations(_ outcome: ClusterOutcome) throws {
-    if let broken = outcome.violations.first { throw WorkbookError(broken.summary) }
+    if let violation = outcome.violations.first { throw WorkbookError(violation.summary) }
     if let misuse = outcome.misuses.first { throw WorkbookError(misuse.summary) }
   }
 }

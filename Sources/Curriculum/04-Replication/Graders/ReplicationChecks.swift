@@ -4,24 +4,24 @@ internal import Grading
 internal import Raft
 internal import RaftTesting
 
-/// The checks of chapter 4, on any `State` that keeps its contract.
+/// The grader for chapter 4.
 enum ReplicationChecks<State: ReplicationChapter>: ClusterGrader {
   typealias Server = State
   typealias Scenario = ReplicationScenario
 
   typealias Rules = HandlerChecks<ReplicationRules<State>>
 
-  /// The checks of one step, in the order in which they are made.
+  /// Returns a step's checks, in the order they run.
   ///
-  /// - Parameter runs: how many more clusters step 4.10 plays than it always does.
+  /// - Parameter extraRuns: The number of additional random clusters for step 4.10.
   static func checks(for step: String, extraRuns: Int = 0) -> [Check] {
     let all = allChecks(on: step, runs: extraRuns)
-    // Checks that need rules of later steps come last: they end the process where those are not
-    // written.
+    // Checks that depend on later steps go last, because calling an unimplemented handler ends the
+    // process.
     return all.filter { $0.preparation == nil } + all.filter { $0.preparation != nil }
   }
 
-  /// The rules of a step, and then its conversations.
+  /// Returns a step's handler checks, followed by its checks of the `async` methods.
   private static func allChecks(on step: String, runs: Int) -> [Check] {
     switch step {
     case "4.1": Rules.checks(forStep: 1, calling: "receive(request)") + [longLogs]

@@ -4,7 +4,7 @@ internal import Grading
 internal import Raft
 internal import RaftTesting
 
-/// 4.10: the rules and the conversations together, in clusters of one to five servers.
+/// Step 4.10: the complete server, in clusters of one to five.
 extension ReplicationChecks {
   @Checks static var cluster: [Check] {
     check(.agrees, [.none], servers: 1...5, seeds: 1)
@@ -34,32 +34,33 @@ extension ReplicationChecks {
   }
 }
 
-/// The promises of a cluster that keeps one log.
+/// The safety and liveness properties of log replication.
 extension Rule {
   static let elects = Rule(
     "4.10.elects",
-    "A majority that can reach each other has a leader before long, whatever its logs.",
+    "A quorum of servers that can communicate soon elects a leader, whatever their logs.",
     section: "§5.2, §5.4.1")
   static let agrees = Rule(
     "4.10.agrees",
-    "A leader takes clients' commands, and every server within its reach soon applies them.",
+    "A leader accepts commands, and every server it can reach soon applies them.",
     section: "§5.3")
   static let catchesUp = Rule(
     "4.10.catches-up",
-    "A server that comes back gets what it has missed, and loses what never was.", section: "§5.3")
+    "A server that rejoins gets the entries it missed and discards those that conflict.",
+    section: "§5.3")
   static let frugal = Rule(
     "4.10.frugal",
-    "An entry is sent to a peer once or so, and an idle leader sends heartbeats alone.",
+    "A leader sends each entry to each peer about once, and only heartbeats when it's idle.",
     section: "chapter 4, The cluster")
   static let linearizable = Rule(
     "4.10.linearizable",
-    "Clients get true answers: they could come from one store that does one thing at a time.",
+    "Responses are linearizable, as if one store ran the commands one at a time.",
     section: "§8")
   static let safe = Rule(
     "4.10.safe",
-    "Whatever is lost, late, repeated or crashes: what is committed stays, the same everywhere.",
+    "No fault can lose a committed entry or make servers disagree about one.",
     section: "Figure 3, §5.4.3")
   static let manners = Rule(
-    "4.10.manners", "A server sends to its peers alone, and not too much.",
+    "4.10.manners", "A server sends messages only to its peers, and doesn't flood them.",
     section: "chapter 4, The cluster")
 }

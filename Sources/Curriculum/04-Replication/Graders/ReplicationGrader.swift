@@ -10,8 +10,7 @@ extension ReplicationChapter {
 }
 
 extension ReplicationChecks {
-  /// So many commands, the picture of so many events, or else so many runs with clients and
-  /// faults; says how much memory it took, in bytes.
+  /// Runs the workload that `options` selects, and returns its trace or its peak memory in bytes.
   static func benchmark(_ options: RunOptions) throws -> RunOutput? {
     let servers = options.number("servers", default: 5)
     if let commands = options["commands"].flatMap(Int.init) {

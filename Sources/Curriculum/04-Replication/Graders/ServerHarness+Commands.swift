@@ -5,7 +5,7 @@ internal import Simulator
 internal import Tracing
 
 extension ServerHarness where State: ReplicationChapter {
-  /// Hands S1 a client's command, by its rule, and returns S1's answer.
+  /// Passes a command to S1's `propose` handler and returns the result.
   @discardableResult
   func propose(_ command: Command) async -> Proposal {
     simulation.record("client", "proposes \(command.text.abbreviated)")
@@ -17,20 +17,20 @@ extension ServerHarness where State: ReplicationChapter {
     }
   }
 
-  /// Hands S1 a client's command, and waits for the outcome.
+  /// Submits a command to S1 and waits for the outcome.
   func submit(_ command: Command, to server: isolated State) async -> Outcome {
     remember(command, for: server)
     return await server.submit(command)
   }
 
-  /// A server alone sends its entries to no peer, so they are noted here.
+  /// Records the entry of a server with no peers, which the harness never sees in a request.
   private func remember(_ command: Command, for server: isolated State) {
     guard peers.isEmpty else { return }
     let report = server.report
     remember([LogEntry(term: report.currentTerm, command: command)], after: report.log.lastIndex)
   }
 
-  /// The index that S1 gave the command; nil where it refused it.
+  /// Proposes a command and returns its index, or `nil` if S1 rejected it.
   func proposeAndGetIndex(_ command: Command) async -> LogIndex? {
     guard case .accepted(let index, _) = await propose(command) else { return nil }
     return index

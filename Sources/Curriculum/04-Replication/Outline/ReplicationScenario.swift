@@ -1,82 +1,82 @@
-/// What happens to a cluster that keeps one log, and what has to come of it.
+/// The fault scenarios for chapter 4, as named by `simulate 4 --faults`.
 ///
-/// The names are those of `simulate 4 --faults`. Among them are the scenarios of well-known test
-/// suites: those of MIT 6.5840 (3B, and the parts of 3C about logs), and of the Go series' Part 2.
+/// The names in parentheses are the equivalent tests in MIT 6.5840 (lab 3B and the log tests of 3C)
+/// and in part 2 of the Go series.
 public enum ReplicationScenario: String, Hashable, Sendable, CaseIterable {
-  /// Nothing, and clients (BasicAgree; CommitOneCommand, CommitMultipleCommands,
+  /// Clients and no faults (BasicAgree; CommitOneCommand, CommitMultipleCommands,
   /// SubmitNonLeaderFails).
   case none
-  /// As many servers as a cluster can do without never start.
+  /// The largest possible minority never starts.
   case minorityDown = "minority-down"
-  /// Commands from many tasks at the same moment (ConcurrentStarts).
+  /// Many tasks propose commands concurrently (ConcurrentStarts).
   case concurrentStarts = "concurrent-starts"
-  /// Commands between the sending of others and their acknowledgement.
+  /// Commands arrive while earlier ones are still unacknowledged.
   case unacknowledged
-  /// Every server is handed commands at the same moment, elections or not.
+  /// Every server receives commands at the same time, even during elections.
   case everyServer = "every-server"
-  /// Commands of no bytes and of a megabyte, and of any Unicode.
+  /// Commands that are empty, a megabyte long, or full of unusual Unicode.
   case oddCommands = "odd-commands"
-  /// The commits of some servers are not read for a while.
+  /// Nobody reads some servers' commits for a while.
   case blockedConsumer = "blocked-consumer"
-  /// No faults: each command is sent to each peer about once (RPCBytes).
+  /// With no faults, each command is sent to each peer about once (RPCBytes).
   case rpcBytes = "rpc-bytes"
-  /// No faults: there are not many more messages than needed (Count).
+  /// With no faults, the cluster sends few unnecessary messages (Count).
   case rpcCount = "rpc-count"
 
-  /// One follower after another is cut off, until no majority is left (FollowerFailure).
+  /// One follower after another is isolated, until no quorum is left (FollowerFailure).
   case followerFailure = "follower-failure"
-  /// One leader after another is cut off, until no majority is left (LeaderFailure).
+  /// One leader after another is isolated, until no quorum is left (LeaderFailure).
   case leaderFailure = "leader-failure"
-  /// A follower is cut off, and comes back (FailAgree; CommitWithDisconnectionAndRecover).
+  /// A follower is isolated and then rejoins (FailAgree; CommitWithDisconnectionAndRecover).
   case failAgree = "fail-agree"
-  /// Most followers are cut off, and come back (FailNoAgree; NoCommitWithNoQuorum).
+  /// Most followers are isolated and then rejoin (FailNoAgree; NoCommitWithNoQuorum).
   case failNoAgree = "fail-no-agree"
-  /// A deposed leader comes back with commands that no other server holds (Rejoin).
+  /// A deposed leader rejoins with entries that no other server has (Rejoin).
   case rejoin
-  /// Leaders of halves collect commands that are never committed (Backup).
+  /// Leaders in minority partitions collect entries that are never committed (Backup).
   case backup
-  /// A leader that is cut off goes on taking commands (CommitsWithLeaderDisconnects,
+  /// An isolated leader keeps accepting commands (CommitsWithLeaderDisconnects,
   /// ReplaceMultipleLogEntries).
   case isolatedLeader = "isolated-leader"
-  /// A follower comes back with a short log and a high term.
+  /// A follower rejoins with a short log and a high term.
   case shortLog = "short-log"
-  /// Nothing arrives for a moment, while a client waits (CommitAfterCallDrops).
+  /// The leader's messages are briefly dropped while a client waits (CommitAfterCallDrops).
   case callDrops = "call-drops"
-  /// The leader is cut off for less than an election timeout (DisconnectLeaderBriefly).
+  /// The leader is isolated for less than an election timeout (DisconnectLeaderBriefly).
   case leaderBriefly = "leader-briefly"
-  /// Ways are open in one direction alone.
+  /// Links fail in only one direction.
   case oneWay = "one-way"
-  /// The leader stands still for a while.
+  /// The leader is paused for a while.
   case pausedLeader = "paused-leader"
 
-  /// A follower crashes, and starts again (CrashFollower, CrashThenRestartFollower).
+  /// A follower crashes and restarts (CrashFollower, CrashThenRestartFollower).
   case followerCrashes = "follower-crashes"
-  /// The leader crashes with a command on its way (CrashThenRestartLeader).
+  /// The leader crashes with a command in flight (CrashThenRestartLeader).
   case leaderCrashes = "leader-crashes"
   /// All servers crash at once (CrashThenRestartAll).
   case allCrash = "all-crash"
-  /// A server crashes after its vote, and another candidate of that term asks for it.
+  /// A server crashes after voting, and another candidate then asks for its vote in the same term.
   case voterCrashes = "voter-crashes"
-  /// Servers crash after each number of messages.
+  /// Servers crash after sending one message, then two, and so on.
   case crashEveryMessage = "crash-every-message"
-  /// Figure 7 of the paper: a new leader among followers whose logs differ in every way.
+  /// The paper's Figure 7: a new leader whose followers' logs diverge in every possible way.
   case figure7 = "figure-7"
-  /// Figure 8 of the paper: an entry of an old term on a majority of the servers.
+  /// The paper's Figure 8: an entry from an earlier term that's stored on a quorum.
   case figure8 = "figure-8"
-  /// Leaders crash right after they have taken a command (Figure8).
+  /// Leaders crash right after accepting a command (Figure8).
   case figure8Crashes = "figure-8-crashes"
-  /// The same by cuts, on a network that loses and repeats (Figure8Unreliable).
+  /// Like `figure8Crashes`, but with partitions on an unreliable network (Figure8Unreliable).
   case figure8Unreliable = "figure-8-unreliable"
 
-  /// The network loses, repeats and reorders, and clients go on (UnreliableAgree).
+  /// Clients run while the network drops, duplicates, and reorders messages (UnreliableAgree).
   case unreliable
-  /// Faults by chance, beside clients: crashes, pauses, cuts, and messages lost, repeated and late
-  /// (ReliableChurn, UnreliableChurn).
+  /// Clients run through random crashes, pauses, and partitions, with dropped, duplicated, and
+  /// delayed messages (ReliableChurn, UnreliableChurn).
   case random
 }
 
 extension ReplicationScenario {
-  /// How many servers it takes.
+  /// The supported cluster sizes.
   public var sizes: ClosedRange<Int> {
     switch self {
     case .none, .minorityDown, .concurrentStarts, .unacknowledged, .oddCommands, .rpcBytes,

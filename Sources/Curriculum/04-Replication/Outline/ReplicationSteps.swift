@@ -27,9 +27,9 @@ extension Chapter {
     inheriting: [InheritedFile(file: "Elections.swift", chapter: 3)],
     simulation: .init(
       .clusters(ReplicationScenario.allCases.map { .init($0.rawValue, servers: $0.sizes) }),
-      "your cluster of chapter 4: its clients, and the log on every server"),
+      "your chapter 4 cluster, showing its clients and every server's log"),
     suggestions: [
-      .init("simulate 4 --faults random --seed 3", "your store in bad weather"),
-      .init("finale", "the end of the weekend: your servers as processes, killed and back"),
+      .init("simulate 4 --faults random --seed 3", "run your store under random faults"),
+      .init("finale", "run your servers as real processes, then kill and restart them"),
     ])
 }

@@ -2,36 +2,34 @@ internal import Contracts
 internal import Raft
 internal import RaftTesting
 
-// Paths into situations, for the rules of each step of chapter 4.
-
+// The event sequences that lead to each step's test cases.
 extension ReplicationExplorer {
-  /// No command, one, or two.
+  /// Paths that propose zero, one, or two commands.
   private var proposalPaths: [[HandlerEvent]] { [[], [.propose()], [.propose(), .propose()]] }
 
-  /// Paths of a call or two that make the server a candidate, or give it a leader and a committed
-  /// entry.
+  /// Returns short paths that make the server a candidate, or a follower with a committed entry.
   func nonLeaderPaths(from start: ExecutionPrefix) -> [[HandlerEvent]] {
     guard ![3, 5, 6].contains(stateSpace.step) else { return [] }
     let peers = start.history.peers
     let term = start.report.currentTerm
-    var ways: [[HandlerEvent]] = peers.isEmpty ? [] : [[.electionTimeout]]
+    var paths: [[HandlerEvent]] = peers.isEmpty ? [] : [[.electionTimeout]]
     for leader in peers.indices.prefix(2) {
       for count in [1, 3] {
-        ways.append([
+        paths.append([
           .appendEntries(leader: leader, term: term.next, fresh: 1, count: count, commit: .all)
         ])
       }
     }
-    if let reign = start.history.cluster.leaderTerms[term],
-      let leader = peers.firstIndex(of: reign.leader)
+    if let leadership = start.history.cluster.leaderTerms[term],
+      let leader = peers.firstIndex(of: leadership.leader)
     {
-      let count = reign.log.lastIndex.number
-      ways.append([.appendEntries(leader: leader, term: term, count: count, commit: .all)])
+      let count = leadership.log.lastIndex.number
+      paths.append([.appendEntries(leader: leader, term: term, count: count, commit: .all)])
     }
-    return ways
+    return paths
   }
 
-  /// The events before the call that is judged, for a leader.
+  /// Returns the paths that lead up to the call under test, for a server that's already the leader.
   func leaderPaths(from leader: ExecutionPrefix) -> [[HandlerEvent]] {
     let peers = Array(leader.history.peers.indices)
     guard !peers.isEmpty else { return proposalPaths }
@@ -48,33 +46,35 @@ extension ReplicationExplorer {
     (0..<times).flatMap { _ -> [HandlerEvent] in [.send(peer), .appendReply(peer)] }
   }
 
-  /// The server is deposed by `peer`'s election, and wins the one after that with all votes.
+  /// Returns events in which `peer`'s election deposes the server, which then wins the next one.
   private func reelection(_ peers: [Int], after term: Term, deposedBy peer: Int) -> [HandlerEvent] {
-    let later = term.next.next
+    let newTerm = term.next.next
     return [.requestVote(peer, in: term.next), .electionTimeout]
-      + peers.prefix((peers.count + 1) / 2).map { HandlerEvent.voteReply($0, in: later, .granted) }
+      + peers.prefix((peers.count + 1) / 2).map {
+        HandlerEvent.voteReply($0, in: newTerm, .granted)
+      }
   }
 
-  /// The server is deposed, with its log as it was or with another leader's, after a peer has
-  /// caught up.
+  /// Returns paths that depose the server after a peer catches up, with or without changing its
+  /// log.
   func stepDownPaths(from leader: ExecutionPrefix) -> [[HandlerEvent]] {
     let peers = Array(leader.history.peers.indices)
     guard stateSpace.step == 3, let first = peers.first, let last = peers.last else { return [] }
-    let later = leader.report.currentTerm.next
+    let newTerm = leader.report.currentTerm.next
     let message = HandlerEvent.appendEntries(
-      leader: last, term: later, fresh: 1, count: 1, commit: .nothing)
-    let ways: [[HandlerEvent]] = [
+      leader: last, term: newTerm, fresh: 1, count: 1, commit: .nothing)
+    let paths: [[HandlerEvent]] = [
       [], roundTrip(first, times: 2), [.propose()] + roundTrip(first),
     ]
-    return ways.flatMap { way -> [[HandlerEvent]] in
-      [way + [.requestVote(last, in: later)], way + [message]]
+    return paths.flatMap { path -> [[HandlerEvent]] in
+      [path + [.requestVote(last, in: newTerm)], path + [message]]
     }
   }
 
   private func sendPaths(_ peers: [Int], in term: Term) -> [[HandlerEvent]] {
     let peer = peers[0]
-    return proposalPaths.flatMap { way -> [[HandlerEvent]] in
-      [way, way + roundTrip(peer), way + roundTrip(peer, times: 2)]
+    return proposalPaths.flatMap { path -> [[HandlerEvent]] in
+      [path, path + roundTrip(peer), path + roundTrip(peer, times: 2)]
     } + [
       [.propose()] + peers.flatMap { roundTrip($0) },
       [.propose()] + roundTrip(peer)
@@ -85,46 +85,46 @@ extension ReplicationExplorer {
   private func replyPaths(to peer: Int, _ other: Int, in term: Term) -> [[HandlerEvent]] {
     let send = HandlerEvent.send(peer)
     let lost = HandlerEvent.send(peer, arrives: false)
-    return proposalPaths.flatMap { way -> [[HandlerEvent]] in
+    return proposalPaths.flatMap { path -> [[HandlerEvent]] in
       [
-        way + [send],
-        way + [send, .propose(), send],
-        way + [send, .propose(), send, .appendReply(peer)],
-        way + [lost, .propose()] + roundTrip(peer),
-        way + roundTrip(peer),
-        way + roundTrip(peer) + [send],
-        way + roundTrip(peer, times: 2) + [send],
-        way + roundTrip(peer, times: 3),
-        way + roundTrip(other) + [send],
-        way + [send, lost, .requestVote(other, in: term.next)],
-        way + [send, lost, .requestVote(other, in: term.next), .electionTimeout],
-        way + [.propose(), send, lost]
+        path + [send],
+        path + [send, .propose(), send],
+        path + [send, .propose(), send, .appendReply(peer)],
+        path + [lost, .propose()] + roundTrip(peer),
+        path + roundTrip(peer),
+        path + roundTrip(peer) + [send],
+        path + roundTrip(peer, times: 2) + [send],
+        path + roundTrip(peer, times: 3),
+        path + roundTrip(other) + [send],
+        path + [send, lost, .requestVote(other, in: term.next)],
+        path + [send, lost, .requestVote(other, in: term.next), .electionTimeout],
+        path + [.propose(), send, lost]
           + reelection(peer == other ? [peer] : [peer, other], after: term, deposedBy: other),
       ]
     }
   }
 
-  /// One peer after the other receives an entry or two.
+  /// Returns paths in which one peer after another receives an entry or two.
   private func commitPaths(_ peers: [Int]) -> [[HandlerEvent]] {
-    var ways: [[HandlerEvent]] = []
+    var paths: [[HandlerEvent]] = []
     for count in 0...peers.count {
-      let some = peers.prefix(count)
-      for way in proposalPaths {
-        ways.append(way + some.flatMap { roundTrip($0) })
-        ways.append(way + some.flatMap { roundTrip($0, times: 3) })
-        guard let last = some.last else { continue }
-        // The last peer's answer is still to come.
-        ways.append(way + some.dropLast().flatMap { roundTrip($0, times: 2) } + [.send(last)])
+      let reached = peers.prefix(count)
+      for path in proposalPaths {
+        paths.append(path + reached.flatMap { roundTrip($0) })
+        paths.append(path + reached.flatMap { roundTrip($0, times: 3) })
+        guard let last = reached.last else { continue }
+        // The last peer's reply is still in flight.
+        paths.append(path + reached.dropLast().flatMap { roundTrip($0, times: 2) } + [.send(last)])
       }
-      // Commands come between sending and answers, or only after the log has been compared.
-      let answers: [HandlerEvent] = some.map { .appendReply($0) }
-      let sent: [HandlerEvent] = [.propose()] + some.map { HandlerEvent.send($0) } + [.propose()]
-      ways += [sent + answers, sent + answers.dropLast()]
-      ways.append(some.flatMap { roundTrip($0) } + [.propose()])
-      ways.append(
-        [.propose()] + some.flatMap { roundTrip($0) } + [.propose()]
+      // Commands arrive between the requests and the replies, or only after a full round trip.
+      let replies: [HandlerEvent] = reached.map { .appendReply($0) }
+      let sent: [HandlerEvent] = [.propose()] + reached.map { HandlerEvent.send($0) } + [.propose()]
+      paths += [sent + replies, sent + replies.dropLast()]
+      paths.append(reached.flatMap { roundTrip($0) } + [.propose()])
+      paths.append(
+        [.propose()] + reached.flatMap { roundTrip($0) } + [.propose()]
           + peers.prefix(max(0, count - 1)).flatMap { roundTrip($0) })
     }
-    return ways
+    return paths
   }
 }

@@ -2,10 +2,10 @@ internal import Contracts
 internal import Raft
 internal import RaftTesting
 
-/// Finds what can happen to a server of chapter 4, by short ways into each kind of situation.
+/// Generates chapter 4's test cases by following short paths to each kind of state.
 struct ReplicationExplorer<Server: ReplicationChapter> {
-  /// What makes two calls the same for a check: it does not matter which server leads or asks, and
-  /// of terms only which is later.
+  /// The values that distinguish one test case from another. It ignores the sender's ID and keeps
+  /// only the relative order of terms.
   private struct CaseKey: Hashable {
     let role: Role
     let log: Log
@@ -15,20 +15,20 @@ struct ReplicationExplorer<Server: ReplicationChapter> {
     let servers: Int
     let call: AnyHashable
 
-    init(_ call: any HandlerCall, at place: ExecutionPrefix, for step: Int) {
-      let server = place.report
+    init(_ call: any HandlerCall, at prefix: ExecutionPrefix, for step: Int) {
+      let server = prefix.report
       (role, log, commitIndex) = (server.role, server.log, server.commitIndex)
       progress = step == 4 ? [] : [server.nextIndex, server.matchIndex]
-      servers = step == 6 ? place.history.servers : 0
+      servers = step == 6 ? prefix.history.servers : 0
       guard let request = call as? AppendEntries else {
         votedFor = server.votedFor
         self.call = AnyHashable(call)
         return
       }
       votedFor = nil
-      let later = request.term.number - server.currentTerm.number
+      let termDifference = request.term.number - server.currentTerm.number
       self.call = AppendEntries(
-        term: Term(later.signum() + 1), leaderID: 2, prevLogIndex: request.prevLogIndex,
+        term: Term(termDifference.signum() + 1), leaderID: 2, prevLogIndex: request.prevLogIndex,
         prevLogTerm: request.prevLogTerm, entries: request.entries,
         leaderCommit: request.leaderCommit)
     }
@@ -37,111 +37,110 @@ struct ReplicationExplorer<Server: ReplicationChapter> {
   private(set) var stateSpace: TestCaseGenerator<Server>
   private var seenCases: Set<CaseKey> = []
 
-  init(_ situations: TestCaseGenerator<Server>) { self.stateSpace = situations }
+  init(_ stateSpace: TestCaseGenerator<Server>) { self.stateSpace = stateSpace }
 
   private var step: Int { stateSpace.step }
 
-  /// - Parameter place: the number of this start: not all are searched as far.
-  mutating func explore(from start: InitialState, at place: Int) {
-    // A full search also tries what the server remembers. That takes longer, so it is done for
-    // fewer starts.
-    let isFull = place % (step == 4 ? 16 : 4) == 0 || start.name != nil
+  /// Adds the cases reachable from `start`, whose `index` determines how deep to search.
+  mutating func explore(from start: InitialState, at index: Int) {
+    // A full search also covers volatile state. That's slower, so only some starts get one.
+    let isFull = index % (step == 4 ? 16 : 4) == 0 || start.name != nil
     guard isFull || step != 7 else { return }
-    let beginning = ExecutionPrefix(start)
-    if step <= 4 || step == 7 { recordAllCases(at: beginning) }
+    let root = ExecutionPrefix(start)
+    if step <= 4 || step == 7 { recordAllCases(at: root) }
     guard isFull else { return }
-    for way in nonLeaderPaths(from: beginning) {
-      if let there = follow(way, from: beginning) { recordAllCases(at: there) }
+    for path in nonLeaderPaths(from: root) {
+      if let end = follow(path, from: root) { recordAllCases(at: end) }
     }
-    guard let leader = winElection(from: beginning) else { return }
-    for way in leaderPaths(from: leader) {
-      if let there = follow(way, from: leader) { recordAllCases(at: there) }
+    guard let leader = winElection(from: root) else { return }
+    for path in leaderPaths(from: leader) {
+      if let end = follow(path, from: leader) { recordAllCases(at: end) }
     }
-    for way in stepDownPaths(from: leader) {
-      // When a server wins again, it must forget what it noted when it won before.
-      let there = follow(way, from: leader)
-      _ = there.flatMap { winElection(from: $0) }
+    for path in stepDownPaths(from: leader) {
+      // A server that's reelected must reset the progress from its previous term.
+      let end = follow(path, from: leader)
+      _ = end.flatMap { winElection(from: $0) }
     }
   }
 
   private func follow(_ events: [HandlerEvent], from start: ExecutionPrefix) -> ExecutionPrefix? {
-    var place = start
+    var prefix = start
     for event in events {
-      guard let next = apply(event, to: place) else { return nil }
-      place = next
+      guard let next = apply(event, to: prefix) else { return nil }
+      prefix = next
     }
-    return place
+    return prefix
   }
 
-  private func apply(_ event: HandlerEvent, to place: ExecutionPrefix) -> ExecutionPrefix? {
-    guard var next = stateSpace.apply(event, after: place) else { return nil }
-    // Step 4.6 judges the commit rule by itself, so the reply before it must not have committed
-    // anything.
-    if step == 6, place.report.role == .leader {
-      next.report.commitIndex = place.report.commitIndex
-      next.report.lastApplied = place.report.lastApplied
+  private func apply(_ event: HandlerEvent, to prefix: ExecutionPrefix) -> ExecutionPrefix? {
+    guard var next = stateSpace.apply(event, after: prefix) else { return nil }
+    // Step 4.6 tests the commit rule in isolation, so undo anything that the reply committed.
+    if step == 6, prefix.report.role == .leader {
+      next.report.commitIndex = prefix.report.commitIndex
+      next.report.lastApplied = prefix.report.lastApplied
     }
     return next
   }
 
-  /// Lets the server win an election, if it can, standing up to three times.
+  /// Tries up to three elections to make the server the leader.
   private mutating func winElection(from start: ExecutionPrefix) -> ExecutionPrefix? {
-    var place = start
+    var prefix = start
     for _ in 1...3 {
-      if step == 3, place.history.peers.isEmpty { recordCase(.electionTimeout, at: place) }
-      guard let standing = apply(.electionTimeout, to: place) else { return nil }
-      place = standing
-      let term = place.report.currentTerm
-      for peer in place.history.peers.indices where place.report.role == .candidate {
+      if step == 3, prefix.history.peers.isEmpty { recordCase(.electionTimeout, at: prefix) }
+      guard let candidate = apply(.electionTimeout, to: prefix) else { return nil }
+      prefix = candidate
+      let term = prefix.report.currentTerm
+      for peer in prefix.history.peers.indices where prefix.report.role == .candidate {
         let vote = HandlerEvent.voteReply(peer, in: term, .granted)
-        if step == 3 { recordCase(vote, at: place) }
-        place = apply(vote, to: place) ?? place
+        if step == 3 { recordCase(vote, at: prefix) }
+        prefix = apply(vote, to: prefix) ?? prefix
       }
-      if place.report.role == .leader { return place }
+      if prefix.report.role == .leader { return prefix }
     }
     return nil
   }
 
-  private mutating func recordAllCases(at place: ExecutionPrefix) {
-    for event in events(at: place) { recordCase(event, at: place) }
+  private mutating func recordAllCases(at prefix: ExecutionPrefix) {
+    for event in events(at: prefix) { recordCase(event, at: prefix) }
   }
 
-  /// Notes `event` as a case, unless the same has been tried.
-  private mutating func recordCase(_ event: HandlerEvent, at place: ExecutionPrefix) {
-    guard let call = place.call(for: event),
-      seenCases.insert(CaseKey(call, at: place, for: step)).inserted
+  /// Adds `event` as a test case, unless an equivalent one exists.
+  private mutating func recordCase(_ event: HandlerEvent, at prefix: ExecutionPrefix) {
+    guard let call = prefix.call(for: event),
+      seenCases.insert(CaseKey(call, at: prefix, for: step)).inserted
     else { return }
-    stateSpace.addCase(event, after: place)
+    stateSpace.addCase(event, after: prefix)
   }
 
-  /// What is tried in a situation, for the rules of this step.
-  private func events(at place: ExecutionPrefix) -> [HandlerEvent] {
-    let isLeader = place.report.role == .leader
+  /// Returns the events that test this step's handlers in the given state.
+  private func events(at prefix: ExecutionPrefix) -> [HandlerEvent] {
+    let isLeader = prefix.report.role == .leader
     switch step {
-    case 1: return comparisons(at: place)
+    case 1: return comparisons(at: prefix)
     case 2: return [.propose(), .propose(again: true)]
     case 3:
-      return isLeader ? place.history.peers.indices.prefix(2).map { .send($0, arrives: false) } : []
-    case 4: return messages(at: place)
-    case 5: return replies(at: place)
-    case 6: return (isLeader ? [.advanceCommit, .propose()] : []) + replies(at: place)
+      return isLeader
+        ? prefix.history.peers.indices.prefix(2).map { .send($0, arrives: false) } : []
+    case 4: return messages(at: prefix)
+    case 5: return replies(at: prefix)
+    case 6: return (isLeader ? [.advanceCommit, .propose()] : []) + replies(at: prefix)
     default:
-      let replies = place.history.peers.indices.map { HandlerEvent.appendReply($0) }
-      return messages(at: place, committing: true) + replies + (isLeader ? [.propose()] : [])
+      let replies = prefix.history.peers.indices.map { HandlerEvent.appendReply($0) }
+      return messages(at: prefix, committing: true) + replies + (isLeader ? [.propose()] : [])
     }
   }
 }
 
-// MARK: - The events that are tried
+// MARK: - Events to test
 
 extension ReplicationExplorer {
-  private func comparisons(at place: ExecutionPrefix) -> [HandlerEvent] {
-    let term = place.report.currentTerm
-    let (peers, cluster) = (place.history.peers, place.history.cluster)
+  private func comparisons(at prefix: ExecutionPrefix) -> [HandlerEvent] {
+    let term = prefix.report.currentTerm
+    let (peers, cluster) = (prefix.history.peers, prefix.history.cluster)
     var events: [HandlerEvent] = peers.isEmpty ? [] : [.electionTimeout]
     for peer in peers.indices {
       events.append(.compareLog(peer, in: term.next))
-      for asked in [term, term.next] { events.append(.requestVote(peer, in: asked)) }
+      for requestTerm in [term, term.next] { events.append(.requestVote(peer, in: requestTerm)) }
     }
     for request in cluster.voteRequests.sorted(by: { $0.term < $1.term }) where request.term < term
     {
@@ -152,34 +151,34 @@ extension ReplicationExplorer {
     return events
   }
 
-  /// The messages of every present or possible leader: each part of its log, old commits and new.
+  /// Returns requests from every actual or possible leader, varying the entries and `leaderCommit`.
   ///
-  /// - Parameter committing: only whole logs, with which everything is committed that can be.
-  private func messages(at place: ExecutionPrefix, committing: Bool = false) -> [HandlerEvent] {
-    let term = place.report.currentTerm
-    let (peers, cluster) = (place.history.peers, place.history.cluster)
-    var leaders = cluster.leaderTerms.sorted { $0.key < $1.key }.compactMap { term, reign in
-      peers.firstIndex(of: reign.leader).map { (term: term, leader: $0) }
+  /// - Parameter committing: Whether to send only whole logs that commit as much as possible.
+  private func messages(at prefix: ExecutionPrefix, committing: Bool = false) -> [HandlerEvent] {
+    let term = prefix.report.currentTerm
+    let (peers, cluster) = (prefix.history.peers, prefix.history.cluster)
+    var leaders = cluster.leaderTerms.sorted { $0.key < $1.key }.compactMap { term, leadership in
+      peers.firstIndex(of: leadership.leader).map { (term: term, leader: $0) }
     }
     for peer in peers.indices.prefix(2) {
-      leaders.append((max(term.next, place.path.start.nextTerm), peer))
+      leaders.append((max(term.next, prefix.path.start.nextTerm), peer))
       if cluster.leaderTerms[term] == nil { leaders.append((term, peer)) }
     }
     return leaders.flatMap { term, leader in
       (0...1).flatMap { fresh -> [HandlerEvent] in
-        var with = cluster
-        guard with.elect(peers[leader], in: term, asking: peers), with.propose(fresh, in: term),
-          let log = with.leaderTerms[term]?.log
+        var model = cluster
+        guard model.elect(peers[leader], in: term, asking: peers), model.propose(fresh, in: term),
+          let log = model.leaderTerms[term]?.log
         else { return [] }
-        func message(_ previous: LogIndex, _ count: Int, _ commit: HandlerEvent.LeaderCommit)
-          -> HandlerEvent
-        {
+        func message(
+          _ previous: LogIndex, _ count: Int, _ commit: HandlerEvent.LeaderCommit
+        ) -> HandlerEvent {
           .appendEntries(
             leader: leader, term: term, fresh: fresh, previous: previous, count: count,
             commit: commit)
         }
         if committing { return [message(0, log.lastIndex.number, .all)] }
-        // Commits that were known before are tried only in messages without new commands.
+        // Try an already known commit index only in requests without new commands.
         let commits: [HandlerEvent.LeaderCommit] =
           fresh == 0 ? [.nothing, .known, .all] : [.nothing, .all]
         return slices(of: log).flatMap { previous, count in
@@ -197,8 +196,8 @@ extension ReplicationExplorer {
     }
   }
 
-  private func replies(at place: ExecutionPrefix) -> [HandlerEvent] {
-    place.history.peers.indices.flatMap { peer in
+  private func replies(at prefix: ExecutionPrefix) -> [HandlerEvent] {
+    prefix.history.peers.indices.flatMap { peer in
       (0...2).flatMap { back in
         [HandlerEvent.ReplyVariant.plain, .withConflictHint, .higherTerm].map {
           .appendReply(peer, back: back, $0)

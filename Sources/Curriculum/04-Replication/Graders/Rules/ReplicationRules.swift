@@ -4,10 +4,10 @@ internal import Raft
 package import RaftTesting
 package import Simulator
 
-/// The rules of chapter 4: 4.1 to 4.7.
+/// Generates test cases for the handlers of steps 4.1 to 4.7.
 package enum ReplicationRules<Server: ReplicationChapter>: HandlerChapter {
   package static var specification: Specification<Server> {
-    // The commit rule is judged by itself, before other rules are judged by what they commit.
+    // Test the commit rule in isolation before testing the handlers that call it.
     Specification(of: 4)
       .with(ReplicationTransitions.advancingCommitIndex, step: 6) { _, server in
         server.advanceCommitIndex()
@@ -19,7 +19,7 @@ package enum ReplicationRules<Server: ReplicationChapter>: HandlerChapter {
         in: ["requestForVotes", "leadershipWon"]
       ) { $1.becomeCandidate() }
       .with(ReplicationTransitions.proposing, step: 2) { $1.propose($0) }
-      // Counting votes is chapter 3's step. Winning is not.
+      // Counting votes belongs to chapter 3, but winning involves step 4.3.
       .with(
         ReplicationTransitions.countingVotes, step: { $0.winsElection ? 3 : 0 },
         in: ["leadershipWon"]
@@ -39,103 +39,102 @@ package enum ReplicationRules<Server: ReplicationChapter>: HandlerChapter {
     InitialState.withLogs.flatMap { starts in (0..<3).map { starts[starts.count * $0 / 3] } }
   }
 
-  package static func generateCases(_ situations: inout TestCaseGenerator<Server>) {
-    var search = ReplicationExplorer(situations)
+  package static func generateCases(_ cases: inout TestCaseGenerator<Server>) {
+    var explorer = ReplicationExplorer(cases)
     for starts in InitialState.withLogs {
-      for (offset, start) in starts.enumerated() { search.explore(from: start, at: offset) }
+      for (offset, start) in starts.enumerated() { explorer.explore(from: start, at: offset) }
     }
-    situations = search.stateSpace
+    cases = explorer.stateSpace
   }
 
-  /// First a rule is drawn, then an event, since there are far more messages than anything else.
+  /// Picks a step first and then an event, because requests far outnumber all other events.
   package static func randomEvent(
-    after place: ExecutionPrefix, upTo last: Int, using generator: inout SeededGenerator
+    after prefix: ExecutionPrefix, upTo last: Int, using rng: inout SeededGenerator
   ) -> HandlerEvent? {
-    let step = Int.random(in: 0...last, using: &generator)
-    let (server, history) = (place.report, place.history)
+    let step = Int.random(in: 0...last, using: &rng)
+    let (server, history) = (prefix.report, prefix.history)
     let term = server.currentTerm
-    guard let peer = history.peers.indices.randomElement(using: &generator) else {
-      // Without peers, a server that stands leads.
-      let alone: [(step: Int, event: HandlerEvent)] = [
+    guard let peer = history.peers.indices.randomElement(using: &rng) else {
+      // A server with no peers wins as soon as it starts an election.
+      let singleServerEvents: [(step: Int, event: HandlerEvent)] = [
         (3, .electionTimeout), (2, .propose()), (6, .advanceCommit),
       ]
-      return alone.filter { $0.step <= last }.randomElement(using: &generator)?.event
+      return singleServerEvents.filter { $0.step <= last }.randomElement(using: &rng)?.event
     }
     switch step {
     case 0:
-      // Votes can make the server a leader, and its rule for that is written in the third step.
+      // Votes can elect the server, which needs the code from step 4.3.
       guard last >= 3, let election = history.elections.keys.max() else { return nil }
       let ballots: [HandlerEvent.ReplyKind] = [
         .granted, .granted, .granted, .rejected(election), .rejected(max(election, term).next),
       ]
-      return .voteReply(peer, in: election, ballots.randomElement(using: &generator) ?? .granted)
+      return .voteReply(peer, in: election, ballots.randomElement(using: &rng) ?? .granted)
     case 1:
-      if server.role == .follower, Bool.random(using: &generator) { return .electionTimeout }
-      return .requestVote(peer, in: Bool.random(using: &generator) ? term : term.next)
+      if server.role == .follower, Bool.random(using: &rng) { return .electionTimeout }
+      return .requestVote(peer, in: Bool.random(using: &rng) ? term : term.next)
     case 2: return .propose()
-    case 3: return .send(peer, arrives: Int.random(in: 0..<4, using: &generator) > 0)
-    case 4: return randomMessage(from: peer, in: term, history, using: &generator)
+    case 3: return .send(peer, arrives: Int.random(in: 0..<4, using: &rng) > 0)
+    case 4: return randomMessage(from: peer, in: term, history, using: &rng)
     case 5:
-      let manners: [HandlerEvent.ReplyVariant] = [
+      let variants: [HandlerEvent.ReplyVariant] = [
         .plain, .plain, .plain, .withConflictHint, .higherTerm,
       ]
       return .appendReply(
-        peer, back: Int.random(in: 0...2, using: &generator),
-        manners.randomElement(using: &generator) ?? .plain)
+        peer, back: Int.random(in: 0...2, using: &rng),
+        variants.randomElement(using: &rng) ?? .plain)
     default: return .advanceCommit
     }
   }
 
-  /// A message of a present leader, or of one that could be elected now or in the next term.
+  /// Returns a request from an actual leader, or from one that could win this term or the next.
   private static func randomMessage(
-    from peer: Int, in term: Term, _ history: ClusterHistory, using generator: inout SeededGenerator
+    from peer: Int, in term: Term, _ history: ClusterHistory, using rng: inout SeededGenerator
   ) -> HandlerEvent? {
-    var term = Bool.random(using: &generator) ? term : term.next
-    var with = history.cluster
-    if let past = with.leaderTerms.keys.sorted().randomElement(using: &generator),
-      Bool.random(using: &generator)
+    var term = Bool.random(using: &rng) ? term : term.next
+    var model = history.cluster
+    if let past = model.leaderTerms.keys.sorted().randomElement(using: &rng),
+      Bool.random(using: &rng)
     {
       term = past
     }
-    let leader = with.leaderTerms[term].map { history.peers.firstIndex(of: $0.leader) } ?? peer
-    let fresh = Int.random(in: 0...2, using: &generator)
-    guard let leader, with.elect(history.peers[leader], in: term, asking: history.peers),
-      with.propose(fresh, in: term), let last = with.leaderTerms[term]?.log.lastIndex.number
+    let leader = model.leaderTerms[term].map { history.peers.firstIndex(of: $0.leader) } ?? peer
+    let fresh = Int.random(in: 0...2, using: &rng)
+    guard let leader, model.elect(history.peers[leader], in: term, asking: history.peers),
+      model.propose(fresh, in: term), let last = model.leaderTerms[term]?.log.lastIndex.number
     else { return nil }
-    let previous = Int.random(in: 0...last, using: &generator)
+    let previous = Int.random(in: 0...last, using: &rng)
     let commits: [HandlerEvent.LeaderCommit] = [.nothing, .known, .all]
     return .appendEntries(
       leader: leader, term: term, fresh: fresh, previous: LogIndex(previous),
-      count: Int.random(in: 0...last - previous, using: &generator),
-      commit: commits.randomElement(using: &generator) ?? .known)
+      count: Int.random(in: 0...last - previous, using: &rng),
+      commit: commits.randomElement(using: &rng) ?? .known)
   }
 }
 
-// MARK: - Pasts of small clusters
+// MARK: - Histories of small clusters
 
 extension InitialState {
-  /// Clusters with up to two leaders before the learner's server was started, and logs of up to
-  /// four entries: those of one server first.
+  /// Initial states with up to two earlier leaders and up to four entries, grouped by cluster size.
   static let withLogs = (1...5).map(withLogs)
 
   private static func withLogs(servers: Int) -> [InitialState] {
-    let none = [InitialState(servers: servers)]
+    let fresh = [InitialState(servers: servers)]
     guard servers <= 3 else {
-      return none + largeClusters(servers: servers) + (servers == 5 ? figure7 + figure8 : [])
+      return fresh + largeClusters(servers: servers) + (servers == 5 ? figure7 + figure8 : [])
     }
     let first = leaderships(in: 1, servers: servers)
     let second = leaderships(in: 2, servers: servers) + votes(in: 2, servers: servers)
     var seen: Set<[ServerReport]> = []
-    let pasts =
+    let histories =
       votes(in: 1, servers: servers).map { [$0] } + first.map { [$0] }
       + first.flatMap { one in second.map { [one, $0] } }
-    return none
-      + pasts.filter { past in
+    return fresh
+      + histories.filter { past in
         ModelCluster(size: servers, pastTerms: past).map { seen.insert($0.disks).inserted } ?? false
       }.map { InitialState(servers: servers, pastTerms: $0) }
   }
 
-  /// What may happen in a term: S1 or a peer leads, and others get its entries or do not.
+  /// Returns the possible histories of a term: who leads it, and which servers get its entries.
   private static func leaderships(in term: Term, servers: Int) -> [PastTerm] {
     var reaches: [(Int, [[Int: LogIndex]])] = [(1, [[:]])]
     if servers >= 2 {
@@ -160,10 +159,10 @@ extension InitialState {
     servers > 1 ? [.vote(term, for: 2)] : []
   }
 
-  /// Larger clusters, where it is their size that matters.
+  /// Returns a few histories for larger clusters, where only the size matters.
   private static func largeClusters(servers: Int) -> [InitialState] {
     let all = Dictionary(uniqueKeysWithValues: (3...servers).map { ($0, LogIndex(9)) })
-    let pasts: [[PastTerm]] = [
+    let histories: [[PastTerm]] = [
       [.vote(1, for: 2)],
       [.led(1, of: 1, commands: 1, reaching: [:])],
       [.led(1, of: 1, commands: 2, reaching: all)],
@@ -178,20 +177,20 @@ extension InitialState {
         .led(2, of: 1, commands: 1, reaching: [2: 9]),
       ],
     ]
-    return pasts.map { InitialState(servers: servers, pastTerms: $0) }.filter(\.isReachable)
+    return histories.map { InitialState(servers: servers, pastTerms: $0) }.filter(\.isReachable)
   }
 }
 
-// MARK: - Figures of the paper
+// MARK: - Figures from the paper
 
 extension InitialState {
-  /// The term in which a new leader stands, where it is not simply the one after S1's.
+  /// The minimum term for a new leader. In the paper's figures, that's term 8.
   var nextTerm: Term { name == nil ? 0 : 8 }
 
-  /// Six followers of the leader of term 8, whose log is 1 1 1 4 4 5 5 6 6 6 (Figure 7).
+  /// Figure 7's six followers of the leader of term 8, whose log is 1 1 1 4 4 5 5 6 6 6.
   static let figure7: [InitialState] = {
     let first = PastTerm.led(1, of: 2, commands: 3, reaching: [1: 99, 3: 99, 4: 99, 5: 99])
-    func reign(
+    func leadership(
       _ term: Term, _ commands: Int, of leader: Int = 2, _ reach: [Int: LogIndex] = [:]
     ) -> PastTerm {
       let others: [Int: LogIndex] = leader == 1 ? [:] : [3: 99, 4: 99]
@@ -199,21 +198,30 @@ extension InitialState {
         term, of: leader, commands: commands,
         reaching: others.merging(reach) { _, reached in reached })
     }
-    let (four, five, six) = (reign(4, 2, [1: 99]), reign(5, 2, [1: 99]), reign(6, 3, [1: 99]))
-    let pasts: [(String, [PastTerm])] = [
-      ("a", [first, four, five, reign(6, 3, [1: 9])]),
-      ("b", [first, reign(4, 2, [1: 4]), reign(5, 2), reign(6, 3)]),
-      ("c", [first, four, five, reign(6, 4, of: 1, [2: 10, 3: 10, 4: 10])]),
-      ("d", [first, four, five, six, reign(7, 2, of: 1)]),
-      ("e", [first, reign(4, 4, of: 1, [2: 5, 3: 5, 4: 5]), reign(5, 2), reign(6, 3)]),
+    let (four, five, six) = (
+      leadership(4, 2, [1: 99]), leadership(5, 2, [1: 99]), leadership(6, 3, [1: 99])
+    )
+    let histories: [(String, [PastTerm])] = [
+      ("a", [first, four, five, leadership(6, 3, [1: 9])]),
+      ("b", [first, leadership(4, 2, [1: 4]), leadership(5, 2), leadership(6, 3)]),
+      ("c", [first, four, five, leadership(6, 4, of: 1, [2: 10, 3: 10, 4: 10])]),
+      ("d", [first, four, five, six, leadership(7, 2, of: 1)]),
       (
-        "f", [first, reign(2, 3, of: 1), reign(3, 5, of: 1), reign(4, 2), reign(5, 2), reign(6, 3)]
+        "e",
+        [first, leadership(4, 4, of: 1, [2: 5, 3: 5, 4: 5]), leadership(5, 2), leadership(6, 3)]
+      ),
+      (
+        "f",
+        [
+          first, leadership(2, 3, of: 1), leadership(3, 5, of: 1), leadership(4, 2),
+          leadership(5, 2), leadership(6, 3),
+        ]
       ),
     ]
-    return pasts.map { InitialState(servers: 5, pastTerms: $1, name: "Figure 7 (\($0))") }
+    return histories.map { InitialState(servers: 5, pastTerms: $1, name: "Figure 7 (\($0))") }
   }()
 
-  /// S1 led term 2, reached S2 alone, and is back after S5 has led term 3 (Figure 8).
+  /// Figure 8: S1 led term 2 and reached only S2, and returns after S5 has led term 3.
   static let figure8 = [
     InitialState(
       servers: 5,

@@ -13,20 +13,20 @@ extension ReplicationTransitions {
 
     TransitionRule(
       "4.6.nothing-else", "§5.3",
-      "Committing changes commitIndex, and nothing else that is remembered."
+      "Committing changes commitIndex, but not the log, role, or peer progress."
     )
     .remainsLeader()
     .keepsProgress()
     .keeps(.log)
-    applying("4.7.leader-applies", "What a leader commits, it applies.")
+    applying("4.7.leader-applies", "A leader applies the entries that it commits.")
   }
 
-  /// What another call than `advanceCommitIndex()` commits.
+  /// Returns the commit rules for a handler that should call `advanceCommitIndex()`.
   ///
-  /// - Parameter id: the rule that it commits at all.
-  @ListBuilder<TransitionRule<Got>>
-  static func committing<Got>(_ id: String, _ sentence: String) -> [TransitionRule<Got>] {
-    TransitionRule(id, "§5.3", sentence)
+  /// - Parameter id: The rule to report if the handler commits nothing.
+  @ListBuilder<TransitionRule<Call>>
+  static func committing<Call>(_ id: String, _ statement: String) -> [TransitionRule<Call>] {
+    TransitionRule(id, "§5.3", statement)
       .when(\.canCommit)
       .whenOutcome { $0.after.commitIndex == $0.before.commitIndex }
       .then(.commitIndex, is: \.expectedCommitIndex)
@@ -34,18 +34,18 @@ extension ReplicationTransitions {
     exactCommitIndex()
   }
 
-  @ListBuilder<TransitionRule<Got>> private static func commitSafety<Got>() -> [TransitionRule<Got>]
-  {
-    TransitionRule("4.6.never-falls", "§5.3", "commitIndex never falls.")
+  @ListBuilder<TransitionRule<Call>>
+  private static func commitSafety<Call>() -> [TransitionRule<Call>] {
+    TransitionRule("4.6.never-falls", "§5.3", "commitIndex never decreases.")
       .whenOutcome { $0.after.commitIndex < $0.before.commitIndex }
       .then(.commitIndex, is: \.expectedCommitIndex)
-    TransitionRule("4.6.half-is-not-enough", "§5.3", "Half of the servers are no majority.")
+    TransitionRule("4.6.half-is-not-enough", "§5.3", "Exactly half of the servers isn't a quorum.")
       .when { !$0.canCommit && $0.halfIndex > $0.quorumIndex }
       .whenOutcome { $0.after.commitIndex > $0.quorumIndex && $0.after.commitIndex <= $0.halfIndex }
       .keeps(.commitIndex)
     TransitionRule(
       "4.6.current-term-only", "§5.4.2, Figure 8",
-      "Only an entry of the current term is committed by counting."
+      "A leader commits by counting replicas only for entries from its current term."
     )
     .when { !$0.canCommit && $0.quorumIndex > $0.before.commitIndex }
     .whenOutcome { $0.after.commitIndex <= $0.quorumIndex }
@@ -56,44 +56,43 @@ extension ReplicationTransitions {
     given(\.canCommit) {
       TransitionRule(
         "4.6.majority-is-enough", "§5.3",
-        "An entry is committed once a majority holds it: not all have to."
+        "An entry is committed once it's on a quorum, even if other servers lack it."
       )
       .when {
         $0.canCommitAll && $0.quorumIndexWithoutLeader == $0.quorumIndex && !$0.isOnAllServers
       }
       .then(.commitIndex, is: \.expectedCommitIndex)
       TransitionRule(
-        "4.6.counts-itself", "§5.3", "The leader holds its own entries: it counts, and once."
+        "4.6.counts-itself", "§5.3", "The leader's own copy counts toward the quorum, exactly once."
       )
       .when { $0.canCommitAll && $0.quorumIndexWithoutLeader < $0.quorumIndex }
       .then(.commitIndex, is: \.expectedCommitIndex)
       quorumRule.when { !$0.hasUncommittedOlderEntry }.then(.commitIndex, is: \.expectedCommitIndex)
       TransitionRule(
         "4.6.earlier-entries-too", "§5.4.2, Figure 8",
-        "With an entry, everything before it is committed."
+        "Committing an entry also commits everything before it."
       )
       .then(.commitIndex, is: \.expectedCommitIndex)
     }
   }
 
-  @ListBuilder<TransitionRule<Got>> private static func exactCommitIndex<Got>() -> [TransitionRule<
-    Got
-  >] {
+  @ListBuilder<TransitionRule<Call>>
+  private static func exactCommitIndex<Call>() -> [TransitionRule<Call>] {
     TransitionRule("4.6.majority", quorumRule.rule.section, quorumRule.rule.statement)
       .when { $0.after.role == .leader }
       .then(.commitIndex, is: \.expectedCommitIndex)
   }
 
   private static let quorumRule = TransitionRule<AdvanceCommitCall>(
-    "4.6.majority", "§5.3", "An entry is committed once more than half of all servers hold it.")
+    "4.6.majority", "§5.3", "An entry is committed once more than half of all servers have it.")
 
   // MARK: - 4.7 Applying entries
 
-  @ListBuilder<TransitionRule<Got>>
-  static func applying<Got>(_ id: String, _ sentence: String) -> [TransitionRule<Got>] {
+  @ListBuilder<TransitionRule<Call>>
+  static func applying<Call>(_ id: String, _ statement: String) -> [TransitionRule<Call>] {
     TransitionRule(
       "4.7.only-committed", "Figure 2, All Servers",
-      "Nothing is applied before it is committed, and nothing twice."
+      "An entry is applied only after it's committed, and only once."
     )
     .whenOutcome {
       $0.after.commitIndex == $0.before.commitIndex || $0.after.lastApplied > $0.after.commitIndex
@@ -101,28 +100,28 @@ extension ReplicationTransitions {
     .then(.lastApplied) { min($0.before.lastApplied, $0.after.commitIndex)...$0.after.commitIndex }
     TransitionRule(
       "4.7.everything-committed", "Figure 2, All Servers",
-      "All that is committed is applied, not only the next entry."
+      "Every committed entry is applied, not just the next one."
     )
     .when { $0.after.commitIndex > $0.before.commitIndex.next }
     .whenOutcome { $0.after.lastApplied > $0.before.lastApplied }
     .then(.lastApplied, is: \.after.commitIndex)
-    TransitionRule(id, "Figure 2, All Servers", sentence)
+    TransitionRule(id, "Figure 2, All Servers", statement)
       .when { $0.after.commitIndex > $0.before.commitIndex }
       .then(.lastApplied, is: \.after.commitIndex)
   }
 }
 
-// MARK: - Conditions of these clauses
+// MARK: - Conditions
 
 extension TransitionRule {
-  /// Demands that a leader goes on leading. It may send at once.
+  /// Requires that the server remains the leader. It may fire its heartbeat timer.
   func remainsLeader() -> Self {
     keeps(.role).keeps(.currentTerm).keeps(.votedFor)
       .then(.electionTimer, isOneOf: { _ in [nil, .restarted, .stopped] })
       .then(.heartbeatTimer, isOneOf: { _ in [nil, .fired] })
   }
 
-  /// Demands that the leader's knowledge of its peers stays as it was.
+  /// Requires that `matchIndex` and `nextIndex` are unchanged.
   func keepsProgress() -> Self { keeps(.matchIndex).keeps(.nextIndex) }
 }
 
@@ -145,25 +144,24 @@ extension ServerReport {
 }
 
 extension Transition {
-  /// Up to where each server's log is known to agree with this leader's, the furthest first.
+  /// The match index of every server, including the leader, in descending order.
   private var sortedMatchIndexes: [LogIndex] {
     (peers.map { after.match(of: $0) } + [after.log.lastIndex]).sorted(by: >)
   }
 
-  /// The last entry that a majority holds.
+  /// The highest index stored on a quorum.
   fileprivate var quorumIndex: LogIndex { sortedMatchIndexes[servers / 2] }
 
-  /// The last entry that half of the servers hold, or more.
+  /// The highest index stored on at least half of the servers.
   fileprivate var halfIndex: LogIndex { sortedMatchIndexes[(servers - 1) / 2] }
 
-  /// The last entry that a majority would hold without this leader.
+  /// The highest index stored on a quorum, not counting the leader.
   fileprivate var quorumIndexWithoutLeader: LogIndex {
     (Array(sortedMatchIndexes.dropFirst()) + [0])[servers / 2]
   }
 
   fileprivate var isOnAllServers: Bool { sortedMatchIndexes.last == quorumIndex }
 
-  /// How far this leader has to commit, and no further.
   fileprivate var expectedCommitIndex: LogIndex {
     after.role == .leader && quorumIndex > before.commitIndex
       && after.log.term(at: quorumIndex) == after.currentTerm
@@ -172,7 +170,7 @@ extension Transition {
 
   fileprivate var canCommit: Bool { expectedCommitIndex > before.commitIndex }
 
-  /// What is committed next is of an earlier term: an entry of this one brings it along.
+  /// Whether the next entry to commit is from an earlier term, so it can only commit indirectly.
   fileprivate var hasUncommittedOlderEntry: Bool {
     after.log.term(at: before.commitIndex.next) != after.currentTerm
   }

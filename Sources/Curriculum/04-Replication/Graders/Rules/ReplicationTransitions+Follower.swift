@@ -16,58 +16,57 @@ extension ReplicationTransitions {
     ElectionTransitions.trailingHeartbeatRules("4.4")
     applying(
       "4.7.follower-applies",
-      "What a follower commits, it applies: takeEntries calls applyCommitted.")
+      "A follower applies what it commits, so takeEntries calls applyCommitted.")
   }
 
   private static let acceptingLeader: [TransitionRule<AppendEntries>] = transitionRules {
     ElectionTransitions.staleTerm("4.4").then(.success, is: false)
     TransitionRule(
-      "4.4.yields", "§5.2", "A server that hears from this term's leader is its follower."
+      "4.4.yields", "§5.2", "A server becomes a follower when it hears from the current leader."
     )
     .when(\.isFromCurrentLeader)
     .then(.role, is: .follower)
     TransitionRule(
       "4.4.leader-hint", "§8",
-      "The sender of this term's entries is the leader: a follower notes its name, for clients."
+      "A follower records who the current leader is, so that it can redirect clients."
     )
     .when(\.isFromCurrentLeader)
     .then(.leader, is: \.call.leaderID)
   }
 
-  /// The entry before the message's own is not the leader's.
   private static let failingConsistencyCheck: [TransitionRule<AppendEntries>] = transitionRules {
     given({ $0.isFromCurrentLeader && !$0.passesConsistencyCheck }) {
       TransitionRule(
         "4.4.previous-index", "Figure 2, AppendEntries RPC",
-        "Entries are refused where the one before them is missing."
+        "A follower rejects a request if it has no entry at prevLogIndex."
       )
       .when { $0.call.prevLogIndex > $0.before.log.lastIndex && !$0.call.entries.isEmpty }
       .then(.success, is: false)
       TransitionRule(
         "4.4.previous-term", "Figure 2, AppendEntries RPC",
-        "Entries are refused where the one before them is of another term."
+        "A follower rejects a request if its entry at prevLogIndex has a different term."
       )
       .when { !$0.call.entries.isEmpty }
       .then(.success, is: false)
       TransitionRule(
         "4.4.heartbeats-are-checked", "Figure 2, AppendEntries RPC",
-        "A message without entries is checked like any other."
+        "The consistency check also applies to requests with no entries."
       )
       .then(.success, is: false)
       TransitionRule(
         "4.4.failed-check-keeps-log", "§5.3",
-        "A message that is refused adds no entry, and takes no good one."
+        "A rejected request adds no entries, and removes none that might be valid."
       )
-      // The entry there is not the leader's, and may go as soon as that is known.
+      // The entry at `prevLogIndex` conflicts with the leader's, so it may be removed right away.
       .then(.log, isOneOf: { [$0.before.log] + ($0.logBeforeMismatch.map { [$0] } ?? []) })
       TransitionRule(
-        "4.4.failed-check-commits-nothing", "§5.3", "A message that is refused commits nothing."
+        "4.4.failed-check-commits-nothing", "§5.3", "A rejected request commits nothing."
       )
       .whenOutcome { $0.after.commitIndex >= $0.before.commitIndex }
       .keeps(.commitIndex)
       TransitionRule(
         "4.4.failed-check-restarts-timer", "§5.2",
-        "A message that fails the check still comes from the leader: it restarts the timer."
+        "A request that fails the check is still from the leader, so it restarts the timer."
       )
       .then(.electionTimer, is: .restarted)
     }
@@ -77,42 +76,42 @@ extension ReplicationTransitions {
     given({ $0.isFromCurrentLeader && $0.passesConsistencyCheck }) {
       TransitionRule(
         "4.4.accepts", "§5.3",
-        "A message is accepted where the entry before its own is the leader's."
+        "A follower accepts a request if its log matches at prevLogIndex."
       )
       .then(.success, is: true)
       TransitionRule(
         "4.4.keeps-matching", "Figure 2, AppendEntries RPC 3",
-        "An entry that is there already is left where it is, and not added again."
+        "An entry that's already in the log stays there, and isn't appended again."
       )
       .when { $0.conflictIndex == nil && $0.call.prevLogIndex < $0.before.log.lastIndex }
       .whenOutcome { $0.after.log.lastIndex > max($0.call.lastIndex, $0.before.log.lastIndex) }
       .then(.log, is: \.mergedLog)
       TransitionRule(
         "4.4.truncates-on-conflict-only", "Figure 2, AppendEntries RPC 3",
-        "Only a conflict removes entries: a message may be old, and the rest of the log newer."
+        "Only a conflict removes entries, because a delayed request may be older than the log."
       )
       .when { $0.conflictIndex == nil && $0.call.lastIndex < $0.before.log.lastIndex }
       .keeps(.log)
       TransitionRule(
         "4.4.replaces-conflict", "Figure 2, AppendEntries RPC 3",
-        "Where the terms differ, the leader's entry takes the place."
+        "If the terms at an index differ, the leader's entry replaces the follower's."
       )
       .when { $0.conflictIndex != nil }
-      .whenOutcome { turn in
-        turn.conflictIndex.map { turn.after.log.term(at: $0) == turn.before.log.term(at: $0) }
-          ?? false
+      .whenOutcome { transition in
+        guard let index = transition.conflictIndex else { return false }
+        return transition.after.log.term(at: index) == transition.before.log.term(at: index)
       }
       .then(.log, is: \.mergedLog)
       TransitionRule(
         "4.4.drops-tail", "Figure 2, AppendEntries RPC 3",
-        "What follows a conflicting entry goes with it."
+        "Removing a conflicting entry also removes everything after it."
       )
       .when { $0.conflictIndex != nil }
       .whenOutcome { $0.after.log.lastIndex > $0.call.lastIndex }
       .then(.log, is: \.mergedLog)
       TransitionRule(
         "4.4.appends", "§5.3",
-        "Entries that are missing are appended, in order, at their indices."
+        "A follower appends the missing entries in order, at their indexes."
       )
       .then(.log, is: \.mergedLog)
     }
@@ -121,7 +120,7 @@ extension ReplicationTransitions {
   private static let followingLeaderCommit: [TransitionRule<AppendEntries>] = transitionRules {
     TransitionRule(
       "4.4.commit-never-falls", "Figure 2, AppendEntries RPC 5",
-      "commitIndex never falls: an old message takes nothing back."
+      "commitIndex never decreases, even when an old request arrives."
     )
     .whenOutcome { $0.after.commitIndex < $0.before.commitIndex }
     .then(.commitIndex) {
@@ -130,7 +129,7 @@ extension ReplicationTransitions {
     }
     TransitionRule(
       "4.4.commits-up-to-last-new", "Figure 2, AppendEntries RPC 5",
-      "commitIndex goes no further than the last entry that is known to be the leader's."
+      "commitIndex never passes the last entry known to match the leader's log."
     )
     .when { $0.isFromCurrentLeader && $0.passesConsistencyCheck }
     .whenOutcome {
@@ -139,36 +138,36 @@ extension ReplicationTransitions {
     .then(.commitIndex) { $0.minCommitIndex...$0.maxCommitIndex }
     TransitionRule(
       "4.4.commits", "Figure 2, AppendEntries RPC 5",
-      "A follower commits what the leader has committed, as far as it holds it."
+      "A follower commits what the leader has committed, up to the entries it has received."
     )
     .when { $0.isFromCurrentLeader && $0.passesConsistencyCheck }
     .then(.commitIndex) { $0.minCommitIndex...$0.maxCommitIndex }
   }
 }
 
-// MARK: - Conditions of these clauses
+// MARK: - Conditions
 
 extension Transition<AppendEntries> {
-  /// The message is not of an earlier term's leader.
+  /// Whether the request has the current term or a higher one.
   fileprivate var isFromCurrentLeader: Bool { call.term >= before.currentTerm }
 
-  /// The entry before the message's own is the leader's.
+  /// Whether the log matches the leader's at `prevLogIndex`.
   fileprivate var passesConsistencyCheck: Bool {
     before.log.term(at: call.prevLogIndex) == call.prevLogTerm
   }
 
-  /// The log up to the entry that is not the leader's; nil where there is none, or it is committed.
+  /// The log up to the mismatched entry, or `nil` if that entry is missing or committed.
   fileprivate var logBeforeMismatch: Log? {
     guard before.log.term(at: call.prevLogIndex) != nil, call.prevLogIndex > before.commitIndex
     else {
       return nil
     }
-    var rest = before.log
-    rest.truncate(after: call.prevLogIndex.previous)
-    return rest
+    var log = before.log
+    log.truncate(after: call.prevLogIndex.previous)
+    return log
   }
 
-  /// The first index at which the log has an entry of another term than the message.
+  /// The first index where the log and the request have different terms.
   fileprivate var conflictIndex: LogIndex? {
     var index = call.prevLogIndex
     for entry in call.entries {
@@ -178,12 +177,12 @@ extension Transition<AppendEntries> {
     return nil
   }
 
-  /// The log as it must be after this message.
+  /// The log that this request must produce.
   fileprivate var mergedLog: Log {
     var log = before.log
     if let conflictIndex { log.truncate(after: conflictIndex.previous) }
-    let known = log.lastIndex.number - call.prevLogIndex.number
-    log.append(contentsOf: call.entries.dropFirst(max(0, known)))
+    let overlap = log.lastIndex.number - call.prevLogIndex.number
+    log.append(contentsOf: call.entries.dropFirst(max(0, overlap)))
     return log
   }
 
@@ -191,12 +190,12 @@ extension Transition<AppendEntries> {
     max(before.commitIndex, min(call.leaderCommit, call.lastIndex))
   }
 
-  /// How far the log may be committed: as far as any leader has said, and as the log is known to be
-  /// this leader's. What agreed with an earlier message of this leader still agrees, and so does
-  /// all that stands before an entry of this term.
+  /// The highest safe commit index, limited by the highest `leaderCommit` seen and by how much of
+  /// the log is known to match this leader's. That includes whatever matched an earlier request
+  /// from this leader, and everything before an entry from this term.
   fileprivate var maxCommitIndex: LogIndex {
-    let own = after.log.lastTerm == call.term ? after.log.lastIndex : 0
-    let agreed = max(call.lastIndex, history.matchedIndices[call.term] ?? 0, own)
-    return max(minCommitIndex, min(max(call.leaderCommit, history.highestLeaderCommit), agreed))
+    let currentTermEnd = after.log.lastTerm == call.term ? after.log.lastIndex : 0
+    let matched = max(call.lastIndex, history.matchedIndices[call.term] ?? 0, currentTermEnd)
+    return max(minCommitIndex, min(max(call.leaderCommit, history.highestLeaderCommit), matched))
   }
 }

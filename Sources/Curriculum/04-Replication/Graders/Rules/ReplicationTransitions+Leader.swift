@@ -12,20 +12,20 @@ extension ReplicationTransitions {
     given({ $0.before.role != .leader }) {
       TransitionRule(
         "4.2.refuses", "§8",
-        "Only the leader takes commands; on any other server nothing changes."
+        "Only the leader accepts commands. Any other server rejects them and changes nothing."
       )
-      .then(\.isRejected)
+      .then(expecting: "refused", \.isRejected)
       .changesNothing()
       TransitionRule(
         "4.2.hint", "§8",
-        "A refusal names the leader that the server knows, or none where it knows none."
+        "A rejection names the current leader, or nobody if the server doesn't know it."
       )
       .then(.output, isOneOf: \.allowedRejections)
     }
 
     given({ $0.before.role == .leader }) {
       TransitionRule(
-        "4.2.answer", "§8", "The answer names the index and the term of the new entry."
+        "4.2.answer", "§8", "An accepted proposal has the new entry's index and term."
       )
       .whenOutcome { !$0.isRejected }
       .then(.output) {
@@ -36,42 +36,42 @@ extension ReplicationTransitions {
         .whenOutcome { $0.after.log.lastIndex == $0.before.log.lastIndex.next }
         .then(.lastTerm, is: \.before.currentTerm)
       TransitionRule(
-        "4.2.appends", "§5.3", "A command becomes one new entry, after the leader's last."
+        "4.2.appends", "§5.3", "The leader appends each command to its log as one new entry."
       )
-      .then { !$0.isRejected }
+      .then(expecting: "accepted") { !$0.isRejected }
       .then(.log) {
         Log($0.before.log.entries + [LogEntry(term: $0.before.currentTerm, command: $0.call)])
       }
       TransitionRule(
-        "4.2.nothing-else", "§5.3", "Taking a command changes the log, and nothing else."
+        "4.2.nothing-else", "§5.3", "Accepting a command changes only the log."
       )
       .remainsLeader()
       .keepsProgress()
     }
     committing(
       "4.6.alone",
-      "A server without peers is a majority: propose calls advanceCommitIndex for the new entry.")
-    applying("4.7.alone-applies", "What a server without peers commits, it applies.")
+      "A single server is a quorum, so propose calls advanceCommitIndex for the new entry.")
+    applying("4.7.alone-applies", "A server with no peers applies the entries that it commits.")
   }
 
   // MARK: - 4.3 Sending entries
 
-  /// What a new leader has, in whatever way it won.
+  /// Returns the rules for a new leader's state, however it won.
   ///
-  /// - Parameter before: what chapter 3 asks of the same call.
-  static func becomingLeader<Got>(
-    _ before: [TransitionRule<Got>], when wins: @escaping TransitionRule<Got>.Condition
-  ) -> [TransitionRule<Got>] {
+  /// - Parameter before: Chapter 3's rules for the same call.
+  static func becomingLeader<Call>(
+    _ electionRules: [TransitionRule<Call>], when wins: @escaping TransitionRule<Call>.Condition
+  ) -> [TransitionRule<Call>] {
     given(wins) {
       TransitionRule(
         "4.3.keeps-log", "§5.3, Leader Append-Only",
-        "A new leader leaves its log as it is: it only appends, whatever is in it."
+        "A leader never removes or changes entries in its own log. It only appends."
       )
       .when { !$0.before.log.isEmpty && !$0.didAppendNoOp }
       .keeps(.log)
       TransitionRule(
         "4.3.match-zero", "Figure 2, State",
-        "A new leader knows of no peer what it holds: matchIndex is 0."
+        "A new leader knows nothing about its peers' logs, so every matchIndex is 0."
       )
       .when { $0.after.role == .leader }
       .then(.matchIndex) { $0.peers.reduce(into: [:]) { $0[$1] = 0 } }
@@ -80,10 +80,10 @@ extension ReplicationTransitions {
         "A new leader's nextIndex is the index after its last entry."
       )
       .when { $0.after.role == .leader }
-      // A lower one is right, too: the peer's replies raise it.
-      .then(.nextIndex) { turn in
-        let end = turn.after.log.lastIndex.next
-        return turn.after.nextIndex(for: turn.peers).mapValues {
+      // A lower value is also correct, because the peer's replies will raise it.
+      .then(.nextIndex) { transition in
+        let end = transition.after.log.lastIndex.next
+        return transition.after.nextIndex(for: transition.peers).mapValues {
           (1...end).contains($0) ? $0 : end
         }
       }
@@ -93,9 +93,9 @@ extension ReplicationTransitions {
       .then(.commitIndex, isOneOf: \.allowedCommitIndexesAfterElection)
       TransitionRule(
         "4.3.leads-as-before", "§5.2",
-        "Winning is what it was in chapter 3; notes about the peers come with it."
+        "Winning an election works as in chapter 3, and also resets the peers' progress."
       )
-      .then(before)
+      .then(electionRules)
       .then(where: { !$0.didAppendNoOp }) { $0.keeps(.log) }
     }
   }
@@ -104,49 +104,51 @@ extension ReplicationTransitions {
     ElectionTransitions.countingVotes, when: \.winsElection)
 
   package static let buildingRequests: [TransitionRule<EntriesCall>] = transitionRules {
-    TransitionRule("4.3.term-and-leader", "§5.3", "A message carries the leader's term and name.")
+    TransitionRule("4.3.term-and-leader", "§5.3", "A request carries the leader's term and ID.")
       .then(.messageTerm, is: \.before.currentTerm)
       .then(.leaderID, is: \.serverID)
     TransitionRule(
       "4.3.previous", "§5.3",
-      "A message names the entry before its first: index and term of nextIndex - 1."
+      "prevLogIndex and prevLogTerm describe the entry just before nextIndex."
     )
     .then(.prevLogIndex) { 0...max(0, $0.next.previous) }
     .then(.prevLogTerm) { $0.before.log.term(at: $0.output.prevLogIndex) ?? 0 }
     .then(where: \.startsAtNextIndex) { $0.then(.prevLogIndex, is: \.next.previous) }
     TransitionRule(
       "4.3.sends-what-is-missing", "§5.3",
-      "A message brings what the peer is missing, from nextIndex on."
+      "A request carries the entries that the peer is missing, starting at nextIndex."
     )
     .when { $0.next == $0.before.log.lastIndex }
-    .then { $0.output.lastIndex >= $0.next }
+    .then(expecting: "a request with the entry at nextIndex") { $0.output.lastIndex >= $0.next }
     TransitionRule(
       "4.3.batch-contiguous", "§5.3",
-      "A message's entries stand one after the other, as in the leader's log."
+      "A request's entries are a contiguous slice of the leader's log."
     )
     .when { $0.next < $0.before.log.lastIndex || !$0.output.entries.isEmpty }
-    .then { $0.output.lastIndex >= min($0.next, $0.before.log.lastIndex) }
+    .then(expecting: "a request that reaches the entry at nextIndex") {
+      $0.output.lastIndex >= min($0.next, $0.before.log.lastIndex)
+    }
     .then(.entries) {
       Log(
         Array(
           $0.before.log.suffix(from: $0.output.prevLogIndex.next).prefix($0.output.entries.count)))
     }
     TransitionRule(
-      "4.3.commit-index", "§5.3", "A message tells the peer how far the leader has committed."
+      "4.3.commit-index", "§5.3", "A request tells the peer how far the leader has committed."
     )
     .when { $0.before.commitIndex > 0 || $0.output.leaderCommit > 0 }
-    // A lower one is late, and not wrong, down to the last entry that the peer is known to hold.
+    // A lower value is safe, and allowed down to the last entry that the peer is known to have.
     .then(.leaderCommit) {
       min($0.before.commitIndex, $0.before.match(of: $0.call.peer))...$0.before.commitIndex
     }
     TransitionRule(
-      "4.3.changes-nothing", "§5.3", "Writing a message changes nothing: it may get lost."
+      "4.3.changes-nothing", "§5.3", "Building a request changes nothing, because it may be lost."
     )
     .changesNothing()
   }
 }
 
-// MARK: - Conditions of these clauses
+// MARK: - Conditions
 
 extension TransitionField where Value == Term {
   fileprivate static var lastTerm: Self { Self("lastTerm", \.log.lastTerm) }
@@ -177,10 +179,10 @@ extension Transition<Command> {
 }
 
 extension Transition<EntriesCall> {
-  /// The next entry for the peer.
+  /// The peer's `nextIndex`.
   fileprivate var next: LogIndex { before.next(for: call.peer) }
 
-  /// The message brings it, and maybe more.
+  /// Whether the request's entries start with the one at `nextIndex`.
   fileprivate var startsAtNextIndex: Bool {
     !output.entries.isEmpty
       && Array(before.log.suffix(from: next).prefix(output.entries.count)) == output.entries
@@ -188,17 +190,17 @@ extension Transition<EntriesCall> {
 }
 
 extension Transition {
-  /// There is one entry more, which no client has sent: a new leader may begin its term with it.
+  /// Whether the server appended exactly one entry that isn't a client operation.
   fileprivate var didAppendNoOp: Bool {
     guard after.log.lastIndex == before.log.lastIndex.next, after.log.lastTerm == after.currentTerm,
-      let own = after.log[after.log.lastIndex], KeyValue.Operation(own.command) == nil
+      let entry = after.log[after.log.lastIndex], KeyValue.Operation(entry.command) == nil
     else { return false }
-    var rest = after.log
-    rest.truncate(after: before.log.lastIndex)
-    return rest == before.log
+    var log = after.log
+    log.truncate(after: before.log.lastIndex)
+    return log == before.log
   }
 
-  /// A server without peers commits its own entry at once.
+  /// A server with no peers may commit its no-op immediately.
   fileprivate var allowedCommitIndexesAfterElection: [LogIndex] {
     [before.commitIndex] + (isSingleServer ? [after.log.lastIndex] : [])
   }

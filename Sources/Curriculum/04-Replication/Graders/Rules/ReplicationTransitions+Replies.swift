@@ -11,30 +11,30 @@ extension ReplicationTransitions {
     given(\.isCurrentReply) { trackingProgress }
     committing(
       "4.6.after-a-reply",
-      "A reply may complete a majority: it is followed by a call of advanceCommitIndex.")
-    applying("4.7.leader-applies", "What a leader commits, it applies.")
+      "A reply can complete a quorum, so its handler calls advanceCommitIndex.")
+    applying("4.7.leader-applies", "A leader applies the entries that it commits.")
   }
 
   private static let outdatedReplies: [TransitionRule<AppendReplyCall>] = transitionRules {
-    TransitionRule.allow("§5.3", "A reply of a leadership that is over may be dropped unread.")
+    TransitionRule.allow("§5.3", "A reply may be ignored once the leader has stepped down.")
       .when {
         ($0.call.request.term != $0.before.currentTerm || $0.before.role != .leader)
           && $0.changesNothing
       }
-    TransitionRule("4.5.later-term", "§5.1", "A reply with a later term ends the leadership.")
+    TransitionRule("4.5.later-term", "§5.1", "A leader steps down when a reply has a higher term.")
       .when { $0.call.reply.term > $0.before.currentTerm }
       .becomesFollower(in: \.call.reply.term)
       .keeps(.log)
       .keeps(.commitIndex)
     TransitionRule(
       "4.5.leaders-only", "§5.3",
-      "Only a leader learns from replies; what comes later changes nothing."
+      "Only a leader acts on replies. After it steps down, they change nothing."
     )
     .when { $0.before.role != .leader && $0.call.reply.term <= $0.before.currentTerm }
     .changesNothing()
     TransitionRule(
       "4.5.earlier-request", "§5.1",
-      "A reply to a message of an earlier term tells nothing about this one."
+      "A reply to a request from an earlier term says nothing about this term."
     )
     .when {
       $0.call.request.term != $0.before.currentTerm && $0.call.reply.term <= $0.before.currentTerm
@@ -44,19 +44,20 @@ extension ReplicationTransitions {
 
   private static let noOtherChanges = TransitionRule<AppendReplyCall>(
     "4.5.nothing-else", "§5.3",
-    "A reply changes what the leader knows of that peer, and nothing else.")
+    "A reply changes only that peer's nextIndex and matchIndex.")
 
-  /// A reply counts only where the leader still leads the term in which it sent the message.
+  /// The rules for a reply to a request from the leader's current term.
   private static let trackingProgress: [TransitionRule<AppendReplyCall>] = transitionRules {
     noOtherChanges
       .then(.role, is: .leader)
     TransitionRule(
-      "4.5.that-peer-only", "§5.3", "A reply tells of the peer that sent it, and of no other."
+      "4.5.that-peer-only", "§5.3", "A reply updates only the progress of the peer that sent it."
     )
     .keeps(.otherMatchIndexes)
     .keeps(.otherNextIndexes)
     TransitionRule(
-      "4.5.match-never-falls", "§5.3", "matchIndex never falls: replies may come late, or twice."
+      "4.5.match-never-falls", "§5.3",
+      "matchIndex never decreases, even if replies are delayed or duplicated."
     )
     .when { $0.call.request.lastIndex < $0.oldMatch }
     .whenOutcome { $0.match < $0.oldMatch }
@@ -65,34 +66,34 @@ extension ReplicationTransitions {
     given(\.call.reply.success) {
       TransitionRule(
         "4.5.match-from-request", "§5.3",
-        "What a peer holds is what its request brought: prevLogIndex and the entries after it."
+        "A success confirms what the request carried: prevLogIndex and the entries after it."
       )
-      // A success without entries need not count: the missing entries are sent, and acknowledged.
+      // An empty request's success may be ignored, because later requests will establish the match.
       .then(.match) {
         let match = max($0.oldMatch, $0.call.request.lastIndex)
         return ($0.call.request.entries.isEmpty ? $0.oldMatch : match)...match
       }
       TransitionRule(
         "4.5.next-after-match", "§5.3",
-        "After a success, the next entry to send is one that may be missing."
+        "After a success, nextIndex points to an entry that the peer may still be missing."
       )
       .then(.next, in: \.nextAfterSuccess)
     }
 
     given({ !$0.call.reply.success }) {
       TransitionRule(
-        "4.5.failure-is-no-match", "§5.3", "A peer that refused has acknowledged nothing."
+        "4.5.failure-is-no-match", "§5.3", "A rejection doesn't change matchIndex."
       )
       .keeps(.match)
       TransitionRule(
         "4.5.floor", "§5.3",
-        "nextIndex goes no lower than 1: there is no entry before the first."
+        "nextIndex never drops below 1, the index of the first entry."
       )
       .whenOutcome { $0.next < 1 }
       .then(.next) { 1...$0.maxNextAfterRejection }
       TransitionRule(
         "4.5.failure-lowers-next", "§5.3",
-        "A failed check lowers nextIndex, so that the next message reaches back."
+        "A failed consistency check lowers nextIndex, so the next request starts earlier."
       )
       .then(.next) { 1...$0.maxNextAfterRejection }
     }
@@ -103,7 +104,7 @@ extension ReplicationTransitions {
   }
 }
 
-// MARK: - Conditions of these clauses
+// MARK: - Conditions
 
 extension TransitionField where Call == AppendReplyCall, Value == LogIndex {
   fileprivate static var match: Self { Self("matchIndex") { $0.match(of: $1.call.peer) } }
@@ -130,7 +131,8 @@ extension Transition<AppendReplyCall> {
   fileprivate var match: LogIndex { after.match(of: call.peer) }
   fileprivate var next: LogIndex { after.next(for: call.peer) }
 
-  /// Too low is never wrong, only slow. But an entry that was just acknowledged is not sent again.
+  /// The valid range of `nextIndex`. Too low is only slow, but newly acknowledged entries must not
+  /// be resent.
   fileprivate var nextAfterSuccess: ClosedRange<LogIndex> {
     let (old, match) = (before.next(for: call.peer), max(oldMatch, call.request.lastIndex))
     let lowest =
@@ -139,10 +141,11 @@ extension Transition<AppendReplyCall> {
     return lowest...max(old, match.next)
   }
 
-  /// A refusal counts where the peer may lack that entry, and where it answers the latest question.
+  /// The highest valid `nextIndex`. A rejection must lower it if it answers the latest request and
+  /// the peer may really be missing that entry.
   fileprivate var maxNextAfterRejection: LogIndex {
-    let (old, asked) = (before.next(for: call.peer), call.request.prevLogIndex)
-    let isNews = asked > oldMatch && asked.next == old && old > 1
-    return max(1, isNews ? old.previous : max(old, asked))
+    let (old, probed) = (before.next(for: call.peer), call.request.prevLogIndex)
+    let mustBacktrack = probed > oldMatch && probed.next == old && old > 1
+    return max(1, mustBacktrack ? old.previous : max(old, probed))
   }
 }

@@ -5,51 +5,50 @@ package import Raft
 package import RaftTesting
 internal import Simulator
 
-/// Raft's rules of the log (§5.3, §5.4), as a server is asked about them.
+/// The specification of the replication handlers (§5.3, §5.4).
 ///
-/// To add a rule, put a `TransitionRule` into the list for its call, here or in a file beside this one. The
-/// first clause that applies and does not hold is the verdict; its name says which step asks for
-/// it. It is tried in those of that step's situations to which it applies. Then add a mistake that
-/// breaks it to Tests/Mutants/04-Replication.md: `certify 4` shows whether it is found.
+/// To add a rule, put a `TransitionRule` in the list for its handler. The rule's ID determines its
+/// step, and it runs on each of that step's test cases that it applies to. The first rule that
+/// fails is the one reported. Then add a mutant that breaks it to Tests/Mutants/04-Replication.md,
+/// and run `certify 4` to confirm that it's caught.
 ///
-/// Every closure gets a `Transition`: the server `had` a report, `got` a call, `said` an answer, and
-/// `has` a report now.
-/// - `when { … }` picks situations, and `ifThen { … }` picks outcomes. Neither demands anything.
-/// - `then(.log, is:)` and `keeps(.log)` demand the value of a `TransitionField`, which a verdict can show.
-///   Every call has `.currentTerm`, `.votedFor`, `.role`, `.leader`, `.votes`, `.log`,
-///   `.commitIndex` and `.lastApplied`. `keepsState()` demands that none of Figure 2 changes.
-/// - `then { … }` demands anything else.
-/// - `TransitionRule.may` allows what a clause after it would refuse.
+/// Every closure receives a `Transition`, with the server's state `before` and `after` a `call`,
+/// and the call's `output`.
+/// - `when` filters by situation and `whenOutcome` by result. Neither requires anything.
+/// - `then(.log, is:)` and `keeps(.log)` require a value for a `TransitionField`, which a failure
+///   can show. Every call has `.currentTerm`, `.votedFor`, `.role`, `.leader`, `.votes`, `.log`,
+///   `.commitIndex`, and `.lastApplied`. `keepsState()` requires that Figure 2's state is
+///   unchanged.
+/// - `then(expecting:)` requires any other condition.
+/// - `TransitionRule.allow` permits something that a later rule would reject.
 package enum ReplicationTransitions {
   // MARK: - 4.1 The election restriction
 
-  package static let comparingLogs: [TransitionRule<IsUpToDateCall>] = upToDate(
-    .output, to: \.call.request
-  )
-  .map { $0.summary(\.comparisonDescription) }
+  package static let comparingLogs: [TransitionRule<IsUpToDateCall>] =
+    upToDate(.output, to: \.call.request).map { $0.summary(\.comparisonDescription) }
 
-  /// Which of two logs is more up to date, in whatever way the server says it.
-  @ListBuilder<TransitionRule<Got>>
-  private static func upToDate<Got>(
-    _ answer: TransitionField<Got, Bool>,
-    to request: @escaping @Sendable (Transition<Got>) -> RequestVote
-  ) -> [TransitionRule<Got>] {
+  /// Returns the rules for comparing two logs, whichever field reports the result.
+  @ListBuilder<TransitionRule<Call>>
+  private static func upToDate<Call>(
+    _ answer: TransitionField<Call, Bool>,
+    to request: @escaping @Sendable (Transition<Call>) -> RequestVote
+  ) -> [TransitionRule<Call>] {
     TransitionRule(
       "4.1.later-last-term-wins", "§5.4.1",
-      "The log whose last entry has the later term is more up to date, however short it is."
+      "The log that ends in the higher term is more up to date, even if it's shorter."
     )
     .when { request($0).lastLogTerm != $0.before.log.lastTerm }
     .then(answer) { request($0).lastLogTerm > $0.before.log.lastTerm }
     TransitionRule(
       "4.1.longer-log-wins", "§5.4.1",
-      "Of two logs that end with the same term, the longer is more up to date."
+      "If two logs end in the same term, the longer one is more up to date."
     )
     .when { request($0).lastLogTerm == $0.before.log.lastTerm }
     .when { request($0).lastLogIndex != $0.before.log.lastIndex }
     .then(answer) { request($0).lastLogIndex > $0.before.log.lastIndex }
     TransitionRule(
       "4.1.equal-logs", "§5.4.1",
-      "A candidate's log that is just as up to date as the voter's own will do."
+      "A candidate's log only has to be as up to date as the voter's."
     )
     .when { request($0).lastLogTerm == $0.before.log.lastTerm }
     .when { request($0).lastLogIndex == $0.before.log.lastIndex }
@@ -59,7 +58,7 @@ package enum ReplicationTransitions {
   package static let voting: [TransitionRule<RequestVote>] = transitionRules {
     TransitionRule(
       "4.1.keeps-log", "§5.3",
-      "A leader that is asked for its vote keeps its log, even if it stops leading."
+      "A vote request doesn't change a leader's log, even if the leader steps down."
     )
     .when { $0.before.role == .leader }
     .keeps(.log)
@@ -67,7 +66,7 @@ package enum ReplicationTransitions {
     given({ !$0.isCandidateBehind && $0.isVoteAvailable }) { upToDate(.voteGranted, to: \.call) }
     TransitionRule(
       "4.1.votes-as-before", "§5.2",
-      "A good log is not enough: everything that chapter 3 asks still holds."
+      "An up-to-date log isn't enough: the voting rules from chapter 3 still apply."
     )
     .then(.replyTerm, is: \.after.currentTerm)
     .keeps(.log)
@@ -79,11 +78,11 @@ package enum ReplicationTransitions {
 
   private static let rejectingVotes: [TransitionRule<RequestVote>] = transitionRules {
     TransitionRule.allow(
-      "§6", "A server that hears from a leader may refuse all others, and stay in its term."
+      "§6", "A server that has a leader may reject all candidates and stay in its term."
     )
     .when(\.staysWithLeader)
     TransitionRule.allow(
-      "§5.2", "The candidate that has the vote already may get it again without being compared."
+      "§5.2", "A server may repeat a vote that it has granted without comparing logs again."
     )
     .when(\.repeatsVote)
 
@@ -95,7 +94,7 @@ package enum ReplicationTransitions {
         .keepsElectionTimerRunning()
       TransitionRule(
         "4.1.asks-about-the-log", "§5.4.1",
-        "A candidate whose log is behind the voter's does not get its vote."
+        "A server doesn't vote for a candidate whose log is behind its own."
       )
       .when { $0.call.term > $0.before.currentTerm || $0.before.votedFor == nil }
       .then(.voteGranted, is: false)
@@ -104,7 +103,7 @@ package enum ReplicationTransitions {
         .then(.currentTerm, is: \.call.term)
       TransitionRule(
         "4.1.refusal-changes-nothing", "§5.2",
-        "Refusing a candidate for its log gives no vote away, and no timer more time."
+        "Rejecting a candidate's log doesn't use up the vote or restart the timer."
       )
       .when { $0.call.term >= $0.before.currentTerm }
       .then(.voteGranted, is: false)
@@ -119,20 +118,20 @@ package enum ReplicationTransitions {
 
   private static let rejectionAdoptsTerm = TransitionRule<RequestVote>(
     "4.1.refusal-follows-term", "§5.1",
-    "A request that is refused for its log still carries a later term.")
+    "A server adopts a request's higher term even if it rejects the candidate's log.")
 
   package static let startingElection: [TransitionRule<BecomeCandidateCall>] = transitionRules {
     given({ !$0.isSingleServer }) {
       TransitionRule(
         "4.1.request-tells-log", "§5.4.1",
-        "A candidate tells the index and the term of its last entry."
+        "A vote request carries the index and term of the candidate's last entry."
       )
       .when { !$0.before.log.isEmpty }
       .then(.lastLogIndex, is: \.before.log.lastIndex)
       .then(.lastLogTerm, is: \.before.log.lastTerm)
       TransitionRule(
         "4.1.stands-as-before", "§5.2",
-        "Standing is what it was in chapter 3, but for what the request says."
+        "Starting an election works as in chapter 3, except for the request's log fields."
       )
       .then(ElectionTransitions.startingElection)
       .keeps(.log)
@@ -152,32 +151,31 @@ extension TransitionField where Call == BecomeCandidateCall {
 }
 
 extension Transition<IsUpToDateCall> {
-  /// What it takes the other log for, and how both end.
+  /// A summary of the server's answer and of how each log ends.
   var comparisonDescription: String {
     func end(_ term: Term, _ index: LogIndex) -> String {
-      index == 0 ? "is empty" : "ends with an entry of term \(term) at index \(index)"
+      index == 0 ? "is empty" : "ends at index \(index) in term \(term)"
     }
     let request = call.request
-    return
-      "\(serverID) says that \(request.candidateID)'s log is \(output ? "" : "not ")up to date. It "
-      + "\(end(request.lastLogTerm, request.lastLogIndex)), and \(serverID)'s own "
+    return "\(serverID) \(output ? "accepted" : "rejected") \(request.candidateID)'s log, which "
+      + "\(end(request.lastLogTerm, request.lastLogIndex)), although its own "
       + "\(end(before.log.lastTerm, before.log.lastIndex))."
   }
 }
 
 extension Transition<RequestVote> {
-  /// The candidate's log is behind the voter's.
+  /// Whether the candidate's log is less up to date than the voter's.
   var isCandidateBehind: Bool {
     (call.lastLogTerm, call.lastLogIndex) < (before.log.lastTerm, before.log.lastIndex)
   }
 
-  /// By chapter 3's rules, it gets this vote.
+  /// Whether chapter 3's rules would grant this vote.
   var isVoteAvailable: Bool {
     call.term > before.currentTerm
       || call.term == before.currentTerm && [nil, call.candidateID].contains(before.votedFor)
   }
 
-  /// The candidate has this term's vote, and gets the same answer again.
+  /// Whether the server just repeated a vote that it had already granted to this candidate.
   var repeatsVote: Bool {
     before.votedFor == call.candidateID && call.term == before.currentTerm && output.voteGranted
       && output.term == before.currentTerm && keepsState && keepsElectionTimerRunning
