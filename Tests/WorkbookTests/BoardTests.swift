@@ -6,26 +6,26 @@ import Testing
 
 @testable import CLI
 
-/// What a mentor sees of a room. `.ci/release board` grades six real learners.
+/// The mentor's table of learners. `.ci/release board` covers grading real learners.
 @Suite(.concurrent) struct BoardTests {
   private func graded(
-    _ chapter: Chapter, passing count: Int, then verdict: (Step) -> StepResult? = { _ in nil }
+    _ chapter: Chapter, passing count: Int, then stepResult: (Step) -> StepResult? = { _ in nil }
   ) -> (chapter: Chapter, result: ChapterResult) {
-    let verdicts = chapter.steps.enumerated().map { index, step -> StepResult in
+    let stepResults = chapter.steps.enumerated().map { index, step -> StepResult in
       if index < count { return StepResult(step: step, status: .passed) }
-      if index == count, let verdict = verdict(step) { return verdict }
+      if index == count, let stepResult = stepResult(step) { return stepResult }
       return StepResult(step: step, status: .todo, unimplementedStep: step.heading)
     }
-    return (chapter, .graded(verdicts))
+    return (chapter, .graded(stepResults))
   }
 
   private var learners: [LearnerProgress] {
-    // The board is as wide as there are chapters; four are enough to see how it is made.
+    // The board has a column per chapter, and four are enough to test its layout.
     let chapters = Array(Curriculum.chapters.prefix(4))
-    let finding = RuleViolation(
+    let violation = RuleViolation(
       Rule("2.4.fair", "The lock is handed on in the order of arrival.", section: "chapter 2"),
       "Task 3 had the lock before task 2, which had waited longer for it.")
-    let place = SourcePosition(file: chapters[1].statePath, line: 7)
+    let position = SourcePosition(file: chapters[1].statePath, line: 7)
     return [
       LearnerProgress(name: "ada", results: chapters.map { graded($0, passing: 0) }),
       LearnerProgress(
@@ -33,7 +33,7 @@ import Testing
         results: [
           graded(chapters[0], passing: 10),
           graded(chapters[1], passing: 3) {
-            StepResult(step: $0, status: .failed, violation: finding, position: place)
+            StepResult(step: $0, status: .failed, violation: violation, position: position)
           },
           (chapters[2], .problem(.missing(chapters[2].statePath))), graded(chapters[3], passing: 0),
         ]),
@@ -42,16 +42,17 @@ import Testing
     ]
   }
 
-  @Test func `each learner has a line of counts and the first thing to look at`() {
+  @Test func `each learner gets a row of counts and their first problem`() {
     let board = WorkshopBoard(learners: learners, style: .plain)
     #expect(
       board.table == [
         "             Tasks        Counter      Elections    Replication",
         "ada          –            –            –            –",
-        "  next: 1.1 In turn",
+        "  next: 1.1 Sequential awaits",
         "",
-        "../room/ben  10 of 10     3 of 8       no build     –",
-        "  ✗ failed 2.4.fair, Chapters/02-Counter/State.swift:7. Task 3 had the lock before task 2, which had",
+        "../room/ben  10 of 10     3 of 8       build error  –",
+        "  ✗ failed 2.4.fair, Chapters/02-Counter/State.swift:7. Task 3 had the lock before task "
+          + "2, which had",
         "    waited longer for it.",
         "    swift run workbook diff 2.4 --of ../room/ben",
         "",
@@ -61,15 +62,15 @@ import Testing
       ])
   }
 
-  @Test func `a long path shows its end`() {
+  @Test func `a long path is truncated at the start`() {
     let name = String(repeating: "x", count: 80) + "/ada"
     let board = WorkshopBoard(learners: [LearnerProgress(name: name, results: [])], style: .plain)
     #expect(board.table[1].hasPrefix("…xxx"))
     #expect(board.table[1].hasSuffix("xx/ada  "))
   }
 
-  @Test func `the JSON has what check says of each chapter`() throws {
-    struct Said: Decodable {
+  @Test func `the JSON has a report for each learner and chapter`() throws {
+    struct Report: Decodable {
       struct Entry: Decodable {
         struct Chapter: Decodable { let chapter: Int }
         let folder: String
@@ -78,22 +79,23 @@ import Testing
       let learners: [Entry]
     }
     let text = try ["learners": learners.map(LearnerReport.init)].json
-    let said = try JSONDecoder().decode(Said.self, from: Data(text.utf8))
-    #expect(said.learners.map(\.folder) == ["ada", "../room/ben", "cem"])
-    #expect(said.learners.allSatisfy { $0.chapters.map(\.chapter) == [1, 2, 3, 4] })
+    let report = try JSONDecoder().decode(Report.self, from: Data(text.utf8))
+    #expect(report.learners.map(\.folder) == ["ada", "../room/ben", "cem"])
+    #expect(report.learners.allSatisfy { $0.chapters.map(\.chapter) == [1, 2, 3, 4] })
   }
 
-  @Test func `a folder that is no workbook is named`() async throws {
+  @Test func `a folder that isn't a workbook is reported`() async throws {
     let folder = try TestWorkbook()
     defer { folder.remove() }
     let nowhere = folder.url.appendingPathComponent("nowhere").path
     #expect(await folder.run("board \(nowhere)") == 1)
     #expect(
       folder.errors.text.replacingOccurrences(of: "\n", with: " ")
-        .contains("nowhere is no workbook: it has no Package.swift, Chapters and Solutions."))
+        .contains(
+          "nowhere isn't a workbook. It must contain Package.swift, Chapters, and Solutions."))
   }
 
-  @Test func `diff compares another's copy`() async throws {
+  @Test func `diff can compare another learner's copy`() async throws {
     let folder = try TestWorkbook()
     let other = try TestWorkbook()
     defer { folder.remove() }
@@ -102,28 +104,28 @@ import Testing
     try other.write(
       try MarkedSource(try TestWorkbook.solution(of: tasks)).stripped, to: tasks.statePath)
     #expect(await folder.run("diff 1.1 --of \(other.url.path)") == 0)
-    #expect(folder.output.text.hasPrefix("1.1 In turn: same\n"))
-    // Where a folder's name is long, the line is wrapped.
-    let words = folder.output.text.split(whereSeparator: \.isWhitespace).joined(separator: " ")
+    #expect(folder.output.text.hasPrefix("1.1 Sequential awaits: same\n"))
+    // A long folder name makes the line wrap.
+    let words = folder.output.text.collapsingWhitespace
     #expect(words.hasSuffix("swift run workbook check 1.1 --of \(other.url.path) grade it"))
   }
 }
 
-/// The board that a whole room sees.
-@Suite(.concurrent) struct WallBoardTests {
-  private func verdicts(_ chapter: Chapter, _ statuses: String) -> ChapterResult {
+/// The live view for a workshop's projector.
+@Suite(.concurrent) struct ProjectorViewTests {
+  private func stepResults(_ chapter: Chapter, _ statuses: String) -> ChapterResult {
     let marks: [Character: StepResult.Status] = ["✓": .passed, "✗": .crashed, "○": .todo]
     return .graded(
       zip(chapter.steps, statuses).map { StepResult(step: $0, status: marks[$1] ?? .todo) })
   }
 
-  @Test func `a learner has a line, and a step has a mark`() {
+  @Test func `each learner gets a row, with a mark for each step`() {
     let chapters = Array(Curriculum.chapters.prefix(3))
     let learners = [
       LearnerProgress(
         name: "../room/ada/raft-workbook",
         results: [
-          (chapters[0], verdicts(chapters[0], "✓✓✓✓✓✓✓✗✗○")),
+          (chapters[0], stepResults(chapters[0], "✓✓✓✓✓✓✓✗✗○")),
           (chapters[1], .problem(.missing(chapters[1].statePath))),
         ]),
       LearnerProgress(name: "../room/ben/raft-workbook", results: []),
@@ -134,17 +136,17 @@ import Testing
         "     Tasks      Counter  Elections",
         "ada  ✓✓✓✓✓✓✓✗✗○ ???????? ········ ",
         "ben  ·········· ········ ········ ",
-        "✓ passes  ✗ not yet  ○ not written  ? no build",
+        "✓ passed  ✗ failed  ○ not implemented  ? build error",
       ])
   }
 
-  @Test func `twelve learners fit a projector's width in large letters`() {
+  @Test func `twelve learners fit on a projector in a large font`() {
     let names = (1...12).map { "../room/learner-number-\($0)" }
     for chapters in [Curriculum.chapters.prefix(4), Curriculum.chapters.suffix(4)] {
       let learners = names.map { name in
         LearnerProgress(
           name: name,
-          results: chapters.map { ($0, verdicts($0, String(repeating: "✓", count: 20))) })
+          results: chapters.map { ($0, stepResults($0, String(repeating: "✓", count: 20))) })
       }
       let lines = WorkshopBoard(learners: learners, style: TextStyle(width: 53, usesColor: false))
         .projectorView(of: Array(chapters))
@@ -153,7 +155,7 @@ import Testing
     }
   }
 
-  @Test func `a name is what tells the folders apart`() {
+  @Test func `short names keep only the path components that differ`() {
     #expect(WorkshopBoard.shortNames(["/a/ada/wb", "/a/ben/wb"]) == ["ada", "ben"])
     #expect(WorkshopBoard.shortNames(["/a/ada", "/b/ada"]) == ["a", "b"])
     #expect(WorkshopBoard.shortNames(["/a/ada/one", "/a/ben"]) == ["ada/one", "ben"])
@@ -161,37 +163,38 @@ import Testing
   }
 }
 
-/// A learner's code in a mentor's workbook. `.ci/release room` builds and runs it.
-@Suite(.concurrent) struct VisitingTests {
+/// Grading a learner's code from a mentor's workbook. `.ci/release room` covers building it.
+@Suite(.concurrent) struct LearnerFolderTests {
   private let path = "Chapters/01-Tasks/State.swift"
 
-  @Test func `a learner's folder is only read, and what is saved there is seen`() throws {
+  @Test func `a learner's folder is never changed, and their edits are picked up`() throws {
     let (folder, other) = (try TestWorkbook(), try TestWorkbook())
     defer { folder.remove() }
     defer { other.remove() }
     try folder.write("// the mentor's own", to: "Chapters/01-Tasks/Mine.swift")
     try other.write("// a second file", to: "Chapters/01-Tasks/Helper.swift")
-    try other.write("// a Mac's leaving", to: "Chapters/01-Tasks/._Helper.swift")
+    try other.write("// macOS metadata", to: "Chapters/01-Tasks/._Helper.swift")
     let before = other.list("")
-    let there = try folder.context.forLearner(in: other.url.path)
+    let learnerContext = try folder.context.forLearner(in: other.url.path)
     try other.write("// changed", to: path)
-    let submission = Submission(of: Curriculum.chapters[0], in: there)
+    let submission = Submission(of: Curriculum.chapters[0], in: learnerContext)
     #expect(
       submission.sources == [
         path: "// changed", "Chapters/01-Tasks/Helper.swift": "// a second file",
       ])
-    try there.write("a log", to: ".workbook/finale/log")
+    try learnerContext.write("a log", to: ".workbook/finale/log")
     // The fallback links the same files into a copy of the mentor's workbook.
     let copy = try ScratchCopy.shared(of: folder.url)
     try copy.install(Submission(of: submission.chapter, in: folder.context))
     try copy.install(submission)
-    #expect(Submission(of: submission.chapter, in: there.withRoot(copy.folder)) == submission)
+    #expect(
+      Submission(of: submission.chapter, in: learnerContext.withRoot(copy.folder)) == submission)
     #expect(other.list("") == before)
     #expect(try folder.read(".workbook/finale/log") == "a log")
     #expect(try folder.read("Chapters/01-Tasks/Mine.swift") == "// the mentor's own")
   }
 
-  @Test func `several commands look into learners' folders at the same time`() throws {
+  @Test func `up to six commands can each claim a scratch copy`() throws {
     let folder = try TestWorkbook()
     defer { folder.remove() }
     let copies = try (1...6).map { _ in try ScratchCopy(claimingIn: folder.url).folder }
@@ -200,7 +203,7 @@ import Testing
   }
 
   @Test(arguments: ["0", "3-2", "99", "1-2-3", "one", "-2", ""])
-  func `chapters that are none are refused`(_ chapters: String) async throws {
+  func `invalid chapter ranges are rejected`(_ chapters: String) async throws {
     let folder = try TestWorkbook()
     defer { folder.remove() }
     #expect(await folder.run("board . --chapters=\(chapters)") == 2)

@@ -3,11 +3,11 @@ import Testing
 
 @testable import CLI
 
-/// Others are built where a program was built, and in the same way.
+/// Other products are built in the same folder and in the same way as the running executable.
 @Suite(.concurrent) struct BuildFolderTests {
   private let root = URL(fileURLWithPath: "/home/me/workbook")
 
-  private func folder(of program: String?) -> PackageBuilder {
+  private func makeBuilder(for program: String?) -> PackageBuilder {
     PackageBuilder(
       root: root, console: .silent, environment: [:],
       executable: program.map(URL.init(fileURLWithPath:)))
@@ -20,32 +20,32 @@ import Testing
     (".build/out/Products/Release", ".build", "swiftbuild", "release"),
     (".other/out/Products/Debug", ".other", "swiftbuild", "debug"),
   ])
-  func `a program's folder tells how it was built`(
+  func `the build options are inferred from the executable's folder`(
     _ products: String, _ scratch: String, _ system: String, _ configuration: String
   ) {
-    let found = folder(of: "\(root.path)/\(products)/workbook")
-    #expect(found.products?.path == "\(root.path)/\(products)")
+    let builder = makeBuilder(for: "\(root.path)/\(products)/workbook")
+    #expect(builder.products?.path == "\(root.path)/\(products)")
     #expect(
-      found.options == [
+      builder.options == [
         "--build-system", system, "--scratch-path", "\(root.path)/\(scratch)",
         "--configuration", configuration,
       ])
   }
 
-  @Test func `a program from elsewhere has its own folder to itself`() {
-    let found = folder(of: "/tmp/other/out/Products/Debug-linux/workbook")
-    #expect(found.products == nil)
+  @Test func `a build folder outside the workbook isn't reused`() {
+    let builder = makeBuilder(for: "/tmp/other/out/Products/Debug-linux/workbook")
+    #expect(builder.products == nil)
     #expect(
-      found.options == [
+      builder.options == [
         "--build-system", "swiftbuild", "--scratch-path", "\(root.path)/.build",
         "--configuration", "debug",
       ])
   }
 
   @Test(arguments: [nil, "/home/me/workbook/bin/workbook"])
-  func `where a layout is unknown, Swift decides`(_ program: String?) {
-    let found = folder(of: program)
-    #expect(found.products == nil)
-    #expect(found.options == ["--scratch-path", "\(root.path)/.build"])
+  func `an unknown layout falls back to SwiftPM's defaults`(_ program: String?) {
+    let builder = makeBuilder(for: program)
+    #expect(builder.products == nil)
+    #expect(builder.options == ["--scratch-path", "\(root.path)/.build"])
   }
 }

@@ -3,10 +3,10 @@ import Testing
 
 @testable import CLI
 
-/// A build that fails without the compiler's message is made again, up to three times.
-@Suite(.concurrent) struct BuildAgainTests {
+/// A build that fails without the compiler's errors is retried up to three times.
+@Suite(.concurrent) struct BuildRetryTests {
   @Test(arguments: [(0, 1, 1), (2, 3, 1), (9, 4, 0)])
-  func `a build that loses its error is made again`(lost: Int, builds: Int, errors: Int)
+  func `a build that loses its error is retried`(lost: Int, builds: Int, errors: Int)
     async throws
   {
     let folder = try TestWorkbook()
@@ -28,7 +28,7 @@ import Testing
     let result = try await builder.build("Runner01")
     let log = try #require(throws: BuildLog.self) { try result.get() }
     #expect(log.errors.count == errors)
-    let made = try String(contentsOf: root.appendingPathComponent("builds"), encoding: .utf8)
-    #expect(made.split(separator: "\n").count == builds)
+    let attempts = try String(contentsOf: root.appendingPathComponent("builds"), encoding: .utf8)
+    #expect(attempts.split(separator: "\n").count == builds)
   }
 }

@@ -24,10 +24,6 @@ import Testing
     return folder
   }
 
-  private func flowing(_ text: String) -> String {
-    text.split(whereSeparator: \.isWhitespace).joined(separator: " ")
-  }
-
   @Test(arguments: [4, 5, 8, 9, 10])
   func `the inherited files are current copies of the solutions`(_ chapter: Int) async throws {
     let folder = try solved()
@@ -43,7 +39,7 @@ import Testing
     (9, "    machine.requests = try", "Snapshots"),
     (3, "    let request = becomeCandidate()", "Changed"),
   ])
-  func `stores, sessions, reads and renamed functions are carried`(
+  func `state machines, sessions, reads, and renamed functions are carried`(
     _ chapter: Int, _ line: String, _ file: String
   ) async throws {
     let folder = try solved([(chapter, line, "    // mine\n" + line)])
@@ -52,32 +48,38 @@ import Testing
     #expect(try folder.read("\(target)/\(file).swift").contains("// mine\n" + line))
     #expect(folder.list(".workbook/backups/10-Membership").count == 1)
     #expect(await folder.run("diff 10") == 0)
-    #expect(folder.output.text.contains("\n\(file).swift: your own \(chapter)."))
+    #expect(folder.output.text.contains("\n\(file).swift: carried \(chapter)."))
     #expect(!folder.output.text.contains("edited here"))
   }
 
   @Test(arguments: [
-    (7, "  var registered = 0", "  var registered = 0\n  var order: [Int] = []", "other stored"),
-    (7, "    registered += 1", "    todo(\"7.1 Deduplicating commands\")", "have to move together"),
+    (
+      7, "  var registered = 0", "  var registered = 0\n  var order: [Int] = []", "different stored"
+    ),
+    (
+      7, "    registered += 1", "    todo(\"7.1 Deduplicating commands\")",
+      "only be carried together"
+    ),
     (8, "    max(commitIndex, termStart)", "    answered.isEmpty ? 0 : 1", "uses `answered`"),
   ])
-  func `what wouldn't work in chapter 10 stays the reference's`(
+  func `code that wouldn't work in chapter 10 is skipped`(
     _ chapter: Int, _ old: String, _ new: String, _ reason: String
   ) async throws {
     let folder = try solved([(chapter, old, new)])
     defer { folder.remove() }
     #expect(await folder.run("carry 10") == 0)
-    #expect(flowing(folder.output.text).contains(reason))
+    #expect(folder.output.text.collapsingWhitespace.contains(reason))
     #expect(!folder.exists(".workbook"))
   }
 
-  @Test func `a changed function comes on request, and keeps the learner's edit`() async throws {
+  @Test func `a changed function is copied on request, and keeps the learner's edit`() async throws
+  {
     let counting = "if votes.count > (peers.count + 1) / 2 {"
     let folder = try solved([(3, "    votes.insert(peer)", "    votes.formUnion([peer])")])
     defer { folder.remove() }
     let path = "\(target)/Changed.swift"
     #expect(await folder.run("carry 10") == 0)
-    #expect(flowing(folder.output.text).contains("3.5 receive, 4.2 propose"))
+    #expect(folder.output.text.collapsingWhitespace.contains("3.5 receive, 4.2 propose"))
     #expect(try folder.read(path).contains("formUnion") == false)
     #expect(await folder.run("carry 10 --adapt 3.5") == 0)
     let copied = try folder.read(path)
@@ -88,26 +90,28 @@ import Testing
     #expect(try folder.read(path) == adapted)
     #expect(await folder.run("diff 10") == 0)
     #expect(folder.output.text.contains("\nChanged.swift: edited here\n"))
-    #expect(flowing(folder.output.text).contains("- votes.formUnion([peer]) + votes.insert(peer)"))
+    #expect(
+      folder.output.text.collapsingWhitespace.contains(
+        "- votes.formUnion([peer]) + votes.insert(peer)"))
   }
 
   @Test func `a step that doesn't change can't be adapted`() async throws {
     let folder = try solved()
     defer { folder.remove() }
     #expect(await folder.run("carry 10 --adapt 4.4") == 2)
-    #expect(flowing(folder.errors.text).contains("It changes those of 3.4, 3.5, 4.2"))
+    #expect(folder.errors.text.collapsingWhitespace.contains("You can adapt 3.4, 3.5, 4.2"))
   }
 
-  @Test func `a helper that two chapters share is declared once, and imports come along`()
+  @Test func `a helper that two chapters share is declared once, and imports are copied`()
     async throws
   {
     let helper = "  func trace() { _ = UUID.self }\n\n  // MARK: - "
     let folder = try solved([
       (3, "    votedFor = nil\n", "    votedFor = nil\n    trace()\n"),
-      (3, "  // MARK: - Conversations", helper + "Conversations"),
+      (3, "  // MARK: - Outgoing RPCs", helper + "Outgoing RPCs"),
       (3, "import Raft", "import Foundation\nimport Raft"),
       (8, "    termStart = log.lastIndex", "    trace()\n    termStart = log.lastIndex"),
-      (8, "  // MARK: - What a read", helper + "What a read"),
+      (8, "  // MARK: - Reads on the leader", helper + "Reads on the leader"),
     ])
     defer { folder.remove() }
     #expect(await folder.run("carry 10") == 0)

@@ -2,15 +2,15 @@ import Foundation
 import Grading
 import Testing
 
-/// What `carry` leaves, and what other commands make of it.
-@Suite(.concurrent) struct CarryLeftTests {
+/// The functions that `carry` skips, and how other commands treat carried code.
+@Suite(.concurrent) struct CarrySkippedTests {
   private let elections = CarryFixture.elections
   private let path = CarryFixture.path
   private let backup = CarryFixture.backup
 
-  // MARK: - What stays behind
+  // MARK: - Skipped functions
 
-  @Test func `what is not written stays solved, and the rest is carried`() async throws {
+  @Test func `an unimplemented step is skipped, and the rest are carried`() async throws {
     let folder = try CarryFixture.folder([
       ("let isFree = votedFor", "// mine\n    let isFree = votedFor")
     ])
@@ -20,15 +20,15 @@ import Testing
     #expect(
       folder.output.text.hasSuffix(
         """
-        Yours, in Chapters/04-Replication:
+        Carried into Chapters/04-Replication:
           Elections.swift: 3.1, 3.2, 3.3, 3.4, 3.5 and 3.7
-        The reference's:
-          3.6: not written yet.
+        Still using the solution's code:
+          3.6: not implemented yet.
         Backups:
           \(backup)
         Next:
           swift run workbook check 4   grade chapter 4 with your code
-          swift run workbook carry 4   again, when there's more to carry
+          swift run workbook carry 4   run this again when you have more to carry
 
         """))
     let text = try folder.read(path)
@@ -36,31 +36,31 @@ import Testing
     #expect(!text.contains("todo("))
   }
 
-  @Test func `a function stays solved that does not call what chapter 4 writes`() async throws {
+  @Test func `a function is skipped if it bypasses one that chapter 4 extends`() async throws {
     let folder = try CarryFixture.folder([
       ("isFree && isUpToDate(request)", "isFree"),
       ("let request = entries(for: peer)", "let request = heartbeat"),
       (
-        "  // MARK: - Conversations",
-        "  var heartbeat: AppendEntries { entries(for: id) }\n\n  // MARK: - Conversations"
+        "  // MARK: - Outgoing RPCs",
+        "  var heartbeat: AppendEntries { entries(for: id) }\n\n  // MARK: - Outgoing RPCs"
       ),
     ])
     defer { folder.remove() }
     #expect(await folder.run("carry 4") == 0)
     #expect(folder.output.text.contains("Elections.swift: 3.1, 3.3, 3.4, 3.5, 3.6 and 3.7\n"))
-    #expect(folder.output.text.contains("\n  3.2: yours doesn't call `isUpToDate(_:)`"))
+    #expect(folder.output.text.contains("\n  3.2: your version doesn't call `isUpToDate(_:)`"))
     #expect(try folder.read(path).contains("isFree && isUpToDate(request)"))
   }
 
-  @Test func `a function that is gone, or takes other parameters, is said to be`() async throws {
+  @Test func `a renamed function or a changed signature is reported`() async throws {
     let folder = try CarryFixture.folder([
       ("public func observe(_ term: Term) {", "public func notice(_ term: Term) {"),
       ("  func becomeLeader() {", "  func becomeLeader(now: Bool) {"),
     ])
     defer { folder.remove() }
     #expect(await folder.run("carry 4") == 0)
-    let sentence = "  3.1 and 3.4 becomeLeader: Chapters/03-Elections/State.swift has no function"
-    #expect(folder.output.text.contains(sentence))
+    let message = "  3.1 and 3.4 becomeLeader: Chapters/03-Elections/State.swift has no function"
+    #expect(folder.output.text.contains(message))
   }
 
   @Test func `a skeleton has nothing to carry`() async throws {
@@ -70,14 +70,14 @@ import Testing
     #expect(await folder.run("carry 4") == 1)
     #expect(
       folder.errors.text.hasPrefix(
-        "There is nothing that could be carried, and nothing was changed.\n"
-          + "  3.1, 3.2, 3.3, 3.4, 3.5, 3.6 and 3.7: not written yet.\n"))
+        "Nothing could be carried, so nothing was changed.\n"
+          + "  3.1, 3.2, 3.3, 3.4, 3.5, 3.6 and 3.7: not implemented yet.\n"))
     #expect(try folder.read(path) == before)
     #expect(!folder.exists(".workbook"))
   }
 
   @Test(arguments: ["public actor State {", "public actor State { } }"])
-  func `braces that do not match change nothing`(_ text: String) async throws {
+  func `nothing is changed if the braces are unbalanced`(_ text: String) async throws {
     let folder = try TestWorkbook()
     defer { folder.remove() }
     let before = try folder.read(path)
@@ -85,15 +85,16 @@ import Testing
     #expect(await folder.run("carry 4") == 1)
     #expect(
       folder.errors.text.replacingOccurrences(of: "\n", with: " ")
-        == "The braces in Chapters/03-Elections/State.swift don't match, so its functions can't be "
-        + "told apart. `swift run workbook check 3` shows what the compiler says. Nothing was changed. "
+        == "The braces in Chapters/03-Elections/State.swift are unbalanced, so its functions can't "
+        + "be located. Run `swift run workbook check 3` to see the compiler's errors. Nothing "
+        + "was changed. "
     )
     #expect(try folder.read(path) == before)
   }
 
-  // MARK: - Files that are not as they should be
+  // MARK: - Missing files
 
-  @Test func `a missing file of chapter 3 is named with its remedy`() async throws {
+  @Test func `a missing chapter 3 file is reported with a way to restore it`() async throws {
     let folder = try TestWorkbook()
     defer { folder.remove() }
     try FileManager.default.removeItem(
@@ -101,12 +102,13 @@ import Testing
     #expect(await folder.run("carry 4") == 1)
     #expect(
       folder.errors.text.replacingOccurrences(of: "\n", with: " ")
-        == "Chapters/03-Elections/State.swift is missing. `swift run workbook reset 3` puts the "
-        + "skeleton there. Nothing was changed. ")
+        == "Chapters/03-Elections/State.swift is missing. Run `swift run workbook reset 3` to "
+        + "restore the skeleton. Nothing was changed. "
+    )
   }
 
   @Test(arguments: [true, false])
-  func `a missing or empty file of chapter 4 comes back`(_ isMissing: Bool) async throws {
+  func `a missing or empty inherited file is restored`(_ isMissing: Bool) async throws {
     let folder = try TestWorkbook()
     defer { folder.remove() }
     let solved = try folder.read(path)
@@ -118,27 +120,29 @@ import Testing
     #expect(await folder.run("diff 4") == 1)
     #expect(
       folder.errors.text.replacingOccurrences(of: "\n", with: " ")
-        == "\(path) is \(isMissing ? "missing" : "empty"). `swift run workbook carry 4` puts it "
-        + "there. ")
+        == "\(path) is \(isMissing ? "missing" : "empty"). Run `swift run workbook carry 4` to "
+        + "restore it. "
+    )
     #expect(await folder.run("carry 4") == 0)
     #expect(try folder.read(path) == solved)
-    #expect(folder.output.text.hasPrefix("Elections.swift is back.\n"))
+    #expect(folder.output.text.hasPrefix("Restored Elections.swift.\n"))
   }
 
-  @Test func `a chapter that takes nothing over says so`() async throws {
+  @Test func `a chapter with no inherited files is rejected`() async throws {
     let folder = try TestWorkbook()
     defer { folder.remove() }
     #expect(await folder.run("carry 1") == 2)
     #expect(
       folder.errors.text.hasPrefix(
-        "Chapter 1 takes nothing over from an earlier one. 'carry' is for chapters 4, 5, 8, 9 "
-          + "and 10."))
-    #expect(folder.errors.text.hasSuffix("\n  swift run workbook help carry\n"))
+        "Chapter 1 doesn't build on earlier code. 'carry' works with chapters 4, 5, 8, 9 and 10."))
+    #expect(
+      folder.errors.text.hasSuffix(
+        "\n  See 'swift run workbook help carry' for more information.\n"))
   }
 
-  // MARK: - And the other commands
+  // MARK: - Other commands
 
-  @Test func `a reset of the chapter takes back what was carried`() async throws {
+  @Test func `resetting the chapter undoes the carry`() async throws {
     let folder = try CarryFixture.folder([
       ("let isFree = votedFor", "// mine\n    let isFree = votedFor")
     ])
@@ -153,18 +157,18 @@ import Testing
     #expect(
       folder.output.text.hasSuffix(
         """
-        Chapters/04-Replication/State.swift is the skeleton already.
-        \(path) is the solved one again.
-        Your file is kept in \(second). To get
-        it back:
+        Chapters/04-Replication/State.swift already matches the skeleton.
+        Reset \(path) to the solution.
+        Your file is backed up in \(second). To
+        restore it:
           cp \(second) \(path)
-        Otherwise, go on:
-          swift run workbook check 4   when something is written
+        Otherwise, continue with:
+          swift run workbook check 4   check your work
 
         """))
   }
 
-  @Test func `a difference tells whose functions they are`() async throws {
+  @Test func `diff distinguishes carried steps from later edits`() async throws {
     let folder = try CarryFixture.folder([
       ("let isFree = votedFor", "// mine\n    let isFree = votedFor")
     ])
@@ -172,12 +176,17 @@ import Testing
     #expect(await folder.run("carry 4") == 0)
     #expect(await folder.run("diff 4") == 0)
     #expect(
-      folder.output.text.contains("\nElections.swift: your own 3.2\n"))
+      folder.output.text.contains("\nElections.swift: carried 3.2\n"))
     #expect(await folder.run("reset 4") == 0)
-    try folder.write(try folder.read(path) + "// more\n", to: path)
+    try folder.write(try folder.read(path) + "let more = 0\n", to: path)
     #expect(await folder.run("diff 4") == 0)
     #expect(
       folder.output.text.contains("\nElections.swift: edited here\n"))
-    #expect(folder.output.text.contains("- // more\n"))
+    #expect(folder.output.text.contains("- let more = 0\n"))
+  }
+
+  @Test func `step numbers sort numerically`() {
+    let steps = ["10.1", "4.11", "4.9", "3.2"].sorted { $0.isEarlierStep(than: $1) }
+    #expect(steps == ["3.2", "4.9", "4.11", "10.1"])
   }
 }

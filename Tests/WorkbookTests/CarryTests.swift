@@ -16,9 +16,9 @@ import Testing
 
   private let vote = "receive(_: RequestVote)"
 
-  // MARK: - What is carried
+  // MARK: - Functions
 
-  @Test func `a function of one's own takes the place of the solved one`() async throws {
+  @Test func `the learner's function replaces the solution's`() async throws {
     let folder = try CarryFixture.folder([
       ("let isFree = votedFor", "// mine\n    let isFree = votedFor")
     ])
@@ -31,7 +31,7 @@ import Testing
     #expect(try folder.read(backup) == before)
     #expect(
       folder.output.text == """
-        Yours, in Chapters/04-Replication:
+        Carried into Chapters/04-Replication:
           Elections.swift: 3.1, 3.2, 3.3, 3.4, 3.5, 3.6 and 3.7
         Backups:
           \(backup)
@@ -41,7 +41,7 @@ import Testing
         """)
   }
 
-  @Test func `carrying twice is carrying once`() async throws {
+  @Test func `carrying is idempotent`() async throws {
     let folder = try CarryFixture.folder([
       ("let isFree = votedFor", "// mine\n    let isFree = votedFor")
     ])
@@ -54,7 +54,7 @@ import Testing
     #expect(folder.output.text.contains("already had this code. Nothing was changed."))
   }
 
-  @Test func `braces in comments and strings end no body`() async throws {
+  @Test func `braces in comments and strings don't end a body`() async throws {
     let folder = try CarryFixture.folder([
       (
         "    votedFor = nil\n    role = .follower",
@@ -79,7 +79,7 @@ import Testing
     #expect(body.last == "    role = .follower")
   }
 
-  @Test func `markers, tabs and the line ends of other systems do no harm`() async throws {
+  @Test func `markers, tabs, and CRLF line endings are handled`() async throws {
     let source = try TestWorkbook.solution(of: elections)
     let tabbed = source.replacingOccurrences(of: "    ", with: "\t\t")
     let folder = try TestWorkbook()
@@ -97,7 +97,7 @@ import Testing
     #expect(try folder.read(path) == after)
   }
 
-  @Test func `a function keeps the names of its parameters`() async throws {
+  @Test func `a function keeps its parameter names`() async throws {
     let folder = try CarryFixture.folder([
       (
         "receive(_ request: RequestVote) -> RequestVote.Reply {\n    observe(request.term)",
@@ -111,13 +111,13 @@ import Testing
     #expect(try folder.read(path).contains("receive(_ letter: RequestVote)"))
   }
 
-  // MARK: - What comes along
+  // MARK: - Helpers
 
-  @Test func `functions of one's own come along, with what they call`() async throws {
+  @Test func `helpers are copied, along with the helpers that they call`() async throws {
     let folder = try CarryFixture.folder([
       ("votes.count > (peers.count + 1) / 2", "hasWon()"),
       (
-        "  // MARK: - Conversations",
+        "  // MARK: - Outgoing RPCs",
         """
           /// More than half.
           private func hasWon() -> Bool { votes.count >= majority }
@@ -130,7 +130,7 @@ import Testing
           /// No function calls this.
           func unused() {}
 
-          // MARK: - Conversations
+          // MARK: - Outgoing RPCs
         """
       ),
     ])
@@ -157,14 +157,14 @@ import Testing
     #expect(try folder.read(path) == text)
   }
 
-  @Test func `a property that functions need is named, and they stay behind until it is there`()
+  @Test func `a function is skipped until the stored property that it needs is declared`()
     async throws
   {
     let folder = try CarryFixture.folder([
       ("    votes = [id]\n", "    votes = [id]\n    asked += 1\n"),
       (
         "  var votes: Set<ServerID> = []",
-        "  var votes: Set<ServerID> = []\n  var asked = 0  // so often"
+        "  var votes: Set<ServerID> = []\n  var asked = 0  // a counter"
       ),
     ])
     defer { folder.remove() }
@@ -174,13 +174,13 @@ import Testing
     let line = try #require(
       try CarryFixture.learner().split(separator: "\n", omittingEmptySubsequences: false)
         .firstIndex { $0.contains("var votes") })
-    let said = folder.output.text.split(separator: "\n").joined(separator: " ")
-      .replacingOccurrences(of: "     ", with: " ")
     #expect(
-      said.contains(
-        "The reference's:   3.4 becomeCandidate: it needs `asked`, which "
-          + "Chapters/04-Replication/State.swift doesn't have. Copy it there, and carry again: "
-          + "`var asked = 0  // so often` (Chapters/03-Elections/State.swift:\(line + 2))."))
+      folder.output.text.collapsingWhitespace.contains(
+        "Still using the solution's code: 3.4 becomeCandidate: it needs `asked`, which "
+          + "Chapters/04-Replication/State.swift doesn't declare. Copy this declaration there and "
+          + "carry again: `var asked = 0 // a counter` "
+          + "(Chapters/03-Elections/State.swift:\(line + 2))."
+      ))
     try folder.write(
       try folder.read(replication.statePath)
         .replacingOccurrences(of: "  var votedFor: ", with: "  var asked = 0\n  var votedFor: "),
@@ -193,22 +193,22 @@ import Testing
     ("applyCommitted", "it needs your `applyCommitted()`"),
     ("conflict", "it needs your `conflict()`"),
   ])
-  func `a name that chapter 4 uses for something else is not taken from it`(
-    _ name: String, _ sentence: String
+  func `a helper is rejected only if chapter 4 uses the same signature`(
+    _ name: String, _ message: String
   ) async throws {
-    let isTaken = name == "applyCommitted"
+    let conflicts = name == "applyCommitted"
     let folder = try CarryFixture.folder([
       ("    votes.insert(peer)\n", "    votes.insert(peer)\n    \(name)()\n"),
-      ("  // MARK: - Conversations", "  func \(name)() { votes = votes }\n"),
+      ("  // MARK: - Outgoing RPCs", "  func \(name)() { votes = votes }\n"),
     ])
     defer { folder.remove() }
     #expect(await folder.run("carry 4") == 0)
-    #expect(folder.output.text.contains(sentence) == isTaken)
-    #expect(try folder.read(path).contains("votes = votes") == !isTaken)
+    #expect(folder.output.text.contains(message) == conflicts)
+    #expect(try folder.read(path).contains("votes = votes") == !conflicts)
   }
 }
 
-/// The reference of chapter 3 as a learner's file, with changes, and a folder that holds it.
+/// Chapter 3's solution, with edits, as a learner's file.
 enum CarryFixture {
   static let elections = Curriculum.chapters[2]
   static let path = "Chapters/04-Replication/Elections.swift"

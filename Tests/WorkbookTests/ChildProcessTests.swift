@@ -3,7 +3,7 @@ import Platform
 import Synchronization
 import Testing
 
-@Suite(.concurrent) struct ChildTests {
+@Suite(.concurrent) struct ChildProcessTests {
   private func run(
     _ script: String, limit: Duration? = nil
   ) async throws -> (end: ExitStatus, lines: [String]) {
@@ -14,53 +14,52 @@ import Testing
     return (end, lines.withLock { $0 })
   }
 
-  @Test func `lines come whole, the last one too`() async throws {
+  @Test func `output arrives in whole lines, including an unterminated last line`() async throws {
     let (end, lines) = try await run("printf 'one\\ntwo'; printf ' and a half\\n\\nthree'; exit 4")
     #expect(end == .exited(4))
     #expect(lines == ["one", "two and a half", "", "three"])
   }
 
-  @Test func `a signal is told apart from an exit`() async throws {
+  @Test func `a signal is distinguished from an exit`() async throws {
     #expect(try await run("kill -9 $$").end == .signaled(9))
   }
 
-  @Test func `a child that takes too long is ended, and no other is said to`() async throws {
+  @Test func `only a child that exceeds its timeout is reported as timed out`() async throws {
     #expect(try await run("sleep 600", limit: .milliseconds(10)).end == .timedOut)
     #expect(try await run("exit 3", limit: .seconds(600)).end == .exited(3))
   }
 
-  @Test func `a child whose task is cancelled is ended, and waited for`() async throws {
-    let (begun, begins) = AsyncStream<Void>.makeStream()
+  @Test func `canceling the task kills the child and waits for it`() async throws {
+    let (started, continuation) = AsyncStream<Void>.makeStream()
     let child = ChildProcess(
       executable: URL(fileURLWithPath: "/bin/sh"), arguments: ["-c", "echo begun; sleep 600"])
-    let running = Task { try await child.run { _ in begins.finish() } }
-    for await _ in begun {}
+    let running = Task { try await child.run { _ in continuation.finish() } }
+    for await _ in started {}
     running.cancel()
     #expect(try await running.value == .signaled(9))
   }
 
-  @Test func `a lock that is let go is free, whatever is being started meanwhile`() async throws {
+  @Test func `a released lock is free even while children are being spawned`() async throws {
     let file = FileManager.default.temporaryDirectory
       .appendingPathComponent("workbook-lock-\(UUID().uuidString)")
     defer { try? FileManager.default.removeItem(at: file) }
-    let isOver = Atomic(false)
+    let isFinished = Atomic(false)
     async let children: Void = {
-      defer { isOver.store(true, ordering: .relaxed) }
+      defer { isFinished.store(true, ordering: .relaxed) }
       for _ in 1...50 { _ = try await run("exit 0") }
     }()
-    var refusals = 0
+    var failures = 0
     repeat {
-      for _ in 1...100 where try FileLock(file) == nil { refusals += 1 }
+      for _ in 1...100 where try FileLock(file) == nil { failures += 1 }
       await Task.yield()
-    } while !isOver.load(ordering: .relaxed)
+    } while !isFinished.load(ordering: .relaxed)
     try await children
-    #expect(refusals == 0)
+    #expect(failures == 0)
   }
 
-  @Test func `a child's end is heard, whatever has been started at the same moment`() async throws {
+  @Test func `a child's exit is noticed even while others are being spawned`() async throws {
     #if os(Linux)
-      // A new child closes its parent's descriptors one by one: the more there are, the longer it
-      // takes.
+      // A new child closes its inherited descriptors one by one, so opening more widens the race.
       let open = try (1...250).map { _ in
         try FileHandle(forReadingFrom: URL(fileURLWithPath: "/dev/null"))
       }
@@ -81,7 +80,7 @@ import Testing
     }
   }
 
-  @Test func `a stamp can stand in the name of a file`() throws {
+  @Test func `a timestamp is safe to use in a file name`() throws {
     let clock = WallClock.fixed(at: Date(timeIntervalSince1970: 1_795_209_307))
     #expect(clock.timestamp(in: try #require(TimeZone(identifier: "UTC"))) == "2026-11-20T21-15-07")
   }

@@ -6,7 +6,7 @@ import Testing
 
 @testable import CLI
 
-/// A brace that is missing, or one too many, is named where it is, and nothing else is blamed.
+/// A missing or extra brace is reported where it is, instead of the errors that it causes.
 @Suite(.concurrent) struct CompileBraceTests {
   private func solution(_ path: String) throws -> String {
     try MarkedSource(
@@ -15,7 +15,7 @@ import Testing
   }
 
   @Test(arguments: Curriculum.chapters.map(\.number))
-  func `each brace that is left out is missed in its function`(_ number: Int) throws {
+  func `removing any closing brace is blamed on its function`(_ number: Int) throws {
     let chapter = try #require(Curriculum.chapter(number))
     var removed = 0
     for path in chapter.solutionPaths {
@@ -29,8 +29,8 @@ import Testing
         lines.remove(at: index)
         let braces = try #require(
           BraceMismatch(in: lines.joined(separator: "\n"), comparedTo: text))
-        // A function inside of another one is a part of it.
-        let name = function.hasPrefix("goOn(") ? "order" : function.prefix { $0 != "(" }
+        // A nested function counts as part of the one that encloses it.
+        let name = function.hasPrefix("search(") ? "order" : function.prefix { $0 != "(" }
         #expect(
           braces.message.contains(", in `\(name)`")
             || braces.message.contains("ends `\(name)`"))
@@ -41,22 +41,22 @@ import Testing
     #expect(removed > 0)
   }
 
-  /// What is wrong with chapter 1 or 3, as the screen says it, with `code` in place of a `todo`.
-  private func screen(_ todo: String, _ code: String) async throws -> [String] {
+  /// Returns the error output for chapter 1 or 3, with `code` in place of a `todo`.
+  private func errorLines(_ todo: String, _ code: String) async throws -> [String] {
     let folder = try TestWorkbook()
     defer { folder.remove() }
     let chapter = try #require(Curriculum.chapter(todo.first?.wholeNumberValue ?? 0))
     let text = try folder.read(chapter.statePath)
-    let place = try #require(text.range(of: "todo(\"\(todo)"))
-    let end = try #require(text[place.upperBound...].firstIndex(of: "\n"))
+    let range = try #require(text.range(of: "todo(\"\(todo)"))
+    let end = try #require(text[range.upperBound...].firstIndex(of: "\n"))
     let lines = code.split(separator: "\n").joined(separator: "\n    ")
     try folder.write(
-      text.replacingCharacters(in: place.lowerBound..<end, with: lines), to: chapter.statePath)
+      text.replacingCharacters(in: range.lowerBound..<end, with: lines), to: chapter.statePath)
     let log = BuildLog(
       lines: try await TestCompiler().diagnostics(
         for: [folder.url.appendingPathComponent(chapter.statePath)], module: "Chapter"),
       root: folder.url)
-    let errors = CompileErrorAnalyzer(log: log, chapter: chapter, surroundings: folder.context)
+    let errors = CompileErrorAnalyzer(log: log, chapter: chapter, context: folder.context)
       .errors
     try #require(!errors.isEmpty)
     let problem = ChapterProblem.doesNotCompile(errors)
@@ -64,8 +64,8 @@ import Testing
       .dropFirst().map { $0.trimmingCharacters(in: .whitespaces) }
   }
 
-  @Test func `a brace that is missing in 1.1`() async throws {
-    let lines = try await screen(
+  @Test func `a missing brace in 1.1 is located`() async throws {
+    let lines = try await errorLines(
       "1.1",
       """
       var contents: [String] = []
@@ -75,12 +75,12 @@ import Testing
       """)
     #expect(
       lines[0] == "Chapters/01-Tasks/State.swift:39: A `}` is missing above this line, in "
-        + "`readInTurn`: that for the `{` in line 33.")
+        + "`readInTurn`. The `{` on line 33 is never closed.")
     #expect(lines[1] == "public func readAtOnce(")
   }
 
-  @Test func `a brace too many in 1.1`() async throws {
-    let lines = try await screen(
+  @Test func `an extra brace in 1.1 is located`() async throws {
+    let lines = try await errorLines(
       "1.1",
       """
       var contents: [String] = []
@@ -92,29 +92,31 @@ import Testing
       """)
     #expect(
       lines[0]
-        == "Chapters/01-Tasks/State.swift:37: There is one `}` too many in `readInTurn`: with "
-        + "that in line 36, the function is over.")
+        == "Chapters/01-Tasks/State.swift:37: There's an extra `}` in `readInTurn`. The `}` on "
+        + "line 36 ends the function."
+    )
     #expect(lines[1] == "return contents")
   }
 
-  @Test func `a brace that is missing in a closure of 1.3`() async throws {
-    let lines = try await screen(
+  @Test func `a missing brace in a closure in 1.3 is located`() async throws {
+    let lines = try await errorLines(
       "1.3",
       """
       try await withThrowingTaskGroup(of: (Int, String).self) { group in
-        for (place, name) in names.enumerated() {
-          group.addTask { (place, try await self.files.read(name))
+        for (index, name) in names.enumerated() {
+          group.addTask { (index, try await self.files.read(name))
         }
         return []
       }
       """)
     #expect(lines[1] == "public func load(_ name: String) async throws -> String {")
     #expect(
-      lines[0].hasSuffix("missing above this line, in `readAll`: that for the `{` in line 46."))
+      lines[0].hasSuffix(
+        "missing above this line, in `readAll`. The `{` on line 46 is never closed."))
   }
 
-  @Test func `a brace that is missing at the end of 3.2`() async throws {
-    let lines = try await screen(
+  @Test func `a missing brace before else in 3.2 is located`() async throws {
+    let lines = try await errorLines(
       "3.2",
       """
       if request.term == currentTerm {
@@ -131,19 +133,19 @@ import Testing
     ("print(\"hello)", "unterminated string literal", nil),
     (
       "print(\"hello\"\nlet x = 1", "expected ')' in expression list",
-      "The `(` in line 32 is not closed."
+      "The `(` on line 32 is never closed."
     ),
-    ("print(\"hello\"))", "consecutive statements", "There is one `)` too many."),
+    ("print(\"hello\"))", "consecutive statements", "There's an extra `)`."),
     (
       "/* print(\"hello\")", "unterminated '/*' comment",
-      "It begins in line 32. Write `*/` where it ends."
+      "The comment starts on line 32. Close it with `*/`."
     ),
   ])
-  func `a sign that is missing is named first`(
-    _ code: String, _ message: String, _ meaning: String?
+  func `an unbalanced delimiter is reported first`(
+    _ code: String, _ message: String, _ explanation: String?
   ) async throws {
-    let lines = try await screen("1.1", code + "\nreturn names")
+    let lines = try await errorLines("1.1", code + "\nreturn names")
     #expect(lines[0].contains("error: \(message)"))
-    if let meaning { #expect(lines[3] == meaning) }
+    if let explanation { #expect(lines[3] == explanation) }
   }
 }

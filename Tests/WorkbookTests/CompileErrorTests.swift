@@ -8,7 +8,7 @@ import Testing
 @Suite(.concurrent) struct CompileErrorTests {
   private let tasks = Curriculum.chapters[0]
 
-  /// A workbook in which some text of a chapter's files is another.
+  /// Returns a workbook with the given replacements made in its files.
   private func folder(_ changes: [(path: String, old: String, new: String)]) throws -> TestWorkbook
   {
     let folder = try TestWorkbook()
@@ -23,8 +23,8 @@ import Testing
     return folder
   }
 
-  /// What the screen says when the files of a chapter's folder are compiled.
-  private func screen(
+  /// Compiles a chapter's files and returns the error output.
+  private func errorLines(
     _ chapter: Chapter, _ folder: TestWorkbook, style: String = "swift"
   ) async throws -> [String] {
     let files = folder.context.swiftFiles(in: "Chapters/\(chapter.folder)")
@@ -32,7 +32,7 @@ import Testing
       for: files.map { folder.url.appendingPathComponent($0) }, module: "Chapter", style: style)
     // A build reports most things twice.
     let log = BuildLog(lines: lines + lines, root: folder.url)
-    let errors = CompileErrorAnalyzer(log: log, chapter: chapter, surroundings: folder.context)
+    let errors = CompileErrorAnalyzer(log: log, chapter: chapter, context: folder.context)
       .errors
     try #require(!errors.isEmpty)
     let problem = ChapterProblem.doesNotCompile(errors)
@@ -44,60 +44,60 @@ import Testing
     let lines = log.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
     return CompileErrorAnalyzer(
       log: BuildLog(lines: lines, root: URL(fileURLWithPath: "/home/me/workbook")),
-      chapter: tasks, surroundings: folder.context
+      chapter: tasks, context: folder.context
     ).errors.map { "\($0.position.line): \($0.message)" }
   }
 
   @Test(arguments: [
     (
       "func readAtOnce", "func readTogether",
-      "4: readAtOnce is missing, which chapter 1 asks for. `swift run workbook diff 1` shows how it "
-        + "begins."
+      "4: readAtOnce is missing, but chapter 1 requires it. Run `swift run workbook diff 1` to see "
+        + "its signature."
     ),
     (
       "func value() async ->", "func value() async throws ->",
-      "67: value() is declared `throws` here. It always has an answer: take the word away."
+      "67: value() can't throw, because it must always return a result. Remove `throws`."
     ),
     (
       "func resetTimer() {", "func resetTimer() async {",
-      "93: resetTimer() is declared `async` here. It is a rule, and a rule has no async: nothing may "
-        + "happen between its first line and its last."
+      "93: resetTimer() can't be `async`. It's a handler, so it must run from start to finish "
+        + "without suspending."
     ),
   ])
-  func `a broken contract is said in our words, however the build shows it`(
+  func `a conformance error is reworded in either diagnostic style`(
     _ old: String, _ new: String, _ expected: String
   ) async throws {
     let folder = try folder([(tasks.statePath, old, new)])
     defer { folder.remove() }
     for style in ["swift", "llvm"] {
-      let lines = try await screen(tasks, folder, style: style)
+      let lines = try await errorLines(tasks, folder, style: style)
       #expect(lines == ["\(tasks.statePath):\(expected)"])
     }
   }
 
-  @Test func `what is understood comes before what is missing`() async throws {
+  @Test func `other errors come before missing requirements`() async throws {
     let folder = try folder([
       (tasks.statePath, "func readAtOnce", "func readTogether"),
-      (tasks.statePath, "todo(\"1.3 Many\")", "return nil"),
+      (tasks.statePath, "todo(\"1.3 Task groups\")", "return nil"),
     ])
     defer { folder.remove() }
     for style in ["swift", "llvm"] {
       #expect(
-        try await screen(tasks, folder, style: style) == [
+        try await errorLines(tasks, folder, style: style) == [
           "\(tasks.statePath):44: error: 'nil' is incompatible with return type '[String]'",
           "return nil", "^",
-          "… and 1 more error, which may go away with this one.",
+          "… and 1 more error, which may be caused by this one.",
         ])
     }
   }
 
-  @Test func `a rule that is async in another file is reported there, and once`() async throws {
+  @Test func `an async handler in an inherited file is reported in that file`() async throws {
     let chapter = Curriculum.chapters[3]
     let path = "Chapters/04-Replication/Elections.swift"
     let folder = try folder([(path, "observe(_ term: Term) {", "observe(_ term: Term) async {")])
     defer { folder.remove() }
-    let lines = try await screen(chapter, folder)
-    #expect(lines[0].hasPrefix("\(path):7: observe is declared `async` here."))
+    let lines = try await errorLines(chapter, folder)
+    #expect(lines[0].hasPrefix("\(path):7: observe can't be `async`."))
   }
 
   @Test(arguments: [
@@ -105,7 +105,7 @@ import Testing
     "type 'State' does not conform to protocol 'TasksChapter'",
     "'State' is inaccessible due to 'internal' protection level",
   ])
-  func `a type that is not there is asked for by its declaration`(_ message: String) throws {
+  func `an unusable State is reported with the required declaration`(_ message: String) throws {
     let folder = try folder([])
     defer { folder.remove() }
     let runner = "Sources/Curriculum/01-Tasks/Runner.swift"
@@ -114,21 +114,21 @@ import Testing
     let log = "/home/me/workbook/\(runner):\(line):47: error: \(message)"
     #expect(
       errors(log, in: folder) == [
-        "1: The file must declare `public actor State: TasksChapter`: that is where the graders "
-          + "look."
+        "1: This file must declare `public actor State: TasksChapter` so that the graders can find "
+          + "your code."
       ])
     let other = log.replacing("01-Tasks", with: "02-Counter").replacing("01", with: "02")
     #expect(errors(other, in: folder) == [])
   }
 
-  @Test func `errors of other chapters are left out, and each line has one`() throws {
+  @Test func `other chapters' errors are dropped, and each line gets one error`() throws {
     let folder = try folder([])
     defer { folder.remove() }
     let log = """
       /home/me/workbook/Chapters/02-Counter/State.swift:9:1: error: something of another chapter
       /home/me/workbook/Chapters/01-Tasks/State.swift:42:12: error: another thing
       /home/me/workbook/Chapters/01-Tasks/State.swift:32:12: error: one thing [#SomePage]
-       32 |     todo("1.1 In turn")
+       32 |     todo("1.1 Sequential awaits")
           |            `- error: one thing
       /home/me/workbook/Chapters/01-Tasks/State.swift:32:16: error: the same in other words
       error: emit-module command failed with exit code 1 (use -v to see invocation)
@@ -140,28 +140,29 @@ import Testing
   // MARK: - Other files in the folder
 
   @Test(arguments: ["State copy.swift", "Tasks.swift"])
-  func `a copy in the folder is named`(_ name: String) async throws {
+  func `a stray copy in the folder is reported`(_ name: String) async throws {
     let folder = try folder([])
     defer { folder.remove() }
     try folder.write(try folder.read(tasks.statePath), to: "Chapters/01-Tasks/\(name)")
-    let lines = try await screen(tasks, folder)
+    let lines = try await errorLines(tasks, folder)
     #expect(
       lines[0]
-        == "Chapters/01-Tasks/\(name):4: `State` is declared here, and in State.swift as well. "
-        + "Swift takes every .swift file of this folder. If \(name) is a copy, move it to another "
-        + "folder.")
+        == "Chapters/01-Tasks/\(name):4: `State` is declared both here and in State.swift. Swift "
+        + "compiles every .swift file in this folder, so if \(name) is a copy, move it somewhere "
+        + "else."
+    )
   }
 
-  @Test func `a mistake in a file of one's own is shown there`() async throws {
+  @Test func `an error in a file that the learner added is shown there`() async throws {
     let folder = try folder([])
     defer { folder.remove() }
     try folder.write("func help() -> Int { nil }\n", to: "Chapters/01-Tasks/Helpers.swift")
-    let lines = try await screen(tasks, folder)
+    let lines = try await errorLines(tasks, folder)
     #expect(lines[0].hasPrefix("Chapters/01-Tasks/Helpers.swift:1: error: 'nil' is incompatible"))
     #expect(lines[1] == "func help() -> Int { nil }")
   }
 
-  @Test func `a file that was renamed is named`() throws {
+  @Test func `a renamed State file is detected`() throws {
     let folder = try folder([])
     defer { folder.remove() }
     let text = try folder.read(tasks.statePath)
@@ -176,7 +177,7 @@ import Testing
   }
 
   @Test(arguments: [String.Encoding.utf16, .utf16LittleEndian, .isoLatin1])
-  func `a file that is not saved as UTF-8 is said to be so`(_ encoding: String.Encoding) throws {
+  func `a file that isn't UTF-8 is reported`(_ encoding: String.Encoding) throws {
     let folder = try folder([])
     defer { folder.remove() }
     let data = try #require("// one\n// größer\n".data(using: encoding))
@@ -188,16 +189,17 @@ import Testing
         _ = try ChapterProblem.find(in: tasks, of: folder.context)
       } throws: {
         "\($0)".hasPrefix(
-          "Chapters/01-Tasks/\(name) is not saved as UTF-8, which shows in line "
-            + "\(encoding == .isoLatin1 ? 2 : 1).")
+          "Chapters/01-Tasks/\(name) isn't valid UTF-8 (see line "
+            + "\(encoding == .isoLatin1 ? 2 : 1))."
+        )
       }
       try? folder.write("// nothing yet", to: "Chapters/01-Tasks/State.swift")
     }
   }
 
-  // MARK: - The line and the caret
+  // MARK: - Source excerpts
 
-  @Test func `of a long line the words around the caret are shown`() {
+  @Test func `a long line is trimmed to the words around the caret`() {
     let line = "\tlet texts = try await readAll(names).map { text in text.uppercased() }"
     func shown(_ column: Int) -> [String] { SourceExcerpt(line, column: column).lines(width: 40) }
     #expect(shown(2) == ["let texts = try await …", "^"])
@@ -213,7 +215,7 @@ import Testing
       ])
   }
 
-  @Test func `the caret stands under its letter, whatever stands before it`() {
+  @Test func `the caret lines up after multibyte characters`() {
     #expect(
       SourceExcerpt("  let größe = x", column: 17).lines(width: 40) == [
         "let größe = x", "            ^",

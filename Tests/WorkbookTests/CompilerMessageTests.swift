@@ -5,17 +5,17 @@ import Testing
 
 @testable import CLI
 
-/// What the workbook says of the compiler's messages.
+/// The explanations that the workbook adds to compiler errors.
 @Suite(.concurrent) struct CompilerMessageTests {
-  /// What somebody wrote into a function, and how the error is explained.
+  /// A function body that doesn't compile, and its expected explanation.
   struct Mistake {
-    /// The function's name, and behind it a number where several have it.
+    /// The function's name, followed by an ordinal if it's overloaded.
     let function: [Substring]
     let code: String
     let explanation: String
   }
 
-  /// The mistakes of a chapter, from Tests/Mutants/not-compiling.md.
+  /// Returns a chapter's entries from Tests/Mutants/not-compiling.md.
   private func mistakes(in chapter: Chapter) throws -> [Mistake] {
     let text = try String(
       contentsOf: TestWorkbook.repositoryRoot.appendingPathComponent(
@@ -33,30 +33,31 @@ import Testing
     }
   }
 
-  /// A function like that of the chapter, with another body.
+  /// Returns a file that declares a renamed copy of the chapter's function, with the entry's body.
   private func source(_ mistake: Mistake, number: Int, in state: String) throws -> String {
     let name = mistake.function[0]
-    let turn = mistake.function.count > 1 ? Int(mistake.function[1]) ?? 1 : 1
+    let ordinal = mistake.function.count > 1 ? Int(mistake.function[1]) ?? 1 : 1
     let lines = state.split(separator: "\n").map(String.init)
-    // Where nothing is to be written, nothing can be wrong.
-    let heads = lines.indices.filter { index in
+    // Consider only the functions that the learner implements.
+    let candidates = lines.indices.filter { index in
       let end = lines[index...].firstIndex { $0.hasSuffix("{") }
       return lines[index].firstMatch(of: /\bfunc (\w+)/)?.1 == name
         && end.map { lines[$0 + 1].contains("todo(") } == true
     }
-    let start = try #require(heads.dropFirst(turn - 1).first, "\(name)")
+    let start = try #require(candidates.dropFirst(ordinal - 1).first, "\(name)")
     let end = try #require(lines[start...].firstIndex { $0.hasSuffix("{") })
     let type = try #require(
       lines[..<start].last { $0.hasPrefix("public ") }?
         .firstMatch(of: /(?:actor|struct) (\w+)/)?.1)
-    let head = lines[start...end].joined(separator: "\n")
+    let signature = lines[start...end].joined(separator: "\n")
       .replacingOccurrences(of: " func \(name)", with: " func \(name)\(number)")
     return
-      "import Contracts\nimport Raft\n\nextension \(type) {\n\(head)\n\(mistake.code)\n  }\n}\n"
+      "import Contracts\nimport Raft\n\nextension \(type) {\n\(signature)\n\(mistake.code)\n  "
+      + "}\n}\n"
   }
 
   @Test(arguments: Curriculum.chapters.map(\.number))
-  func `code that does not compile is explained`(_ number: Int) async throws {
+  func `code that doesn't compile is explained`(_ number: Int) async throws {
     let chapter = try #require(Curriculum.chapter(number))
     let folder = try TestWorkbook()
     defer { folder.remove() }
@@ -65,31 +66,31 @@ import Testing
       withDestinationURL: TestWorkbook.repositoryRoot.appendingPathComponent("Sources"))
     let mistakes = try mistakes(in: chapter)
     #expect(mistakes.count > 2)
-    var open: [String: Mistake] = [:]
+    var pending: [String: Mistake] = [:]
     let state = try folder.read(chapter.statePath)
     for (number, mistake) in mistakes.enumerated() {
       let path = "Chapters/\(chapter.folder)/Mistake\(number).swift"
       try folder.write(try source(mistake, number: number, in: state), to: path)
-      open[path] = mistake
+      pending[path] = mistake
     }
-    // Some errors are found only where there are no others.
-    for _ in 1...2 where !open.isEmpty {
+    // Some errors appear only once the others are gone.
+    for _ in 1...2 where !pending.isEmpty {
       let lines = try await TestCompiler().diagnostics(
-        for: (chapter.paths + open.keys.sorted()).map { folder.url.appendingPathComponent($0) },
+        for: (chapter.paths + pending.keys.sorted()).map { folder.url.appendingPathComponent($0) },
         module: "Chapter")
       let errors = CompileErrorAnalyzer(
         log: BuildLog(lines: lines, root: folder.url), chapter: chapter,
-        surroundings: folder.context
+        context: folder.context
       ).errors
-      for (path, mistake) in open {
+      for (path, mistake) in pending {
         guard let error = errors.first(where: { $0.position.file == path }) else { continue }
-        open[path] = nil
-        let meaning = (error.explanation ?? "").replacing(/\.swift:\d+/, with: ".swift")
+        pending[path] = nil
+        let explanation = (error.explanation ?? "").replacing(/\.swift:\d+/, with: ".swift")
         #expect(
-          meaning == mistake.explanation,
+          explanation == mistake.explanation,
           "\(mistake.function.joined(separator: " ")):\n\(mistake.code)\n\(error.message)")
       }
     }
-    #expect(open.values.map(\.code) == [], "This compiles.")
+    #expect(pending.values.map(\.code) == [], "These entries unexpectedly compile.")
   }
 }

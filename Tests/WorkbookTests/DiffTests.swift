@@ -18,7 +18,7 @@ import Testing
     return text
   }
 
-  @Test func `the solution itself differs nowhere`() async throws {
+  @Test func `the solution itself has no differences`() async throws {
     let folder = try TestWorkbook()
     defer { folder.remove() }
     for chapter in Curriculum.chapters {
@@ -29,19 +29,20 @@ import Testing
     let lines = Curriculum.chapters.flatMap { chapter in
       chapter.steps.map { "\($0.heading): same" }
         + chapter.inheritedFiles.map { "\($0.file): same" } + [
-          "Elsewhere: same", "", "To differ is no mistake. Whether it is right, the grader says:",
+          "Elsewhere: same", "",
+          "Different doesn't mean wrong. To find out whether your code is correct:",
           "  swift run workbook check \(chapter.number)   grade it",
         ]
     }
     #expect(folder.output.text == lines.map { $0 + "\n" }.joined())
   }
 
-  @Test func `a skeleton is not written yet`() async throws {
+  @Test func `every step of a skeleton is unimplemented`() async throws {
     let folder = try TestWorkbook()
     defer { folder.remove() }
     #expect(await folder.run("diff 1") == 0)
     for step in tasks.steps {
-      #expect(folder.output.text.contains("\(step.heading): not written yet\n"))
+      #expect(folder.output.text.contains("\(step.heading): not implemented yet\n"))
     }
     #expect(folder.output.text.contains("\nElsewhere: same\n"))
   }
@@ -57,7 +58,7 @@ import Testing
       folder.output.text == """
         - Chapters/01-Tasks/State.swift   + Solutions/01-Tasks/State.swift
 
-        1.1 In turn: differs
+        1.1 Sequential awaits: differs
           readInTurn(_:)
               var contents: [String] = []
               for name in names {
@@ -67,13 +68,13 @@ import Testing
               return contents
 
 
-        To differ is no mistake. Whether it is right, the grader says:
+        Different doesn't mean wrong. To find out whether your code is correct:
           swift run workbook check 1.1   grade it
 
         """)
   }
 
-  @Test func `what is outside of every step is elsewhere`() throws {
+  @Test func `a change outside the steps is listed under Elsewhere`() throws {
     let text = try changed([
       ("  let clock: any Clock<Duration>\n", "  let clock: any Clock<Duration>\n  var mine = 0\n")
     ])
@@ -90,7 +91,7 @@ import Testing
       ])
   }
 
-  @Test func `it reads files that do not compile`() throws {
+  @Test func `files that don't compile can be compared`() throws {
     let solution = try MarkedSource(try TestWorkbook.solution(of: tasks))
     let text = try changed([("public func readAll(_ names", "public func readAl(_ names")])
     let renamed = ChapterDiff(chapter: tasks, learner: text, solution: solution)
@@ -102,7 +103,7 @@ import Testing
     }
   }
 
-  @Test func `indentation and a body on one line are no difference`() throws {
+  @Test func `indentation and one-line bodies don't count as differences`() throws {
     let text = try changed([
       (
         "    let disk = disk\n    return try",
@@ -120,7 +121,7 @@ import Testing
     #expect(diff.elsewhere.isEmpty)
   }
 
-  @Test func `the JSON has every step and elsewhere`() async throws {
+  @Test func `the JSON covers every step and the rest of the file`() async throws {
     let folder = try TestWorkbook()
     defer { folder.remove() }
     try folder.write(
@@ -133,13 +134,15 @@ import Testing
   }
 
   @Test(arguments: [(1, "missing"), (2, "empty")])
-  func `a file that is not there is named with its remedy`(_ chapter: Int, _ what: String)
+  func `a missing or empty file is reported with a way to restore it`(
+    _ chapter: Int, _ state: String
+  )
     async throws
   {
     let folder = try TestWorkbook()
     defer { folder.remove() }
     let path = try #require(Curriculum.chapter(chapter)).statePath
-    if what == "empty" {
+    if state == "empty" {
       try folder.write("\n", to: path)
     } else {
       try FileManager.default.removeItem(at: folder.url.appendingPathComponent(path))
@@ -147,6 +150,8 @@ import Testing
     #expect(await folder.run("diff \(chapter)") == 1)
     #expect(
       folder.errors.text.replacingOccurrences(of: "\n", with: " ")
-        == "\(path) is \(what). `swift run workbook reset \(chapter)` puts the skeleton there. ")
+        == "\(path) is \(state). Run `swift run workbook reset \(chapter)` to restore the "
+        + "skeleton. "
+    )
   }
 }

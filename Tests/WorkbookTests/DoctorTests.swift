@@ -5,75 +5,76 @@ import Testing
 
 @testable import CLI
 
-/// What `doctor` says of machines that are not at hand.
+/// The diagnoses that `doctor` gives for simulated machines.
 @Suite(.concurrent) struct DoctorTests {
   private let home = URL(fileURLWithPath: "/Users/ada")
 
-  private func facts(_ change: (inout SystemInfo) -> Void = { _ in }) -> SystemInfo {
-    var facts = SystemInfo(
+  private func info(_ change: (inout SystemInfo) -> Void = { _ in }) -> SystemInfo {
+    var info = SystemInfo(
       machine: MachineInfo(processor: "Abacus 7", cores: 2, memory: 8 << 30, system: "macOS 26.2"),
-      isMac: true, swift: "Apple Swift version 6.3 (swiftlang-6.3.0.1 clang-1700)", needed: "6.3",
+      isMac: true, swift: "Apple Swift version 6.3 (swiftlang-6.3.0.1 clang-1700)",
+      requiredSwiftVersion: "6.3",
       developerFolder: "/Library/Developer/CommandLineTools", git: "git version 2.50.1",
-      freeDisk: 100_000_000_000, root: home.appendingPathComponent("raft"), home: home,
+      freeDiskBytes: 100_000_000_000, root: home.appendingPathComponent("raft"), home: home,
       isWritable: true)
-    change(&facts)
-    return facts
+    change(&info)
+    return info
   }
 
-  private func report(_ facts: SystemInfo) -> DoctorReport {
-    DoctorReport(home: home, diagnoses: facts.diagnoses)
+  private func report(_ info: SystemInfo) -> DoctorReport {
+    DoctorReport(home: home, diagnoses: info.diagnoses)
   }
 
-  @Test func `a machine that is ready`() {
-    let report = report(facts())
+  @Test func `a healthy machine passes every check`() {
+    let report = report(info())
     #expect(report.isReady && report.isAllOK)
     #expect(
       report.text == """
           ✓ machine           Abacus 7, 2 cores, 9 GB, macOS 26.2
           ✓ Swift             6.3, with the tools in /Library/Developer/CommandLineTools
           ✓ git               2.50.1
-          ✓ disk              100 GB are free.
+          ✓ disk              100 GB free.
           ✓ folder            ~/raft
-          ✓ network           Programs reach each other at 127.0.0.1.
+          ✓ network           Connections to 127.0.0.1 work.
 
         """)
   }
 
-  @Test func `what the workbook cannot do without`() {
+  @Test func `a missing requirement is an error`() {
     let changes: [(String, (inout SystemInfo) -> Void)] = [
-      ("6.2.3 is too old: the workbook needs 6.3.", { $0.swift = "Swift version 6.2.3 (x)" }),
-      ("`swift --version` does not work here.", { $0.swift = nil }),
-      ("Type `xcode-select --install`.", { $0.developerFolder = nil }),
-      ("~/raft cannot be written", { $0.isWritable = false }),
-      ("700 MB are free.", { $0.freeDiskBytes = 700_000_000 }),
+      ("6.2.3 is too old. The workbook requires 6.3.", { $0.swift = "Swift version 6.2.3 (x)" }),
+      ("`swift --version` failed.", { $0.swift = nil }),
+      ("Run `xcode-select --install`.", { $0.developerFolder = nil }),
+      ("~/raft, which isn't writable", { $0.isWritable = false }),
+      ("700 MB free.", { $0.freeDiskBytes = 700_000_000 }),
     ]
-    for (sentence, change) in changes {
-      let report = report(facts(change))
+    for (message, change) in changes {
+      let report = report(info(change))
       #expect(!report.isReady)
-      let bad = report.diagnoses.filter { $0.status == .error }
-      #expect(bad.count == 1 && bad[0].remedy != nil)
-      #expect(report.text.contains(sentence), "\(report.text)")
+      let errors = report.diagnoses.filter { $0.status == .error }
+      #expect(errors.count == 1 && errors[0].remedy != nil)
+      #expect(report.text.contains(message), "\(report.text)")
     }
-    // 6.10 is later than 6.3.
-    #expect(report(facts { $0.swift = "Swift version 6.10" }).isReady)
+    // Versions compare numerically, so 6.10 is newer than 6.3.
+    #expect(report(info { $0.swift = "Swift version 6.10" }).isReady)
   }
 
-  @Test func `what is worth knowing stops nobody`() {
+  @Test func `a machine with warnings is still ready`() {
     let changes: [(String, (inout SystemInfo) -> Void)] = [
-      ("may be kept in iCloud", { $0.root = $0.home.appendingPathComponent("Desktop/raft") }),
-      ("is missing", { $0.git = nil }),
+      ("may be synced with iCloud", { $0.root = $0.home.appendingPathComponent("Desktop/raft") }),
+      ("Not installed", { $0.git = nil }),
       (
-        "little memory",
+        "run out of memory",
         { $0.machine = MachineInfo(processor: "", cores: 1, memory: 1, system: "") }
       ),
       ("It is not allowed", { $0.networkProblem = "It is not allowed (listening)." }),
     ]
-    for (sentence, change) in changes {
-      let report = report(facts(change))
+    for (message, change) in changes {
+      let report = report(info(change))
       #expect(report.isReady && !report.isAllOK)
-      #expect(report.text.contains(sentence), "\(report.text)")
+      #expect(report.text.contains(message), "\(report.text)")
     }
-    let linux = facts {
+    let linux = info {
       $0.isMac = false
       $0.developerFolder = nil
       $0.root = $0.home.appendingPathComponent("Desktop/raft")
@@ -81,8 +82,8 @@ import Testing
     #expect(report(linux).isAllOK)
   }
 
-  @Test func `the report names no person, and has the end of what a program printed`() {
-    var report = report(facts())
+  @Test func `the report hides the home folder and keeps the end of a program's output`() {
+    var report = report(info())
     let printed = (1...500).map { "/Users/ada/raft/x.swift:\($0)" }
     report.diagnoses = [Diagnosis("tests", .error, "fail in /Users/ada.", details: printed)]
     #expect(report.text.hasPrefix("  ✗ tests             fail in ~.\n"))
@@ -92,12 +93,13 @@ import Testing
     #expect(report.lines(for: report.diagnoses[0], style: .plain).count == 1)
   }
 
-  @Test func `a mistake is told at its line, elsewhere, or as something else`() {
-    let place = SourcePosition(file: "Chapters/01-Tasks/State.swift", line: 32)
+  @Test func `a wrong line is a warning, and a wrong status is an error`() {
+    let position = SourcePosition(file: "Chapters/01-Tasks/State.swift", line: 32)
     func state(_ status: StepResult.Status, _ line: Int?) -> Diagnosis.Status {
-      let found = line.map { SourcePosition(file: place.file, line: $0) }
-      let verdict = StepResult(step: Step("1.1", "In turn", []), status: status, position: found)
-      return SelfTest.diagnose("a crash", verdict, expecting: .crashed, at: place).status
+      let found = line.map { SourcePosition(file: position.file, line: $0) }
+      let stepResult = StepResult(
+        step: Step("1.1", "Sequential awaits", []), status: status, position: found)
+      return SelfTest.diagnose("crash", stepResult, expecting: .crashed, at: position).status
     }
     #expect(state(.crashed, 32) == .ok)
     #expect(state(.crashed, 30) == .warning)

@@ -10,7 +10,7 @@ import Testing
 /// Compiling only a chapter's files and loading them, and falling back to `swift build`.
 @Suite(.concurrent) struct FastPathTests {
   private let tasks = Curriculum.chapters[0]
-  private let todo = "todo(\"1.1 In turn\")"
+  private let todo = "todo(\"1.1 Sequential awaits\")"
 
   /// Runs `body` in a workbook whose first build is done.
   private func withBuiltWorkbook(
@@ -18,13 +18,13 @@ import Testing
   ) async throws {
     let folder = try TestWorkbook()
     defer { folder.remove() }
-    let surroundings = try folder.withProducts(omitting: omitted)
-    _ = try await ChapterBuilder(surroundings).runner(for: tasks).get()
+    let context = try folder.withProducts(omitting: omitted)
+    _ = try await ChapterBuilder(context).runner(for: tasks).get()
     try #require(folder.builds.count == 1)
-    try await body(folder, surroundings)
+    try await body(folder, context)
   }
 
-  /// Answers step 1.1, and returns the answer's place.
+  /// Implements step 1.1 with `code`, and returns its position.
   @discardableResult private func answer(_ code: String, in folder: TestWorkbook) throws
     -> SourcePosition
   {
@@ -35,12 +35,12 @@ import Testing
     return SourcePosition(file: tasks.statePath, line: index + 1)
   }
 
-  private func grade(_ surroundings: CommandContext) async throws -> ChapterResult {
-    try await Grader(surroundings).grade(tasks, step: tasks.steps[0])
+  private func grade(_ context: CommandContext) async throws -> ChapterResult {
+    try await Grader(context).grade(tasks, step: tasks.steps[0])
   }
 
-  private func build(_ surroundings: CommandContext) async throws -> ChapterProgram {
-    try await ChapterBuilder(surroundings).build(Submission(of: tasks, in: surroundings)).get()
+  private func build(_ context: CommandContext) async throws -> ChapterProgram {
+    try await ChapterBuilder(context).build(Submission(of: tasks, in: context)).get()
   }
 
   @Test func `the full build gets the caller's environment, so it isn't planned again`()
@@ -51,31 +51,31 @@ import Testing
     #expect("[#\u{1B}]8;;a\u{1B}\\Name\u{1B}]8;;\u{1B}\\]".withoutColorCodes == "[#Name]")
   }
 
-  @Test(arguments: ["Sources/Lab/New.swift", "Package.swift", "Solutions/01-Tasks/State.swift"])
+  @Test(arguments: ["Sources/Grading/New.swift", "Package.swift", "Solutions/01-Tasks/State.swift"])
   func `a change to the workbook itself needs a full build`(_ path: String) async throws {
-    try await withBuiltWorkbook { folder, surroundings in
-      _ = try await ChapterBuilder(surroundings).runner(for: tasks)
+    try await withBuiltWorkbook { folder, context in
+      _ = try await ChapterBuilder(context).runner(for: tasks)
       #expect(folder.builds.count == 1)
       try folder.write("// changed", to: path)
-      let program = try await build(surroundings)
+      let program = try await build(context)
       #expect(program.plugin == nil)
       #expect(folder.builds.count == 2)
     }
   }
 
   @Test func `if the fast path is broken, the learner isn't blamed`() async throws {
-    try await withBuiltWorkbook(omitting: ["Modules", ".swiftmodule"]) { folder, surroundings in
-      let program = try await build(surroundings)
+    try await withBuiltWorkbook(omitting: ["Modules", ".swiftmodule"]) { folder, context in
+      let program = try await build(context)
       #expect(program.plugin == nil)
       #expect(folder.builds.count == 2)
     }
   }
 
   @Test func `an environment variable turns the fast path off`() async throws {
-    try await withBuiltWorkbook { folder, surroundings in
-      var surroundings = surroundings
-      surroundings.environment["WORKBOOK_FULL_BUILD"] = "1"
-      let program = try await build(surroundings)
+    try await withBuiltWorkbook { folder, context in
+      var context = context
+      context.environment["WORKBOOK_FULL_BUILD"] = "1"
+      let program = try await build(context)
       #expect(program.plugin == nil)
       #expect(folder.builds.count == 2)
     }
@@ -83,21 +83,21 @@ import Testing
 
   @Test func `a State that the linked runner couldn't see is left to the full build`() async throws
   {
-    try await withBuiltWorkbook { folder, surroundings in
+    try await withBuiltWorkbook { folder, context in
       let text = try folder.read(tasks.statePath).replacing("public actor", with: "actor")
       try folder.write(text, to: tasks.statePath)
-      let program = try await build(surroundings)
+      let program = try await build(context)
       #expect(program.plugin == nil)
     }
   }
 
   @Test(.fastPath) func `each edit is graded without a full build, and compiled once`() async throws
   {
-    try await withBuiltWorkbook { folder, surroundings in
+    try await withBuiltWorkbook { folder, context in
       try answer("return []", in: folder)
-      let wrong = try #require(try await build(surroundings).plugin)
+      let wrong = try #require(try await build(context).plugin)
       let stamp = FileStamp.of(wrong.path)
-      #expect(try await grade(surroundings).stepResults.map(\.status) == [.failed])
+      #expect(try await grade(context).stepResults.map(\.status) == [.failed])
       try answer("try await inTurn(names)", in: folder)
       try folder.write(
         """
@@ -108,9 +108,9 @@ import Testing
             return all
           }
         }
-        """, to: "Chapters/01-Tasks/My helpers/In turn.swift")
+        """, to: "Chapters/01-Tasks/My helpers/In order.swift")
       try folder.write("not Swift", to: "Chapters/01-Tasks/._State.swift")
-      #expect(try await grade(surroundings).stepResults.map(\.status) == [.passed])
+      #expect(try await grade(context).stepResults.map(\.status) == [.passed])
       #expect(stamp != nil && FileStamp.of(wrong.path) == stamp)
       #expect(folder.builds.count == 1)
     }
@@ -120,18 +120,21 @@ import Testing
     .fastPath,
     arguments: [
       ("return [names[99]]", StepResult.Status.crashed), ("fatalError(\"no\")", .crashed),
-      ("var x = 1; while x != 0 { x |= 1 }; return []", .timeout), ("todo(\"1.1 In turn\")", .todo),
+      ("var x = 1; while x != 0 { x |= 1 }; return []", .timeout),
+      ("todo(\"1.1 Sequential awaits\")", .todo),
     ])
-  func `a loaded chapter's trouble is reported at its line`(
+  func `a crash, timeout, or todo in a loaded chapter is reported at its line`(
     _ code: String, _ status: StepResult.Status
   ) async throws {
-    try await withBuiltWorkbook { folder, surroundings in
-      let place = try answer(code, in: folder)
-      let verdict = try #require(try await grade(surroundings).stepResults.first)
-      // A loop may be interrupted at an instruction without a line. Then its function is named.
-      let function = SourcePosition(file: place.file, line: place.line - 1)
-      #expect(verdict.status == status)
-      #expect(verdict.position == place || status == .timeout && verdict.position == function)
+    try await withBuiltWorkbook { folder, context in
+      let position = try answer(code, in: folder)
+      let stepResult = try #require(try await grade(context).stepResults.first)
+      // A loop can be interrupted at an instruction with no line number. The result then points to
+      // its function.
+      let function = SourcePosition(file: position.file, line: position.line - 1)
+      #expect(stepResult.status == status)
+      #expect(
+        stepResult.position == position || status == .timeout && stepResult.position == function)
       #expect(folder.builds.count == 1)
     }
   }
@@ -139,23 +142,23 @@ import Testing
   @Test(.fastPath) func `another learner's compile error needs no copy of the workbook`()
     async throws
   {
-    try await withBuiltWorkbook { folder, surroundings in
+    try await withBuiltWorkbook { folder, context in
       let other = try TestWorkbook()
       defer { other.remove() }
-      let place = try answer("return nonsense(3)", in: other)
+      let position = try answer("return nonsense(3)", in: other)
       let before = other.list("")
-      #expect(await folder.run("check 1.1 --of \(other.url.path)", in: surroundings) == 1)
-      #expect(folder.output.text.contains("\(place): error: cannot find 'nonsense' in scope"))
+      #expect(await folder.run("check 1.1 --of \(other.url.path)", in: context) == 1)
+      #expect(folder.output.text.contains("\(position): error: cannot find 'nonsense' in scope"))
       #expect(folder.builds.count == 1 && !folder.exists(".build/copy"))
       #expect(other.list("") == before)
     }
   }
 
   @Test(.fastPath) func `the cache of libraries is bounded`() async throws {
-    try await withBuiltWorkbook { folder, surroundings in
+    try await withBuiltWorkbook { folder, context in
       let cache = ".build/platform/debug/Submissions/learner/Runner01"
       for number in 1...60 { try folder.write("", to: "\(cache)/\(number)/chapter.so") }
-      let library = try #require(try await build(surroundings).plugin)
+      let library = try #require(try await build(context).plugin)
       #expect(FileManager.default.fileExists(atPath: library.path))
       #expect(folder.list(cache).count { $0.hasSuffix("/chapter.so") } <= 50)
     }

@@ -5,7 +5,7 @@ import Testing
   private static let book = """
     # Hints
 
-    ## 1.1 In turn
+    ## 1.1 Sequential awaits
 
     ### Where to look
 
@@ -26,7 +26,7 @@ import Testing
     for name in names {
     ```
 
-    ## 1.2 At once
+    ## 1.2 Concurrent reads
     ### Where to look
     There.
     ### The idea
@@ -41,34 +41,34 @@ import Testing
   }
 
   private static let first = """
-    1.1 In turn: hint 1 of 3, where to look
+    1.1 Sequential awaits: hint 1 of 3, where to look
       The first section, on `await`.
       - one
       - two
 
 
     """
-  private static let second = "1.1 In turn: hint 2 of 3, the idea\n  A loop.\n\n"
+  private static let second = "1.1 Sequential awaits: hint 2 of 3, the idea\n  A loop.\n\n"
   private static let third = """
-    1.1 In turn: hint 3 of 3, nearly the code
+    1.1 Sequential awaits: hint 3 of 3, nearly the code
         // ## not a heading
         for name in names {
 
 
     """
   private static let more = """
-    If that is not enough:
-      swift run workbook hint 1.1   the next hint
+    Still stuck?
+      swift run workbook hint 1.1   show the next hint
 
     """
   private static let end = """
     That was the last hint.
-      swift run workbook hint 1.1   all three again
-      swift run workbook diff 1.1   the reference
+      swift run workbook hint 1.1   show all three again
+      swift run workbook diff 1.1   see the solution
 
     """
 
-  @Test func `hints come one at a time and then all again`() async throws {
+  @Test func `hints are shown one at a time, and then all together`() async throws {
     let folder = try folder()
     defer { folder.remove() }
     for _ in 1...5 { #expect(await folder.run("hint 1.1") == 0) }
@@ -79,62 +79,62 @@ import Testing
     #expect(try folder.read(".workbook/hints.json") == "{\"1.1\":3}\n")
   }
 
-  @Test func `a level can be named`() async throws {
+  @Test func `a specific level can be requested`() async throws {
     let folder = try folder()
     defer { folder.remove() }
     #expect(await folder.run("hint 1.1 --level 2") == 0)
     #expect(
       folder.output.text == Self.second + """
-        If that is not enough:
-          swift run workbook hint 1.1 --level 3   the next hint
+        Still stuck?
+          swift run workbook hint 1.1 --level 3   show the next hint
 
         """)
   }
 
-  @Test func `a chapter means its first unwritten step`() async throws {
+  @Test func `a chapter number selects its first unimplemented step`() async throws {
     let folder = try folder()
     defer { folder.remove() }
     #expect(await folder.run("hint 1") == 0)
     #expect(folder.output.text == Self.first + Self.more)
   }
 
-  @Test func `when everything is written the grader knows`() async throws {
+  @Test func `a chapter with no todo left asks for a step number`() async throws {
     let folder = try folder()
     defer { folder.remove() }
     try folder.write("public actor State {}", to: "Chapters/01-Tasks/State.swift")
     #expect(await folder.run("hint 1") == 0)
     #expect(
       folder.output.text == """
-        Every step of chapter 1 has something written in it. Which one needs a hint?
-          swift run workbook check 1   shows it, and names the hint to ask for
+        You've started every step of chapter 1, so name the step that you need a hint for.
+          swift run workbook check 1   find out which step is failing
 
         """)
   }
 
-  @Test func `a hint is shown even if it cannot be remembered`() async throws {
+  @Test func `a hint is shown even if progress can't be saved`() async throws {
     let folder = try folder()
     defer { folder.remove() }
-    // A file where the folder would be: so the folder cannot be made, even by root.
+    // A file in the folder's place keeps even root from creating it.
     try folder.write("", to: ".workbook")
     #expect(await folder.run("hint 1.1") == 0)
     #expect(
       folder.output.text == Self.first + """
-        The workbook cannot remember which hints you have seen: .workbook/hints.json cannot be \
-        written.
-          swift run workbook hint 1.1 --level 2   the next hint
+        Can't write .workbook/hints.json, so the workbook won't remember which hints you've seen.
+          swift run workbook hint 1.1 --level 2   show the next hint
 
         """)
   }
 
-  @Test func `a step without its three hints is said to have none`() async throws {
+  @Test func `a step with fewer than three hints is an error`() async throws {
     let folder = try folder()
     defer { folder.remove() }
     #expect(await folder.run("hint 1.2") == 1)
     #expect(
-      folder.errors.text == "Chapters/01-Tasks/Hints.md needs three hints for 1.2 At once.\n")
+      folder.errors.text
+        == "Chapters/01-Tasks/Hints.md needs three hints for 1.2 Concurrent reads.\n")
   }
 
-  @Test func `a missing file is named with its remedy`() async throws {
+  @Test func `a missing file is reported with a way to restore it`() async throws {
     let folder = try folder()
     defer { folder.remove() }
     try FileManager.default.removeItem(
@@ -142,7 +142,8 @@ import Testing
     #expect(await folder.run("hint 1") == 1)
     #expect(
       folder.errors.text
-        == "Chapters/01-Tasks/State.swift is missing. `swift run workbook reset 1` puts the skeleton "
-        + "there.\n")
+        == "Chapters/01-Tasks/State.swift is missing. Run `swift run workbook reset 1` to restore "
+        + "the skeleton.\n"
+    )
   }
 }

@@ -6,7 +6,7 @@ import Testing
 @testable import CLI
 @testable import MutationTesting
 
-/// What mentors read in `Solutions`.
+/// The mentors' pages in `Solutions`.
 @Suite(.concurrent) struct MentorPageTests {
   private func page(_ name: String) throws -> [String] {
     let text = try String(
@@ -15,16 +15,16 @@ import Testing
     return text.split(separator: "\n").map(String.init)
   }
 
-  /// Each row leads to code in the lists that `certify` judges: so what it says of the verdict has
-  /// been seen.
-  @Test func `every row about a mistake has the rule by which the graders find it`() throws {
+  /// Each row links to a catalog entry that `certify` grades, so the rule that it names is
+  /// verified.
+  @Test func `every common mistake names the rule that catches it`() throws {
     var entries: [String: Mutant] = [:]
     for chapter in Curriculum.chapters {
       let path = "Tests/Mutants/\(chapter.folder).md"
       let text = try String(
         normalizingContentsOf: TestWorkbook.repositoryRoot.appendingPathComponent(path))
       for mutant in Catalog(text, file: path).mutants {
-        // A heading's address is the heading without its signs.
+        // A heading's anchor is its text without punctuation.
         let rule = (mutant.brokenRule ?? mutant.step.number).replacing(".", with: "")
         entries["../\(path)#\(mutant.name)-\(rule)"] = mutant
       }
@@ -44,13 +44,13 @@ import Testing
     }
   }
 
-  @Test func `the timetables leave time for the steps`() throws {
+  @Test func `the schedules allow enough time for every step`() throws {
     let lines = try page("ROOM.md")
     var minutes: [String: Int] = [:]
     for line in lines {
       guard let match = line.wholeMatch(of: /\| (\d+) \| ([\d, ]+) \|/) else { continue }
-      for (place, text) in match.2.split(separator: ", ").enumerated() {
-        minutes["\(match.1).\(place + 1)"] = Int(text)
+      for (index, text) in match.2.split(separator: ", ").enumerated() {
+        minutes["\(match.1).\(index + 1)"] = Int(text)
       }
     }
     #expect(Set(minutes.keys) == Set(Curriculum.chapters.flatMap(\.steps).map(\.number)))
@@ -75,14 +75,14 @@ import Testing
         planned += steps
         #expect(steps.compactMap { minutes[$0] }.reduce(0, +) <= end - start, "\(line)")
       }
-      // The steps called “The cluster” need no writing, and may come at any time.
+      // Cluster steps need no code, so they don't have to be scheduled.
       let needed = chapters.flatMap(\.requiredSteps).filter { !$0.functions.isEmpty }
       #expect(Set(needed.map(\.number)).subtracting(planned).isEmpty)
       #expect(planned.count == Set(planned).count)
     }
   }
 
-  /// What a row begins with: "3.1 to 3.3", or "2.2, 2.3 and 2.7".
+  /// Returns the steps at the start of a row, such as "3.1 to 3.3" or "2.2, 2.3 and 2.7".
   private func steps(named text: Substring) -> [String] {
     if let span = text.prefixMatch(of: /(\d+)\.(\d+) to \d+\.(\d+)/),
       let first = Int(span.2), let last = Int(span.3)

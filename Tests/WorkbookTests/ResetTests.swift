@@ -8,7 +8,7 @@ import Testing
   private let tasks = Curriculum.chapters[0]
   private let backups = ".workbook/backups/01-Tasks"
 
-  @Test func `a reset keeps the file and says how to get it back`() async throws {
+  @Test func `a reset backs up the file and explains how to restore it`() async throws {
     let folder = try TestWorkbook()
     defer { folder.remove() }
     let skeleton = try folder.read(tasks.statePath)
@@ -19,11 +19,11 @@ import Testing
     #expect(try folder.read(backup) == "my own work")
     #expect(
       folder.output.text == """
-        Chapters/01-Tasks/State.swift is the skeleton again.
-        Your file is kept in \(backup). To get it back:
+        Reset Chapters/01-Tasks/State.swift to the skeleton.
+        Your file is backed up in \(backup). To restore it:
           cp \(backup) Chapters/01-Tasks/State.swift
-        Otherwise, go on:
-          swift run workbook check 1   when something is written
+        Otherwise, continue with:
+          swift run workbook check 1   check your work
 
         """)
   }
@@ -50,15 +50,15 @@ import Testing
     #expect(await folder.run("reset 1") == 0)
     #expect(
       folder.output.text == """
-        Chapters/01-Tasks/State.swift is the skeleton already. Nothing was changed.
+        Chapters/01-Tasks/State.swift already matches the skeleton. Nothing was changed.
         Next:
-          swift run workbook check 1   when something is written
+          swift run workbook check 1   check your work
 
         """)
     #expect(!folder.exists(".workbook"))
   }
 
-  @Test func `a missing or empty file comes back without a backup`() async throws {
+  @Test func `a missing or empty file is restored without a backup`() async throws {
     let folder = try TestWorkbook()
     defer { folder.remove() }
     let skeleton = try folder.read(tasks.statePath)
@@ -71,23 +71,23 @@ import Testing
     #expect(!folder.exists(".workbook"))
   }
 
-  @Test func `one step is cut back and the others stay`() async throws {
+  @Test func `resetting one step leaves the others alone`() async throws {
     let folder = try TestWorkbook()
     defer { folder.remove() }
     let solution = try MarkedSource(try TestWorkbook.solution(of: tasks)).stripped
     try folder.write(solution, to: tasks.statePath)
     #expect(await folder.run("reset 1.6") == 0)
     let text = try folder.read(tasks.statePath)
-    #expect(text.components(separatedBy: "    todo(\"1.6 A value handed over\")\n").count == 3)
+    #expect(text.components(separatedBy: "    todo(\"1.6 Continuations\")\n").count == 3)
     #expect(text.components(separatedBy: "todo(").count == 3)
     #expect(text.contains("contents.append(try await files.read(name))"))
     #expect(try folder.read("\(backups)/State.2026-11-20T21-15-07.swift") == solution)
     #expect(
       folder.output.text.hasPrefix(
-        "1.6 A value handed over is todo again in Chapters/01-Tasks/State.swift.\n"))
+        "Reset 1.6 Continuations in Chapters/01-Tasks/State.swift.\n"))
   }
 
-  @Test func `cutting every step back makes the skeleton`() async throws {
+  @Test func `resetting every step produces the skeleton`() async throws {
     for chapter in Curriculum.chapters {
       let folder = try TestWorkbook()
       defer { folder.remove() }
@@ -99,41 +99,41 @@ import Testing
     }
   }
 
-  @Test func `a step whose function is gone is not guessed at`() async throws {
+  @Test func `a step can't be reset if its function is missing`() async throws {
     let folder = try TestWorkbook()
     defer { folder.remove() }
     try folder.write("public actor State {", to: tasks.statePath)
     #expect(await folder.run("reset 1.1") == 1)
     #expect(
       folder.errors.text.split(separator: "\n").joined(separator: " ")
-        == "Chapters/01-Tasks/State.swift has no function readInTurn(_:) that could be cut back. "
-        + "`swift run workbook reset 1` puts the whole skeleton in place, and keeps your file in a "
-        + "backup.")
+        == "Can't find the function readInTurn(_:) in Chapters/01-Tasks/State.swift. Run `swift "
+        + "run workbook reset 1` to back up your file and restore the whole skeleton."
+    )
     #expect(try folder.read(tasks.statePath) == "public actor State {")
   }
 
-  @Test func `a solution with crossed markers is named with its line`() async throws {
+  @Test func `a solution with mismatched markers is reported with the line`() async throws {
     let folder = try TestWorkbook()
     defer { folder.remove() }
-    try folder.write("a\n// BEGIN 1.1 In turn\n// END 1.2\n", to: tasks.solutionPath)
+    try folder.write("a\n// BEGIN 1.1 Sequential awaits\n// END 1.2\n", to: tasks.solutionPath)
     #expect(await folder.run("reset 1") == 1)
     #expect(
       folder.errors.text
-        == "Solutions/01-Tasks/State.swift, line 3: END 1.2 does not match BEGIN 1.1 of line 2\n")
+        == "Solutions/01-Tasks/State.swift, line 3: END 1.2 doesn't match BEGIN 1.1 on line 2\n")
   }
 }
 
 @Suite(.concurrent) struct SkeletonTests {
   private let solution = """
     func one() -> Int {
-      // BEGIN 1.1 In turn
+      // BEGIN 1.1 Sequential awaits
       let a = 1
       return a
       // END 1.1
     }
 
     func two() {
-        // BEGIN 1.2 At once
+        // BEGIN 1.2 Concurrent reads
         // END 1.2
     }
 
@@ -143,17 +143,17 @@ import Testing
     #expect(
       try MarkedSource(solution).skeleton == """
         func one() -> Int {
-          todo("1.1 In turn")
+          todo("1.1 Sequential awaits")
         }
 
         func two() {
-            todo("1.2 At once")
+            todo("1.2 Concurrent reads")
         }
 
         """)
   }
 
-  @Test func `or stays, without its markers`() throws {
+  @Test func `stripping removes only the markers`() throws {
     #expect(
       try MarkedSource(solution).stripped == """
         func one() -> Int {
@@ -170,34 +170,37 @@ import Testing
   @Test(arguments: [
     ("x\n// BEGIN 1.1 A\n", "line 2: BEGIN 1.1 A has no END"),
     ("// END 1.1\n", "line 1: END 1.1 has no BEGIN"),
-    ("// BEGIN 1.1 A\n// END 1.2\n", "line 2: END 1.2 does not match BEGIN 1.1 of line 1"),
-    ("// BEGIN 1.1 A\n// BEGIN 1.2 B\n", "line 2: BEGIN 1.2 B stands inside 1.1 A, of line 1"),
+    ("// BEGIN 1.1 A\n// END 1.2\n", "line 2: END 1.2 doesn't match BEGIN 1.1 on line 1"),
+    (
+      "// BEGIN 1.1 A\n// BEGIN 1.2 B\n",
+      "line 2: BEGIN 1.2 B is nested inside 1.1 A, which starts on line 1"
+    ),
   ])
-  func `markers that do not match are named with their line`(_ text: String, _ problem: String) {
+  func `invalid markers are reported with their line`(_ text: String, _ problem: String) {
     let error = #expect(throws: WorkbookError.self) { try MarkedSource(text).skeleton }
     #expect(error?.description == problem)
   }
 
-  @Test func `every marked body is a function's, and every step that is written has one`() throws {
+  @Test func `every marked body is in a function, and every coding step has one`() throws {
     for chapter in Curriculum.chapters {
       let text = try TestWorkbook.solution(of: chapter)
       let source = try MarkedSource(text)
       let file = SourceFile(text)
       for region in source.regions { #expect(region.function != nil) }
-      // A step may ask for more in a function that an earlier one has written.
-      let written = chapter.steps.filter { step in
+      // A step may only add requirements to a function from an earlier step.
+      let codingSteps = chapter.steps.filter { step in
         step.functions.first.map { chapter.step(of: $0) == step } ?? false
       }
-      #expect(Set(source.regions.map(\.heading)) == Set(written.map(\.heading)))
-      for step in written {
+      #expect(Set(source.regions.map(\.heading)) == Set(codingSteps.map(\.heading)))
+      for step in codingSteps {
         let marked = source.regions.filter { $0.step == step.number }
           .compactMap(\.function)
-        // Behind the first may stand functions of earlier steps, in which this one asks for more, and
-        // names that only a server written in another way has.
-        for (place, name) in step.functions.enumerated() {
-          if place > 0, chapter.step(of: name) != step { continue }
+        // After its first function, a step may list functions from earlier steps, and names that
+        // only alternative designs use.
+        for (index, name) in step.functions.enumerated() {
+          if index > 0, chapter.step(of: name) != step { continue }
           let line = file.line(of: name)
-          #expect(line == nil ? place > 0 : marked.contains { file.line(of: $0) == line })
+          #expect(line == nil ? index > 0 : marked.contains { file.line(of: $0) == line })
         }
       }
     }

@@ -3,10 +3,11 @@ import Platform
 import Synchronization
 import Testing
 
-/// The real compiler, for code that does not compile.
+/// Runs the real compiler, to test how its errors are reported.
 struct TestCompiler {
-  /// Where the modules are that these tests were built with.
   private final class Anchor {}
+
+  /// The folder with the modules that these tests were built against.
   private static var products: URL {
     #if os(macOS)
       Bundle(for: Anchor.self).bundleURL.deletingLastPathComponent()
@@ -15,12 +16,12 @@ struct TestCompiler {
     #endif
   }
 
-  /// What it prints for the files of one module, in a build.
+  /// Compiles `files` as one module and returns the compiler's output.
   ///
-  /// A build compiles them twice: at first without the bodies of functions, and then it may say what
-  /// is not so.
+  /// Like a real build, this makes a first pass without function bodies, which can produce spurious
+  /// errors.
   ///
-  /// - Parameter style: how it shows them: SwiftPM's builds use `swift`, or `llvm`.
+  /// - Parameter style: The diagnostic style. SwiftPM's builds use either `swift` or `llvm`.
   func diagnostics(
     for files: [URL], module: String, style: String = "swift"
   ) async throws -> [String] {

@@ -17,9 +17,9 @@ extension TestWorkbook {
   /// The environment of each `swift build` so far, as its value of `NO_COLOR` in brackets.
   var builds: [String] { ((try? read("builds")) ?? "").split(separator: "\n").map(String.init) }
 
-  /// Links the built products into this workbook, and returns surroundings that use them.
+  /// Links the built products into this workbook, and returns a context that uses them.
   ///
-  /// - Parameter omitted: the suffixes of products to leave out.
+  /// - Parameter omitted: The suffixes of products to leave out.
   func withProducts(omitting omitted: [String] = []) throws -> CommandContext {
     let manager = FileManager.default
     let built = StepRunner.forTests(of: try chapter(1), anchor: Anchor.self).runner
@@ -33,24 +33,25 @@ extension TestWorkbook {
     }
     try write("#!/bin/sh\necho \"[$NO_COLOR]\" >>builds\n", to: "bin/swift")
     try manager.setAttributes([.posixPermissions: 0o755], ofItemAtPath: "\(url.path)/bin/swift")
-    var surroundings = context
+    var context = self.context
     let path = ProcessInfo.processInfo.environment["PATH", default: ""]
-    surroundings.environment = ["PATH": "\(url.path)/bin:\(path)"]
-    surroundings.executable = products.appendingPathComponent("workbook")
-    return surroundings
+    context.environment = ["PATH": "\(url.path)/bin:\(path)"]
+    context.executable = products.appendingPathComponent("workbook")
+    return context
   }
 
   func chapter(_ number: Int) throws -> Chapter { try ChapterSelection("\(number)").chapter }
 
-  /// Runs a command line in the given surroundings, and returns its exit code.
-  func run(_ line: String, in surroundings: CommandContext) async -> Int32 {
-    await CommandDispatcher(commands: Tools.commands, console: surroundings.console)
-      .run(line.split(separator: " ").map(String.init)) { surroundings }
+  /// Runs a command line in the given context, and returns its exit code.
+  func run(_ line: String, in context: CommandContext) async -> Int32 {
+    await CommandDispatcher(commands: Tools.commands, console: context.console)
+      .run(line.split(separator: " ").map(String.init)) { context }
   }
 }
 
 extension Trait where Self == ConditionTrait {
-  /// For tests that need the fast path. Elsewhere it's unverified, and falling back is no failure.
+  /// For tests that need the fast path. Elsewhere it's unverified, and falling back isn't a
+  /// failure.
   static var fastPath: Self {
     #if os(Linux)
       .enabled(if: true)

@@ -8,13 +8,13 @@ import Synchronization
 @testable import CLI
 @testable import tools
 
-/// A workbook's folder for one test, with the real solutions and fresh skeletons.
+/// A temporary workbook for one test, with the real solutions and fresh skeletons.
 struct TestWorkbook {
   let url: URL
   let output = OutputRecorder()
   let errors = OutputRecorder()
 
-  /// The folder of the workbook that these tests belong to.
+  /// The root of the repository that contains these tests.
   static let repositoryRoot = URL(fileURLWithPath: #filePath)
     .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
 
@@ -32,20 +32,19 @@ struct TestWorkbook {
     for (path, text) in files { try Data(text.utf8).write(to: url.appendingPathComponent(path)) }
   }
 
-  /// What every new workbook has of all chapters, by path. Cutting the skeletons takes a while, so
-  /// it is done once.
+  /// The files of a new workbook, by path. They're cached because generating skeletons is slow.
   private static let chapters = Result {
     var files = ["Package.swift": "// the manifest"]
     for chapter in Curriculum.chapters {
       let solution = try solution(of: chapter)
       files[chapter.solutionPath] = solution
       files[chapter.statePath] = try MarkedSource(solution).skeleton
-      for inheritance in chapter.inheritedFiles {
-        let path = chapter.solutionPath(of: inheritance)
+      for inherited in chapter.inheritedFiles {
+        let path = chapter.solutionPath(of: inherited)
         let solved = try String(
           contentsOf: repositoryRoot.appendingPathComponent(path), encoding: .utf8)
         files[path] = solved
-        files[chapter.path(of: inheritance)] = solved
+        files[chapter.path(of: inherited)] = solved
       }
     }
     return files
@@ -73,10 +72,10 @@ struct TestWorkbook {
     FileManager.default.fileExists(atPath: url.appendingPathComponent(path).path)
   }
 
-  /// The paths below a folder, sorted.
+  /// Returns the sorted paths of everything inside a folder.
   func list(_ path: String) -> [String] {
-    let below = FileManager.default.enumerator(atPath: url.appendingPathComponent(path).path)
-    return (below?.compactMap { $0 as? String } ?? []).sorted()
+    let enumerator = FileManager.default.enumerator(atPath: url.appendingPathComponent(path).path)
+    return (enumerator?.compactMap { $0 as? String } ?? []).sorted()
   }
 
   var console: Console {
@@ -84,7 +83,7 @@ struct TestWorkbook {
       style: .plain, output: { [output] in output.add($0) }, errors: { [errors] in errors.add($0) })
   }
 
-  /// 2026-11-20T21:15:07, wherever the test runs.
+  /// A context whose clock is fixed at 2026-11-20T21:15:07 local time.
   var context: CommandContext {
     var calendar = Calendar(identifier: .gregorian)
     calendar.timeZone = .current
@@ -93,20 +92,23 @@ struct TestWorkbook {
       root: url, screen: console, clock: .fixed(at: calendar.date(from: parts) ?? .distantPast))
   }
 
-  /// Types a command line, and gives the exit code.
+  /// Runs a command line and returns its exit code.
   func run(_ line: String) async -> Int32 {
-    let surroundings = context
-    return await CommandDispatcher(commands: Tools.commands, console: surroundings.console)
-      .run(line.split(separator: " ").map(String.init)) { surroundings }
+    await run(line, in: context)
   }
 }
 
 extension Console {
-  /// A screen that shows nothing.
+  /// A console that discards its output.
   static let silent = Console(style: .plain, output: { _ in }, errors: { _ in })
 }
 
-/// What was written.
+extension String {
+  /// The string with each run of whitespace replaced by one space, which undoes line wrapping.
+  var collapsingWhitespace: String { split(whereSeparator: \.isWhitespace).joined(separator: " ") }
+}
+
+/// Collects a console's output.
 final class OutputRecorder: Sendable {
   private let written = Mutex("")
 
