@@ -1,15 +1,16 @@
 internal import Foundation
 
 extension Data {
-  /// A page in which each name between two marks is replaced by its part, or by nothing.
-  init(template: [UInt8], _ parts: [String: Data]) {
+  /// Renders a template by replacing each `{{name}}` with its value, or with nothing if it has
+  /// none.
+  init(template: [UInt8], _ values: [String: Data]) {
     self.init()
     let pieces = String(decoding: template, as: UTF8.self).split(separator: /\{\{|\}\}/)
     for (index, piece) in pieces.enumerated() {
       if index.isMultiple(of: 2) {
         append(contentsOf: piece.utf8)
-      } else if let part = parts[String(piece)] {
-        append(part)
+      } else if let value = values[String(piece)] {
+        append(value)
       }
     }
   }

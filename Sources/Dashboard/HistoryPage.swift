@@ -2,24 +2,23 @@ public import Contracts
 public import Foundation
 internal import Tracing
 
-/// A history of clients as a page for a browser, in which the ends of operations can be moved: one
-/// file, which fetches nothing.
+/// A self-contained HTML page that shows a client history as bars that the reader can drag.
 public struct HistoryPage: Sendable {
   public let html: Data
 
   public init(_ history: [ClientOperation]) throws {
     let script = [
-      PackageResources.elements_js, PackageResources.orders_js, PackageResources.judge_js,
+      PackageResources.elements_js, PackageResources.consistency_js, PackageResources.history_js,
     ]
-    let parts = [
-      "style": Data(PackageResources.base_css + PackageResources.judge_css),
+    let values = [
+      "style": Data(PackageResources.base_css + PackageResources.history_css),
       "script": Data(script.joined()),
       "history": TracePage.escapedForScript(try Self.json(history)),
     ]
-    html = Data(template: PackageResources.judge_html, parts)
+    html = Data(template: PackageResources.history_html, values)
   }
 
-  /// The operations, each with a text for people.
+  /// Encodes the operations as JSON, adding a human-readable description to each.
   package static func json(_ history: [ClientOperation]) throws -> Data {
     try JSONEncoder().encode(history.map(LabeledOperation.init))
   }

@@ -1,41 +1,42 @@
 internal import Foundation
 
 extension LivePage {
-  /// What a live page is about: whose servers it shows, and what can be done to them.
+  /// The kind of cluster that a live page shows.
   public enum Mode: Sendable {
-    /// Servers that run as processes. Its state has `servers`, as they are now.
+    /// Servers that run as real processes. The page's state holds their current status in
+    /// `servers`.
     case cluster
-    /// A run that is over, and is looked at moment by moment. Its state has the number of the
-    /// `run` whose trace the page offers, and the `trouble` with the last one, if there was any.
+    /// A finished simulation that the page plays back. The page's state holds the number of the
+    /// published `run` and says whether the latest attempt failed.
     case simulation
   }
 }
 
 extension LivePage.Mode {
-  /// What the page is made of, by the places of its template.
+  /// The values for the placeholders in the page template.
   var templateValues: [String: Data] {
     let shared = PackageResources.elements_js
     let drawing = PackageResources.ring_js + PackageResources.logs_js + PackageResources.live_js
-    var parts = ["style": Data(PackageResources.base_css + PackageResources.live_css)]
+    var values = ["style": Data(PackageResources.base_css + PackageResources.live_css)]
     switch self {
     case .cluster:
-      parts["title"] = Data("A Raft cluster, live".utf8)
-      parts["controls"] = Self.controls(PackageResources.cluster_html)
-      parts["form"] = Data(PackageResources.store_html)
-      parts["script"] = Data(shared + drawing + PackageResources.cluster_js)
+      values["title"] = Data("Live Raft cluster".utf8)
+      values["controls"] = Self.controls(PackageResources.cluster_html)
+      values["form"] = Data(PackageResources.store_html)
+      values["script"] = Data(shared + drawing + PackageResources.cluster_js)
     case .simulation:
-      let walking = PackageResources.trace_js + PackageResources.walk_js
-      parts["title"] = Data("A simulated Raft cluster".utf8)
-      parts["controls"] = Self.controls(PackageResources.simulation_html)
-      parts["form"] = Data(PackageResources.put_html)
-      parts["more"] = Data(PackageResources.happens_html)
-      parts["script"] = Data(
-        shared + walking + drawing + PackageResources.moment_js + PackageResources.simulation_js)
+      let playback = PackageResources.trace_js + PackageResources.playback_js
+      values["title"] = Data("Simulated Raft cluster".utf8)
+      values["controls"] = Self.controls(PackageResources.simulation_html)
+      values["form"] = Data(PackageResources.put_html)
+      values["more"] = Data(PackageResources.events_html)
+      values["script"] = Data(
+        shared + playback + drawing + PackageResources.frame_js + PackageResources.simulation_js)
     }
-    return parts
+    return values
   }
 
   private static func controls(_ template: [UInt8]) -> Data {
-    Data(template: template, ["deeds": Data(PackageResources.deeds_html)])
+    Data(template: template, ["actions": Data(PackageResources.actions_html)])
   }
 }

@@ -4,13 +4,13 @@ public import Platform
 internal import Server
 internal import Synchronization
 
-/// A page on which a running cluster is seen and handled, for browsers on this machine alone.
+/// A local web server for the dashboard, which shows and controls a running cluster.
 ///
-/// It listens on loopback. Pages of other sites can reach it as well, from a browser on this
-/// machine. So it checks where a request comes from (`SimulatedHost` and `Origin`), and a request that
-/// changes something needs a token that only its own page has.
+/// It listens only on loopback, but any website open in a local browser can still send it requests.
+/// It therefore checks the `Host` and `Origin` headers, and commands require a token that only its
+/// own page knows. Mutable state is confined to the event loop's thread.
 public final class LivePage: @unchecked Sendable {
-  /// What came of a command.
+  /// The outcome of a command, with the lines to show the user.
   public struct CommandResult: Sendable {
     let succeeded: Bool
     let lines: [String]
@@ -21,20 +21,19 @@ public final class LivePage: @unchecked Sendable {
     }
   }
 
-  /// Carries out a line as it may be typed to the cluster.
+  /// Executes a command line, written as it would be in the terminal.
   public typealias CommandHandler = @Sendable (String) async -> CommandResult
 
-  /// Where a browser finds it: "http://127.0.0.1:8090/".
+  /// The page's URL, such as "http://127.0.0.1:8090/".
   public let address: String
   private let loop: EventLoop
   private let commandHandler: CommandHandler
-  /// How many pages listen.
   private let viewerCount = Atomic(0)
 
-  // The rest belongs to the loop's thread.
+  // The remaining properties are used only on the event loop's thread.
 
   private let templateValues: [String: Data]
-  /// This machine as browsers write it in `SimulatedHost`.
+  /// The accepted values of the `Host` header.
   private let allowedHosts: Set<String>
   private let token: String
   private var rng: any RandomNumberGenerator
@@ -45,33 +44,34 @@ public final class LivePage: @unchecked Sendable {
 
   private static let maxViewers = 16
 
-  /// Whether a browser shows the page.
+  /// Whether the page is open in at least one browser.
   public var hasViewers: Bool { viewerCount.load(ordering: .relaxed) > 0 }
 
-  /// Takes the port, and serves until `stop`.
+  /// Binds the port and serves the page until `stop` is called.
   ///
   /// - Parameters:
-  ///   - port: 0 is one that is free.
-  ///   - chance: must be impossible to guess, since the token comes from it.
-  ///   - script: what the page runs besides its own: tests drive it from within.
-  ///   - patience: how many seconds a command has for its answer: it may wait for a leader first.
-  /// - Throws: where the port is taken; `isAddressInUse` says so.
+  ///   - port: The port to listen on, or 0 for any free port.
+  ///   - rng: The source of the token, so it must be unpredictable.
+  ///   - script: Extra JavaScript to run in the page. Tests use it to drive the page.
+  ///   - commandTimeout: The time limit for a command, in seconds. It may have to wait for a
+  ///     leader.
+  /// - Throws: An error for which `isAddressInUse` is true if the port is taken.
   public init(
-    _ scene: Mode, port: Int, rng: any RandomNumberGenerator & Sendable, script: String = "",
+    _ mode: Mode, port: Int, rng: any RandomNumberGenerator & Sendable, script: String = "",
     commandTimeout: Int64 = 60, command: @escaping CommandHandler
   ) throws(SystemError) {
-    guard var place = SocketAddress("127.0.0.1:0") else {
-      preconditionFailure("an address in digits")
+    guard var loopback = SocketAddress("127.0.0.1:0") else {
+      preconditionFailure("the loopback address must parse")
     }
-    place.port = port
+    loopback.port = port
     loop = try EventLoop()
-    let listener = try Listener(at: place, on: loop)
+    let listener = try Listener(at: loopback, on: loop)
     address = "http://\(listener.address)/"
     allowedHosts = ["127.0.0.1:\(listener.address.port)", "localhost:\(listener.address.port)"]
-    var parts = scene.templateValues
-    parts["script"]?.append(Data(script.utf8))
-    self.templateValues = parts
-    self.commandHandler = command
+    var values = mode.templateValues
+    values["script"]?.append(Data(script.utf8))
+    templateValues = values
+    commandHandler = command
     var rng: any RandomNumberGenerator = rng
     token = Self.makeToken(using: &rng)
     self.rng = rng
@@ -88,9 +88,9 @@ public final class LivePage: @unchecked Sendable {
     }
   }
 
-  /// Shows a new state on every page that is open.
+  /// Pushes a new state to every open page.
   ///
-  /// - Parameter state: a JSON object in one line.
+  /// - Parameter state: A JSON object on a single line.
   public func show(_ state: String) {
     loop.execute { [self] in
       guard state != self.state else { return }
@@ -99,9 +99,9 @@ public final class LivePage: @unchecked Sendable {
     }
   }
 
-  /// Has a run's trace ready for pages that fetch it.
+  /// Makes a run's trace available at `/trace`.
   ///
-  /// - Parameter trace: JSON lines, as `Trace` writes them.
+  /// - Parameter trace: The trace in JSON Lines format.
   public func publish(trace: Data) {
     loop.execute { [self] in self.trace = String(decoding: trace, as: UTF8.self) }
   }
@@ -112,10 +112,10 @@ public final class LivePage: @unchecked Sendable {
     loop.stop()
   }
 
-  /// 128 bits of chance, in hexadecimal digits.
-  private static func makeToken(using chance: inout any RandomNumberGenerator) -> String {
+  /// Returns a random 128-bit token as a hexadecimal string.
+  private static func makeToken(using rng: inout any RandomNumberGenerator) -> String {
     (0..<2).map { _ in
-      let digits = String(chance.next() as UInt64, radix: 16)
+      let digits = String(rng.next() as UInt64, radix: 16)
       return String(repeating: "0", count: 16 - digits.count) + digits
     }.joined()
   }
@@ -126,44 +126,44 @@ public final class LivePage: @unchecked Sendable {
 extension LivePage {
   private typealias ResponseHandler = @Sendable (HTTPResponse) -> Void
 
-  private func handle(_ request: HTTPRequest, then answer: @escaping ResponseHandler) {
+  private func handle(_ request: HTTPRequest, then respond: @escaping ResponseHandler) {
     do throws(HTTPResponse) {
       try checkHostAndOrigin(of: request)
       switch (request.path, request.method) {
-      case ("/", "GET"): answer(pageResponse())
-      case ("/events", "GET"): answer(try eventStreamResponse())
-      case ("/trace", "GET"): answer(try traceResponse())
-      case ("/command", "POST"): try runCommand(request, answer)
+      case ("/", "GET"): respond(pageResponse())
+      case ("/events", "GET"): respond(try eventStreamResponse())
+      case ("/trace", "GET"): respond(try traceResponse())
+      case ("/command", "POST"): try runCommand(request, respond)
       case ("/", _), ("/events", _), ("/trace", _):
-        throw .error(.methodNotAllowed, "This can only be read.", allowed: "GET")
+        throw .error(.methodNotAllowed, "This path supports only GET.", allowed: "GET")
       case ("/command", _):
-        throw .error(.methodNotAllowed, "A command is sent with POST.", allowed: "POST")
-      default: throw .error(.notFound, "There is nothing here: the page is at /.")
+        throw .error(.methodNotAllowed, "Commands must use POST.", allowed: "POST")
+      default: throw .error(.notFound, "Not found. The dashboard is at /.")
       }
     } catch {
-      answer(error)
+      respond(error)
     }
   }
 
-  /// Refuses a request under another site's name for this machine, and one that another site's page
-  /// makes.
+  /// Rejects cross-origin requests, and DNS rebinding attacks that use another name for this
+  /// machine.
   private func checkHostAndOrigin(of request: HTTPRequest) throws(HTTPResponse) {
     guard let host = request.headers["host"], allowedHosts.contains(host) else {
       throw .error(
-        .forbidden, "The page is for browsers on this machine, at 127.0.0.1 or localhost.")
+        .forbidden, "The dashboard is available only at 127.0.0.1 or localhost.")
     }
     guard let origin = request.headers["origin"] else { return }
     guard origin == "http://\(host)" else {
-      throw .error(.forbidden, "Pages of other sites may not ask for anything here.")
+      throw .error(.forbidden, "Cross-origin requests aren't allowed.")
     }
   }
 
   private func pageResponse() -> HTTPResponse {
     let nonce = Self.makeToken(using: &rng)
-    var parts = self.templateValues
-    parts["nonce"] = Data(nonce.utf8)
-    parts["token"] = Data(token.utf8)
-    let page = Data(template: PackageResources.page_html, parts)
+    var values = templateValues
+    values["nonce"] = Data(nonce.utf8)
+    values["token"] = Data(token.utf8)
+    let page = Data(template: PackageResources.page_html, values)
     let policy =
       "default-src 'none'; script-src 'nonce-\(nonce)'; style-src 'nonce-\(nonce)'; "
       + "connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
@@ -178,44 +178,45 @@ extension LivePage {
   ]
 
   private func traceResponse() throws(HTTPResponse) -> HTTPResponse {
-    guard let trace else { throw .error(.notFound, "There is no trace here.") }
+    guard let trace else { throw .error(.notFound, "No trace is available.") }
     return HTTPResponse(
       .ok, .text(trace, type: "application/jsonl; charset=utf-8"), headers: Self.securityHeaders)
   }
 
   private func eventStreamResponse() throws(HTTPResponse) -> HTTPResponse {
     guard streams.count < Self.maxViewers else {
-      throw .error(.unavailable, "\(streams.count) pages are open already: close one of them.")
+      throw .error(
+        .unavailable, "\(streams.count) pages are already open. Close one and try again.")
     }
     let stream = EventStream(initialEvent: state)
-    let name = ObjectIdentifier(stream)
-    streams[name] = stream
+    let key = ObjectIdentifier(stream)
+    streams[key] = stream
     viewerCount.store(streams.count, ordering: .relaxed)
     stream.onEnd = { [weak self] in
       guard let self else { return }
-      streams[name] = nil
+      streams[key] = nil
       viewerCount.store(streams.count, ordering: .relaxed)
     }
     return HTTPResponse(.ok, .events(stream), headers: Self.securityHeaders)
   }
 
-  private func runCommand(_ request: HTTPRequest, _ answer: @escaping ResponseHandler)
+  private func runCommand(_ request: HTTPRequest, _ respond: @escaping ResponseHandler)
     throws(HTTPResponse)
   {
     guard request.headers["x-workbook-token"] == token else {
       throw .error(
-        .forbidden, "The token is missing, or is of a cluster that has ended: reload the page.")
+        .forbidden, "The token is missing, or belongs to an earlier cluster. Reload the page.")
     }
-    let typed = try? JSONDecoder().decode([String: String].self, from: Data(request.body))
-    guard let line = typed?["line"] else {
-      throw .error(.badRequest, #"The body should be like: {"line":"kill 3"}"#)
+    let fields = try? JSONDecoder().decode([String: String].self, from: Data(request.body))
+    guard let line = fields?["line"] else {
+      throw .error(.badRequest, #"Expected a body like {"line":"kill 3"}."#)
     }
     Task { [commandHandler, loop] in
-      let came = await commandHandler(line)
-      let said = JSON.object([
-        ("ok", .bool(came.succeeded)), ("said", .array(came.lines.map(JSON.string))),
+      let result = await commandHandler(line)
+      let body = JSON.object([
+        ("ok", .bool(result.succeeded)), ("said", .array(result.lines.map(JSON.string))),
       ])
-      loop.execute { answer(HTTPResponse(.ok, said)) }
+      loop.execute { respond(HTTPResponse(.ok, body)) }
     }
   }
 }

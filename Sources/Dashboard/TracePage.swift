@@ -1,31 +1,31 @@
 public import Foundation
 public import Tracing
 
-/// A trace as a page for a browser: one file, which fetches nothing.
+/// A self-contained HTML page that shows a trace as an interactive sequence diagram.
 ///
-/// The trace stands in the page as it stands in a file of its own, so that whatever reads traces
-/// can take it from there. The program draws only what is in sight.
+/// The page embeds the trace in the same format as a trace file, so tools can extract it again.
 public struct TracePage: Sendable {
   public let html: Data
 
   public init(of trace: Trace) {
     let script = [
-      PackageResources.elements_js, PackageResources.trace_js, PackageResources.walk_js,
-      PackageResources.picture_js, PackageResources.page_js,
+      PackageResources.elements_js, PackageResources.trace_js, PackageResources.playback_js,
+      PackageResources.diagram_js, PackageResources.panels_js,
     ]
-    let parts: [String: Data] = [
-      "style": Data(PackageResources.base_css + PackageResources.picture_css),
+    let values: [String: Data] = [
+      "style": Data(PackageResources.base_css + PackageResources.trace_css),
       "script": Data(script.joined()),
       "trace": Self.escapedForScript(trace.jsonLines),
     ]
-    html = Data(template: PackageResources.picture_html, parts)
+    html = Data(template: PackageResources.trace_html, values)
   }
 
-  /// The lines without "<", which could end the script that they stand in. In JSON it stands in
-  /// strings alone, and there it may be written by its number.
-  static func escapedForScript(_ lines: Data) -> Data {
-    var result = Data(capacity: lines.count)
-    for byte in lines {
+  /// Escapes every "<" so that the JSON can't close its `<script>` element.
+  ///
+  /// In JSON, "<" occurs only inside strings, where a Unicode escape means the same thing.
+  static func escapedForScript(_ json: Data) -> Data {
+    var result = Data(capacity: json.count)
+    for byte in json {
       if byte == UInt8(ascii: "<") {
         result.append(contentsOf: "\\u003c".utf8)
       } else {

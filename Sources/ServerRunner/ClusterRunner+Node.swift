@@ -9,42 +9,42 @@ internal import Server
 extension ClusterRunner {
   private static var nodeUsage: String {
     """
-    usage: runner node CHAPTER --subject learner|solution --id N --data FOLDER
+    USAGE: runner node CHAPTER --subject learner|solution --id N --data FOLDER
              --peers 1=HOST:PORT/HOST:PORT,2=… --client HOST:PORT [--founders 1,2,3]
              [--election-timeout 300-600] [--heartbeat 75] [--open] [--tell] [--faults]
              [--power-cuts]
              [--trace FILE [--trace-start NANOSECONDS]]
-           Each of --peers: where the other servers find it, and behind the slash, clients.
-           Those that are not founders may join later, in chapter 10.
+    Each --peers entry gives a server's peer address and, after the slash, its client address.
+    Servers that aren't listed in --founders can join later (chapter 10).
     """
   }
 
-  /// Hosts one server of a cluster until this process is ended.
+  /// Runs one server of a cluster until the process is terminated.
   ///
-  /// Exit codes: 0 after SIGINT or SIGTERM, 64 for wrong arguments, 69 where this build has no
-  /// such server, 71 where it cannot start, 73 where another program uses a port, 74 where the disk
-  /// fails, 75 where the parent has ended.
+  /// The exit code is 0 after SIGINT or SIGTERM, 64 for invalid arguments, 69 if this build has no
+  /// such server, 71 if it can't start, 73 if a port is in use, 74 if the disk fails, and 75 if the
+  /// parent process has exited.
   ///
-  /// - Parameter arguments: what stands behind `node`.
+  /// - Parameter arguments: The arguments that follow `node`.
   static func hostNode(_ arguments: [String]) -> Never {
     ProcessGuard.exitWhenOrphaned()
     ProcessGuard.limit(memory: 8 << 30, fileSize: 1 << 40)
     ProcessGuard.raiseOpenFileLimit()
     Interrupts.exitOnSignal(code: 0) {}
     do {
-      let (number, subject, rest) = try parseArguments(arguments)
+      let (number, target, rest) = try parseArguments(arguments)
       let settings = try NodeSettings(arguments: rest)
       if let warning = settings.warning { logToStandardError(warning) }
       let loop = try EventLoop()
-      guard let node = try makeNode(server(of: chapter.state(subject)), of: number, settings, loop)
+      guard let node = try makeNode(server(of: chapter.state(target)), of: number, settings, loop)
       else {
         fail(
-          "Chapter \(number) has no server that could run here, or not in this build.", code: 69)
+          "Chapter \(number) has no runnable server in this build.", code: 69)
       }
       withExtendedLifetime(node) { loop.run() }
       exit(0)
-    } catch let problem as WorkbookError {
-      fail("\(problem)\n\(nodeUsage)", code: 64)
+    } catch let usageError as WorkbookError {
+      fail("\(usageError)\n\(nodeUsage)", code: 64)
     } catch {
       fail("\(error)", code: error.exitCode)
     }
@@ -55,15 +55,15 @@ extension ClusterRunner {
   ) throws(WorkbookError) -> (Int, GradingTarget, [String]) {
     var rest = arguments
     guard let chapter = rest.first.flatMap(Int.init) else {
-      throw WorkbookError("The chapter's number comes first.")
+      throw WorkbookError("The first argument must be a chapter number.")
     }
     rest.removeFirst()
-    guard let place = rest.firstIndex(of: "--subject") else { return (chapter, .learner, rest) }
-    guard let subject = GradingTarget(rawValue: rest.dropFirst(place + 1).first ?? "") else {
-      throw WorkbookError("--subject is learner or solution.")
+    guard let index = rest.firstIndex(of: "--subject") else { return (chapter, .learner, rest) }
+    guard let target = GradingTarget(rawValue: rest.dropFirst(index + 1).first ?? "") else {
+      throw WorkbookError("--subject must be learner or solution.")
     }
-    rest.removeSubrange(place...place + 1)
-    return (chapter, subject, rest)
+    rest.removeSubrange(index...index + 1)
+    return (chapter, target, rest)
   }
 
   private static func makeNode(
@@ -72,15 +72,16 @@ extension ClusterRunner {
     func node<Server: RaftServer>(
       _: Server.Type, _ commands: Commands<Server>?, _ saving: Saving<Server>?
     ) throws -> RaftNode {
-      let world = try HostEnvironment(
+      let environment = try HostEnvironment(
         settings, NodeLimits(), on: loop, chapter: chapter, managesOwnFiles: saving != nil,
         rng: SystemRandomNumberGenerator(), log: logToStandardError,
         fail: { fail("\($0)", code: $0.exitCode) })
-      return try RaftNode(Server.self, of: chapter, commands, saving, in: world) { client, peer in
+      return try RaftNode(Server.self, of: chapter, commands, saving, in: environment) {
+        client, peer in
         print(#"{"ready":1,"client":"\#(client)","peer":"\#(peer)"}"#)
       }
     }
-    // `Commands` and `Saving` need the server's type, which only a generic function has.
+    // `Commands` and `Saving` need the server's concrete type, so open it with generic functions.
     func saving(_ type: (some DisksChapter).Type) throws -> RaftNode {
       try node(type, Commands(), Saving())
     }
@@ -99,8 +100,8 @@ extension ClusterRunner {
   }
 }
 
-private func logToStandardError(_ sentence: String) {
-  Terminal.standardError.write(sentence + "\n")
+private func logToStandardError(_ message: String) {
+  Terminal.standardError.write(message + "\n")
 }
 
 extension Error {

@@ -6,27 +6,27 @@ internal import RunnerCore
 internal import Server
 
 extension ClusterRunner {
-  /// Lists what stands in a server's files, as the chapter's own code reads them. Exits with 1
-  /// where a file cannot be read to its end.
+  /// Lists the records in a server's files, as parsed by the chapter's own code.
   ///
-  /// - Parameter words: the chapter's number, and then options with their values: `--in FOLDER`,
-  ///   and `--subject`.
-  static func listRecords(_ words: [String]) -> Never {
+  /// Exits with 1 if a file can't be read to the end.
+  ///
+  /// - Parameter arguments: The chapter number, `--in FOLDER`, and optionally `--subject`.
+  static func listRecords(_ arguments: [String]) -> Never {
     func value(_ option: String) -> String? {
-      words.firstIndex(of: option).flatMap { words.dropFirst($0 + 1).first }
+      arguments.firstIndex(of: option).flatMap { arguments.dropFirst($0 + 1).first }
     }
     guard let folder = value("--in"),
-      let subject = GradingTarget(rawValue: value("--subject") ?? "learner")
-    else { fail("usage: runner records N --in FOLDER [--subject learner|solution]", code: 64) }
-    guard let server = chapter.state(subject) as? any DisksChapter.Type else {
-      fail("The host saves for the servers of chapter \(words.first ?? "?").", code: 69)
+      let target = GradingTarget(rawValue: value("--subject") ?? "learner")
+    else { fail("USAGE: runner records N --in FOLDER [--subject learner|solution]", code: 64) }
+    guard let server = chapter.state(target) as? any DisksChapter.Type else {
+      fail("Chapter \(arguments.first ?? "?") servers don't manage their own files.", code: 69)
     }
     do {
       let loop = try EventLoop()
       Task(executorPreference: loop) {
         do {
-          let isWhole = try await server.listFiles(in: URL(fileURLWithPath: folder)) { print($0) }
-          exit(isWhole ? 0 : 1)
+          let isIntact = try await server.listFiles(in: URL(fileURLWithPath: folder)) { print($0) }
+          exit(isIntact ? 0 : 1)
         } catch {
           fail("\(error)", code: 74)
         }

@@ -4,10 +4,9 @@ package import Foundation
 package import RunnerCore
 package import Tracing
 
-/// The runner of a chapter whose servers form clusters: it hosts them, too, and draws what they do.
+/// The runner for a chapter whose servers form a cluster. It can also host them and render traces.
 package protocol ClusterRunner: ChapterRunner {
-  /// The type of the server that runs a learner's code; where the learner has written the server,
-  /// that code itself.
+  /// Returns the server type that runs `state`, which is `state` itself if it's a whole server.
   static func server(of state: Any) -> Any
 }
 
@@ -19,10 +18,10 @@ extension ClusterRunner {
     try HistoryPage(history).html
   }
 
-  package static func runServerCommand(_ words: [String]) {
-    switch words.first {
-    case "node": hostNode(Array(words.dropFirst()))
-    case "records": listRecords(Array(words.dropFirst()))
+  package static func runServerCommand(_ arguments: [String]) {
+    switch arguments.first {
+    case "node": hostNode(Array(arguments.dropFirst()))
+    case "records": listRecords(Array(arguments.dropFirst()))
     default: break
     }
   }

@@ -1,35 +1,36 @@
 package import Networking
 internal import Platform
 
-/// A client's connection, whatever it speaks. On the loop's thread.
+/// A client connection that speaks either HTTP or the Redis protocol.
 protocol AcceptedClient: AnyObject {
-  /// Called once, when the connection is over.
+  /// Called once, when the connection closes.
   var onEnd: (() -> Void)? { get set }
   func start()
   func read(_ bytes: UnsafeRawBufferPointer)
-  /// - Parameter patience: how long a request may wait for its answer, in nanoseconds.
+  /// Enforces the connection's timeouts. Times are in nanoseconds.
   func sweep(_ now: Int64, responseTimeout: Int64)
   func close()
 }
 
-/// Accepts clients and reads their requests. On the loop's thread.
+/// Accepts client connections and reads their requests.
 ///
-/// Clients speak HTTP, or the protocol of Redis where a store is. `ProtocolDetector` tells them apart.
+/// HTTP and Redis clients share one port, and `ProtocolDetector` tells them apart. Use only on the
+/// event loop's thread.
 package final class ClientPort: @unchecked Sendable {
-  /// Answers a request, now or later.
+  /// Handles a request and responds, either immediately or later.
   package typealias Handler = (HTTPRequest, @escaping @Sendable (HTTPResponse) -> Void) -> Void
 
   private let listener: Listener
   private let limits: NodeLimits
   private let handler: Handler
-  /// Nil where only HTTP is spoken.
+  /// The handler for Redis commands, or nil if the port serves only HTTP.
   private let redis: RedisClient.Handler?
   private let limiter: AdmissionLimiter
   private var clients: [ObjectIdentifier: any AcceptedClient] = [:]
-  /// How many clients of Redis there have been.
+  /// The number of Redis clients accepted so far.
   private var redisClientCount = 0
 
-  /// How many are connected.
+  /// The number of connected clients.
   var count: Int { clients.count }
 
   package init(
@@ -50,7 +51,7 @@ package final class ClientPort: @unchecked Sendable {
 
   private func accept(_ connection: Connection) {
     guard clients.count < limits.maxClients else {
-      let reason = "\(limits.maxClients) clients are connected: try later."
+      let reason = "\(limits.maxClients) clients are already connected. Try again later."
       if redis == nil {
         let response = HTTPResponse.error(.unavailable, reason)
         connection.send(response.bytes(keepsAlive: false))
@@ -74,9 +75,9 @@ package final class ClientPort: @unchecked Sendable {
   }
 
   private func add(_ client: some AcceptedClient) {
-    let name = ObjectIdentifier(client)
-    clients[name] = client
-    client.onEnd = { [weak self] in self?.clients[name] = nil }
+    let key = ObjectIdentifier(client)
+    clients[key] = client
+    client.onEnd = { [weak self] in self?.clients[key] = nil }
     client.start()
   }
 
@@ -92,19 +93,20 @@ package final class ClientPort: @unchecked Sendable {
   }
 }
 
-/// One client's connection: a request, its answer, the next request. On the loop's thread.
+/// An HTTP connection that handles one request at a time. Use only on the event loop's thread.
 final class HTTPConnection: AcceptedClient, @unchecked Sendable {
   private enum Phase {
     case idle, receiving
-    /// Waits for the answer to the request of this number. The other two say how to send it.
+    /// Request `number` is being handled. The other values determine how to send its response.
     case awaitingResponse(number: Int, keepsAlive: Bool, withBody: Bool)
-    /// Receives events, and sends no more requests.
+    /// The client is receiving server-sent events and sends no more requests.
     case streaming(EventStream)
   }
 
   var onEnd: (() -> Void)?
-  /// Takes over a connection that begins with a command of Redis, with all that has come. Nil where
-  /// only HTTP is spoken, and once that is known of the client.
+  /// Takes over the connection, and the bytes received so far, if the client speaks Redis.
+  ///
+  /// Nil if the port serves only HTTP or the client is already known to speak HTTP.
   var onRedis: (([UInt8]) -> Void)?
   private var detector = ProtocolDetector()
   private let connection: Connection
@@ -134,13 +136,13 @@ final class HTTPConnection: AcceptedClient, @unchecked Sendable {
   }
 
   private func notifyClosed() {
-    let tell = onEnd
+    let callback = onEnd
     onEnd = nil
-    tell?()
+    callback?()
     if case .streaming(let stream) = phase { stream.end() }
   }
 
-  /// A client that sends nothing more may still wait for an answer.
+  /// Closes the connection, unless the client has only half-closed it and still awaits a response.
   private func handleEnd(_ error: SystemError?) {
     if error == nil, case .awaitingResponse = phase { isHalfClosed = true } else { close() }
   }
@@ -161,10 +163,10 @@ final class HTTPConnection: AcceptedClient, @unchecked Sendable {
     }
   }
 
-  /// Takes the next request, if it is there and no other waits for its answer.
+  /// Dispatches the next request if it's complete and the previous one has been answered.
   private func processNextRequest() {
     if case .awaitingResponse = phase {
-      // Requests may follow each other without waiting, but not for ever.
+      // Pipelining is allowed, but only a limited amount is buffered.
       connection.isReading = parser.count <= HTTPParser.maxHeadSize
       return
     }
@@ -181,7 +183,7 @@ final class HTTPConnection: AcceptedClient, @unchecked Sendable {
   }
 
   private func enter(_ next: Phase) {
-    // A request that trickles in has as long as any other.
+    // Trickling in more bytes must not extend a request's deadline.
     if case .receiving = next, case .receiving = phase { return }
     phase = next
     phaseStart = MonotonicClock.nanoseconds
@@ -199,14 +201,14 @@ final class HTTPConnection: AcceptedClient, @unchecked Sendable {
   private func respond(to number: Int, with response: HTTPResponse) {
     guard case .awaitingResponse(number, let keepsAlive, let withBody) = phase else { return }
     if case .events(let stream) = response.body { return startStreaming(response, stream) }
-    let goesOn = keepsAlive && !isHalfClosed
-    connection.send(response.bytes(keepsAlive: goesOn, withBody: withBody))
+    let staysOpen = keepsAlive && !isHalfClosed
+    connection.send(response.bytes(keepsAlive: staysOpen, withBody: withBody))
     enter(.idle)
-    guard goesOn else {
+    guard staysOpen else {
       connection.closeAfterSending()
       return notifyClosed()
     }
-    // The next request may be there already.
+    // A pipelined request may already be buffered.
     if parser.hasPartialRequest { processNextRequest() }
   }
 
@@ -215,7 +217,7 @@ final class HTTPConnection: AcceptedClient, @unchecked Sendable {
     phase = .streaming(stream)
     stream.begin { [weak self] bytes in
       guard let self else { return }
-      // A client that reads too slowly is cut off. It may connect again, and begins anew.
+      // Disconnect a client that can't keep up. It can reconnect and start from the current state.
       if connection.unsentByteCount > limits.maxUnsentBytes {
         close()
       } else {
@@ -230,7 +232,6 @@ final class HTTPConnection: AcceptedClient, @unchecked Sendable {
     notifyClosed()
   }
 
-  /// Ends what has taken too long. Called now and then.
   func sweep(_ now: Int64, responseTimeout: Int64) {
     if connection.isStalled(for: limits.stallTimeout, at: now) { return close() }
     switch phase {
@@ -238,7 +239,7 @@ final class HTTPConnection: AcceptedClient, @unchecked Sendable {
     case .receiving:
       guard now - phaseStart > limits.requestTimeout else { return }
       let seconds = limits.requestTimeout / 1_000_000_000
-      reject(.error(.requestTimeout, "The request has not ended within \(seconds) seconds."))
+      reject(.error(.requestTimeout, "The request timed out after \(seconds) seconds."))
     case .streaming: break
     case .awaitingResponse(let number, _, _):
       if now - phaseStart > responseTimeout {
@@ -251,10 +252,9 @@ final class HTTPConnection: AcceptedClient, @unchecked Sendable {
 extension HTTPResponse {
   fileprivate static func unknownOutcome(after nanoseconds: Int64) -> HTTPResponse {
     let seconds = nanoseconds / 1_000_000_000
-    let sentence =
-      "No answer came within \(seconds) seconds: the command may still be carried out, "
-      + "or never be."
+    let message =
+      "Timed out after \(seconds) seconds. The command may or may not take effect."
     return HTTPResponse(
-      .gatewayTimeout, .object([("outcome", .string("unknown")), ("error", .string(sentence))]))
+      .gatewayTimeout, .object([("outcome", .string("unknown")), ("error", .string(message))]))
   }
 }

@@ -1,25 +1,25 @@
-/// Tells by its first line what a connection speaks.
+/// Detects from a connection's first line whether the client speaks HTTP or Redis.
 ///
-/// No page in a browser may reach a key. Whatever a page has the browser send, it begins with the
-/// first line of a request of HTTP, and that ends like " HTTP/1.1"; or, if it is encrypted, with a
-/// byte that begins no command. All else is a command of Redis.
+/// A web page must never be able to reach the store. Anything a browser sends starts either with an
+/// HTTP request line, which ends in a version such as " HTTP/1.1", or with a TLS handshake, whose
+/// first byte can't start a command. Everything else is treated as Redis.
 struct ProtocolDetector {
   enum ClientProtocol { case http, redis }
 
-  /// What has come, without empty lines at the beginning: these mean nothing in either language.
+  /// The bytes received so far, minus leading empty lines, which both protocols ignore.
   private(set) var bytes: [UInt8] = []
-  /// How far the end of the line has been looked for.
+  /// Where the search for the end of the line resumes.
   private var scanOffset = 0
 
-  /// The longest line that is waited for. What is longer is none of HTTP, and Redis refuses it.
+  /// The longest first line to wait for. A longer one goes to the Redis parser, which rejects it.
   static let maxLineLength = 64 << 10
 
-  /// Nil as long as it cannot be told.
-  mutating func add(_ more: some Collection<UInt8>) -> ClientProtocol? {
+  /// Buffers more bytes and returns the protocol, or nil if it's still unknown.
+  mutating func add(_ newBytes: some Collection<UInt8>) -> ClientProtocol? {
     if bytes.isEmpty {
-      bytes.append(contentsOf: more.drop { $0 == 10 || $0 == 13 })
+      bytes.append(contentsOf: newBytes.drop { $0 == 10 || $0 == 13 })
     } else {
-      bytes.append(contentsOf: more)
+      bytes.append(contentsOf: newBytes)
     }
     guard let first = bytes.first else { return nil }
     if first == UInt8(ascii: "*") { return .redis }

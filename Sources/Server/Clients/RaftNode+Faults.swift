@@ -4,12 +4,12 @@ internal import Raft
 extension RaftNode {
   private static let maxDelayMilliseconds = 10_000
 
-  /// Cuts this server's connections, slows them down, or heals them; lets no sync of its disk come
-  /// to an end; or has it stand for election.
-  func handleFault(_ request: HTTPRequest, _ answer: @escaping ResponseHandler) throws(HTTPResponse)
+  /// Injects a fault: a partition, a message delay, a stuck fsync, or an election. Also heals.
+  func handleFault(_ request: HTTPRequest, _ respond: @escaping ResponseHandler)
+    throws(HTTPResponse)
   {
     try validateFaultRequest(request)
-    let isDone = HTTPResponse(.ok, .object([("outcome", .string("ok"))]))
+    let success = HTTPResponse(.ok, .object([("outcome", .string("ok"))]))
     switch request.path {
     case "/faults/cut":
       peers.partition(from: try Self.parsePeers(request.body, of: environment.settings))
@@ -19,36 +19,35 @@ extension RaftNode {
       peers.delayMessages(by: 0)
     case "/faults/sync":
       guard let folder = environment.storage.folder else {
-        throw .error(.conflict, "The host saves for this server.")
+        throw .error(.conflict, "This server doesn't manage its own files.")
       }
       folder.blockSyncs()
     case "/faults/elect":
-      let rests = HTTPResponse.error(
-        .conflict, "The election timer of \(environment.settings.id) does not run.")
-      return host.triggerElection { answer($0 ? isDone : rests) }
+      let timerNotRunning = HTTPResponse.error(
+        .conflict, "\(environment.settings.id)'s election timer isn't running.")
+      return host.triggerElection { respond($0 ? success : timerNotRunning) }
     default:
-      throw .error(.notFound, "The faults are cut, slow, sync, elect and heal, behind /faults/.")
+      throw .error(.notFound, "Unknown fault. Use cut, slow, sync, elect, or heal.")
     }
-    answer(isDone)
+    respond(success)
   }
 
   private func validateFaultRequest(_ request: HTTPRequest) throws(HTTPResponse) {
     guard environment.settings.allowsFaultInjection else {
-      throw .error(.notFound, "This server takes no faults: it was started without --faults.")
+      throw .error(.notFound, "Fault injection is disabled. Start the server with --faults.")
     }
-    // A page in a browser cannot send this header without asking this server first, and the server
-    // never allows it.
+    // A browser can't send this header without a CORS preflight, which this server never approves.
     guard request.headers["x-workbook"] == "cut",
       Self.isLoopback(host: request.headers["host"] ?? "")
     else {
-      throw .error(.forbidden, "Faults come from this machine, with the header X-Workbook: cut.")
+      throw .error(.forbidden, "Fault requests must be local and include X-Workbook: cut.")
     }
     guard request.method == "POST" else {
-      throw .error(.methodNotAllowed, "A fault is asked for with POST.", allowed: "POST")
+      throw .error(.methodNotAllowed, "Fault requests must use POST.", allowed: "POST")
     }
   }
 
-  /// What stands under a name in a JSON object.
+  /// Decodes one field of a JSON object.
   private static func decodeField<Value: Decodable>(
     _ name: String, of type: Value.Type, in body: [UInt8]
   ) -> Value? {
@@ -59,21 +58,21 @@ extension RaftNode {
     _ body: [UInt8], of settings: NodeSettings
   ) throws(HTTPResponse) -> Set<ServerID> {
     guard let peers = decodeField("peers", of: [ServerID].self, in: body) else {
-      throw .error(.badRequest, #"The body should be like: {"peers":[2,3]}"#)
+      throw .error(.badRequest, #"Expected a body like {"peers":[2,3]}."#)
     }
     for peer in peers where !settings.peers.contains(peer) {
-      throw .error(.badRequest, "\(peer) is no peer of \(settings.id).")
+      throw .error(.badRequest, "\(peer) is not a peer of \(settings.id).")
     }
     return Set(peers)
   }
 
-  /// The nanoseconds that are asked for.
+  /// Returns the requested delay in nanoseconds.
   private static func parseDelay(_ body: [UInt8]) throws(HTTPResponse) -> Int64 {
     guard let milliseconds = decodeField("milliseconds", of: Int.self, in: body),
       (0...maxDelayMilliseconds).contains(milliseconds)
     else {
       throw .error(
-        .badRequest, #"The body should be like {"milliseconds":200}, and at most 10000."#)
+        .badRequest, #"Expected a body like {"milliseconds":200}, with a value from 0 to 10000."#)
     }
     return Int64(milliseconds) * 1_000_000
   }

@@ -1,34 +1,34 @@
 internal import Networking
 
-/// What a node answers by HTTP: its status, and, where it was asked to, faults.
+/// The node's HTTP routes: its status and, if enabled, fault injection.
 extension RaftNode {
   typealias ResponseHandler = @Sendable (HTTPResponse) -> Void
 
-  func handle(_ request: HTTPRequest, then answer: @escaping ResponseHandler) {
+  func handle(_ request: HTTPRequest, then respond: @escaping ResponseHandler) {
     do throws(HTTPResponse) {
       try checkOrigin(of: request)
       if request.path == "/status" {
-        try handleStatus(request, answer)
+        try handleStatus(request, respond)
       } else if request.path.hasPrefix("/faults/") {
-        try handleFault(request, answer)
+        try handleFault(request, respond)
       } else {
-        throw .error(.notFound, "There is nothing here: try /status. The store is for redis-cli.")
+        throw .error(.notFound, "Not found. Try /status, or use redis-cli to access the store.")
       }
     } catch {
-      answer(error)
+      respond(error)
     }
   }
 
-  /// Refuses requests of other sites' pages, which may be open in a browser on this machine.
+  /// Rejects requests from websites that happen to be open in a local browser.
   private func checkOrigin(of request: HTTPRequest) throws(HTTPResponse) {
     guard let origin = request.headers["origin"] else { return }
     let host = origin.split(separator: "/", omittingEmptySubsequences: true).last.map(String.init)
     guard let host, Self.isLoopback(host: host) else {
-      throw .error(.forbidden, "Pages of other sites may not ask this server.")
+      throw .error(.forbidden, "Cross-origin requests aren't allowed.")
     }
   }
 
-  /// Whether a Host header, or the like in an origin, names this machine; with or without a port.
+  /// Returns whether a host, with or without a port, is a loopback address.
   static func isLoopback(host: String) -> Bool {
     (SocketAddress(host) ?? SocketAddress(host + ":80"))?.isLoopback ?? false
   }

@@ -1,17 +1,15 @@
-/// Server-sent events to one client, for as long as it listens (HTML Standard, 9.2). On the loop's
-/// thread.
+/// A stream of server-sent events to one client (HTML Standard, 9.2).
+///
+/// Use only on the event loop's thread.
 package final class EventStream: @unchecked Sendable {
-  /// Called when the client has gone.
+  /// Called when the client disconnects.
   package var onEnd: (() -> Void)?
   private let initialEvent: String
   private var deliver: (([UInt8]) -> Void)?
 
-  /// - Parameter opening: the first event, sent at once.
   package init(initialEvent: String) { self.initialEvent = initialEvent }
 
-  /// Sends an event. One that comes before the client listens, or after, is dropped.
-  ///
-  /// - Parameter data: one line.
+  /// Sends a single line as an event, or drops it if the client isn't listening.
   package func send(_ data: String) { deliver?(Array("data: \(data)\n\n".utf8)) }
 
   func begin(_ deliver: @escaping ([UInt8]) -> Void) {
@@ -20,8 +18,8 @@ package final class EventStream: @unchecked Sendable {
   }
 
   func end() {
-    let tell = onEnd
+    let callback = onEnd
     (deliver, onEnd) = (nil, nil)
-    tell?()
+    callback?()
   }
 }

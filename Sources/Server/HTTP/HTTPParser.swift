@@ -1,51 +1,49 @@
-/// Cuts what comes from a client's connection into requests: as much of HTTP/1.1 as `curl` speaks.
+/// An incremental parser for the subset of HTTP/1.1 that `curl` uses.
 ///
-/// Whatever arrives, in whatever pieces, it returns requests or throws one error, and it holds no
-/// more bytes than a head and a body may have. Requests that follow each other without waiting for
-/// an answer are returned one by one.
+/// Any input, however it's split, yields either requests or a single error, and the limits on the
+/// head and body bound the memory used. Pipelined requests are returned one at a time.
 struct HTTPParser {
-  /// The request line and the headers together.
+  /// The maximum combined size of the request line and headers.
   static let maxHeadSize = 16 << 10
   static let maxHeaderCount = 64
-  /// What a value of the store may have.
+  /// The default body limit, which matches the maximum size of a stored value.
   static let maxBodySize = 1 << 20
 
   private let bodyLimit: Int
   private var bytes: [UInt8] = []
   private var start = 0
-  /// How far the end of the head has been looked for.
+  /// Where the search for the end of the head resumes.
   private var scanOffset = 0
-  /// A request whose body is not all there yet.
+  /// A request whose body is still arriving.
   private var partialRequest: HTTPRequest?
-  /// Whether the client waits for "100 Continue" before it sends the body (RFC 9110, 10.1.1).
+  /// Whether the client is waiting for "100 Continue" before sending the body (RFC 9110, 10.1.1).
   private var expectsContinue = false
 
-  /// - Parameter bodyLimit: how long a body may be, in bytes.
   init(bodyLimit: Int = maxBodySize) { self.bodyLimit = bodyLimit }
 
-  /// How many bytes have come and belong to no request yet.
+  /// The number of buffered bytes that haven't been parsed yet.
   var count: Int { bytes.count - start }
-  /// Whether a request has begun and not ended.
   var hasPartialRequest: Bool { count > 0 || partialRequest != nil }
 
-  mutating func add(_ more: some Collection<UInt8>) {
+  mutating func add(_ newBytes: some Collection<UInt8>) {
     if start > 0 {
       bytes.removeFirst(start)
       scanOffset -= min(start, scanOffset)
       start = 0
     }
-    bytes.append(contentsOf: more)
+    bytes.append(contentsOf: newBytes)
   }
 
-  /// True once for each request whose client waits for "100 Continue".
+  /// Returns true once for each request whose client is waiting for "100 Continue".
   mutating func takeContinue() -> Bool {
     defer { expectsContinue = false }
     return expectsContinue
   }
 
-  /// The next request, or nil where its end has not come yet.
+  /// Returns the next request, or nil if it's incomplete.
   ///
-  /// - Throws: where it is none. Close the connection then: the next request cannot be found.
+  /// - Throws: An error response if the request is malformed. The parser can't recover, so the
+  ///   caller must close the connection.
   mutating func next() throws(HTTPResponse) -> HTTPRequest? {
     if partialRequest == nil {
       skipEmptyLines()
@@ -53,8 +51,8 @@ struct HTTPParser {
       partialRequest = try HTTPRequest(head: bytes[start..<end], bodyLimit: bodyLimit)
       start = end
       scanOffset = end
-      let expects = partialRequest?.headers["expect"]?.lowercased() == "100-continue"
-      expectsContinue = expects && count < partialRequest?.contentLength ?? 0
+      let hasExpectHeader = partialRequest?.headers["expect"]?.lowercased() == "100-continue"
+      expectsContinue = hasExpectHeader && count < partialRequest?.contentLength ?? 0
     }
     guard var request = partialRequest, count >= request.contentLength else { return nil }
     partialRequest = nil
@@ -65,14 +63,15 @@ struct HTTPParser {
     return request
   }
 
-  /// Empty lines before a request mean nothing (RFC 9112, 2.2).
+  /// Skips empty lines before a request (RFC 9112, 2.2).
   private mutating func skipEmptyLines() {
     while start < bytes.count, bytes[start] == 10 || bytes[start] == 13 { start += 1 }
     scanOffset = max(scanOffset, start)
   }
 
-  /// Where the empty line ends that ends the head. A line may end with LF alone: a person with a
-  /// terminal types it so.
+  /// Returns the offset just past the empty line that ends the head.
+  ///
+  /// A bare LF also ends a line, since that's what a terminal sends.
   private mutating func endOfHead() throws(HTTPResponse) -> Int? {
     while scanOffset < bytes.count {
       if bytes[scanOffset] == 10 {
@@ -94,7 +93,7 @@ struct HTTPParser {
     guard size > Self.maxHeadSize else { return }
     let isLongLine = !bytes[start..<start + Self.maxHeadSize].contains(10)
     throw isLongLine
-      ? .error(.targetTooLong, "The first line is longer than \(Self.maxHeadSize) bytes.")
+      ? .error(.targetTooLong, "The request line is longer than \(Self.maxHeadSize) bytes.")
       : .error(.headersTooLarge, "The headers are longer than \(Self.maxHeadSize) bytes.")
   }
 }

@@ -1,20 +1,20 @@
-/// A request of a client, as HTTP/1.1 brings it.
+/// A parsed HTTP request.
 package struct HTTPRequest: Hashable, Sendable {
   package let method: String
-  /// The path, percent signs resolved: "/faults/cut".
+  /// The percent-decoded path, such as "/faults/cut".
   package let path: String
-  /// What stands behind the question mark, percent signs resolved; a name alone has the value "".
+  /// The percent-decoded query parameters. A parameter without a value maps to "".
   let query: [String: String]
-  /// The headers, by their names in small letters.
+  /// The headers, keyed by lowercase name.
   package let headers: [String: String]
   /// Whether the connection stays open for another request.
   let keepsAlive: Bool
-  /// How long the body is, also while it has not come yet.
+  /// The declared length of the body, which is known before the body arrives.
   let contentLength: Int
   package var body: [UInt8] = []
 }
 
-/// The statuses that are answered here (RFC 9110).
+/// The status codes that this server uses (RFC 9110).
 package enum HTTPStatus: Int, Sendable {
   case ok = 200
   case badRequest = 400

@@ -1,10 +1,9 @@
-/// An answer to a client: a status, some headers, and a body. A function that refuses a request
-/// throws the answer.
+/// An HTTP response. It's also an `Error`, so a handler can reject a request by throwing one.
 package struct HTTPResponse: Error {
   package enum Body {
     case json(JSON)
     case text(String, type: String)
-    /// Goes on for as long as the client listens.
+    /// Server-sent events, which continue until the client disconnects.
     case events(EventStream)
   }
 
@@ -22,20 +21,20 @@ package struct HTTPResponse: Error {
     self.init(status, .json(json), headers: headers)
   }
 
-  /// An error, with its sentence as the body.
+  /// Returns an error response with `message` in a JSON body.
   ///
-  /// - Parameter allowed: the methods that the path takes, where it does not take this one.
-  package static func error(_ status: HTTPStatus, _ sentence: String, allowed: String? = nil)
+  /// - Parameter allowed: The value of the `Allow` header, for a 405 response.
+  package static func error(_ status: HTTPStatus, _ message: String, allowed: String? = nil)
     -> Self
   {
     Self(
-      status, .object([("error", .string(sentence))]),
+      status, .object([("error", .string(message))]),
       headers: allowed.map { ["Allow: \($0)"] } ?? [])
   }
 
-  /// What goes over the connection.
+  /// Returns the serialized response.
   ///
-  /// - Parameter withBody: false for the answer to HEAD, which has the headers of one with a body.
+  /// - Parameter withBody: False for a response to HEAD, which has the same headers but no body.
   func bytes(keepsAlive: Bool, withBody: Bool = true) -> [UInt8] {
     let (content, type): (String?, String) =
       switch body {
@@ -53,7 +52,7 @@ package struct HTTPResponse: Error {
   static let continueBytes = Array("HTTP/1.1 100 Continue\r\n\r\n".utf8)
 }
 
-/// A value in the one notation that every client reads (RFC 8259). Members keep their order.
+/// A JSON value (RFC 8259) whose objects preserve the order of their members.
 package enum JSON: Sendable, CustomStringConvertible {
   case null
   case bool(Bool)
@@ -63,15 +62,15 @@ package enum JSON: Sendable, CustomStringConvertible {
   case array([JSON])
   case object([(String, JSON)])
 
-  /// Null where there is none.
+  /// Creates a number, or `null` from nil.
   package init(_ number: Int?) { self = number.map(JSON.number) ?? .null }
-  /// Null where there is none.
+  /// Creates a string, or `null` from nil.
   package init(_ text: String?) { self = text.map(JSON.string) ?? .null }
 
   package var description: String {
     switch self {
     case .null: "null"
-    case .bool(let isTrue): isTrue ? "true" : "false"
+    case .bool(let value): value ? "true" : "false"
     case .number(let number): "\(number)"
     case .decimal(let number): number.isFinite ? "\(number)" : "null"
     case .string(let text): Self.quote(text)

@@ -4,7 +4,7 @@ internal import Platform
 internal import Synchronization
 internal import Tracing
 
-/// The parts of the real world that a host is given.
+/// The real clock, disk, event loop, and randomness that a hosted server runs on.
 package final class HostEnvironment: Sendable {
   let settings: NodeSettings
   let limits: NodeLimits
@@ -12,20 +12,20 @@ package final class HostEnvironment: Sendable {
   let storage: NodeStorage
   let outbox: Outbox
   let traffic: TrafficRecorder
-  /// Writes a trace of what happens; nil where none is wanted.
+  /// The tracer, or nil if both tracing and role logging are off.
   let tracer: NodeTracer?
   private let rng: Mutex<any RandomNumberGenerator & Sendable>
   private let log: @Sendable (String) -> Void
-  /// When each subject was last noted.
+  /// When each topic was last logged.
   private let lastLogTimes = Mutex<[String: Int64]>([:])
 
-  /// Opens what the server has saved, and begins its trace.
+  /// Opens the server's storage and starts its trace.
   ///
   /// - Parameters:
-  ///   - savesItself: whether the server writes its own files.
-  ///   - say: called with a sentence that a person may want to read.
-  ///   - fail: called when the disk fails, or what is on it cannot be used. Nothing leaves the
-  ///     server from then on.
+  ///   - managesOwnFiles: Whether the server persists its state itself.
+  ///   - log: Called with messages for the operator.
+  ///   - fail: Called if the disk fails or its contents are unusable. The server sends nothing
+  ///     after that.
   package init(
     _ settings: NodeSettings, _ limits: NodeLimits, on loop: EventLoop, chapter: Int,
     managesOwnFiles: Bool = false, rng: any RandomNumberGenerator & Sendable,
@@ -42,18 +42,18 @@ package final class HostEnvironment: Sendable {
   }
 
   private static func makeTracer(
-    _ settings: NodeSettings, _ chapter: Int, _ say: @escaping @Sendable (String) -> Void
+    _ settings: NodeSettings, _ chapter: Int, _ log: @escaping @Sendable (String) -> Void
   ) throws(StorageError) -> NodeTracer? {
-    let teller = settings.logsRoleChanges ? RoleChangeLogger(of: settings.id, say) : nil
-    guard let wanted = settings.trace else {
-      return teller.map { NodeTracer(nil, $0, of: settings.id) }
+    let roleLogger = settings.logsRoleChanges ? RoleChangeLogger(of: settings.id, log) : nil
+    guard let trace = settings.trace else {
+      return roleLogger.map { NodeTracer(nil, $0, of: settings.id) }
     }
     let header = Trace.Header(
       chapter: chapter, servers: settings.servers.count, seed: nil, scenario: "\(settings.id)")
     let file = try TraceFile(
-      wanted.file, of: settings.id, header: header,
-      since: wanted.start ?? MonotonicClock.nanoseconds)
-    return NodeTracer(file, teller, of: settings.id)
+      trace.file, of: settings.id, header: header,
+      since: trace.start ?? MonotonicClock.nanoseconds)
+    return NodeTracer(file, roleLogger, of: settings.id)
   }
 
   var clock: ServerClock {
@@ -66,24 +66,23 @@ package final class HostEnvironment: Sendable {
     rng.withLock { Int64.random(in: range, using: &$0) }
   }
 
-  /// Draws how long a timer runs, in nanoseconds.
+  /// Returns a timer's next duration in nanoseconds, which is random for the election timer.
   func period(of timer: TimerKind) -> Int64 {
     if timer == .heartbeat { return Int64(settings.heartbeatInterval) * 1_000_000 }
     let timeout = settings.electionTimeout
     return random(in: Int64(timeout.lowerBound) * 1_000_000...Int64(timeout.upperBound) * 1_000_000)
   }
 
-  /// Says a sentence, but at most one a second about each subject: an error that comes once often
-  /// comes a thousand times.
-  func logThrottled(_ subject: String, _ sentence: String) {
+  /// Logs at most one message per topic per second, so a recurring error can't flood the log.
+  func logThrottled(_ topic: String, _ message: String) {
     let now = MonotonicClock.nanoseconds
-    let isDue = lastLogTimes.withLock { last in
-      if let before = last[subject], now - before < 1_000_000_000 { return false }
-      // There are few subjects, unless unknown programs connect: then the list is cleared.
-      if last.count >= 256 { last = [:] }
-      last[subject] = now
+    let shouldLog = lastLogTimes.withLock { times in
+      if let lastTime = times[topic], now - lastTime < 1_000_000_000 { return false }
+      // Only unknown programs connecting to the port can produce this many topics.
+      if times.count >= 256 { times = [:] }
+      times[topic] = now
       return true
     }
-    if isDue { log(sentence) }
+    if shouldLog { log(message) }
   }
 }

@@ -4,20 +4,20 @@ internal import Platform
 internal import Synchronization
 internal import Tracing
 
-/// A timer of the server, on the real clock.
+/// A server timer that runs on the real clock.
 ///
-/// Each restart, stop and expiry begins a new generation; an expiry counts only if its generation
-/// is still the present one when the server is visited to deliver it.
+/// Restarting, stopping, or firing the timer starts a new generation. An expiry takes effect only
+/// if its generation is still current by the time it reaches the server.
 final class HostTimer: RestartableTimer {
   private struct State {
     var generation = 0
     var due: Int64?
-    /// How long it runs from its start, in nanoseconds.
+    /// The full duration in nanoseconds.
     var period: Int64 = 0
-    /// When this timer next looks whether it is due. One such look serves many restarts.
+    /// When the timer next checks whether it's due. One scheduled check covers many restarts.
     var nextCheck = Int64.max
 
-    /// Ends the present run, and returns the generation that begins.
+    /// Cancels the pending expiry and returns the new generation.
     mutating func invalidate() -> Int {
       generation += 1
       due = nil
@@ -27,19 +27,19 @@ final class HostTimer: RestartableTimer {
 
   let kind: TimerKind
   private let state = Mutex(State())
-  private let world: HostEnvironment
+  private let environment: HostEnvironment
   private let onExpiry: @Sendable (HostTimer, Int) -> Void
 
   init(
-    _ kind: TimerKind, _ world: HostEnvironment,
+    _ kind: TimerKind, _ environment: HostEnvironment,
     onExpiry: @escaping @Sendable (HostTimer, _ generation: Int) -> Void
   ) {
     self.kind = kind
-    self.world = world
+    self.environment = environment
     self.onExpiry = onExpiry
   }
 
-  /// When it elapses, and after how long a run, in nanoseconds; nil where it does not run.
+  /// The deadline and full duration in nanoseconds, or nil if the timer isn't running.
   var schedule: (due: Int64, period: Int64)? {
     state.withLock { state in state.due.map { ($0, state.period) } }
   }
@@ -47,51 +47,53 @@ final class HostTimer: RestartableTimer {
   func isCurrent(_ generation: Int) -> Bool { state.withLock { $0.generation == generation } }
 
   func restart() {
-    let period = world.period(of: kind)
+    let period = environment.period(of: kind)
     let due = MonotonicClock.nanoseconds + period
-    let mustLook = state.withLock { state in
+    let needsCheck = state.withLock { state in
       state.generation += 1
       (state.due, state.period) = (due, period)
       guard due < state.nextCheck else { return false }
       state.nextCheck = due
       return true
     }
-    world.tracer?.timer(.timerSet, kind, dueIn: period)
-    if mustLook { scheduleCheck(at: due) }
+    environment.tracer?.timer(.timerSet, kind, dueIn: period)
+    if needsCheck { scheduleCheck(at: due) }
   }
 
   func stop() {
     state.withLock { _ = $0.invalidate() }
-    world.tracer?.timer(.timerStopped, kind)
+    environment.tracer?.timer(.timerStopped, kind)
   }
 
   func fire() {
     let generation = state.withLock { $0.invalidate() }
-    world.tracer?.timer(.timerFired, kind)
+    environment.tracer?.timer(.timerFired, kind)
     onExpiry(self, generation)
   }
 
-  /// Takes its expiry before its time, if it runs; says whether it did.
+  /// Expires the timer without calling `onExpiry`, and returns whether it was running.
   func expireEarly() -> Bool {
-    let ran = state.withLock { state in
+    let wasRunning = state.withLock { state in
       guard state.due != nil else { return false }
       _ = state.invalidate()
       return true
     }
-    if ran { world.tracer?.timer(.timerFired, kind) }
-    return ran
+    if wasRunning { environment.tracer?.timer(.timerFired, kind) }
+    return wasRunning
   }
 
   private func scheduleCheck(at time: Int64) {
-    world.loop.perform { [self] in
-      world.loop.after(time - MonotonicClock.nanoseconds) { self.checkExpiry(scheduledFor: time) }
+    environment.loop.perform { [self] in
+      environment.loop.after(time - MonotonicClock.nanoseconds) {
+        self.checkExpiry(scheduledFor: time)
+      }
     }
   }
 
   private func checkExpiry(scheduledFor time: Int64) {
     let now = MonotonicClock.nanoseconds
-    let (expired, later) = state.withLock { state -> (Int?, Int64?) in
-      // A later restart may have asked for an earlier look: then this one is of no more use.
+    let (expired, nextCheck) = state.withLock { state -> (Int?, Int64?) in
+      // A restart may have scheduled an earlier check, which supersedes this one.
       guard state.nextCheck == time else { return (nil, nil) }
       state.nextCheck = .max
       guard let due = state.due else { return (nil, nil) }
@@ -102,7 +104,7 @@ final class HostTimer: RestartableTimer {
       state.due = nil
       return (state.generation, nil)
     }
-    if let later { scheduleCheck(at: later) }
+    if let nextCheck { scheduleCheck(at: nextCheck) }
     if let expired { onExpiry(self, expired) }
   }
 }

@@ -5,7 +5,7 @@ public import Platform
 internal import Raft
 
 extension NodeSettings {
-  /// Reads what stands behind `runner node CHAPTER`, `--subject` left out.
+  /// Parses the arguments that follow `runner node CHAPTER`, other than `--subject`.
   ///
   ///     --id 1 --data DIR --peers 1=HOST:PORT/HOST:PORT,2=… --client HOST:PORT
   ///     [--founders 1,2,3]
@@ -13,31 +13,33 @@ extension NodeSettings {
   ///     [--power-cuts]
   ///     [--trace FILE [--trace-start NANOSECONDS]]
   ///
-  /// - Throws: where a word is missing, unknown, or not what it should be.
+  /// - Throws: `WorkbookError` if an option is missing, unknown, or invalid.
   public init(arguments: [String]) throws(WorkbookError) {
     var values: [String: String] = [:]
     var flags: Set<String> = []
     var rest = arguments[...]
-    while let word = rest.popFirst() {
-      switch word {
-      case "--open", "--tell", "--faults", "--power-cuts": flags.insert(word)
+    while let argument = rest.popFirst() {
+      switch argument {
+      case "--open", "--tell", "--faults", "--power-cuts": flags.insert(argument)
       case "--id", "--data", "--peers", "--client", "--founders", "--election-timeout",
         "--heartbeat", "--trace", "--trace-start":
-        guard let value = rest.popFirst() else { throw WorkbookError("\(word) lacks its value.") }
-        values[word] = value
-      default: throw WorkbookError("\(word) is not known here.")
+        guard let value = rest.popFirst() else {
+          throw WorkbookError("\(argument) requires a value.")
+        }
+        values[argument] = value
+      default: throw WorkbookError("Unknown option \(argument).")
       }
     }
     func value(_ name: String) throws(WorkbookError) -> String {
-      guard let value = values[name] else { throw WorkbookError("\(name) is missing.") }
+      guard let value = values[name] else { throw WorkbookError("\(name) is required.") }
       return value
     }
     guard let number = Int(try value("--id")), (1...Self.maxServerCount).contains(number) else {
-      throw WorkbookError("--id is a server's number, from 1 to \(Self.maxServerCount).")
+      throw WorkbookError("--id must be a server number from 1 to \(Self.maxServerCount).")
     }
     let servers = try Self.parseServers(value("--peers"))
     guard servers[ServerID(number)] != nil else {
-      throw WorkbookError("--peers names all servers, this one (\(number)) included.")
+      throw WorkbookError("--peers must list every server, including this one (\(number)).")
     }
     self.init(
       id: ServerID(number), servers: servers,
@@ -61,12 +63,12 @@ extension NodeSettings {
   ) throws(WorkbookError) -> (file: URL, start: Int64?)? {
     let text = values["--trace-start"]
     guard let file = values["--trace"] else {
-      if text != nil { throw WorkbookError("--trace-start is for --trace.") }
+      if text != nil { throw WorkbookError("--trace-start requires --trace.") }
       return nil
     }
     guard let text else { return (URL(fileURLWithPath: file), nil) }
     guard let start = Int64(text), start >= 0 else {
-      throw WorkbookError("--trace-start: \(text) is no number of nanoseconds.")
+      throw WorkbookError("--trace-start: \(text) is not a number of nanoseconds.")
     }
     return (URL(fileURLWithPath: file), start)
   }
@@ -82,28 +84,28 @@ extension NodeSettings {
       Set(founders).count == founders.count
     else {
       throw WorkbookError(
-        "--founders names some of the servers in --peers, like 1,2,3, and not \(text).")
+        "--founders must list servers from --peers, such as 1,2,3, but got \(text).")
     }
     return founders.sorted()
   }
 
-  /// Without `--open`, a node listens on this machine alone, and connects to this machine alone.
+  /// Requires every address that the node listens on or connects to to be local, unless it's open.
   private func requireLoopbackUnlessOpen() throws(WorkbookError) {
     guard !isOpen, let address = addresses.first(where: { !$0.isLoopback }) else { return }
     throw WorkbookError(
-      "\(address) is not of this machine alone (127.0.0.1). Every program that reaches it can "
-        + "read and write everything: there are no passwords. If you want that, add --open.")
+      "\(address) is not a loopback address. There are no passwords, so anyone who can reach it "
+        + "can read and write all data. To allow this, add --open.")
   }
 
   private var addresses: [SocketAddress] {
     [client] + servers.sorted { $0.key < $1.key }.map(\.value.peer)
   }
 
-  /// The warning for a person who opens a node to other machines; nil where it is not open.
+  /// The warning to show if other machines can reach the node, or nil if they can't.
   public var warning: String? {
     guard isOpen, addresses.contains(where: { !$0.isLoopback }) else { return nil }
-    return "\(id) is open to other machines: every program that reaches \(client) "
-      + "can read and write everything, and there are no passwords."
+    return "\(id) is open to other machines. There are no passwords, so anyone who can reach "
+      + "\(client) can read and write all data."
   }
 
   private static func parseServers(
@@ -113,17 +115,18 @@ extension NodeSettings {
     for part in text.split(separator: ",", omittingEmptySubsequences: false) {
       let pair = part.split(separator: "=", maxSplits: 1)
       guard pair.count == 2, let number = Int(pair[0]), (1...maxServerCount).contains(number) else {
-        throw WorkbookError("--peers is like 1=127.0.0.1:7101/127.0.0.1:8101,2=…, not \(part).")
+        throw WorkbookError(
+          "--peers must look like 1=127.0.0.1:7101/127.0.0.1:8101,2=…, but got \(part).")
       }
       guard servers[ServerID(number)] == nil else {
-        throw WorkbookError("--peers names server \(number) twice.")
+        throw WorkbookError("--peers lists server \(number) twice.")
       }
-      let both = pair[1].split(separator: "/", maxSplits: 1)
-      let peer = try parseAddress(String(both.first ?? ""), "--peers")
+      let endpoints = pair[1].split(separator: "/", maxSplits: 1)
+      let peer = try parseAddress(String(endpoints.first ?? ""), "--peers")
       guard peer.port != 0 else {
-        throw WorkbookError("Server \(number) needs a port that the others know, and not 0.")
+        throw WorkbookError("Server \(number) needs a fixed peer port, not 0.")
       }
-      let client = both.count == 2 ? try parseAddress(String(both[1]), "--peers") : nil
+      let client = endpoints.count == 2 ? try parseAddress(String(endpoints[1]), "--peers") : nil
       servers[ServerID(number)] = Addresses(peer: peer, client: client)
     }
     return servers
@@ -133,14 +136,14 @@ extension NodeSettings {
     _ text: String, _ name: String
   ) throws(WorkbookError) -> SocketAddress {
     guard let address = SocketAddress(text) else {
-      throw WorkbookError("\(name): \(text) is no address like 127.0.0.1:7101.")
+      throw WorkbookError("\(name): \(text) is not an address like 127.0.0.1:7101.")
     }
     return address
   }
 
   private static func parseMilliseconds(_ text: some StringProtocol) throws(WorkbookError) -> Int {
     guard let number = Int(text), (1...600_000).contains(number) else {
-      throw WorkbookError("\(text) is no number of milliseconds from 1 to 600000.")
+      throw WorkbookError("\(text) is not a number of milliseconds from 1 to 600000.")
     }
     return number
   }
@@ -148,11 +151,12 @@ extension NodeSettings {
   private static func parseTimeoutRange(_ text: String) throws(WorkbookError) -> ClosedRange<Int> {
     let parts = text.split(separator: "-")
     guard parts.count == 2 else {
-      throw WorkbookError("--election-timeout is like 300-600, in milliseconds, not \(text).")
+      throw WorkbookError(
+        "--election-timeout must be a range of milliseconds like 300-600, but got \(text).")
     }
     let (low, high) = (try parseMilliseconds(parts[0]), try parseMilliseconds(parts[1]))
     guard low <= high else {
-      throw WorkbookError("--election-timeout: \(low) is more than \(high).")
+      throw WorkbookError("--election-timeout: \(low) is greater than \(high).")
     }
     return low...high
   }

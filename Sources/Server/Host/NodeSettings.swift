@@ -2,41 +2,41 @@ public import Foundation
 public import Networking
 public import Raft
 
-/// Which server a node is, who the others are, and where all of them are found.
+/// A node's identity, its peers' addresses, and its options.
 public struct NodeSettings: Sendable {
-  /// Where one server is found.
+  /// The addresses of one server.
   public struct Addresses: Hashable, Sendable {
-    /// The address for the other servers.
+    /// The address that other servers connect to.
     public let peer: SocketAddress
-    /// The address for clients; nil where none was given.
+    /// The address that clients connect to, if known.
     public var client: SocketAddress?
   }
 
   public let id: ServerID
-  /// All servers of the cluster, this one included; also those that may join it later.
+  /// Every server, including this one and any that may join later.
   public let servers: [ServerID: Addresses]
-  /// Those with which the cluster began.
+  /// The servers in the initial configuration.
   public var founders: [ServerID]
-  /// Where this one listens to clients; port 0 for any that is free.
+  /// The address on which this node accepts clients. Port 0 means any free port.
   public let client: SocketAddress
-  /// The folder for everything that must survive a crash.
+  /// The folder that holds the node's durable state.
   public let folder: URL
-  /// The election timeout is drawn from these milliseconds at each restart of the timer (§5.2).
+  /// The range, in milliseconds, from which each election timeout is drawn (§5.2).
   public var electionTimeout = 300...600
-  /// Milliseconds between two heartbeats.
+  /// The time between heartbeats in milliseconds.
   public var heartbeatInterval = 75
   /// Whether other machines may reach the node.
   public var isOpen = false
-  /// Whether the node says when its server stands, leads or follows.
+  /// Whether the node logs each time it becomes a candidate, leader, or follower.
   public var logsRoleChanges = false
-  /// Whether clients may cut connections between servers.
+  /// Whether the `/faults/` routes are enabled.
   public var allowsFaultInjection = false
-  /// Whether a server that saves by itself loses at its next start what it has not synced, as after
-  /// a power cut.
+  /// Whether a server that manages its own files loses unsynced writes when it restarts.
   public var simulatesPowerFailures = false
 
-  /// The trace file, and the moment that counts as its time 0, by `MonotonicClock`; nil for the
-  /// node's start. A file that is there is written over.
+  /// The trace file, which is overwritten, and the `MonotonicClock` reading that counts as time 0.
+  ///
+  /// If `start` is nil, time 0 is when the node starts.
   public var trace: (file: URL, start: Int64?)?
 
   init(
@@ -49,7 +49,7 @@ public struct NodeSettings: Sendable {
     self.folder = folder
   }
 
-  /// Where clients find a server; nil where that is not known.
+  /// Returns the address on which a server accepts clients, if known.
   func clientAddress(of id: ServerID) -> SocketAddress? {
     servers[id]?.client ?? (id == self.id ? client : nil)
   }
@@ -57,50 +57,49 @@ public struct NodeSettings: Sendable {
   var peers: [ServerID] { servers.keys.filter { $0 != id }.sorted() }
 }
 
-/// How long a node waits, and how much it keeps. Times are in nanoseconds.
+/// A node's timeouts, in nanoseconds, and its resource limits.
 package struct NodeLimits: Sendable {
-  /// How long `send` waits for a reply: longer than an election timeout, so that replies of an
-  /// election long over still arrive.
+  /// How long an RPC waits for its reply. This exceeds the election timeout so that replies from
+  /// past elections still arrive.
   var replyTimeout: Int64 = 1_000_000_000
-  /// The first pause before connecting anew, and the longest.
+  /// The initial and maximum delay before reconnecting.
   var backoff: ClosedRange<Int64> = 10_000_000...1_000_000_000
-  /// How long a connection may take to open, and to send its hello.
+  /// How long a connection may take to open and send its hello.
   var handshakeTimeout: Int64 = 3_000_000_000
-  /// How long a connection may take nothing of what is sent to it.
+  /// How long the other side may go without reading any pending output.
   var stallTimeout: Int64 = 5_000_000_000
-  /// How many bytes may wait for a server that reads slowly before messages to it are dropped.
+  /// How many bytes may be buffered for a slow peer before messages to it are dropped.
   package var maxUnsentBytes = 4 << 20
-  /// How many requests of one server may be in work.
+  /// How many requests from one peer may be in flight.
   var maxInboundRequests = 64
-  /// How many connections may be open that have not sent their hello yet.
+  /// How many open connections may still owe their hello.
   var maxPendingHandshakes = 32
-  /// How many conversations with one peer may wait for replies.
+  /// How many RPCs to one peer may be awaiting a reply.
   var maxPendingRPCs = 4_096
 
   package var maxClients = 4_096
-  /// How long a client waits before it is answered that the outcome is unknown. Many clients of
-  /// Redis repeat a command by themselves after five seconds.
+  /// How long a client waits before it's told that the outcome is unknown. Many Redis clients retry
+  /// on their own after five seconds.
   package var responseTimeout: Int64 = 4_000_000_000
-  /// The same for the clients of a server that no majority answers: what it has in its log is not
-  /// going to be committed soon. Some clients repeat a command after two seconds.
+  /// The response timeout for a server without a quorum, whose entries won't commit any time soon.
+  /// Some clients retry after two seconds.
   var isolatedResponseTimeout: Int64 = 1_400_000_000
-  /// How long a peer may be away, or answer nothing, before it counts as out of reach.
+  /// How long a peer may be disconnected or silent before it counts as unreachable.
   var unreachableTimeout: Int64 = 1_000_000_000
-  /// How long a command that no server has taken waits for a new leader.
+  /// How long a rejected command waits for a new leader.
   var leaderWaitTimeout: Int64 = 1_500_000_000
-  /// How often a second clients are sent on to a server that may not know a leader.
+  /// The rate limit for redirecting clients to a server that might not know the leader either.
   var maxBlindRedirectsPerSecond = 100
-  /// How long a client may take to send a request, once it has begun.
+  /// How long a client may take to finish sending a request.
   var requestTimeout: Int64 = 10_000_000_000
-  /// How long a client may keep a connection without using it.
+  /// How long a client connection may stay idle.
   var idleTimeout: Int64 = 300_000_000_000
-  /// How many commands may wait for what becomes of them, also where their clients have given up.
+  /// How many commands may await their outcome, including those whose clients have given up.
   var maxPendingCommands = 65_536
-  /// How many commands of one client may be under way, and of all clients. Others wait in their
-  /// connections.
+  /// How many commands one client may have in flight. The rest wait in its connection.
   var maxPipelineDepth = 256
+  /// How many commands all clients together may have in flight.
   var maxCommandsInFlight = 2_048
-  /// How many bytes the body of a request may have.
   package var maxBodySize = HTTPParser.maxBodySize
 
   package init() {}

@@ -2,11 +2,11 @@ internal import Networking
 internal import Raft
 internal import Synchronization
 
-/// Messages and answers of the server, held until the disk has what the server has promised.
+/// Holds back a server's messages and responses until the state they depend on is durable.
 ///
-/// Everything that gathers in a turn of the loop waits for one save, and what comes while the disk
-/// is busy waits for the next: many proposals, one fsync. A server that saves by itself has saved
-/// before it speaks, so what it says leaves at once.
+/// Everything produced in one turn of the event loop shares a save, and anything produced while the
+/// disk is busy waits for the next one, so many proposals share one fsync. A server that manages
+/// its own files has already persisted its state, so its messages go out immediately.
 final class Outbox: Sendable {
   typealias SendAction = @Sendable () -> Void
 
@@ -17,7 +17,7 @@ final class Outbox: Sendable {
   private let tracer: NodeTracer?
   private let onFailure: @Sendable (any Error) -> Void
 
-  /// - Parameter onFailure: called when the disk fails. Nothing is sent from then on.
+  /// - Parameter onFailure: Called if the disk fails. Nothing is sent after that.
   init(
     _ loop: EventLoop, _ storage: NodeStorage, _ tracer: NodeTracer?,
     onFailure: @escaping @Sendable (any Error) -> Void
@@ -28,34 +28,35 @@ final class Outbox: Sendable {
     self.onFailure = onFailure
   }
 
-  /// How many have left.
+  /// The number of actions released so far.
   var count: Int { sentCount.load(ordering: .relaxed) }
 
-  /// Lets `departure` happen on the loop's thread once `state` is on the disk.
+  /// Runs `action` on the event loop's thread once `state` is durable.
   ///
-  /// Called in the visit in which the state was read, so that states come in the order in which the
-  /// server had them; a later one supersedes what the earlier ones promised.
-  func send(afterPersisting state: PersistentState, _ departure: @escaping SendAction) {
+  /// Call this from the same actor visit that read `state`. States then arrive in the order the
+  /// server had them, so a later one can safely supersede the earlier ones.
+  func send(afterPersisting state: PersistentState, _ action: @escaping SendAction) {
     if case .files(let folder) = storage {
       return loop.perform { [self] in
-        // After a failure nothing leaves, whatever the server makes of the error.
-        if !folder.hasFailed { release([departure]) }
+        // Send nothing after a disk failure, even if the server ignores the error.
+        if !folder.hasFailed { release([action]) }
       }
     }
-    let isFirst = pendingBatch.withLock { gathered in
-      if gathered == nil { gathered = CommitBatch(state: state) }
-      gathered?.add(departure, for: state)
-      return gathered?.callbacks.count == 1
+    let isFirst = pendingBatch.withLock { batch in
+      if batch == nil { batch = CommitBatch(state: state) }
+      batch?.add(action, for: state)
+      return batch?.callbacks.count == 1
     }
     guard isFirst else { return }
     loop.perform { [self] in loop.atEndOfTurn { self.flush() } }
   }
 
   private func flush() {
-    guard let batch = pendingBatch.withLock({ $0.take() }), case .log(let saver, _) = storage else {
+    guard let batch = pendingBatch.withLock({ $0.take() }), case .log(let committer, _) = storage
+    else {
       return
     }
-    saver.save(batch.state) { [self] error in
+    committer.save(batch.state) { [self] error in
       loop.perform { [self] in
         if let error { return onFailure(error) }
         tracer?.saved(batch.state)
@@ -64,8 +65,8 @@ final class Outbox: Sendable {
     }
   }
 
-  private func release(_ departures: [SendAction]) {
-    sentCount.add(departures.count, ordering: .relaxed)
-    for departure in departures { departure() }
+  private func release(_ actions: [SendAction]) {
+    sentCount.add(actions.count, ordering: .relaxed)
+    for action in actions { action() }
   }
 }

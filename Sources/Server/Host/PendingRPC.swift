@@ -2,7 +2,7 @@ internal import Contracts
 internal import Raft
 internal import Synchronization
 
-/// A request on its way, and the conversation that waits for the reply.
+/// An outgoing RPC that's waiting for its reply.
 final class PendingRPC: Sendable {
   private enum State {
     case open
@@ -19,9 +19,9 @@ final class PendingRPC: Sendable {
     self.peer = peer
   }
 
-  /// Answers it, unless that has been done. From any thread.
+  /// Completes the RPC unless it's already complete. Safe to call from any thread.
   func complete(with result: Result<AnyMessage, any Error>) {
-    let waiting = state.withLock { state -> CheckedContinuation<AnyMessage, any Error>? in
+    let waiter = state.withLock { state -> CheckedContinuation<AnyMessage, any Error>? in
       switch state {
       case .open:
         state = .completed(result)
@@ -32,10 +32,10 @@ final class PendingRPC: Sendable {
       case .completed: return nil
       }
     }
-    waiting?.resume(with: result)
+    waiter?.resume(with: result)
   }
 
-  /// Waits for the answer. Once only.
+  /// Waits for the reply. Call this only once.
   func reply() async throws -> AnyMessage {
     try await withTaskCancellationHandler {
       try await withCheckedThrowingContinuation { continuation in
@@ -52,20 +52,20 @@ final class PendingRPC: Sendable {
   }
 }
 
-/// One server's way to its peers.
+/// The `Network` through which a hosted server reaches its peers.
 struct PeerNetwork: Network {
-  /// Saves, and then sends.
+  /// Persists the server's state and then sends the RPC.
   let dispatch: @Sendable (PendingRPC) async -> Void
-  /// Called before the server's conversation gets the reply or the error.
+  /// Called just before `send` returns the reply or throws.
   let onEnd: @Sendable () -> Void
 
   func send<R: Request>(_ request: R, to peer: ServerID) async throws -> R.Reply {
     try Task.checkCancellation()
     guard let request = request as? any RaftRequest else { throw Unreachable(peer) }
-    let question = PendingRPC(AnyMessage(request), to: peer)
-    await dispatch(question)
+    let rpc = PendingRPC(AnyMessage(request), to: peer)
+    await dispatch(rpc)
     defer { onEnd() }
-    guard let reply = try await question.reply().base as? R.Reply else { throw Unreachable(peer) }
+    guard let reply = try await rpc.reply().base as? R.Reply else { throw Unreachable(peer) }
     return reply
   }
 }

@@ -3,14 +3,14 @@ package import Networking
 package import Platform
 internal import Raft
 
-/// One server of a cluster, hosted by this process: on TCP, on a real clock, on a real disk.
+/// A Raft server running in this process with real sockets, a real clock, and a real disk.
 ///
-/// The code that ran in the simulator runs here unchanged. The host keeps the same promises: no
-/// message leaves the server before its promises are on the disk, and handling an expiry or a
-/// message is one step.
+/// The code that ran in the simulator runs here unchanged and gets the same guarantees: no message
+/// is sent until the state it depends on is durable, and each timer or message is handled
+/// atomically.
 ///
-/// It offers its clients the key-value store by the protocol of Redis, and its status by HTTP. On
-/// the loop's thread, once it is made.
+/// The node serves its key-value store over the Redis protocol and its status over HTTP. After
+/// initialization, use it only on the event loop's thread.
 package final class RaftNode: @unchecked Sendable {
   let environment: HostEnvironment
   let chapter: Int
@@ -18,41 +18,40 @@ package final class RaftNode: @unchecked Sendable {
   let peers: PeerConnections
   /// Nil once the node is stopped.
   private(set) var port: ClientPort?
-  /// How many commands wait for their answers.
   var pendingCommandCount = 0
-  /// Commands that are in no log, in their order.
+  /// Commands that never entered the log and are waiting for a redirect, oldest first.
   var rejectedCommands: [RejectedCommand] = []
   var isPollingForLeader = false
-  /// How many clients were sent on to a server that may not know a leader, and since when.
+  /// The number of redirects to a server that might not know the leader, and when counting began.
   var blindRedirects: (since: Int64, count: Int) = (0, 0)
   var configuration: ConfigurationTracker
-  /// When this server last knew a leader. Only kept if the configuration can change.
+  /// When this server last knew of a leader. Updated only if the configuration can change.
   private(set) var leaderSeenAt = MonotonicClock.nanoseconds
 
-  /// Takes the ports, and starts the server.
+  /// Binds the ports and starts the server.
   ///
   /// - Parameters:
-  ///   - commands: nil for a server that takes none.
-  ///   - saving: nil where the host saves for the server.
-  ///   - begin: called once the server has read what it had saved, and takes requests, with its
-  ///     addresses for clients and for the other servers.
+  ///   - commands: Nil if the server doesn't accept commands.
+  ///   - saving: Nil if the host persists the server's state.
+  ///   - onReady: Called with the client and peer addresses once the server has recovered its state
+  ///     and accepts requests.
   package init<Server: RaftServer>(
     _: Server.Type, of chapter: Int, _ commands: Commands<Server>?, _ saving: Saving<Server>?,
-    in world: HostEnvironment,
-    then begin: @escaping @Sendable (SocketAddress, SocketAddress) -> Void
+    in environment: HostEnvironment,
+    then onReady: @escaping @Sendable (SocketAddress, SocketAddress) -> Void
   ) throws(SystemError) {
-    let settings = world.settings
-    guard let own = settings.servers[settings.id] else {
-      preconditionFailure("\(settings.id) is none of the cluster's servers")
+    let settings = environment.settings
+    guard let addresses = settings.servers[settings.id] else {
+      preconditionFailure("\(settings.id) is not one of the cluster's servers")
     }
-    let peerListener = try Listener(at: own.peer, on: world.loop)
-    let clientListener = try Listener(at: settings.client, on: world.loop)
-    self.environment = world
+    let peerListener = try Listener(at: addresses.peer, on: environment.loop)
+    let clientListener = try Listener(at: settings.client, on: environment.loop)
+    self.environment = environment
     self.chapter = chapter
     configuration = ConfigurationTracker(founders: settings.founders)
-    peers = PeerConnections(peerListener, world)
-    host = ServerHost<Server>(world, commands, saving) { [peers] in peers.sendRPC($0) }
-    port = ClientPort(clientListener, world.limits) { [self] in
+    peers = PeerConnections(peerListener, environment)
+    host = ServerHost<Server>(environment, commands, saving) { [peers] in peers.sendRPC($0) }
+    port = ClientPort(clientListener, environment.limits) { [self] in
       execute($0, for: $1, then: $2)
     } handler: { [self] in
       handle($0, then: $1)
@@ -61,12 +60,12 @@ package final class RaftNode: @unchecked Sendable {
       guard let port else { return }
       peers.start(for: host)
       port.start()
-      world.loop.every(100_000_000) { [weak self] in self?.sweep() }
-      begin(clientListener.address, peerListener.address)
+      environment.loop.every(100_000_000) { [weak self] in self?.sweep() }
+      onReady(clientListener.address, peerListener.address)
     }
   }
 
-  /// Closes every connection, and delivers nothing any more.
+  /// Closes every connection and stops delivering events to the server.
   func stop() {
     environment.loop.execute { [self] in
       port?.stop()
@@ -81,17 +80,17 @@ package final class RaftNode: @unchecked Sendable {
     if reachableLeader(in: report) != nil { leaderSeenAt = MonotonicClock.nanoseconds }
   }
 
-  /// Looks after connections that have taken too long.
+  /// Enforces the timeouts of all connections.
   private func sweep() {
     let now = MonotonicClock.nanoseconds
-    // Asked twice: where this process itself has stood still, answers may wait to be read.
-    let wasAlone = peers.hasLostQuorum
+    // Require two sweeps in a row: if this process was paused, replies may be waiting to be read.
+    let hadLostQuorum = peers.hasLostQuorum
     if host.supportsMembershipChanges { host.fetchReport { [self] in updateMembership($0) } }
     peers.sweep(now)
     let limits = environment.limits
     port?.sweep(
       now,
-      responseTimeout: wasAlone && peers.hasLostQuorum
+      responseTimeout: hadLostQuorum && peers.hasLostQuorum
         ? limits.isolatedResponseTimeout : limits.responseTimeout)
   }
 }

@@ -4,43 +4,43 @@ internal import Platform
 internal import Raft
 internal import Tracing
 
-/// What the rest of a node knows of its server's host, whatever the server's type.
+/// A type-erased `ServerHost`.
 protocol AnyServerHost: AnyObject, Sendable {
-  /// Lets the server open its files, if it has any of its own, and starts its election timer. Then
-  /// calls `begin` on the loop's thread: no request may be delivered before.
-  func start(then begin: @escaping @Sendable () -> Void)
-  /// Calls the rule for a peer's request, saves, and hands on the reply, on the loop's thread.
+  /// Lets the server open its files, if it has any, and starts its election timer.
   ///
-  /// - Parameter number: the peer's for this request.
+  /// Don't deliver any request until `completion` has been called on the event loop's thread.
+  func start(then completion: @escaping @Sendable () -> Void)
+  /// Runs the handler for a peer's request, persists the state, and passes on the reply.
+  ///
+  /// `completion` runs on the event loop's thread.
   func deliver(
-    _ request: AnyMessage, as number: Int, from peer: ServerID,
-    then answer: @escaping @Sendable (AnyMessage) -> Void)
-  /// Has the server stand for election, if its timer runs, and calls `tell` with whether it did.
-  func triggerElection(then tell: @escaping @Sendable (Bool) -> Void)
-  /// Calls `tell` with the server's report, once its persistent part is on the disk.
-  func fetchReport(then tell: @escaping @Sendable (ServerReport) -> Void)
-  /// Whether clients may hand in commands: from chapter 4 on.
+    _ request: AnyMessage, as requestID: Int, from peer: ServerID,
+    then completion: @escaping @Sendable (AnyMessage) -> Void)
+  /// Fires the election timer if it's running, and reports whether it was.
+  func triggerElection(then completion: @escaping @Sendable (Bool) -> Void)
+  /// Calls `completion` with the server's report once its persistent state is durable.
+  func fetchReport(then completion: @escaping @Sendable (ServerReport) -> Void)
+  /// Whether clients can submit commands, which they can from chapter 4 on.
   var acceptsCommands: Bool { get }
-  /// Whether gets have no entry in the log.
+  /// Whether the server can serve reads without appending to the log.
   var supportsLogFreeReads: Bool { get }
-  /// Whether the servers of the cluster can change.
   var supportsMembershipChanges: Bool { get }
-  /// Hands a command to the server, and calls `tell` with the outcome once that is on the disk.
+  /// Submits a command and calls `completion` once its outcome is durable.
   ///
-  /// - Parameter isAside: whether it may be carried out without an entry in the log.
+  /// - Parameter bypassingLog: Whether the command may execute without a log entry.
   func submit(
-    _ command: Command, bypassingLog: Bool, then tell: @escaping @Sendable (Outcome) -> Void)
-  /// The timer after which the server stands for election.
+    _ command: Command, bypassingLog: Bool, then completion: @escaping @Sendable (Outcome) -> Void)
   var electionTimer: HostTimer { get }
-  /// Delivers nothing any more.
+  /// Stops delivering events to the server.
   func stop()
 }
 
-/// Runs a server of type `Server`, as the contract says.
+/// Drives a `RaftServer`, delivering its messages, timers, and commands.
 ///
-/// Generic and therefore thin: whatever can be done without the server's type is done elsewhere.
-/// Each event is a task that prefers the loop, so that the server's rules run on the loop's thread.
-/// A server may also use other threads safely, since it is an actor.
+/// This type is generic, so anything that doesn't need the server's type lives elsewhere. Each
+/// event is a task that prefers the event loop, so handlers normally run on the loop's thread. The
+/// server is an actor and may safely use other threads too. The host's own mutable state is
+/// confined to the loop's thread.
 final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
   private let server: Server
   private let loop: EventLoop
@@ -49,53 +49,57 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
   let electionTimer: HostTimer
   private let heartbeatTimer: HostTimer
   private let commands: Commands<Server>?
-  /// Nil where the host saves for the server.
+  /// Nil if the host persists the server's state.
   private let saving: Saving<Server>?
   private let sendRPC: @Sendable (PendingRPC) -> Void
   private let selfReference: Locked<ServerHost?>
   private let tracer: NodeTracer?
   private var isTraceUpdateScheduled = false
 
-  /// - Parameter ask: puts a question to its peer; called on the loop's thread.
+  /// - Parameter sendRPC: Sends an RPC to its peer. Called on the event loop's thread.
   init(
-    _ world: HostEnvironment, _ commands: Commands<Server>?, _ saving: Saving<Server>?,
+    _ environment: HostEnvironment, _ commands: Commands<Server>?, _ saving: Saving<Server>?,
     sendRPC: @escaping @Sendable (PendingRPC) -> Void
   ) {
     let host = Locked<ServerHost?>(nil)
     selfReference = host
-    loop = world.loop
-    storage = world.storage
-    outbox = world.outbox
-    tracer = world.tracer
-    electionTimer = HostTimer(.election, world) { host.value?.handleExpiry($0, generation: $1) }
-    heartbeatTimer = HostTimer(.heartbeat, world) { host.value?.handleExpiry($0, generation: $1) }
+    loop = environment.loop
+    storage = environment.storage
+    outbox = environment.outbox
+    tracer = environment.tracer
+    electionTimer = HostTimer(.election, environment) {
+      host.value?.handleExpiry($0, generation: $1)
+    }
+    heartbeatTimer = HostTimer(.heartbeat, environment) {
+      host.value?.handleExpiry($0, generation: $1)
+    }
     self.commands = commands
     self.saving = saving
     self.sendRPC = sendRPC
-    let line = PeerNetwork { question in
+    let network = PeerNetwork { rpc in
       guard let host = host.value else {
-        return question.complete(with: .failure(CancellationError()))
+        return rpc.complete(with: .failure(CancellationError()))
       }
-      await host.dispatch(question)
+      await host.dispatch(rpc)
     } onEnd: {
       host.value?.scheduleTraceUpdate()
     }
     server = Server(
       ServerSetup(
-        id: world.settings.id,
-        peers: world.settings.founders.filter { $0 != world.settings.id }, network: line,
+        id: environment.settings.id,
+        peers: environment.settings.founders.filter { $0 != environment.settings.id },
+        network: network,
         electionTimer: electionTimer, heartbeatTimer: heartbeatTimer, saved: storage.saved,
-        folder: storage.folder, founders: world.settings.founders, clock: world.clock))
+        folder: storage.folder, founders: environment.settings.founders, clock: environment.clock))
     host.value = self
     if let commits = commands?.commits(server) {
-      // Clients get their answers from `submit`, and no other part of a node needs the commits. A
-      // stream whose reader is cancelled keeps nothing, and costs nothing when a whole log is
-      // applied anew.
+      // Clients get their responses from `submit`, so nothing needs the commit stream. Once its
+      // consumer is canceled, it buffers nothing, even when a restart reapplies the whole log.
       Task(executorPreference: loop) { for await _ in commits {} }.cancel()
     }
   }
 
-  func start(then begin: @escaping @Sendable () -> Void) {
+  func start(then completion: @escaping @Sendable () -> Void) {
     Task(executorPreference: loop) { [self] in
       if let saving, let folder = storage.folder {
         do {
@@ -112,7 +116,7 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
         tracer?.begin(with: server.report)
         electionTimer.restart()
       }
-      loop.perform(begin)
+      loop.perform(completion)
     }
   }
 
@@ -123,25 +127,25 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
   func stop() {
     electionTimer.stop()
     heartbeatTimer.stop()
-    // The server knows its network, the network its host, and the host its server.
+    // Break the retain cycle from the server through its network and host.
     selfReference.value = nil
   }
 
   func deliver(
-    _ request: AnyMessage, as question: Int, from peer: ServerID,
-    then answer: @escaping @Sendable (AnyMessage) -> Void
+    _ request: AnyMessage, as requestID: Int, from peer: ServerID,
+    then completion: @escaping @Sendable (AnyMessage) -> Void
   ) {
-    let number = TrafficRecorder.messageID(question, from: peer, isReply: false)
+    let messageID = TrafficRecorder.messageID(requestID, from: peer, isReply: false)
     Task(executorPreference: loop) { [self] in
       do {
         try await server.handleRequest(request) { server in
           tracer?.observe(server.report)
-          tracer?.delivered(request, number, from: peer)
+          tracer?.delivered(request, messageID, from: peer)
         } then: { [self] server, reply in
           let call = NodeTracer.HandledRequest(
-            request: request, reply: reply, peer: peer, number: number)
+            request: request, reply: reply, peer: peer, number: messageID)
           tracer?.observe(server.report, after: call)
-          outbox.send(afterPersisting: server.report.persistent) { answer(reply) }
+          outbox.send(afterPersisting: server.report.persistent) { completion(reply) }
         }
       } catch {
         storage.folder?.fail(error)
@@ -149,7 +153,7 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
     }
   }
 
-  /// Starts the conversation of a timer that has elapsed.
+  /// Runs the server's timeout method for an expired timer.
   private func handleExpiry(_ timer: HostTimer, generation: Int) {
     Task(executorPreference: loop) { [self] in
       await server.elapse(timer.kind) { server in
@@ -160,55 +164,54 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
     }
   }
 
-  func triggerElection(then tell: @escaping @Sendable (Bool) -> Void) {
+  func triggerElection(then completion: @escaping @Sendable (Bool) -> Void) {
     Task(executorPreference: loop) { [self] in
       await server.elapse(.election) { server in
-        // Not before this visit: a heartbeat that is already on its way to the server would restart
-        // the timer.
-        let runs = electionTimer.expireEarly()
-        if runs { traceExpiry(.election, at: server) }
-        outbox.send(afterPersisting: server.report.persistent) { tell(runs) }
-        return runs
+        // Expire the timer inside this visit. Any earlier, a queued heartbeat could restart it.
+        let wasRunning = electionTimer.expireEarly()
+        if wasRunning { traceExpiry(.election, at: server) }
+        outbox.send(afterPersisting: server.report.persistent) { completion(wasRunning) }
+        return wasRunning
       }
     }
   }
 
-  func fetchReport(then tell: @escaping @Sendable (ServerReport) -> Void) {
+  func fetchReport(then completion: @escaping @Sendable (ServerReport) -> Void) {
     Task(executorPreference: loop) { [self] in
       await server.visit { server in
         let report = server.report
-        outbox.send(afterPersisting: report.persistent) { tell(report) }
+        outbox.send(afterPersisting: report.persistent) { completion(report) }
       }
     }
   }
 
-  /// Saves, and then puts the question to the peer.
-  private func dispatch(_ question: PendingRPC) async {
+  /// Persists the server's state and then sends the RPC.
+  private func dispatch(_ rpc: PendingRPC) async {
     await server.visit { server in
       tracer?.observe(server.report)
-      outbox.send(afterPersisting: server.report.persistent) { [self] in sendRPC(question) }
+      outbox.send(afterPersisting: server.report.persistent) { [self] in sendRPC(rpc) }
     }
   }
 
   func submit(
-    _ command: Command, bypassingLog: Bool, then tell: @escaping @Sendable (Outcome) -> Void
+    _ command: Command, bypassingLog: Bool, then completion: @escaping @Sendable (Outcome) -> Void
   ) {
-    guard let carryOut = bypassingLog ? commands?.serve : commands?.submit else { return }
+    guard let execute = bypassingLog ? commands?.serve : commands?.submit else { return }
     Task(executorPreference: loop) { [self] in
       let client = tracer?.submitted(command)
       if client != nil { scheduleTraceUpdate() }
-      await server.executeCommand(command, by: carryOut) { [self] server, outcome in
+      await server.executeCommand(command, by: execute) { [self] server, outcome in
         if let tracer, let client {
           tracer.observe(server.report)
           tracer.answered(command, outcome, to: client)
         }
-        outbox.send(afterPersisting: server.report.persistent) { tell(outcome) }
+        outbox.send(afterPersisting: server.report.persistent) { completion(outcome) }
       }
     }
   }
 }
 
-// MARK: - For a trace
+// MARK: - Tracing
 
 extension ServerHost {
   private func traceExpiry(_ kind: TimerKind, at server: isolated Server) {
@@ -218,13 +221,13 @@ extension ServerHost {
     scheduleTraceUpdate()
   }
 
-  /// Adds to the trace, if there is one, what a conversation will have done in a moment.
+  /// Traces, after a short delay, any changes made by the server's `async` methods.
   private func scheduleTraceUpdate() {
     guard let tracer else { return }
     loop.perform { [self] in
       guard !isTraceUpdateScheduled else { return }
       isTraceUpdateScheduled = true
-      // The conversation needs a few turns of the loop to call a rule with the reply that it got.
+      // It takes a few turns of the event loop for a reply to reach its handler.
       loop.after(500_000) { [self] in
         isTraceUpdateScheduled = false
         Task(executorPreference: loop) { [self] in
@@ -236,23 +239,24 @@ extension ServerHost {
 }
 
 extension RaftServer {
-  /// Hands a request to the server, which may save by itself what the reply promises; and hands on
-  /// the reply, if there is one, in the step in which it is there.
+  /// Routes a request to its handler, which may persist state itself.
+  ///
+  /// If there's a reply, `completion` receives it before anything else can run on the actor.
   fileprivate func handleRequest(
     _ request: AnyMessage,
     after prepare: @Sendable (isolated Self) -> Void,
-    then tell: @Sendable (isolated Self, AnyMessage) -> Void
+    then completion: @Sendable (isolated Self, AnyMessage) -> Void
   ) async throws {
     prepare(self)
-    if let reply = try await route(request) { tell(self, reply) }
+    if let reply = try await route(request) { completion(self, reply) }
   }
 
-  /// Hands on the answer in the step in which the conversation ends.
+  /// Executes a command and passes on the outcome before anything else can run on the actor.
   fileprivate func executeCommand(
-    _ command: Command, by carryOut: @Sendable (isolated Self, Command) async -> Outcome,
-    then tell: @Sendable (isolated Self, Outcome) -> Void
+    _ command: Command, by execute: @Sendable (isolated Self, Command) async -> Outcome,
+    then completion: @Sendable (isolated Self, Outcome) -> Void
   ) async {
-    let outcome = await carryOut(self, command)
-    tell(self, outcome)
+    let outcome = await execute(self, command)
+    completion(self, outcome)
   }
 }

@@ -4,12 +4,12 @@ internal import Platform
 internal import Raft
 internal import Tracing
 
-/// A connection that another program has opened to this server. On the loop's thread.
+/// A connection that another program opened to the peer port. Use only on the event loop's thread.
 final class IncomingLink: @unchecked Sendable {
   var onHello: ((Hello) -> Void)?
-  /// Called when the connection ends, with what the other side did wrong, if anything.
+  /// Called when the connection closes, with the other side's protocol violation, if any.
   var onEnd: ((String?) -> Void)?
-  /// The server at the other end, once it is let in.
+  /// The server at the other end, once its hello has been accepted.
   private(set) var peer: ServerID?
 
   private let connection: Connection
@@ -18,17 +18,17 @@ final class IncomingLink: @unchecked Sendable {
   private let host: any AnyServerHost
   private var limits: NodeLimits { environment.limits }
   private var reader = FrameReader(limit: PeerMessage.maxHelloSize)
-  /// How many requests are in work, and how many bytes they had.
+  /// The number and total size of the requests still awaiting a reply.
   private var inFlight = (count: 0, bytes: 0)
   private var isClosed = false
   private var isPartitioned = false
   private let acceptedAt = MonotonicClock.nanoseconds
 
-  init(_ connection: Connection, _ world: HostEnvironment, _ host: any AnyServerHost) {
+  init(_ connection: Connection, _ environment: HostEnvironment, _ host: any AnyServerHost) {
     self.connection = connection
-    self.environment = world
+    self.environment = environment
     self.host = host
-    queue = SendQueue(connection, world)
+    queue = SendQueue(connection, environment)
   }
 
   func start() {
@@ -53,31 +53,30 @@ final class IncomingLink: @unchecked Sendable {
     notifyClosed(nil)
   }
 
-  /// Closes the connection without a word, as if the network were cut.
+  /// Closes the connection silently to simulate a network partition.
   func partition() {
     isPartitioned = true
     close()
   }
 
-  /// Sends all that was held back.
   func flushDelayed() { queue.flushDelayed() }
 
-  /// Closes the connection. A peer gets the reason first; another program could not read it.
-  private func close(because complaint: String) {
-    if peer != nil { connection.send(PeerMessage.rejection(complaint + ".").frame ?? []) }
+  /// Closes the connection, first sending the reason if the other side is a peer that can parse it.
+  private func close(because reason: String) {
+    if peer != nil { connection.send(PeerMessage.rejection(reason + ".").frame ?? []) }
     connection.closeAfterSending()
-    notifyClosed(complaint)
+    notifyClosed(reason)
   }
 
-  private func notifyClosed(_ complaint: String?) {
+  private func notifyClosed(_ reason: String?) {
     guard !isClosed else { return }
     isClosed = true
-    let tell = onEnd
+    let callback = onEnd
     (onHello, onEnd) = (nil, nil)
-    tell?(complaint)
+    callback?(reason)
   }
 
-  /// Closes a connection that sends no hello, or reads nothing. Called now and then.
+  /// Closes the connection if the hello is overdue or the other side has stopped reading.
   func sweep(_ now: Int64) {
     if peer == nil, now - acceptedAt > limits.handshakeTimeout { return close() }
     if connection.isStalled(for: limits.stallTimeout, at: now) { close() }
@@ -88,19 +87,20 @@ final class IncomingLink: @unchecked Sendable {
     processMessages()
   }
 
-  /// Whether more requests may be in work. A snapshot that takes long is sent again meanwhile, and
-  /// the copies must not fill the memory.
+  /// Whether another request may be in flight.
+  ///
+  /// A leader resends a snapshot that's slow to install, and the copies must not exhaust memory.
   private var hasCapacity: Bool {
     inFlight.count < limits.maxInboundRequests && inFlight.bytes < PeerMessage.maxSize
   }
 
-  /// Takes as many messages as may be in work at once.
+  /// Handles buffered messages while there's capacity for them.
   private func processMessages() {
     do {
-      var before = reader.count
+      var bufferedCount = reader.count
       while !isClosed, hasCapacity, let message = try reader.next() {
-        handle(message, size: before - reader.count)
-        before = reader.count
+        handle(message, size: bufferedCount - reader.count)
+        bufferedCount = reader.count
       }
     } catch {
       return close(because: error.description)
@@ -111,36 +111,37 @@ final class IncomingLink: @unchecked Sendable {
   private func handle(_ message: PeerMessage, size: Int) {
     switch message {
     case .hello(let hello) where peer == nil: onHello?(hello)
-    case .raft(let number, let request) where peer != nil && !request.kind.isReply:
+    case .raft(let requestID, let request) where peer != nil && !request.kind.isReply:
       guard let peer, request.sender == peer else {
-        return close(because: "it sent a message in the name of \(request.sender ?? 0)")
+        return close(because: "received a message that claims to be from \(request.sender ?? 0)")
       }
       inFlight.count += 1
       inFlight.bytes += size
-      host.deliver(request, as: number, from: peer) { [weak self] in
-        self?.finishRequest(number, $0, size: size)
+      host.deliver(request, as: requestID, from: peer) { [weak self] in
+        self?.finishRequest(requestID, $0, size: size)
       }
-    default: close(because: "it said what has no place there")
+    default: close(because: "received an unexpected message")
     }
   }
 
-  /// - Parameter size: how many bytes the request had.
-  private func finishRequest(_ number: Int, _ reply: AnyMessage, size: Int) {
+  private func finishRequest(_ requestID: Int, _ reply: AnyMessage, size: Int) {
     inFlight.count -= 1
     inFlight.bytes -= size
-    if let peer { environment.traffic.recordSent(reply, number, to: peer, send(reply, to: number)) }
+    if let peer {
+      environment.traffic.recordSent(reply, requestID, to: peer, send(reply, to: requestID))
+    }
   }
 
-  /// Nil where the reply is on its way, or else why it is not.
-  private func send(_ reply: AnyMessage, to number: Int) -> LossReason? {
+  /// Sends a reply and returns nil, or returns the reason it was lost.
+  private func send(_ reply: AnyMessage, to requestID: Int) -> LossReason? {
     guard !isClosed else { return isPartitioned ? .cut : .down }
     guard !queue.isFull else {
       connection.close()
-      notifyClosed("it does not read its replies")
+      notifyClosed("the peer stopped reading its replies")
       return .down
     }
-    let isOnItsWay = queue.send(PeerMessage.raft(number: number, reply).frame ?? [])
+    let wasSent = queue.send(PeerMessage.raft(number: requestID, reply).frame ?? [])
     if !connection.isReading { processMessages() }
-    return isOnItsWay ? nil : .dropped
+    return wasSent ? nil : .dropped
   }
 }

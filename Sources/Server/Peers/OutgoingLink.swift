@@ -4,12 +4,13 @@ internal import Platform
 internal import Raft
 internal import Tracing
 
-/// The connection over which this server sends its requests to one peer. On the loop's thread.
+/// The connection that carries this server's requests to one peer.
 ///
-/// A request that cannot leave at once is dropped, as a network may do: a new one, sent later, is
-/// worth more than an old one. Its conversation gets the error at the deadline, and not before.
+/// A request that can't be sent right away is dropped, as on any unreliable network, because a
+/// fresh request is more useful than a stale one. Its RPC still fails only when the reply timeout
+/// expires. Use only on the event loop's thread.
 final class OutgoingLink: @unchecked Sendable {
-  /// The state of the link, as `status` shows it.
+  /// The link's state, as reported by `/status`.
   enum State: String { case connected, connecting, cut }
 
   private let peer: ServerID
@@ -21,20 +22,21 @@ final class OutgoingLink: @unchecked Sendable {
   private var isEstablished = false
   private var connectStart: Int64 = 0
   private var backoff: Int64
-  /// Counts the attempts, so that the timer of an earlier attempt does not end a later one.
+  /// Identifies the current connection attempt, so callbacks from earlier ones can be ignored.
   private var attempt = 0
   private var pendingRPCs: [Int: PendingRPC] = [:]
-  /// The number of the snapshot that is on its way. Until its reply, the peer gets heartbeats in
-  /// place of others: a leader may send one every time, and each can be as large as the store.
+  /// The request ID of the snapshot in flight.
+  ///
+  /// A leader may resend its snapshot with every heartbeat, and each copy can be as large as the
+  /// store. Until the reply arrives, further snapshots are replaced by heartbeats.
   private var snapshotInFlight: Int?
-  /// Since when the peer is not connected, or has answered nothing that it was asked; nil where it
-  /// is within reach.
+  /// When the peer disconnected or stopped replying, or nil if it's reachable.
   private var unreachableSince: Int64? = MonotonicClock.nanoseconds
-  /// Whether no program takes connections at the peer's address. So it is down, and not cut off.
+  /// Whether the peer's address refuses connections, which means it's down rather than partitioned.
   private(set) var isDown = false
   private var isStopped = false
 
-  /// Whether nothing may pass.
+  /// Whether an injected partition blocks this link.
   var isPartitioned = false {
     didSet {
       guard isPartitioned != oldValue else { return }
@@ -44,88 +46,88 @@ final class OutgoingLink: @unchecked Sendable {
 
   var state: State { isPartitioned ? .cut : isEstablished ? .connected : .connecting }
 
-  init(to peer: ServerID, at address: SocketAddress, _ world: HostEnvironment) {
+  init(to peer: ServerID, at address: SocketAddress, _ environment: HostEnvironment) {
     self.peer = peer
     self.address = address
-    self.environment = world
-    backoff = world.limits.backoff.lowerBound
+    self.environment = environment
+    backoff = environment.limits.backoff.lowerBound
   }
 
-  /// Whether the peer has been out of reach for so many nanoseconds.
-  func isUnreachable(for time: Int64, at now: Int64) -> Bool {
-    unreachableSince.map { now - $0 >= time } ?? false
+  /// Returns whether the peer has been unreachable for at least `duration` nanoseconds.
+  func isUnreachable(for duration: Int64, at now: Int64) -> Bool {
+    unreachableSince.map { now - $0 >= duration } ?? false
   }
 
-  /// Puts a question to the peer, if the way is free.
-  func sendRPC(_ question: PendingRPC) {
+  func sendRPC(_ rpc: PendingRPC) {
     guard !isStopped, pendingRPCs.count < environment.limits.maxPendingRPCs else {
-      return question.complete(with: .failure(Unreachable(peer)))
+      return rpc.complete(with: .failure(Unreachable(peer)))
     }
-    let number = environment.traffic.nextRequestID()
-    pendingRPCs[number] = question
+    let requestID = environment.traffic.nextRequestID()
+    pendingRPCs[requestID] = rpc
     if unreachableSince == nil { unreachableSince = MonotonicClock.nanoseconds }
-    environment.loop.after(environment.limits.replyTimeout) { [weak self] in self?.timeOut(number) }
-    let isCopy = snapshotInFlight != nil && question.request.base is InstallSnapshot
+    environment.loop.after(environment.limits.replyTimeout) { [weak self] in
+      self?.timeOut(requestID)
+    }
+    let isDuplicateSnapshot = snapshotInFlight != nil && rpc.request.base is InstallSnapshot
     environment.traffic.recordSent(
-      question.request, number, to: peer, transmit(question.request, as: number))
-    if isCopy { sendHeartbeat(inPlaceOf: question.request) }
+      rpc.request, requestID, to: peer, transmit(rpc.request, as: requestID))
+    if isDuplicateSnapshot { sendHeartbeat(inPlaceOf: rpc.request) }
   }
 
-  /// Shows the peer that its leader is there, with a message that fits every log. To install a
-  /// snapshot may take longer than a follower waits for its leader before it stands for election.
+  /// Sends a heartbeat that matches any log, since installing a snapshot can outlast the follower's
+  /// election timeout.
   private func sendHeartbeat(inPlaceOf request: AnyMessage) {
     guard let leader = request.sender else { return }
     let heartbeat = AppendEntries(term: request.term, leaderID: leader)
     sendRPC(PendingRPC(AnyMessage(heartbeat), to: peer))
   }
 
-  /// Nil where the question is on its way, or else why it is not.
-  private func transmit(_ request: AnyMessage, as number: Int) -> LossReason? {
+  /// Sends a request and returns nil, or returns the reason it was lost.
+  private func transmit(_ request: AnyMessage, as requestID: Int) -> LossReason? {
     guard isEstablished, let queue else { return isPartitioned ? .cut : .down }
     let isSnapshot = request.base is InstallSnapshot
     guard !queue.isFull, !isSnapshot || snapshotInFlight == nil else { return .dropped }
-    guard let frame = PeerMessage.raft(number: number, request).frame else {
+    guard let frame = PeerMessage.raft(number: requestID, request).frame else {
       environment.logThrottled(
         "long \(peer)",
-        "A message to \(peer) is longer than \(PeerMessage.maxSize >> 20) MB, and was not sent: "
-          + "log.batch(from:) takes what goes well into one message, and a snapshot has to fit.")
+        "Dropped a message to \(peer) that exceeds \(PeerMessage.maxSize >> 20) MB. Use "
+          + "log.batch(from:) to limit the entries per message. A snapshot must fit in one message."
+      )
       return .dropped
     }
     guard queue.send(frame) else { return .dropped }
-    if isSnapshot { snapshotInFlight = number }
+    if isSnapshot { snapshotInFlight = requestID }
     return nil
   }
 
-  /// Sends all that was held back.
   func flushDelayed() { queue?.flushDelayed() }
 
-  private func timeOut(_ number: Int) {
-    guard let question = take(number) else { return }
-    // A peer that is no longer asked need not answer.
+  private func timeOut(_ requestID: Int) {
+    guard let rpc = removeRPC(requestID) else { return }
+    // Silence isn't suspicious when no request is outstanding.
     if pendingRPCs.isEmpty, isEstablished { unreachableSince = nil }
-    environment.traffic.recordTimeout(number, to: peer)
-    question.complete(with: .failure(Unreachable(peer)))
+    environment.traffic.recordTimeout(requestID, to: peer)
+    rpc.complete(with: .failure(Unreachable(peer)))
   }
 
-  /// The question of this number, which waits no longer.
-  private func take(_ number: Int) -> PendingRPC? {
-    if snapshotInFlight == number { snapshotInFlight = nil }
-    return pendingRPCs.removeValue(forKey: number)
+  private func removeRPC(_ requestID: Int) -> PendingRPC? {
+    if snapshotInFlight == requestID { snapshotInFlight = nil }
+    return pendingRPCs.removeValue(forKey: requestID)
   }
 
   func stop() {
     isStopped = true
     disconnect()
-    let questions = pendingRPCs.values
+    let rpcs = pendingRPCs.values
     pendingRPCs = [:]
-    for question in questions { question.complete(with: .failure(CancellationError())) }
+    for rpc in rpcs { rpc.complete(with: .failure(CancellationError())) }
   }
 }
 
 // MARK: - Connecting
 
 extension OutgoingLink {
-  /// Tries again at once: the peer has just shown that it is there.
+  /// Resets the backoff and connects immediately, because the peer is known to be up.
   func reconnectNow() {
     guard !isEstablished else { return }
     backoff = environment.limits.backoff.lowerBound
@@ -135,10 +137,10 @@ extension OutgoingLink {
   func connect() {
     guard !isStopped, !isPartitioned, connection == nil else { return }
     attempt += 1
-    let present = attempt
+    let thisAttempt = attempt
     connectStart = MonotonicClock.nanoseconds
     Connection.connect(to: address, on: environment.loop) { [weak self] result in
-      guard let self, attempt == present, !isStopped, !isPartitioned else { return }
+      guard let self, attempt == thisAttempt, !isStopped, !isPartitioned else { return }
       switch result {
       case .success(let connection): startHandshake(connection)
       case .failure(let error): handleDisconnect(error)
@@ -166,7 +168,6 @@ extension OutgoingLink {
     scheduleReconnect()
   }
 
-  /// Closes the connection, if there is one.
   private func disconnect() {
     attempt += 1
     connection?.close()
@@ -176,47 +177,47 @@ extension OutgoingLink {
     if isPartitioned { isDown = false }
   }
 
-  /// Comes back after a pause that grows, and that differs from server to server.
+  /// Retries with exponential backoff and jitter.
   private func scheduleReconnect() {
     guard !isStopped, !isPartitioned else { return }
     attempt += 1
-    let present = attempt
-    let pause = environment.random(in: backoff / 2...backoff)
+    let thisAttempt = attempt
+    let delay = environment.random(in: backoff / 2...backoff)
     backoff = min(backoff * 2, environment.limits.backoff.upperBound)
-    environment.loop.after(pause) { [weak self] in
-      guard let self, attempt == present else { return }
+    environment.loop.after(delay) { [weak self] in
+      guard let self, attempt == thisAttempt else { return }
       connect()
     }
   }
 
-  /// Closes a connection on which nothing moves. Called now and then.
+  /// Closes the connection if the handshake is overdue or the peer has stopped reading.
   func sweep(_ now: Int64) {
     guard let connection else { return }
-    let isLate = !isEstablished && now - connectStart > environment.limits.handshakeTimeout
-    if isLate || connection.isStalled(for: environment.limits.stallTimeout, at: now) {
+    let isOverdue = !isEstablished && now - connectStart > environment.limits.handshakeTimeout
+    if isOverdue || connection.isStalled(for: environment.limits.stallTimeout, at: now) {
       handleDisconnect()
     }
   }
 }
 
-// MARK: - Listening
+// MARK: - Receiving
 
 extension OutgoingLink {
   private func read(_ bytes: UnsafeRawBufferPointer) {
     reader.add(bytes)
     do {
       while let message = try reader.next() {
-        guard take(message) else { return handleDisconnect() }
+        guard handle(message) else { return handleDisconnect() }
       }
     } catch {
       environment.logThrottled(
-        "broken \(peer)", "\(peer) at \(address) sent what is no message: \(error).")
+        "broken \(peer)", "\(peer) at \(address) sent a malformed message: \(error).")
       handleDisconnect()
     }
   }
 
-  /// Takes a message of the peer; false where it should not have come.
-  private func take(_ message: PeerMessage) -> Bool {
+  /// Handles a message from the peer, and returns whether the connection can continue.
+  private func handle(_ message: PeerMessage) -> Bool {
     switch message {
     case .welcome where !isEstablished:
       isEstablished = true
@@ -224,19 +225,19 @@ extension OutgoingLink {
       reader.limit = PeerMessage.maxSize
       backoff = environment.limits.backoff.lowerBound
       return true
-    case .raft(let number, let reply) where isEstablished && reply.kind.isReply:
-      let question = take(number)
-      if question != nil { unreachableSince = nil }
-      environment.traffic.recordReceived(reply, number, from: peer, isAwaited: question != nil)
-      question?.complete(with: .success(reply))
+    case .raft(let requestID, let reply) where isEstablished && reply.kind.isReply:
+      let rpc = removeRPC(requestID)
+      if rpc != nil { unreachableSince = nil }
+      environment.traffic.recordReceived(reply, requestID, from: peer, isAwaited: rpc != nil)
+      rpc?.complete(with: .success(reply))
       return true
     case .rejection(let reason):
       environment.logThrottled(
-        "refused \(peer)", "\(peer) at \(address) refused this server: \(reason)")
+        "refused \(peer)", "\(peer) at \(address) rejected the connection: \(reason)")
       return false
     default:
       environment.logThrottled(
-        "broken \(peer)", "\(peer) at \(address) sent a message that was not expected.")
+        "broken \(peer)", "\(peer) at \(address) sent an unexpected message.")
       return false
     }
   }

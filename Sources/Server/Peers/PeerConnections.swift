@@ -1,26 +1,27 @@
 internal import Networking
 internal import Raft
 
-/// The connections to all peers and from them, and what may pass over them. On the loop's thread.
+/// All connections to and from a server's peers. Use only on the event loop's thread.
 final class PeerConnections: @unchecked Sendable {
   private let environment: HostEnvironment
   private let listener: Listener
   private let links: [ServerID: OutgoingLink]
   private var incoming: [ObjectIdentifier: IncomingLink] = [:]
-  /// Whether no majority has been within reach for a while, this server included: then it cannot
-  /// commit anything or win an election, and the others may have another leader.
+  /// Whether this server has been unable to reach a quorum for a while.
+  ///
+  /// If so, it can't commit or win an election, and the other servers may have a new leader.
   private(set) var hasLostQuorum = false
   /// The servers that count toward a quorum, as far as this one knows.
   var members: [ServerID]
 
-  init(_ listener: Listener, _ world: HostEnvironment) {
+  init(_ listener: Listener, _ environment: HostEnvironment) {
     self.listener = listener
-    self.environment = world
-    members = world.settings.founders
+    self.environment = environment
+    members = environment.settings.founders
     var links: [ServerID: OutgoingLink] = [:]
-    for peer in world.settings.peers {
-      guard let address = world.settings.servers[peer]?.peer else { continue }
-      links[peer] = OutgoingLink(to: peer, at: address, world)
+    for peer in environment.settings.peers {
+      guard let address = environment.settings.servers[peer]?.peer else { continue }
+      links[peer] = OutgoingLink(to: peer, at: address, environment)
     }
     self.links = links
   }
@@ -29,15 +30,15 @@ final class PeerConnections: @unchecked Sendable {
     links.sorted { $0.key < $1.key }.map { ($0.key, $0.value.state) }
   }
 
-  /// Connects to the peers, and hands their requests to `host` from now on.
+  /// Connects to the peers and starts delivering their requests to `host`.
   func start(for host: any AnyServerHost) {
     listener.onConnection = { [weak self] in self?.accept($0, for: host) }
     listener.start()
     for link in links.values { link.connect() }
   }
 
-  func sendRPC(_ question: PendingRPC) {
-    if let link = links[question.peer] { link.sendRPC(question) }
+  func sendRPC(_ rpc: PendingRPC) {
+    if let link = links[rpc.peer] { link.sendRPC(rpc) }
   }
 
   func isConnected(to peer: ServerID) -> Bool { links[peer]?.state == .connected }
@@ -54,11 +55,11 @@ final class PeerConnections: @unchecked Sendable {
     let unreachable = members.filter {
       links[$0].map { $0.state != .connected && !$0.isDown } == true
     }
-    let first = hasLostQuorum ? unreachable.sorted() : inside
-    return first.isEmpty ? outside : first
+    let preferred = hasLostQuorum ? unreachable.sorted() : inside
+    return preferred.isEmpty ? outside : preferred
   }
 
-  /// Lets nothing pass between this server and these peers; for all others again.
+  /// Blocks traffic to and from these peers, and unblocks all others.
   func partition(from peers: Set<ServerID>) {
     for (peer, link) in links { link.isPartitioned = peers.contains(peer) }
     for link in incoming.values {
@@ -66,7 +67,7 @@ final class PeerConnections: @unchecked Sendable {
     }
   }
 
-  /// Holds back what is sent from now on for so many nanoseconds.
+  /// Delays all further outgoing messages by `delay` nanoseconds.
   func delayMessages(by delay: Int64) {
     guard environment.traffic.delay != delay else { return }
     environment.traffic.delay = delay
@@ -76,10 +77,10 @@ final class PeerConnections: @unchecked Sendable {
 
   func sweep(_ now: Int64) {
     for link in links.values { link.sweep(now) }
-    let away = members.count {
+    let unreachableCount = members.count {
       links[$0]?.isUnreachable(for: environment.limits.unreachableTimeout, at: now) == true
     }
-    hasLostQuorum = 2 * away >= members.count
+    hasLostQuorum = 2 * unreachableCount >= members.count
     for link in incoming.values { link.sweep(now) }
   }
 
@@ -89,7 +90,7 @@ final class PeerConnections: @unchecked Sendable {
     for link in links.values { link.stop() }
   }
 
-  // MARK: - Connections that others open
+  // MARK: - Incoming connections
 
   private func accept(_ connection: Connection, for host: any AnyServerHost) {
     guard incoming.values.count(where: { $0.peer == nil }) < environment.limits.maxPendingHandshakes
@@ -99,41 +100,39 @@ final class PeerConnections: @unchecked Sendable {
     let link = IncomingLink(connection, environment, host)
     incoming[ObjectIdentifier(link)] = link
     link.onHello = { [weak self, unowned link] in self?.handleHello(link, $0) }
-    link.onEnd = { [weak self, unowned link] complaint in
+    link.onEnd = { [weak self, unowned link] reason in
       self?.incoming[ObjectIdentifier(link)] = nil
-      guard let complaint else { return }
-      let name = link.peer.map { "\($0)" } ?? "A stranger"
+      guard let reason else { return }
+      let name = link.peer.map { "\($0)" } ?? "an unknown peer"
       self?.environment.logThrottled(
-        "incoming \(name)", "\(name) was shown the door: \(complaint).")
+        "incoming \(name)", "Closed the connection from \(name): \(reason).")
     }
     link.start()
   }
 
-  /// Lets in a peer of this cluster, and refuses every other program with the reason.
+  /// Accepts a peer from this cluster, and rejects anything else with a reason.
   private func handleHello(_ link: IncomingLink, _ hello: Hello) {
     if let reason = rejectionReason(for: hello) { return link.reject(reason) }
-    // Closed without an answer, as if the network had lost the hello.
+    // During a partition, act as if the network lost the hello.
     guard links[hello.from]?.isPartitioned != true else { return link.close() }
-    // A peer that connects again has lost its earlier connection, even if this side has not
-    // noticed.
+    // A peer that reconnects has lost its old connection, even if this side hasn't noticed yet.
     for other in incoming.values where other.peer == hello.from { other.close() }
     link.accept(hello.from)
-    // The peer is there, so the link to it can connect, too.
+    // The peer is evidently up, so don't wait out the backoff.
     links[hello.from]?.reconnectNow()
   }
 
   private func rejectionReason(for hello: Hello) -> String? {
     let settings = environment.settings
     if hello.version != Hello.version {
-      return "it speaks version \(Hello.version) of the protocol, and you speak version "
-        + "\(hello.version)."
+      return "it uses protocol version \(Hello.version), not \(hello.version)."
     }
-    if hello.to != settings.id { return "it is \(settings.id), and you look for \(hello.to)." }
+    if hello.to != settings.id { return "it is \(settings.id), not \(hello.to)." }
     if hello.serverCount != settings.servers.count {
-      return "its cluster has \(settings.servers.count) servers, and yours \(hello.serverCount)."
+      return "its cluster has \(settings.servers.count) servers, not \(hello.serverCount)."
     }
-    if hello.from == settings.id { return "it is itself \(settings.id), and so you are not." }
-    if settings.servers[hello.from] == nil { return "no \(hello.from) is in its cluster." }
+    if hello.from == settings.id { return "both servers claim to be \(settings.id)." }
+    if settings.servers[hello.from] == nil { return "\(hello.from) is not in its cluster." }
     return nil
   }
 }

@@ -1,23 +1,24 @@
 internal import Networking
 internal import Platform
 
-/// What leaves over one connection, in its order, and later where the server is slow. On the loop's
-/// thread.
+/// Sends frames over one connection in order, applying any injected delay.
+///
+/// Use only on the event loop's thread.
 final class SendQueue: @unchecked Sendable {
   private let connection: Connection
   private let environment: HostEnvironment
   private var delayed: [(due: Int64, frame: [UInt8])] = []
   private var delayedBytes = 0
 
-  init(_ connection: Connection, _ world: HostEnvironment) {
+  init(_ connection: Connection, _ environment: HostEnvironment) {
     self.connection = connection
-    self.environment = world
+    self.environment = environment
   }
 
-  /// Whether the other side takes too little of what is sent to it.
+  /// Whether the other side has fallen too far behind in reading.
   var isFull: Bool { connection.unsentByteCount > environment.limits.maxUnsentBytes }
 
-  /// Sends a frame, at once or in a while; false where there is no room for it.
+  /// Sends a frame now or after the delay. Returns false if the queue is full.
   func send(_ frame: [UInt8]) -> Bool {
     guard !isFull else { return false }
     let delay = environment.traffic.delay
@@ -25,7 +26,7 @@ final class SendQueue: @unchecked Sendable {
       connection.send(frame)
       return true
     }
-    // What is held counts, and not the new frame: a snapshot may be longer than the limit.
+    // Don't count the new frame, because a single snapshot may exceed the limit.
     guard delayedBytes <= environment.limits.maxUnsentBytes,
       delayed.count < environment.limits.maxPendingRPCs
     else { return false }
@@ -40,7 +41,7 @@ final class SendQueue: @unchecked Sendable {
     return true
   }
 
-  /// Sends all that is held, since the delay has changed.
+  /// Sends every delayed frame immediately. Called when the delay changes.
   func flushDelayed() { flushDelayed(until: .max) }
 
   private func flushDelayed(until time: Int64) {

@@ -1,37 +1,37 @@
 internal import Raft
 internal import Tracing
 
-/// What a server sends: every message has a number of its own, and the last ones are kept for pages
-/// that show the cluster. On the loop's thread.
+/// Assigns IDs to a server's messages and keeps the most recent ones for the dashboard.
+///
+/// Use only on the event loop's thread.
 final class TrafficRecorder: @unchecked Sendable {
-  /// A message as the network saw it.
   struct SentMessage {
-    /// Its place among all that this server has sent.
+    /// The message's position among all messages that this server has sent.
     let sequence: Int
     let number: Int
     let peer: ServerID
     let kind: AnyMessage.Kind
     let term: Term
     let loss: LossReason?
-    /// The last entry in the snapshot that it brings; nil where it brings none.
+    /// The last index in the message's snapshot, if it carries one.
     let snapshotIndex: LogIndex?
   }
 
-  /// How long what this server sends to its peers is held back, in nanoseconds.
+  /// The injected delay for outgoing messages, in nanoseconds.
   var delay: Int64 = 0
 
-  /// How many messages are kept.
+  /// The number of recent messages to keep.
   static let capacity = 64
 
   private let id: ServerID
   private let tracer: NodeTracer?
   private var lastRequestID: Int
-  /// The last message's place.
   private(set) var lastSequence: Int
   private var recent: [SentMessage] = []
 
-  /// - Parameter start: when the server's life began, in nanoseconds. Both counts begin with it, so
-  ///   that they go on rising from life to life: none sends 100,000 messages a second.
+  /// - Parameter start: The server's start time in nanoseconds. Both counters are derived from it,
+  ///   so they keep increasing across restarts as long as the server sends fewer than 100,000
+  ///   messages per second.
   init(of id: ServerID, _ tracer: NodeTracer? = nil, since start: Int64) {
     self.id = id
     self.tracer = tracer
@@ -40,43 +40,41 @@ final class TrafficRecorder: @unchecked Sendable {
     recent.reserveCapacity(Self.capacity)
   }
 
-  /// The number that a question's frame carries, and its reply's.
+  /// Returns the ID for a new request. Its reply carries the same ID.
   func nextRequestID() -> Int {
     lastRequestID += 1
     return lastRequestID
   }
 
-  /// A message's number in the whole cluster: sender and receiver come to the same.
+  /// Returns a cluster-wide message ID, which the sender and receiver compute independently.
   ///
-  /// - Parameter question: as the frame says, so it may be anything.
-  static func messageID(_ question: Int, from asker: ServerID, isReply: Bool) -> Int {
-    (question &* 100 &+ asker.number) &* 2 &+ (isReply ? 1 : 0)
+  /// `requestID` comes off the wire and can have any value, so the arithmetic wraps.
+  static func messageID(_ requestID: Int, from requester: ServerID, isReply: Bool) -> Int {
+    (requestID &* 100 &+ requester.number) &* 2 &+ (isReply ? 1 : 0)
   }
 
-  /// Notes a request to a peer, or the reply to a peer's, and why it is lost, where that is known.
-  ///
-  /// - Parameter question: the number of the request.
-  func recordSent(_ message: AnyMessage, _ question: Int, to peer: ServerID, _ loss: LossReason?) {
+  /// Records an outgoing request or reply, along with the reason if it's already known to be lost.
+  func recordSent(_ message: AnyMessage, _ requestID: Int, to peer: ServerID, _ loss: LossReason?) {
     let kind = message.kind
-    let asker = kind.isReply ? peer : id
-    let number = Self.messageID(question, from: asker, isReply: kind.isReply)
+    let requester = kind.isReply ? peer : id
+    let number = Self.messageID(requestID, from: requester, isReply: kind.isReply)
     remember(number, peer, message, loss)
-    let asked = kind.isReply ? Self.messageID(question, from: asker, isReply: false) : nil
-    tracer?.sent(message, number, to: peer, answers: asked, loss)
+    let requestMessageID =
+      kind.isReply ? Self.messageID(requestID, from: requester, isReply: false) : nil
+    tracer?.sent(message, number, to: peer, answers: requestMessageID, loss)
   }
 
-  /// Notes that a reply has come, and whether a conversation has waited for it.
-  func recordReceived(_ reply: AnyMessage, _ question: Int, from peer: ServerID, isAwaited: Bool) {
+  /// Records an incoming reply and whether its RPC was still waiting.
+  func recordReceived(_ reply: AnyMessage, _ requestID: Int, from peer: ServerID, isAwaited: Bool) {
     guard let tracer else { return }
-    let number = Self.messageID(question, from: id, isReply: true)
+    let number = Self.messageID(requestID, from: id, isReply: true)
     guard isAwaited else { return tracer.lost(number, from: peer, to: id, .unawaited) }
-    let asked = Self.messageID(question, from: id, isReply: false)
-    tracer.delivered(reply, number, from: peer, answers: asked)
+    let requestMessageID = Self.messageID(requestID, from: id, isReply: false)
+    tracer.delivered(reply, number, from: peer, answers: requestMessageID)
   }
 
-  /// Notes that no reply came in time.
-  func recordTimeout(_ question: Int, to peer: ServerID) {
-    tracer?.timedOut(Self.messageID(question, from: id, isReply: false), to: peer)
+  func recordTimeout(_ requestID: Int, to peer: ServerID) {
+    tracer?.timedOut(Self.messageID(requestID, from: id, isReply: false), to: peer)
   }
 
   private func remember(_ number: Int, _ peer: ServerID, _ message: AnyMessage, _ loss: LossReason?)
@@ -89,13 +87,13 @@ final class TrafficRecorder: @unchecked Sendable {
     if recent.count < Self.capacity {
       recent.append(message)
     } else {
-      // Both counts began at a multiple: this is where the oldest stands.
+      // The sequence starts at a multiple of `capacity`, so this overwrites the oldest message.
       recent[(lastSequence - 1) % Self.capacity] = message
     }
   }
 
-  /// What was sent after the message of this place, in order, as far as it is kept.
-  func messages(after place: Int) -> [SentMessage] {
-    recent.filter { $0.sequence > place }.sorted { $0.sequence < $1.sequence }
+  /// Returns the retained messages that were sent after `sequence`, oldest first.
+  func messages(after sequence: Int) -> [SentMessage] {
+    recent.filter { $0.sequence > sequence }.sorted { $0.sequence < $1.sequence }
   }
 }

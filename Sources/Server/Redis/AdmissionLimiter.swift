@@ -1,12 +1,12 @@
-/// Lets about so many commands be under way at a time, of all clients together. On the loop's
-/// thread.
+/// Applies backpressure by limiting the commands in flight across all clients.
 ///
-/// A client that is let in brings all it has. The others wait in line, and their commands in their
-/// connections. Otherwise a thousand clients could bring so much at once that the server has no
-/// time for its heartbeats, and loses the lead. And nothing leaves a server before the disk has its
-/// log: so four clients with large values could keep the heartbeats back for as long.
+/// Without it, a thousand clients could keep the leader too busy to send heartbeats. So could just
+/// four clients with large values, because heartbeats wait until the log is durable.
+///
+/// The limit is soft: an admitted client submits everything it has buffered, while the others wait
+/// their turn. Use only on the event loop's thread.
 final class AdmissionLimiter {
-  /// How many bytes may be under way before the next command waits: what goes into one message.
+  /// The limit on bytes in flight, which is about what fits in one message.
   private static let maxBytes = 1 << 20
 
   private let maxCount: Int
@@ -17,12 +17,12 @@ final class AdmissionLimiter {
 
   init(maxCount: Int) { self.maxCount = maxCount }
 
-  /// Whether a client may bring its commands: there is room, and no other client waits for it.
+  /// Whether there's capacity for another client and no one is ahead of it.
   var canAdmit: Bool {
     count < maxCount && !isAtByteLimit && (waitingClients.isEmpty || isAdmitting)
   }
 
-  /// Whether the commands under way are so large that also a client that is in has to wait.
+  /// Whether so many bytes are in flight that even an admitted client must wait.
   var isAtByteLimit: Bool { bytes >= Self.maxBytes }
 
   func acquire(bytes size: Int) {
@@ -32,11 +32,11 @@ final class AdmissionLimiter {
 
   func enqueue(_ client: RedisClient) { waitingClients.append(client) }
 
-  /// So many commands with so many bytes have been answered, or their client is gone.
+  /// Releases the capacity held by commands that have completed or whose client disconnected.
   func release(commands: Int, bytes size: Int) {
     count -= commands
     bytes -= size
-    // A client that is called may be answered at once, and so come here again.
+    // An admitted client may get an immediate response, which reenters this method.
     guard !isAdmitting else { return }
     isAdmitting = true
     while count < maxCount, !isAtByteLimit, !waitingClients.isEmpty {

@@ -1,33 +1,34 @@
-/// Keys and values of clients are bytes, and the store keeps texts.
+/// A lossless encoding of Redis keys and values, which are bytes, as the strings the store holds.
 ///
-/// A text is kept as it is. Bytes that are no text become signs that no text has (private ones of
-/// Unicode), one for each byte that is not ASCII. So do texts that Swift takes for equal to others:
-/// "é" may be one sign or two, and these are different keys for clients of Redis. So two stored
-/// texts are equal only if the bytes were the same.
+/// Ordinary UTF-8 is stored unchanged. In anything else, each non-ASCII byte is escaped as a
+/// private-use scalar. That includes text that isn't in NFC: Swift considers both forms of "é"
+/// equal, but to Redis they're different keys. Two stored strings are therefore equal only if their
+/// original bytes were.
 ///
-/// On bytes, since a leader sends no heartbeat while it works on a value of a megabyte.
+/// This code works on raw bytes for speed, because a leader sends no heartbeats while it runs.
 enum BinarySafeString {
-  /// The signs from U+10FE80 to U+10FEFF stand for the bytes from 0x80 to 0xFF. In UTF-8 they have
-  /// four bytes, which begin with these; the last bit here may be set.
+  /// The first three UTF-8 bytes of U+10FE80...U+10FEFF, which stand for the bytes 0x80...0xFF.
+  ///
+  /// The low bit of the third byte varies.
   private static let escapePrefix: (UInt8, UInt8, UInt8) = (0xF4, 0x8F, 0xBA)
 
   static func encode(_ bytes: [UInt8]) -> String {
     if let text = String(validating: bytes, as: UTF8.self), canStoreVerbatim(text) { return text }
-    let signs = [UInt8](unsafeUninitializedCapacity: 4 * bytes.count) { signs, count in
-      // Always four bytes, and the next ones over what was too much: where bytes have no order, a
-      // decision for each takes several times as long.
-      let text = UnsafeMutableRawBufferPointer(signs)
+    let escaped = [UInt8](unsafeUninitializedCapacity: 4 * bytes.count) { escaped, count in
+      // Always store four bytes and let the next store overwrite the excess. On random data, a
+      // branch per byte is several times slower.
+      let buffer = UnsafeMutableRawBufferPointer(escaped)
       for byte in bytes {
-        let isPlain = byte < 0x80
-        let sign = isPlain ? UInt32(byte) : Self.escapeScalar(for: byte)
-        text.storeBytes(of: sign.littleEndian, toByteOffset: count, as: UInt32.self)
-        count += isPlain ? 1 : 4
+        let isASCII = byte < 0x80
+        let scalar = isASCII ? UInt32(byte) : Self.escapeScalar(for: byte)
+        buffer.storeBytes(of: scalar.littleEndian, toByteOffset: count, as: UInt32.self)
+        count += isASCII ? 1 : 4
       }
     }
-    return String(uncheckedUTF8: signs)
+    return String(uncheckedUTF8: escaped)
   }
 
-  /// The four bytes of a sign, the first one lowest.
+  /// Returns the four UTF-8 bytes that escape `byte`, packed in little-endian order.
   private static func escapeScalar(for byte: UInt8) -> UInt32 {
     let third = UInt32(escapePrefix.2 | (byte >> 6) & 1)
     return UInt32(0x80 | byte & 0x3F) << 24 | third << 16 | UInt32(escapePrefix.1) << 8
@@ -37,7 +38,7 @@ enum BinarySafeString {
   static func decode(_ text: String) -> [UInt8] {
     var text = text
     return text.withUTF8 { text in
-      // All signs of such a text that are not ASCII stand for bytes: so the first one tells.
+      // In an escaped string, every non-ASCII scalar is an escape, so checking the first is enough.
       guard let first = text.firstIndex(where: { $0 >= 0x80 }), isEscape(text, at: first) else {
         return Array(text)
       }
@@ -61,22 +62,21 @@ enum BinarySafeString {
       && text[index + 2] & 0xFE == escapePrefix.2
   }
 
-  /// Whether a text is stored as it is.
   private static func canStoreVerbatim(_ text: String) -> Bool {
     var text = text
-    let (hasMarks, hasSigns) = text.withUTF8 { text in
-      // Signs before U+0300, such as "é", are never put together from others.
+    let (mayHaveCombiningMarks, hasEscapes) = text.withUTF8 { text in
+      // A string with only scalars below U+0300, such as "é", is always in NFC.
       guard text.contains(where: { $0 >= 0xCC }) else { return (false, false) }
       return (true, text.indices.contains { text[$0] == escapePrefix.0 && isEscape(text, at: $0) })
     }
-    return !hasSigns && (!hasMarks || text.isNFC)
+    return !hasEscapes && (!mayHaveCombiningMarks || text.isNFC)
   }
 }
 
 extension String {
-  /// The text of bytes that are known to be one: where each was part of a text before.
+  /// Creates a string from bytes that are known to be valid UTF-8.
   ///
-  /// Otherwise Swift looks at them again. For a large value, this takes longer than all the rest.
+  /// For a large value, validating again would take longer than all the other work combined.
   fileprivate init(uncheckedUTF8 bytes: [UInt8]) {
     if #available(macOS 26, *) {
       self.init(copying: UTF8Span(unchecked: bytes.span))

@@ -1,5 +1,4 @@
-/// Clients of a Redis cluster ask where one of 16384 slots is served, and each key is in one of
-/// them. Here all slots are the leader's.
+/// Maps keys to the 16,384 hash slots of a Redis cluster. Here, the leader serves every slot.
 ///
 /// See redis.io/docs/latest/operate/oss_and_stack/reference/cluster-spec.
 enum HashSlot {
@@ -9,7 +8,7 @@ enum HashSlot {
     Int(crc16(hashTag(of: key)) & 16_383)
   }
 
-  /// What stands between the first braces: keys with the same there are in one slot.
+  /// Returns the part of the key inside its first pair of braces, or the whole key if there's none.
   private static func hashTag(of key: [UInt8]) -> ArraySlice<UInt8> {
     guard let open = key.firstIndex(of: UInt8(ascii: "{")),
       let close = key[open...].firstIndex(of: UInt8(ascii: "}")), close > open + 1
@@ -17,7 +16,7 @@ enum HashSlot {
     return key[(open + 1)..<close]
   }
 
-  /// CRC16 in the variant XMODEM.
+  /// Computes CRC-16/XMODEM.
   private static func crc16(_ bytes: ArraySlice<UInt8>) -> UInt16 {
     bytes.reduce(into: 0) { sum, byte in
       sum ^= UInt16(byte) << 8

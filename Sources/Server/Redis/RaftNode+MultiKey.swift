@@ -1,40 +1,39 @@
 internal import Contracts
 
 extension RaftNode {
-  /// Hands in an operation for each key of a command, and answers how many keys had a value.
+  /// Submits one operation per key and responds with the number of keys that existed.
   ///
-  /// The store's operations know one key each. So, other than with Redis, another client may see
-  /// the store between the first key and the last.
+  /// Unlike in Redis, the command isn't atomic: another client may observe it half done.
   func submitForEachKey(
     _ call: RedisCommand.Call,
     _ operation: (RedisCommand.Call) throws(RedisValue) -> KeyValue.Operation
   ) throws(RedisValue) {
     let keys = call.arguments.dropFirst()
     guard keys.count == 1 || call.attachSession == nil else {
-      throw .error("ERR ONCE is for one key: each has a number of its own.")
+      throw .error("ERR ONCE supports only one key per command.")
     }
     guard Set(keys.map(HashSlot.slot)).count == 1 else {
       throw .error("CROSSSLOT Keys in request don't hash to the same slot")
     }
-    let answers = MultiKeyResponse(of: call, keys.count)
-    var parts: [(RedisCommand.Call, KeyValue.Operation)] = []
+    let combiner = MultiKeyResponse(of: call, keys.count)
+    var subcommands: [(RedisCommand.Call, KeyValue.Operation)] = []
     for key in keys {
-      var part = call
-      part.arguments = [call.arguments[0], key]
-      part.respond = { answers.add($0) }
-      parts.append((part, try operation(part)))
+      var subcommand = call
+      subcommand.arguments = [call.arguments[0], key]
+      subcommand.respond = { combiner.add($0) }
+      subcommands.append((subcommand, try operation(subcommand)))
     }
-    for (part, operation) in parts {
+    for (subcommand, operation) in subcommands {
       do throws(RedisValue) {
-        try submit(operation, part, checksExistenceOnly: true)
+        try submit(operation, subcommand, checksExistenceOnly: true)
       } catch {
-        answers.add(error)
+        combiner.add(error)
       }
     }
   }
 }
 
-/// Makes one answer of those for each key of a command. On the loop's thread.
+/// Combines the per-key responses to a multi-key command. Use only on the event loop's thread.
 private final class MultiKeyResponse: @unchecked Sendable {
   private let call: RedisCommand.Call
   private let count: Int
@@ -47,11 +46,11 @@ private final class MultiKeyResponse: @unchecked Sendable {
     self.count = count
   }
 
-  func add(_ answer: RedisValue) {
-    if case .integer(let number) = answer {
+  func add(_ response: RedisValue) {
+    if case .integer(let number) = response {
       existingKeyCount += number
     } else {
-      errors.append(answer)
+      errors.append(response)
     }
     responseCount += 1
     if responseCount == count { call.respond(combined) }
@@ -59,10 +58,9 @@ private final class MultiKeyResponse: @unchecked Sendable {
 
   private var combined: RedisValue {
     guard let error = errors.first else { return .integer(existingKeyCount) }
-    // A client may always repeat a read. If it repeats another command of which one part was done,
-    // it gets a wrong number.
+    // A read is always safe to retry. Retrying a partly applied write would return the wrong count.
     if RedisCommand.named(call.arguments[0])?.flags.contains("readonly") == true { return error }
     let isPartlyDone = errors.count < count || errors.contains(where: \.isUnknown)
-    return isPartlyDone && count > 1 ? .unknown("Not every key has an answer") : error
+    return isPartlyDone && count > 1 ? .unknown("The command didn't complete for every key") : error
   }
 }

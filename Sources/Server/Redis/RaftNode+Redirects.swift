@@ -2,31 +2,31 @@ internal import Networking
 internal import Platform
 internal import Raft
 
-/// A command that is in no log, and whose client waits to hear where the leader is.
+/// A command that never entered the log and whose client is waiting to be redirected.
 struct RejectedCommand {
   let call: RedisCommand.Call
-  /// When its client is told that there is no leader.
+  /// When to give up and tell the client that there's no leader.
   let deadline: Int64
-  /// Whether there was no leader at first.
+  /// Whether the command has already had to wait for a leader.
   var hasWaited = false
 }
 
 extension RaftNode {
-  /// The server that clients can turn to, if the report of this one is right about the leader.
+  /// Returns the leader in `report`, unless there's reason to think that it's out of date.
   ///
-  /// A server takes a leader that is gone for its leader until its election timer elapses. And a
-  /// leader that no majority answers may not know that there is another one.
+  /// A follower keeps reporting a dead leader until its election timer fires, and a leader without
+  /// a quorum may not know that it has been replaced.
   func reachableLeader(in report: ServerReport) -> ServerID? {
     guard let leader = report.leader else { return nil }
-    let isThere =
+    let isReachable =
       leader == environment.settings.id ? !peers.hasLostQuorum : peers.isConnected(to: leader)
-    return isThere ? leader : nil
+    return isReachable ? leader : nil
   }
 
-  /// Answers a command that is in no log, and so may be repeated at the leader.
+  /// Redirects the client to the leader. The command must be safe to retry there.
   ///
-  /// Where there is none, its client waits until one is elected. Most clients repeat a command a
-  /// few times at once, and then give up: too soon for an election.
+  /// If there's no leader, the response waits for one. Most clients retry a few times in quick
+  /// succession and would give up before an election finishes.
   func redirect(_ call: RedisCommand.Call) {
     guard rejectedCommands.count < environment.limits.maxPendingCommands else {
       return call.respond(.noLeader)
@@ -43,8 +43,8 @@ extension RaftNode {
       let waiting = rejectedCommands
       rejectedCommands = []
       for command in waiting {
-        if let answer = response(to: command, leader: leader) {
-          command.call.respond(answer)
+        if let response = self.response(to: command, leader: leader) {
+          command.call.respond(response)
         } else {
           rejectedCommands.append(command)
           rejectedCommands[rejectedCommands.count - 1].hasWaited = true
@@ -59,45 +59,47 @@ extension RaftNode {
   /// it was removed and nobody told it. Not every client tries another server by itself, but all
   /// of them follow redirects.
   ///
-  /// Without a majority on any side, a client would be sent to and fro without end. So this happens
-  /// only so many times a second.
+  /// If neither side has a quorum, clients would bounce back and forth forever, so these redirects
+  /// are rate limited.
   private var blindRedirectTarget: ServerID? {
     let now = MonotonicClock.nanoseconds
-    let isLeftOut =
+    let mayBeRemoved =
       host.supportsMembershipChanges && now - leaderSeenAt >= environment.limits.leaderWaitTimeout
-    guard peers.hasLostQuorum || isLeftOut, let server = redirectCandidate else { return nil }
+    guard peers.hasLostQuorum || mayBeRemoved, let server = redirectCandidate else { return nil }
     if now - blindRedirects.since > 1_000_000_000 { blindRedirects = (now, 0) }
     blindRedirects.count += 1
     return blindRedirects.count > environment.limits.maxBlindRedirectsPerSecond ? nil : server
   }
 
-  /// A server that may know a leader that this server does not know. Another one each second, as
-  /// one may be down.
+  /// A server that might know the leader. The choice rotates every second in case one is down.
   var redirectCandidate: ServerID? {
-    let all = peers.redirectCandidates.filter { environment.settings.clientAddress(of: $0) != nil }
+    let candidates = peers.redirectCandidates.filter {
+      environment.settings.clientAddress(of: $0) != nil
+    }
     let second = Int(MonotonicClock.nanoseconds / 1_000_000_000)
-    return all.isEmpty ? nil : all[second % all.count]
+    return candidates.isEmpty ? nil : candidates[second % candidates.count]
   }
 
-  /// Nil where it is too early to say.
+  /// Returns the response to a rejected command, or nil if it should keep waiting.
   private func response(to command: RejectedCommand, leader: ServerID?) -> RedisValue? {
     guard let leader else {
-      let isLate = MonotonicClock.nanoseconds >= command.deadline
-      return peers.hasLostQuorum || isLate ? .noLeader : nil
+      let isOverdue = MonotonicClock.nanoseconds >= command.deadline
+      return peers.hasLostQuorum || isOverdue ? .noLeader : nil
     }
-    // Sent on to this server itself, the client would come back at once, and be refused for ever
-    // where the server is wrong.
+    // Redirect to this server only if it has just become the leader. Otherwise, a server that
+    // wrongly claims to lead would send the client into an endless loop.
     guard leader != environment.settings.id || command.hasWaited else { return .noLeader }
     guard let address = environment.settings.clientAddress(of: leader) else {
       return .error(
-        "CLUSTERDOWN \(leader) leads, but this server does not know its address for clients.")
+        "CLUSTERDOWN \(leader) is the leader, but its client address is unknown.")
     }
-    let words = command.call.arguments
-    return .error("MOVED \(HashSlot.slot(forKey: words.count > 1 ? words[1] : [])) \(address)")
+    let arguments = command.call.arguments
+    return .error(
+      "MOVED \(HashSlot.slot(forKey: arguments.count > 1 ? arguments[1] : [])) \(address)")
   }
 }
 
 extension RedisValue {
   fileprivate static let noLeader = error(
-    "CLUSTERDOWN No leader is known at the moment: try again soon.")
+    "CLUSTERDOWN There is no known leader. Try again shortly.")
 }

@@ -1,32 +1,32 @@
 internal import Networking
 internal import Platform
 
-/// A client that speaks the protocol of Redis. On the loop's thread.
+/// The server's side of a connection from a Redis client.
 ///
-/// Its commands are carried out in their order, without waiting for each other's answers, and the
-/// answers leave in the same order.
+/// Commands are pipelined: they start in order without waiting for one another, and their responses
+/// are sent in the same order. Use only on the event loop's thread.
 package final class RedisClient: AcceptedClient, @unchecked Sendable {
-  /// Carries out the words of a command, and answers now or later.
-  package typealias Handler = (_ words: [[UInt8]], RedisClient, @escaping ResponseHandler) -> Void
+  /// Executes a command and responds, either immediately or later.
+  package typealias Handler = (_ arguments: [[UInt8]], RedisClient, @escaping ResponseHandler) ->
+    Void
   package typealias ResponseHandler = @Sendable (RedisValue) -> Void
 
-  /// A command that has been taken.
   private struct PendingCommand {
     var startTime: Int64
     var version: Int
-    /// How many bytes its words have.
+    /// The total size of the arguments in bytes.
     let size: Int
-    /// Whether it may change something. Any other one may be carried out anew, here or elsewhere.
+    /// Whether the command may modify the store. If not, it's safe to retry, here or elsewhere.
     var mayWrite = false
-    /// Its words, until it is carried out anew.
+    /// The command's arguments, which are cleared when it's retried.
     var arguments: [[UInt8]]
     var response: RedisValue?
   }
 
   var onEnd: (() -> Void)?
-  /// No other client of this server has had the same.
+  /// An ID that's unique among this server's clients.
   let id: Int
-  /// Of the protocol: 2, or 3 once the client has said so.
+  /// The protocol version: 2, unless the client has asked for 3.
   var version = 2
   private let connection: Connection
   private let limits: NodeLimits
@@ -34,28 +34,26 @@ package final class RedisClient: AcceptedClient, @unchecked Sendable {
   private let handler: Handler
   private var reader = RedisReader()
   private var pipeline: [PendingCommand] = []
-  /// How many of these have been answered to the client.
+  /// The number of commands at the front of `pipeline` whose responses have been sent.
   private var respondedCount = 0
-  /// The number of the first in `taken`, counted from the first command of all.
+  /// The sequence number of the first command in `pipeline`.
   private var firstSequence = 0
   private var lastActivity = MonotonicClock.nanoseconds
   private var isProcessing = false
-  /// Whether it stands in the gate's line.
   private var isAwaitingAdmission = false
-  /// Whether a get is under way that has no entry in the log.
   private var hasLogFreeReadInFlight = false
   private var isHalfClosed = false
-  /// Whether the connection ends after the answers to what has been taken.
+  /// Whether to close the connection once the pipeline has drained.
   private var isClosing = false
 
   init(
-    _ connection: Connection, id: Int = 1, _ limits: NodeLimits, _ gate: AdmissionLimiter,
+    _ connection: Connection, id: Int = 1, _ limits: NodeLimits, _ limiter: AdmissionLimiter,
     _ handler: @escaping Handler
   ) {
     self.id = id
     self.connection = connection
     self.limits = limits
-    self.limiter = gate
+    self.limiter = limiter
     self.handler = handler
   }
 
@@ -70,11 +68,11 @@ package final class RedisClient: AcceptedClient, @unchecked Sendable {
   }
 
   private func notifyClosed() {
-    guard let tell = onEnd else { return }
+    guard let callback = onEnd else { return }
     onEnd = nil
-    tell()
-    let open = pipeline[respondedCount...].filter { $0.response == nil }
-    limiter.release(commands: open.count, bytes: open.reduce(0) { $0 + $1.size })
+    callback()
+    let unanswered = pipeline[respondedCount...].filter { $0.response == nil }
+    limiter.release(commands: unanswered.count, bytes: unanswered.reduce(0) { $0 + $1.size })
   }
 
   func read(_ bytes: UnsafeRawBufferPointer) {
@@ -83,21 +81,22 @@ package final class RedisClient: AcceptedClient, @unchecked Sendable {
     processCommands()
   }
 
-  /// A client that sends nothing more may still wait for answers.
+  /// Handles the end of input. A client that has only half-closed may still await responses.
   private func handleEnd(_ error: SystemError?) {
     guard error == nil else { return close() }
     isHalfClosed = true
     processCommands()
   }
 
-  /// Notes that the command that is being taken goes into the log, and may change something there.
+  /// Marks the command being dispatched as one that may modify the store.
   func markAsWrite() { pipeline[pipeline.count - 1].mayWrite = true }
 
-  /// Ends the connection after the answers to what has been taken.
   func closeWhenDrained() { isClosing = true }
 
-  /// Whether a get may go without an entry in the log. Only the log keeps a client's commands in
-  /// their order: so this needs that no other one is under way, and the next one waits for it.
+  /// Returns whether the current read may bypass the log, and if so, blocks later commands.
+  ///
+  /// Only the log keeps a client's commands in order, so a read can bypass it only when it's the
+  /// client's sole command in flight.
   func beginLogFreeRead() -> Bool {
     hasLogFreeReadInFlight = pipeline.count - respondedCount == 1
     return hasLogFreeReadInFlight
@@ -108,26 +107,26 @@ package final class RedisClient: AcceptedClient, @unchecked Sendable {
       && connection.unsentByteCount < limits.maxUnsentBytes
   }
 
-  /// Takes what has waited for the gate.
+  /// Resumes processing when the limiter admits this client.
   func admit() {
     isAwaitingAdmission = false
     processCommands()
   }
 
   private func processCommands() {
-    // An answer that comes at once makes room for the next command, which is taken below.
+    // An immediate response reenters this method. The loop below picks up the next command.
     guard !isProcessing, onEnd != nil else { return }
     isProcessing = true
     defer { isProcessing = false }
     do {
-      let isIn = limiter.canAdmit
-      // All that has come: answers that leave together cost less.
-      while isIn, !limiter.isAtByteLimit, hasCapacity, !isClosing,
-        let words = try reader.nextCommand()
+      let isAdmitted = limiter.canAdmit
+      // Dispatch everything that's buffered, because batched responses are cheaper to send.
+      while isAdmitted, !limiter.isAtByteLimit, hasCapacity, !isClosing,
+        let arguments = try reader.nextCommand()
       {
-        dispatch(words, to: handler)
+        dispatch(arguments, to: handler)
       }
-      if !isIn || limiter.isAtByteLimit, !isAwaitingAdmission, reader.count > 0 {
+      if !isAdmitted || limiter.isAtByteLimit, !isAwaitingAdmission, reader.count > 0 {
         isAwaitingAdmission = true
         limiter.enqueue(self)
       }
@@ -136,25 +135,25 @@ package final class RedisClient: AcceptedClient, @unchecked Sendable {
       isClosing = true
       dispatch([]) { $2(.error("ERR Protocol error: \(error)")) }
     }
-    // What comes meanwhile waits in the connection, and is taken in one piece.
+    // Let further commands accumulate in the socket so they can be read as one batch.
     connection.isReading = hasCapacity && !isAwaitingAdmission && respondedCount == pipeline.count
     closeIfDrained()
   }
 
-  private func dispatch(_ words: [[UInt8]], to handler: Handler) {
-    let number = firstSequence + pipeline.count
-    let size = words.reduce(0) { $0 + $1.count }
+  private func dispatch(_ arguments: [[UInt8]], to handler: Handler) {
+    let sequence = firstSequence + pipeline.count
+    let size = arguments.reduce(0) { $0 + $1.count }
     pipeline.append(
       PendingCommand(
-        startTime: MonotonicClock.nanoseconds, version: version, size: size, arguments: words))
+        startTime: MonotonicClock.nanoseconds, version: version, size: size, arguments: arguments))
     limiter.acquire(bytes: size)
-    handler(words, self) { [weak self] in self?.respond(to: number, with: $0) }
-    // HELLO is answered in the version that it asks for.
-    if number >= firstSequence { pipeline[number - firstSequence].version = version }
+    handler(arguments, self) { [weak self] in self?.respond(to: sequence, with: $0) }
+    // The response to HELLO uses the version that HELLO asked for.
+    if sequence >= firstSequence { pipeline[sequence - firstSequence].version = version }
   }
 
-  private func respond(to number: Int, with value: RedisValue) {
-    let offset = number - firstSequence
+  private func respond(to sequence: Int, with value: RedisValue) {
+    let offset = sequence - firstSequence
     guard onEnd != nil, offset >= respondedCount, pipeline[offset].response == nil else { return }
     hasLogFreeReadInFlight = false
     pipeline[offset].response = value
@@ -162,8 +161,8 @@ package final class RedisClient: AcceptedClient, @unchecked Sendable {
     defer { limiter.release(commands: 1, bytes: size) }
     guard offset == respondedCount else { return }
     var bytes: [UInt8] = []
-    while respondedCount < pipeline.count, let answer = pipeline[respondedCount].response {
-      answer.write(to: &bytes, version: pipeline[respondedCount].version)
+    while respondedCount < pipeline.count, let response = pipeline[respondedCount].response {
+      response.write(to: &bytes, version: pipeline[respondedCount].version)
       pipeline[respondedCount].response = nil
       pipeline[respondedCount].arguments = []
       respondedCount += 1
@@ -183,44 +182,44 @@ package final class RedisClient: AcceptedClient, @unchecked Sendable {
     notifyClosed()
   }
 
-  /// Ends what has taken too long. Called now and then.
   func sweep(_ now: Int64, responseTimeout: Int64) {
     if connection.isStalled(for: limits.stallTimeout, at: now) { return close() }
     if respondedCount == pipeline.count, now - lastActivity > limits.idleTimeout { return close() }
     expireCommands(startedBefore: now - responseTimeout)
-    // The client may have read what it had to read before the next commands are taken.
+    // The client may have caught up on its responses, which frees capacity.
     processCommands()
   }
 
-  /// Ends the wait for answers to commands that were taken before `time`.
+  /// Times out overdue writes. An overdue read is retried once before it fails.
   private func expireCommands(startedBefore time: Int64) {
-    let numbers = firstSequence + respondedCount..<firstSequence + pipeline.count
-    for number in numbers {
-      // An answer may let go of others before it.
-      let offset = number - firstSequence
+    let sequences = firstSequence + respondedCount..<firstSequence + pipeline.count
+    for sequence in sequences {
+      // Responding can shift the pipeline, so recompute the offset each time.
+      let offset = sequence - firstSequence
       guard offset >= respondedCount, offset < pipeline.count, pipeline[offset].startTime < time
       else { break }
       guard pipeline[offset].response == nil else { continue }
-      let (words, late) = (pipeline[offset].arguments, "No answer came in time")
+      let (arguments, reason) = (pipeline[offset].arguments, "The request timed out")
       if pipeline[offset].mayWrite {
-        respond(to: number, with: .unknown(late))
-      } else if words.isEmpty {
-        respond(to: number, with: .error("CLUSTERDOWN \(late): try again."))
+        respond(to: sequence, with: .unknown(reason))
+      } else if arguments.isEmpty {
+        respond(to: sequence, with: .error("CLUSTERDOWN \(reason). Try again."))
       } else {
-        // By now, this server may know where the leader is, or that it has no majority.
+        // By now, this server may know who the leader is or that it has lost its quorum.
         pipeline[offset].arguments = []
         pipeline[offset].startTime = MonotonicClock.nanoseconds
-        handler(words, self) { [weak self] in self?.respond(to: number, with: $0) }
+        handler(arguments, self) { [weak self] in self?.respond(to: sequence, with: $0) }
       }
     }
   }
 }
 
 extension RedisValue {
-  /// Clients repeat a command after some errors of Redis. This one is none of them: the command
-  /// could be carried out twice.
+  /// Returns the error for a write whose outcome is unknown.
+  ///
+  /// It avoids the standard error codes that clients retry, since a retry could apply it twice.
   static func unknown(_ reason: String) -> RedisValue {
-    .error("UNKNOWN \(reason): the command may still be carried out, or never be.")
+    .error("UNKNOWN \(reason). The command may or may not take effect.")
   }
 
   var isUnknown: Bool {

@@ -2,8 +2,9 @@ internal import Networking
 internal import Raft
 
 extension RedisCommand {
-  /// What clients ask to learn where the leader is: to them it is the master of all slots, and the
-  /// others are its replicas.
+  /// The commands that clients use to find the leader.
+  ///
+  /// The leader appears as the master of every slot, and the other servers as its replicas.
   static let cluster = [
     RedisCommand("HELLO [version [AUTH user password] [SETNAME name]]", "fast") {
       node, call throws(RedisValue) in
@@ -41,36 +42,37 @@ extension RedisCommand {
       }
     },
     RedisCommand("CLUSTER word [words]", "loading") { node, call throws(RedisValue) in
-      let answer: @Sendable (RedisTopology) -> RedisValue
+      let makeResponse: @Sendable (RedisTopology) -> RedisValue
       switch call.keyword(at: 1) {
-      case "SLOTS": answer = \.slots
-      case "SHARDS": answer = \.shards
-      case "NODES": answer = \.nodes
-      case "INFO": answer = \.info
+      case "SLOTS": makeResponse = \.slots
+      case "SHARDS": makeResponse = \.shards
+      case "NODES": makeResponse = \.nodes
+      case "INFO": makeResponse = \.info
       default: throw unknownSubcommand(of: call)
       }
-      node.respondWithTopology(call, answer)
+      node.respondWithTopology(call, makeResponse)
     },
   ]
 
-  /// The version of the protocol that a HELLO asks for. There are no passwords here: as with a
-  /// Redis that has none, any is right for the user "default".
+  /// Returns the protocol version that a HELLO requests.
+  ///
+  /// Like a Redis server without a password, this accepts any password for the user "default".
   private static func requestedVersion(in call: Call) throws(RedisValue) -> Int {
     guard call.arguments.count > 1 else { return call.client.version }
     guard let version = Int(call.keyword(at: 1)) else {
       throw .error("ERR Protocol version is not an integer or out of range")
     }
     guard 2...3 ~= version else { throw .error("NOPROTO unsupported protocol version") }
-    var place = 2
-    while place < call.arguments.count {
-      switch (call.keyword(at: place), call.arguments.count - place) {
+    var index = 2
+    while index < call.arguments.count {
+      switch (call.keyword(at: index), call.arguments.count - index) {
       case ("AUTH", 3...):
-        guard call.arguments[place + 1].elementsEqual("default".utf8) else {
+        guard call.arguments[index + 1].elementsEqual("default".utf8) else {
           throw .error("WRONGPASS invalid username-password pair or user is disabled.")
         }
-        place += 3
-      case ("SETNAME", 2...): place += 2
-      default: throw .error("ERR Syntax error in HELLO option '\(call.keyword(at: place))'")
+        index += 3
+      case ("SETNAME", 2...): index += 2
+      default: throw .error("ERR Syntax error in HELLO option '\(call.keyword(at: index))'")
       }
     }
     return version
@@ -79,15 +81,15 @@ extension RedisCommand {
 
 extension RaftNode {
   fileprivate func respondWithTopology(
-    _ call: RedisCommand.Call, _ answer: @escaping @Sendable (RedisTopology) -> RedisValue
+    _ call: RedisCommand.Call, _ makeResponse: @escaping @Sendable (RedisTopology) -> RedisValue
   ) {
     host.fetchReport { [self] report in
-      call.respond(answer(RedisTopology(self, report)))
+      call.respond(makeResponse(RedisTopology(self, report)))
     }
   }
 }
 
-/// The servers as clients of a Redis cluster know them.
+/// The cluster, described in the terms that Redis Cluster clients expect.
 private struct RedisTopology {
   struct Member {
     let id: ServerID
@@ -95,7 +97,7 @@ private struct RedisTopology {
     let isMaster: Bool
     let isConnected: Bool
 
-    /// 40 digits, as clients expect them.
+    /// The server's number, padded to the 40 digits of a Redis node ID.
     var nodeID: String {
       let number = "\(id.number)"
       return String(repeating: "0", count: 40 - number.count) + number
@@ -104,35 +106,36 @@ private struct RedisTopology {
     var role: String { isMaster ? "master" : "slave" }
   }
 
-  /// The version of Redis whose answers these are.
+  /// The Redis version that these responses imitate.
   static let version = "7.0.0"
 
   let localID: ServerID
   let term: Term
   let hasLeader: Bool
-  /// Those whose addresses are known, the master first.
+  /// The servers whose client addresses are known, starting with the master.
   let members: [Member]
 
   init(_ node: RaftNode, _ report: ServerReport) {
     let (settings, peers) = (node.environment.settings, node.peers)
     let leader = node.reachableLeader(in: report)
-    let own = settings.id
-    self.localID = own
+    let localID = settings.id
+    self.localID = localID
     term = report.currentTerm
     hasLeader = leader != nil
-    // Clients want to hear of a master at any time, and turn to it. Where this server knows no
-    // leader, another one may.
+    // Clients always expect a master. If this server knows of no leader, name one that might.
     let servers = node.servers(in: report)
     let candidates =
-      [leader, node.redirectCandidate].compactMap { $0 } + servers.filter { $0 != own } + [own]
+      [leader, node.redirectCandidate].compactMap { $0 } + servers.filter { $0 != localID } + [
+        localID
+      ]
     let master = candidates.first { settings.clientAddress(of: $0) != nil }
     // The master and this server are listed even if they aren't in the configuration.
     members =
-      Set(servers + [master ?? own, own]).compactMap { id in
+      Set(servers + [master ?? localID, localID]).compactMap { id in
         settings.clientAddress(of: id).map {
           Member(
             id: id, address: $0, isMaster: id == master,
-            isConnected: id == own || peers.isConnected(to: id))
+            isConnected: id == localID || peers.isConnected(to: id))
         }
       }
       .sorted { ($1.isMaster ? 1 : 0, $0.id) < ($0.isMaster ? 1 : 0, $1.id) }

@@ -1,9 +1,8 @@
-/// What a server says of its commands. Clients ask when they connect, to learn where the keys
-/// stand; and `redis-cli` shows it to people.
+/// Command metadata, which client libraries use to locate keys and `redis-cli` shows as help.
 ///
 /// See redis.io/docs/latest/commands/command.
 extension RedisCommand {
-  /// Commands that belong together, and a sentence on them.
+  /// A set of related commands and their help text.
   struct Group {
     let name: String
     let summary: String
@@ -13,16 +12,16 @@ extension RedisCommand {
   static let groups: [Group] = [
     Group(
       name: "store",
-      summary: "What is done to a key is one entry of the log. Several keys come one by one.",
+      summary: "Reads and writes keys. Each key is a separate atomic operation.",
       commands: store),
     Group(
-      name: "sessions", summary: "For clients that ask again: see chapter 7.", commands: sessions),
+      name: "sessions", summary: "Makes retries safe. See chapter 7.", commands: sessions),
     Group(
-      name: "servers", summary: "Which servers the cluster has: see chapter 10.",
+      name: "servers", summary: "Shows or changes the configuration. See chapter 10.",
       commands: servers),
-    Group(name: "connection", summary: "About this connection.", commands: connection),
-    Group(name: "cluster", summary: "Where the leader is.", commands: cluster),
-    Group(name: "server", summary: "What this server knows.", commands: [command]),
+    Group(name: "connection", summary: "Manages this connection.", commands: connection),
+    Group(name: "cluster", summary: "Locates the leader.", commands: cluster),
+    Group(name: "server", summary: "Describes the supported commands.", commands: [command]),
   ]
 
   private static let command = RedisCommand("COMMAND [word [words]]", "loading") {
@@ -32,8 +31,8 @@ extension RedisCommand {
     switch call.keyword(at: 1) {
     case "COUNT": call.respond(.integer(all.count))
     case "INFO":
-      let wanted = names.map { named($0)?.commandInfo ?? .null }
-      call.respond(.array(names.isEmpty ? all.map(\.commandInfo) : wanted))
+      let requested = names.map { named($0)?.commandInfo ?? .null }
+      call.respond(.array(names.isEmpty ? all.map(\.commandInfo) : requested))
     case "DOCS":
       let all = groups.flatMap { group in
         group.commands.filter { names.isEmpty || names.contains(where: $0.isNamed) }
@@ -45,33 +44,32 @@ extension RedisCommand {
     }
   }
 
-  /// The keys among the words of a command.
-  private static func keys(in words: [[UInt8]]) throws(RedisValue) -> ArraySlice<[UInt8]> {
-    guard let command = words.first.flatMap(named) else {
+  /// Returns the arguments of a command that are keys.
+  private static func keys(in arguments: [[UInt8]]) throws(RedisValue) -> ArraySlice<[UInt8]> {
+    guard let command = arguments.first.flatMap(named) else {
       throw .error("ERR Invalid command specified")
     }
-    guard command.accepts(argumentCount: words.count) else {
+    guard command.accepts(argumentCount: arguments.count) else {
       throw .error("ERR Invalid number of arguments specified for command")
     }
     guard command.keyIndex > 0 else { throw .error("ERR The command has no key arguments") }
-    return words[
-      command.keyIndex...(command.acceptsMultipleKeys ? words.count - 1 : command.keyIndex)]
+    return arguments[
+      command.keyIndex...(command.acceptsMultipleKeys ? arguments.count - 1 : command.keyIndex)]
   }
 
-  /// The ten parts of Redis 7.
+  /// The ten-element description that Redis 7 returns from `COMMAND INFO`.
   private var commandInfo: RedisValue {
     let isFast = flags.contains("fast")
-    let kinds = flags.compactMap {
+    let categories = flags.compactMap {
       ["readonly": "@read", "write": "@write", "admin": "@admin"][$0]
     }
     return .array([
       .text(name.lowercased()), .integer(isVariadic ? -arity : arity),
       .array(flags.map(RedisValue.simpleString)),
-      // The first key, the last one, counted from the end if that is below 0, and the step from
-      // each to the next.
+      // The first key, the last key (negative counts from the end), and the step between keys.
       .integer(keyIndex), .integer(acceptsMultipleKeys ? -1 : keyIndex), .integer(min(keyIndex, 1)),
-      .array((kinds + [isFast ? "@fast" : "@slow"]).map(RedisValue.simpleString)),
-      // Tips, where the keys are, and commands of two words.
+      .array((categories + [isFast ? "@fast" : "@slow"]).map(RedisValue.simpleString)),
+      // Tips, key specifications, and subcommands.
       .array([]), .array(keyIndex > 0 ? [keySpecification] : []), .array([]),
     ])
   }
@@ -92,15 +90,15 @@ extension RedisCommand {
   }
 
   private func documentation(in group: Group) -> RedisValue {
-    // What may follow is one argument, whatever it has: so it is shown as it stands in `usage`.
+    // Report all optional arguments as one, so that they're displayed exactly as in `usage`.
     let parts = usage.split(separator: " [", maxSplits: 1)
-    let needed = parts[0].split(separator: " ").dropFirst().map { word -> RedisValue in
-      let isFixed = word == word.uppercased()
+    let required = parts[0].split(separator: " ").dropFirst().map { word -> RedisValue in
+      let isKeyword = word == word.uppercased()
       return .map(
         [
           .text("name"), .text(word.lowercased()), .text("type"),
-          .text(isFixed ? "pure-token" : "string"),
-        ] + (isFixed ? [.text("token"), .text(String(word))] : []))
+          .text(isKeyword ? "pure-token" : "string"),
+        ] + (isKeyword ? [.text("token"), .text(String(word))] : []))
     }
     let optional = parts.dropFirst().map { rest -> RedisValue in
       .map([
@@ -110,7 +108,7 @@ extension RedisCommand {
     }
     return .map([
       .text("summary"), .text(group.summary), .text("group"), .text(group.name),
-      .text("arguments"), .array(needed + optional),
+      .text("arguments"), .array(required + optional),
     ])
   }
 }

@@ -2,18 +2,18 @@ internal import Contracts
 internal import Raft
 
 extension RedisCommand {
-  /// For people who replace a machine: chapter 10's servers come and go. Redis has no such command.
+  /// Shows or changes the cluster's configuration (chapter 10). Redis has no such command.
   static let servers = [
     RedisCommand("SERVERS [number ...]", "admin") { node, call throws(RedisValue) in
       guard node.host.supportsMembershipChanges else {
-        throw .error("ERR The servers of this cluster do not change: that is chapter 10.")
+        throw .error("ERR Membership changes require a chapter 10 cluster.")
       }
       if call.arguments.count == 1 { return node.respondWithServers(call) }
       let numbers = call.arguments.dropFirst().map { Int(String(decoding: $0, as: UTF8.self)) }
       let servers = numbers.compactMap { $0.map { ServerID($0) } }
       let known = node.environment.settings.servers
       guard servers.count == numbers.count, servers.allSatisfy({ known[$0] != nil }) else {
-        throw .error("ERR Behind SERVERS stand the numbers of servers that are known here.")
+        throw .error("ERR Each argument to SERVERS must be the number of a known server.")
       }
       try node.changeConfiguration(to: servers, call)
     }
@@ -21,7 +21,7 @@ extension RedisCommand {
 }
 
 extension RaftNode {
-  /// The servers that the cluster has, as far as this one knows.
+  /// Returns the servers in the latest configuration that this server knows of.
   func servers(in report: ServerReport) -> [ServerID] {
     let settings = environment.settings
     guard host.supportsMembershipChanges else { return settings.servers.keys.sorted() }
@@ -35,7 +35,7 @@ extension RaftNode {
     }
   }
 
-  /// Asks the cluster to have these servers from now on.
+  /// Proposes a configuration that consists of `servers`.
   func changeConfiguration(to servers: [ServerID], _ call: RedisCommand.Call) throws(RedisValue) {
     try checkCapacity()
     call.client.markAsWrite()
@@ -47,11 +47,11 @@ extension RaftNode {
       case .refused(let leader?) where leader == environment.settings.id:
         call.respond(
           .error(
-            "TRYAGAIN The change cannot begin yet: one server at a time, and a new one first "
-              + "has to catch up."))
+            "TRYAGAIN The change can't start yet. Change one server at a time, and let a new "
+              + "server catch up first."))
       case .refused: redirect(call)
       case .unknown:
-        call.respond(.unknown("Leadership was lost before the commit was seen"))
+        call.respond(.unknown("The leader stepped down before confirming the commit"))
       }
     }
   }

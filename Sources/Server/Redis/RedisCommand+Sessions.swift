@@ -1,8 +1,7 @@
 internal import Contracts
 
 extension RedisCommand {
-  /// For clients that ask again: chapter 7's servers carry out a command with a number at most
-  /// once. Redis has no such commands.
+  /// Client sessions, which deduplicate retried commands (chapter 7). Redis has no such commands.
   static let sessions = [
     RedisCommand("REGISTER", "write") { node, call throws(RedisValue) in
       try node.submit(ClientRequest.register.command, call) {
@@ -18,21 +17,21 @@ extension RedisCommand {
       let numbers = call.arguments[1...3].compactMap { Int(String(decoding: $0, as: UTF8.self)) }
       guard numbers.count == 3, numbers.allSatisfy({ $0 > 0 }) else {
         throw .error(
-          "ERR Behind ONCE stand three numbers: the client's, the command's, and that of the first "
-            + "command whose answer the client awaits.")
+          "ERR ONCE requires three positive numbers: the client ID, the command number, and the "
+            + "lowest command number still awaiting a response.")
       }
-      var own = call
-      own.arguments.removeFirst(4)
-      own.attachSession = {
+      var inner = call
+      inner.arguments.removeFirst(4)
+      inner.attachSession = {
         NumberedCommand(
           client: numbers[0], number: numbers[1], firstAwaited: numbers[2], $0)
       }
-      let name = own.keyword(at: 0)
+      let name = inner.keyword(at: 0)
       guard let command = store.first(where: { $0.name == name }) else {
-        throw .error("ERR ONCE is for \(store.map(\.name).joined(separator: ", "))")
+        throw .error("ERR ONCE supports only \(store.map(\.name).joined(separator: ", "))")
       }
-      try command.checkArity(own)
-      try command.run(node, own)
+      try command.checkArity(inner)
+      try command.run(node, inner)
     },
   ]
 }

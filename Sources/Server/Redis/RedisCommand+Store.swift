@@ -2,7 +2,7 @@ internal import Contracts
 internal import Raft
 
 extension RedisCommand {
-  /// The store. What is done to a key is one entry of the log: nothing happens between its parts.
+  /// The key-value commands. The operation on each key is a single log entry, so it's atomic.
   static let store = [
     RedisCommand("GET key", "readonly", "fast") { node, call throws(RedisValue) in
       try node.submit(.get(key: parseKey(call)), call)
@@ -23,7 +23,7 @@ extension RedisCommand {
 
   private static func parseKey(_ call: Call) throws(RedisValue) -> String {
     guard call.arguments[1].count <= maxKeySize else {
-      throw .error("ERR A key has at most \(maxKeySize) bytes.")
+      throw .error("ERR A key can't exceed \(maxKeySize) bytes.")
     }
     return BinarySafeString.encode(call.arguments[1])
   }
@@ -37,88 +37,86 @@ extension RedisCommand {
     case (5, "IFEQ"):
       let expected = BinarySafeString.encode(call.arguments[4])
       return .compareAndSet(key: key, expected: expected, value: value)
-    default: throw .error("ERR syntax error: it is SET key value [NX | IFEQ value]")
+    default: throw .error("ERR syntax error: expected SET key value [NX | IFEQ value]")
     }
   }
 }
 
 extension RaftNode {
-  /// Hands an operation to the cluster, and answers what became of it.
+  /// Submits an operation to the cluster and responds with its outcome.
   ///
-  /// - Parameter asksOnlyWhether: whether only matters that there is a value, and not which.
+  /// - Parameter checksExistenceOnly: Whether a read responds with 0 or 1 instead of the value.
   func submit(
     _ operation: KeyValue.Operation, _ call: RedisCommand.Call, checksExistenceOnly: Bool = false
   ) throws(RedisValue) {
     let request = call.attachSession.map { ClientRequest.command($0(operation)) }
-    // With a number, a get has to be known to its session.
+    // A read inside a session must go through the log so that the session records it.
     let isRead = if case .get = operation { request == nil } else { false }
     try submit(
       request?.command ?? operation.command, isRead: isRead, call
     ) { Self.redisValue(of: $0, to: operation, checksExistenceOnly) }
   }
 
-  /// Hands a command to the cluster, and answers what became of it.
+  /// Submits a command to the cluster and responds with its outcome.
   ///
   /// - Parameters:
-  ///   - isRead: whether it changes nothing, so that its client may always repeat it.
-  ///   - value: what to tell the client of the store's answer.
+  ///   - isRead: Whether the command is read-only, and therefore always safe to retry.
+  ///   - makeResponse: Converts the state machine's answer to a response.
   func submit(
     _ command: Command, isRead: Bool = false, _ call: RedisCommand.Call,
-    _ value: @escaping @Sendable (KeyValue.Answer) -> RedisValue
+    _ makeResponse: @escaping @Sendable (KeyValue.Answer) -> RedisValue
   ) throws(RedisValue) {
     guard host.acceptsCommands else {
       throw .error(
-        "ERR Servers of chapter \(chapter) elect leaders and keep no store: that is chapter 4.")
+        "ERR Chapter \(chapter) servers only elect a leader. The store is added in chapter 4.")
     }
     try checkCapacity()
-    // What a leader without a majority takes into its log is not going to be committed soon, and
-    // may be lost.
+    // Without a quorum, a new entry won't commit any time soon and may be lost.
     guard !peers.hasLostQuorum else { return redirect(call) }
     if !isRead { call.client.markAsWrite() }
     pendingCommandCount += 1
-    let isAside = isRead && host.supportsLogFreeReads && call.client.beginLogFreeRead()
-    host.submit(command, bypassingLog: isAside) { [self] outcome in
+    let bypassesLog = isRead && host.supportsLogFreeReads && call.client.beginLogFreeRead()
+    host.submit(command, bypassingLog: bypassesLog) { [self] outcome in
       pendingCommandCount -= 1
       switch outcome {
-      case .applied(let answer): call.respond(value(answer))
+      case .applied(let answer): call.respond(makeResponse(answer))
       case .refused: redirect(call)
       case .unknown where isRead: redirect(call)
-      case .unknown: call.respond(.unknown("Leadership was lost before the commit was seen"))
+      case .unknown: call.respond(.unknown("The leader stepped down before confirming the commit"))
       }
     }
   }
 
   func checkCapacity() throws(RedisValue) {
     guard pendingCommandCount < environment.limits.maxPendingCommands else {
-      throw .error("TRYAGAIN \(pendingCommandCount) commands wait for their answers.")
+      throw .error("TRYAGAIN \(pendingCommandCount) commands are already pending.")
     }
   }
 
   private static func redisValue(
-    of answer: KeyValue.Answer, to operation: KeyValue.Operation, _ asksOnlyWhether: Bool
+    of answer: KeyValue.Answer, to operation: KeyValue.Operation, _ checksExistenceOnly: Bool
   ) -> RedisValue {
     switch (answer, operation) {
     case (.done, .put), (.swapped(true), .compareAndSet): .ok
     case (.swapped(false), .compareAndSet): .null
     case (.deleted(let hadValue), .delete): .integer(hadValue ? 1 : 0)
     case (.value(let value), .get):
-      asksOnlyWhether
+      checksExistenceOnly
         ? .integer(value == nil ? 0 : 1)
         : value.map { .bytes(BinarySafeString.decode($0)) } ?? .null
     default: errorResponse(for: answer)
     }
   }
 
-  /// What a client hears where the store has no answer of the kind that it asked for.
+  /// Returns the error for an answer that isn't the kind the operation should produce.
   static func errorResponse(for answer: KeyValue.Answer) -> RedisValue {
     switch answer {
     case .expired:
       .error(
-        "EXPIRED The servers do not know this client or its command any more. They have done "
-          + "nothing now.")
+        "EXPIRED The session or command number has expired. This request had no effect.")
     case .notUnderstood:
-      .error("ERR This store does not know the command. REGISTER and ONCE are for chapter 7.")
-    default: .error("MISMATCH The store's answer does not fit the question: \(answer).")
+      .error("ERR This store doesn't support the command. REGISTER and ONCE require chapter 7.")
+    default: .error("MISMATCH The store's answer doesn't match the operation: \(answer).")
     }
   }
 }

@@ -1,35 +1,35 @@
 internal import Contracts
 
-/// A command that clients of Redis may send to a node.
+/// A Redis command that a node supports.
 struct RedisCommand: Sendable {
-  /// One client's, with its words.
+  /// One invocation of a command. The first argument is the command's name.
   struct Call: Sendable {
     var arguments: [[UInt8]]
     let client: RedisClient
     var respond: RedisClient.ResponseHandler
-    /// Puts the numbers behind ONCE beside an operation; nil where the client has given none.
+    /// Adds the session numbers from `ONCE` to an operation. Nil outside of `ONCE`.
     var attachSession: (@Sendable (KeyValue.Operation) -> NumberedCommand)?
 
-    /// A word as it names a command or an option, in capitals.
+    /// Returns an argument in uppercase, for matching against command and option names.
     func keyword(at index: Int) -> String {
       String(decoding: arguments[index].prefix(64), as: UTF8.self).uppercased()
     }
   }
 
-  /// How it is written: its name, and what stands behind it.
+  /// The command's syntax, such as "GET key".
   let usage: String
   let name: String
-  /// How many words it has; at least so many where more may follow.
+  /// The number of required arguments, including the name.
   let arity: Int
   let isVariadic: Bool
-  /// The place of its key among its words, 0 where it has none; and whether more keys may follow.
+  /// The index of the first key among the arguments, or 0 if the command takes no key.
   let keyIndex: Int
   let acceptsMultipleKeys: Bool
   let flags: [String]
-  /// Answers the call now or later, or throws the error that is the answer.
+  /// Responds to a call, immediately or later, or throws an error response.
   let run: @Sendable (RaftNode, Call) throws(RedisValue) -> Void
 
-  /// - Parameter usage: its name, what must follow, and in brackets what may.
+  /// - Parameter usage: The name, then the required arguments, then any optional ones in brackets.
   init(
     _ usage: String, _ flags: String...,
     run: @escaping @Sendable (RaftNode, Call) throws(RedisValue) -> Void
@@ -38,59 +38,59 @@ struct RedisCommand: Sendable {
     self.flags = flags
     self.run = run
     let words = usage.split(separator: " ")
-    let needed = words.prefix { !$0.hasPrefix("[") }
+    let required = words.prefix { !$0.hasPrefix("[") }
     name = String(words[0])
-    self.arity = needed.count
-    isVariadic = needed.count < words.count
-    keyIndex = needed.firstIndex(of: "key") ?? 0
+    arity = required.count
+    isVariadic = required.count < words.count
+    keyIndex = required.firstIndex(of: "key") ?? 0
     acceptsMultipleKeys = words.contains("[key")
   }
 
-  /// Whether it can have so many words.
   func accepts(argumentCount count: Int) -> Bool { count == arity || (isVariadic && count > arity) }
 
   func checkArity(_ call: Call) throws(RedisValue) {
     guard accepts(argumentCount: call.arguments.count) else {
       throw .error(
-        "ERR wrong number of arguments for '\(name.lowercased())' command: it is \(usage)")
+        "ERR wrong number of arguments for '\(name.lowercased())' command: expected \(usage)")
     }
   }
 
   static let all: [RedisCommand] = groups.flatMap(\.commands)
 
-  /// Whether a client means this command by `word`. On bytes, since every command comes by here.
-  func isNamed(_ word: [UInt8]) -> Bool {
+  /// Matches the command's name case-insensitively. This is a hot path, so it works on bytes.
+  func isNamed(_ candidate: [UInt8]) -> Bool {
     let name = name.utf8
-    // A letter's sixth bit says whether it is a small one.
-    return word.count == name.count && zip(word, name).allSatisfy { $0 & 0xDF == $1 }
+    // Clearing bit 0x20 converts an ASCII letter to uppercase.
+    return candidate.count == name.count && zip(candidate, name).allSatisfy { $0 & 0xDF == $1 }
   }
 
-  static func named(_ word: [UInt8]) -> RedisCommand? { all.first { $0.isNamed(word) } }
+  static func named(_ candidate: [UInt8]) -> RedisCommand? { all.first { $0.isNamed(candidate) } }
 }
 
 extension RaftNode {
-  /// Carries out a command of a client that speaks the protocol of Redis.
+  /// Executes a command from a Redis client.
   func execute(
-    _ words: [[UInt8]], for client: RedisClient, then answer: @escaping RedisClient.ResponseHandler
+    _ arguments: [[UInt8]], for client: RedisClient,
+    then respond: @escaping RedisClient.ResponseHandler
   ) {
-    let call = RedisCommand.Call(arguments: words, client: client, respond: answer)
+    let call = RedisCommand.Call(arguments: arguments, client: client, respond: respond)
     do throws(RedisValue) {
-      guard let command = RedisCommand.named(words[0]) else {
+      guard let command = RedisCommand.named(arguments[0]) else {
         let known = RedisCommand.all.map(\.name).joined(separator: ", ")
-        throw .error("ERR unknown command '\(call.keyword(at: 0))': this server knows \(known)")
+        throw .error("ERR unknown command '\(call.keyword(at: 0))': this server supports \(known)")
       }
       try command.checkArity(call)
       try command.run(self, call)
     } catch {
-      answer(error)
+      respond(error)
     }
   }
 }
 
-// MARK: - About the connection
+// MARK: - Connection commands
 
 extension RedisCommand {
-  /// What clients send when they connect, answered as a server of a cluster does.
+  /// The commands that clients send when they connect, answered as a Redis Cluster node would.
   static let connection = [
     RedisCommand("PING [text]", "fast") { _, call in
       call.respond(call.arguments.count > 1 ? .bytes(call.arguments[1]) : .simpleString("PONG"))
@@ -106,7 +106,7 @@ extension RedisCommand {
       }
       call.respond(.ok)
     },
-    // What a server does with reads depends on its chapter, and not on these.
+    // These are ignored, because the chapter determines how a server handles reads.
     RedisCommand("READONLY", "fast") { _, call in call.respond(.ok) },
     RedisCommand("READWRITE", "fast") { _, call in call.respond(.ok) },
     RedisCommand("CLIENT word [words]", "noscript") { _, call throws(RedisValue) in

@@ -1,46 +1,47 @@
 package import Contracts
 
-/// A command of a client, as far as it has come.
+/// The part of a command that has been parsed so far.
 struct PartialCommand {
   var arguments: [[UInt8]] = []
-  /// How many words are still to come, and how many bytes the next one has, once that is known.
+  /// The number of arguments still to come.
   var remainingCount = 0
+  /// The length of the next argument, once its header has been read.
   var nextLength: Int?
-  /// How many bytes the words have that have come.
+  /// The total size of the arguments so far.
   var size = 0
-  /// How far the end of a line has been looked for.
+  /// Where the search for the end of the line resumes.
   var scanOffset = 0
 }
 
 extension RedisReader {
-  /// How long a command may be that a person types.
   private static let maxInlineLength = 64 << 10
 
-  /// The words of the next command, or nil where its end has not come yet.
+  /// Returns the arguments of the next command, or nil if it's incomplete.
   ///
-  /// A command is a list of words, or a line that a person types. Empty ones are none to Redis:
-  /// `redis-cli --pipe` sends an empty line behind a file, in case the last one has no end.
+  /// A command is either an array of bulk strings or an inline command typed by hand. Empty
+  /// commands are skipped, as in Redis, because `redis-cli --pipe` ends its input with an empty
+  /// line.
   ///
-  /// - Throws: where it is no command. What comes after that means nothing: close the connection.
+  /// - Throws: If the input is malformed. The reader can't recover, so close the connection.
   package mutating func nextCommand() throws(MalformedDataError) -> [[UInt8]]? {
     while partial.remainingCount > 0 || count > 0 {
       if partial.remainingCount > 0 {
-        guard let word = try nextArgument() else { return nil }
-        partial.arguments.append(word)
+        guard let argument = try nextArgument() else { return nil }
+        partial.arguments.append(argument)
         partial.remainingCount -= 1
         guard partial.remainingCount == 0 else { continue }
         defer { partial = PartialCommand() }
         return partial.arguments
       } else if bytes[start] == UInt8(ascii: "*") {
         guard let line = try nextLine() else { return nil }
-        let words = try Self.parseInteger(line, "invalid multibulk length")
-        guard words <= Self.maxArrayCount else { throw Self.tooManyItems }
-        partial.remainingCount = max(0, words)
+        let argumentCount = try Self.parseInteger(line, "invalid multibulk length")
+        guard argumentCount <= Self.maxArrayCount else { throw Self.tooManyItems }
+        partial.remainingCount = max(0, argumentCount)
         partial.arguments.reserveCapacity(partial.remainingCount)
       } else {
         guard let line = try nextInlineLine() else { return nil }
-        let words = try Self.inlineArguments(in: line)
-        if !words.isEmpty { return words }
+        let arguments = try Self.inlineArguments(in: line)
+        if !arguments.isEmpty { return arguments }
       }
     }
     return nil
@@ -60,15 +61,15 @@ extension RedisReader {
       partial.nextLength = length
     }
     var index = start
-    guard let length = partial.nextLength, let word = try bulkContent(at: &index, length) else {
+    guard let length = partial.nextLength, let argument = try bulkContent(at: &index, length) else {
       return nil
     }
     start = index
     partial.nextLength = nil
-    return word
+    return argument
   }
 
-  /// What stands on the next line behind its first sign.
+  /// Consumes the next line and returns it without its type prefix.
   private mutating func nextLine() throws(MalformedDataError) -> ArraySlice<UInt8>? {
     var index = start
     guard let line = try line(at: &index) else { return nil }
@@ -76,11 +77,11 @@ extension RedisReader {
     return line.dropFirst()
   }
 
-  /// The next line, where it may be typed by a person.
+  /// Consumes the line of an inline command, which may end with a bare LF.
   private mutating func nextInlineLine() throws(MalformedDataError) -> ArraySlice<UInt8>? {
-    let most = min(bytes.count, start + Self.maxInlineLength + 1)
-    let searched = max(start, partial.scanOffset)
-    guard let end = bytes[searched..<most].firstIndex(of: 10) else {
+    let limit = min(bytes.count, start + Self.maxInlineLength + 1)
+    let scanStart = max(start, partial.scanOffset)
+    guard let end = bytes[scanStart..<limit].firstIndex(of: 10) else {
       guard count <= Self.maxInlineLength else {
         throw MalformedDataError("too big inline request")
       }

@@ -1,21 +1,21 @@
 internal import Contracts
 
 extension RedisReader {
-  /// The words of a command as a person types it, with blanks between them.
+  /// Splits an inline command into its whitespace-separated arguments.
   ///
-  /// A word with blanks or other special bytes stands in quotes: "a \"b\"\n\x00", or 'a b', where a
-  /// backslash is one. Redis reads the same (`sdssplitargs`), and `redis-cli` prints values so.
+  /// Quoting follows Redis's `sdssplitargs`, which is also how `redis-cli` prints values. Double
+  /// quotes allow escapes, as in "a \"b\"\n\x00". In single quotes, a backslash is literal.
   static func inlineArguments(in line: ArraySlice<UInt8>) throws(MalformedDataError) -> [[UInt8]] {
-    var words: [[UInt8]] = []
+    var arguments: [[UInt8]] = []
     var rest = line.drop(while: isWhitespace)
     while !rest.isEmpty {
-      guard words.count < maxArrayCount else {
-        throw MalformedDataError("a command has at most \(maxArrayCount) words")
+      guard arguments.count < maxArrayCount else {
+        throw MalformedDataError("a command can't exceed \(maxArrayCount) arguments")
       }
-      words.append(try parseArgument(&rest))
+      arguments.append(try parseArgument(&rest))
       rest = rest.drop(while: isWhitespace)
     }
-    return words
+    return arguments
   }
 
   private static let quote = UInt8(ascii: "\"")
@@ -29,14 +29,16 @@ extension RedisReader {
   private static func parseArgument(_ rest: inout ArraySlice<UInt8>) throws(MalformedDataError)
     -> [UInt8]
   {
-    var word: [UInt8] = []
+    var argument: [UInt8] = []
     while let byte = rest.first, !isWhitespace(byte) {
       rest.removeFirst()
-      // A word ends where its quotes end.
-      if byte == quote || byte == apostrophe { return word + (try parseQuoted(&rest, until: byte)) }
-      word.append(byte)
+      // A closing quote ends the argument.
+      if byte == quote || byte == apostrophe {
+        return argument + (try parseQuoted(&rest, until: byte))
+      }
+      argument.append(byte)
     }
-    return word
+    return argument
   }
 
   private static func parseQuoted(
@@ -61,10 +63,10 @@ extension RedisReader {
     throw MalformedDataError("unbalanced quotes in request")
   }
 
-  /// What a backslash and the signs behind it stand for.
+  /// Consumes the escape sequence after a backslash and returns the byte it represents.
   private static func parseEscape(_ rest: inout ArraySlice<UInt8>) -> UInt8 {
-    let sign = rest.popFirst() ?? backslash
-    switch sign {
+    let byte = rest.popFirst() ?? backslash
+    switch byte {
     case UInt8(ascii: "n"): return 10
     case UInt8(ascii: "r"): return 13
     case UInt8(ascii: "t"): return 9
@@ -72,10 +74,10 @@ extension RedisReader {
     case UInt8(ascii: "a"): return 7
     case UInt8(ascii: "x"):
       let digits = rest.prefix(2).compactMap { Character(Unicode.Scalar($0)).hexDigitValue }
-      guard digits.count == 2 else { return sign }
+      guard digits.count == 2 else { return byte }
       rest.removeFirst(2)
       return UInt8(digits[0] << 4 | digits[1])
-    default: return sign
+    default: return byte
     }
   }
 }

@@ -1,14 +1,14 @@
 package import Contracts
 
-/// Cuts what comes from a connection into the commands of a client of Redis, or into the answers of
-/// a server to clients of version 2, in whatever pieces it comes.
+/// An incremental parser for Redis commands and RESP2 responses.
 ///
-/// Every length is compared with what is allowed before anything is kept for it.
+/// Every length is checked against a limit before any memory is allocated for it.
 package struct RedisReader {
-  /// What one word of a command, or one value, may have.
+  /// The maximum size of one argument or value.
   static let maxBulkLength = 1 << 20
-  /// What a whole command may have: a key and two values. A log's entry with it still fits into a
-  /// message to another server, where some bytes take four.
+  /// The maximum size of a command, which is enough for a key and two values.
+  ///
+  /// The log entry still fits in a peer message, even if escaping turns each byte into four.
   static let maxCommandSize = 2 * maxBulkLength + 64 << 10
   static let maxArrayCount = 1_024
   private static let maxLineLength = 4 << 10
@@ -16,16 +16,16 @@ package struct RedisReader {
 
   private(set) var bytes: [UInt8] = []
   var start = 0
-  /// As long as there are no more bytes than these, the value cannot be whole.
+  /// The next value can't be complete until more than this many bytes are buffered.
   private var retryThreshold = 0
   var partial = PartialCommand()
 
   package init() {}
 
-  /// How many bytes have come and belong to no value yet.
+  /// The number of buffered bytes that haven't been parsed yet.
   var count: Int { bytes.count - start }
 
-  package mutating func add(_ more: some Collection<UInt8>) {
+  package mutating func add(_ newBytes: some Collection<UInt8>) {
     if start == bytes.count {
       bytes.removeAll(keepingCapacity: bytes.capacity <= 1 << 16)
       (start, partial.scanOffset) = (0, 0)
@@ -33,12 +33,12 @@ package struct RedisReader {
       bytes.removeFirst(start)
       (start, partial.scanOffset) = (0, max(0, partial.scanOffset - start))
     }
-    bytes.append(contentsOf: more)
+    bytes.append(contentsOf: newBytes)
   }
 
-  /// The next value, or nil where its end has not come yet.
+  /// Returns the next value, or nil if it's incomplete.
   ///
-  /// - Throws: where it is none. What comes after that means nothing: close the connection.
+  /// - Throws: If the input is malformed. The reader can't recover, so close the connection.
   package mutating func next() throws(MalformedDataError) -> RedisValue? {
     guard count > retryThreshold else { return nil }
     var index = start
@@ -81,7 +81,7 @@ package struct RedisReader {
     }
   }
 
-  /// The bytes whose length stood in the line before.
+  /// Reads the body of a bulk string whose header has already been parsed.
   mutating func bulkContent(at index: inout Int, _ length: Int) throws(MalformedDataError)
     -> [UInt8]?
   {
@@ -91,19 +91,19 @@ package struct RedisReader {
       return nil
     }
     guard bytes[end] == 13, bytes[end + 1] == 10 else {
-      throw MalformedDataError("a value is longer than its length says")
+      throw MalformedDataError("a value is longer than its declared length")
     }
     defer { index = end + 2 }
     return Array(bytes[index..<end])
   }
 
-  /// The line that begins at `index`, without its end.
+  /// Reads the line at `index`, without its CRLF.
   mutating func line(at index: inout Int) throws(MalformedDataError) -> ArraySlice<UInt8>? {
-    let most = min(bytes.count, index + Self.maxLineLength)
+    let limit = min(bytes.count, index + Self.maxLineLength)
     var end = index
-    while end < most, bytes[end] != 10 { end += 1 }
-    guard end < most else {
-      guard most == bytes.count else { throw MalformedDataError("a line is too long") }
+    while end < limit, bytes[end] != 10 { end += 1 }
+    guard end < limit else {
+      guard limit == bytes.count else { throw MalformedDataError("a line is too long") }
       retryThreshold = count
       return nil
     }
@@ -115,25 +115,25 @@ package struct RedisReader {
   }
 
   static let tooManyItems = MalformedDataError(
-    "invalid multibulk length: a command has at most \(maxArrayCount) words")
+    "invalid multibulk length: a command can't exceed \(maxArrayCount) arguments")
   static let tooLong = MalformedDataError(
-    "invalid bulk length: a command has at most \(maxCommandSize) bytes")
+    "invalid bulk length: a command can't exceed \(maxCommandSize) bytes")
 
   static func parseBulkLength(_ digits: ArraySlice<UInt8>) throws(MalformedDataError) -> Int {
     let length = try parseInteger(digits, "invalid bulk length")
     guard (0...maxBulkLength).contains(length) else {
-      throw MalformedDataError("invalid bulk length: a value has at most \(maxBulkLength) bytes")
+      throw MalformedDataError("invalid bulk length: a value can't exceed \(maxBulkLength) bytes")
     }
     return length
   }
 
   static func parseInteger(
-    _ digits: ArraySlice<UInt8>, _ problem: String
+    _ digits: ArraySlice<UInt8>, _ errorMessage: String
   ) throws(MalformedDataError) -> Int {
     let isNegative = digits.first == UInt8(ascii: "-")
     let digits = isNegative ? digits.dropFirst() : digits
     guard (1...18).contains(digits.count), digits.allSatisfy({ (48...57).contains($0) }) else {
-      throw MalformedDataError(problem)
+      throw MalformedDataError(errorMessage)
     }
     let number = digits.reduce(0) { $0 * 10 + Int($1) - 48 }
     return isNegative ? -number : number

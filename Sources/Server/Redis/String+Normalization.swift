@@ -1,36 +1,39 @@
 internal import Foundation
 
 extension String {
-  /// How many bytes are composed at a time. What Foundation needs for a text with many marks grows
-  /// with the square of its length: minutes for a megabyte.
+  /// The number of bytes to normalize at a time.
+  ///
+  /// Foundation takes quadratic time on text with many combining marks: minutes for a megabyte.
   private static let chunkSize = 1 << 10
 
-  /// Whether it is composed: "é" is one sign, and not "e" with a mark behind it (Unicode calls this
-  /// form C). Swift takes two texts for equal if they are the same once composed.
+  /// Whether the string is in Unicode Normalization Form C, where "é" is one scalar and not two.
+  ///
+  /// Swift considers two strings equal if they have the same normalized form.
   var isNFC: Bool {
-    let signs = unicodeScalars
-    guard let first = signs.firstIndex(where: { !Self.isStable($0) }) else { return true }
-    // Where the piece begins that is looked at next, and the last letter: what is no mark.
-    var start = first == signs.startIndex ? first : signs.index(before: first)
-    var letter = start
+    let scalars = unicodeScalars
+    guard let first = scalars.firstIndex(where: { !Self.isStable($0) }) else { return true }
+    // Chunks are split at starters, which are the scalars that aren't combining marks.
+    var start = first == scalars.startIndex ? first : scalars.index(before: first)
+    var lastStarter = start
     var mayChange = false
-    var before: Unicode.CanonicalCombiningClass = .notReordered
-    for position in signs[first...].indices {
-      let isSteady = Self.isStable(signs[position])
-      let order = isSteady ? .notReordered : signs[position].properties.canonicalCombiningClass
-      if order == .notReordered {
+    var previousClass: Unicode.CanonicalCombiningClass = .notReordered
+    for position in scalars[first...].indices {
+      let isStable = Self.isStable(scalars[position])
+      let combiningClass =
+        isStable ? .notReordered : scalars[position].properties.canonicalCombiningClass
+      if combiningClass == .notReordered {
         if mayChange, utf8.distance(from: start, to: position) >= Self.chunkSize {
           guard Self.isUnchangedByNFC(self[start..<position]) else { return false }
           mayChange = false
         }
-        // A letter may also be put together with the one before it.
-        if !mayChange { start = letter }
-        letter = position
-      } else if before > order {
+        // A starter can also compose with the previous starter.
+        if !mayChange { start = lastStarter }
+        lastStarter = position
+      } else if previousClass > combiningClass {
         return false
       }
-      before = order
-      if !isSteady { mayChange = true }
+      previousClass = combiningClass
+      if !isStable { mayChange = true }
     }
     return !mayChange || Self.isUnchangedByNFC(self[start...])
   }
@@ -39,12 +42,12 @@ extension String {
     text.precomposedStringWithCanonicalMapping.utf8.elementsEqual(text.utf8)
   }
 
-  /// Whether a sign stays as it is, whatever stands before it: most letters of most texts.
-  private static func isStable(_ sign: Unicode.Scalar) -> Bool {
-    switch sign.value {
-    // Latin, Greek, Cyrillic, and Latin with two marks, as in Vietnamese.
+  /// Returns whether normalization leaves a scalar alone in any context, as it does most letters.
+  private static func isStable(_ scalar: Unicode.Scalar) -> Bool {
+    switch scalar.value {
+    // Latin, Greek, Cyrillic, and Latin Extended Additional (used for Vietnamese).
     case 0..<0x300, 0x388...0x3CE, 0x400...0x482, 0x48A...0x52F, 0x1E00...0x1EFF: true
-    // Punctuation and symbols; Japanese, Chinese, Korean; pictures.
+    // Punctuation, symbols, Japanese, Chinese, Korean, and emoji.
     case 0x200B...0x2027, 0x2500...0x27BF, 0x3001...0x3029, 0x3041...0x3096, 0x30A1...0x30FF,
       0x3400...0x4DBF, 0x4E00...0x9FFF, 0xAC00...0xD7A3, 0xFE00...0xFE0F, 0x1F300...0x1F6FF,
       0x1F900...0x1F9FF:

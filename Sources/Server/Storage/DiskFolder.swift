@@ -3,45 +3,43 @@ internal import Foundation
 internal import Platform
 internal import Synchronization
 
-/// A server's folder on a real disk, for a server that saves by itself.
+/// A `DataFolder` on a real disk, for a server that manages its own files.
 ///
-/// One thread does what is asked for, in the order of the calls. After the first failure it does
-/// nothing any more: what the disk holds is unknown from then on. Every caller waits for its call,
-/// so that no more can gather here than the host lets into the server.
+/// A single worker thread performs the operations in call order, and only it touches `files` and
+/// `journal`. After the first failure, the disk's contents are unknown, so every later operation
+/// fails too. Callers await their operations, so the host's own limits also bound the queue.
 final class DiskFolder: DataFolder, @unchecked Sendable {
-  /// How many files a server may have. All of them stay open.
+  /// The maximum number of files. All of them are kept open.
   static let maxFileCount = 64
 
   private struct State {
     var failure: (any Error)?
-    /// The file that was read last, and how long it was.
     var lastRead: (path: String, size: Int)?
-    /// Whether no sync comes to its end any more.
     var areSyncsBlocked = false
     var statistics = DiskStatistics()
   }
 
   private let folder: URL
-  /// Keeps the folder for this process.
+  /// Keeps other processes out of the folder.
   private let lock: FileLock
   private let worker = BlockingWorker("raft files")
-  /// The open files, by their names. Only the worker touches them, and the notes.
+  /// The open files, keyed by name.
   private var files: [String: DurableFile] = [:]
-  /// Nil where no power cuts are played.
+  /// Nil unless power failures are simulated.
   private let journal: UnsyncedWriteJournal?
   private let state = Mutex(State())
   private let onFailure: @Sendable (any Error) -> Void
-  /// Whether the server is to write its file anew at this start, however short it is.
+  /// Whether the server should rewrite its log at startup, regardless of the log's size.
   let wantsRewrite: Bool
 
-  /// Takes the folder for the server that `owner` names.
+  /// Opens and locks the folder for the server that `owner` identifies.
   ///
   /// - Parameters:
-  ///   - tellsOfLoss: where power cuts are to be played: called with what the last one took. Nil
-  ///     for a server that keeps what the system keeps.
-  ///   - onFailure: called with the first failure, on any thread.
-  /// - Throws: `StorageError` where the folder is in use, or another's; `SystemError` where the
-  ///   system or the disk does not do its part.
+  ///   - onDataLoss: If not nil, enables simulated power failures and receives a description of
+  ///     what the last one lost.
+  ///   - onFailure: Called with the first failure, on any thread.
+  /// - Throws: `StorageError` if the folder is in use or belongs to another server, or
+  ///   `SystemError` if a system call fails.
   init(
     _ folder: URL, of owner: String, onDataLoss: ((String) -> Void)? = nil,
     onFailure: @escaping @Sendable (any Error) -> Void
@@ -54,30 +52,31 @@ final class DiskFolder: DataFolder, @unchecked Sendable {
     wantsRewrite = journal?.wantsRewrite ?? false
   }
 
-  /// Sees to it that the folder is this server's: a small file there says whose it is.
+  /// Checks the folder's `.owner` file, or creates it if the folder is empty.
   private static func claim(_ folder: URL, for owner: String) throws {
-    let note = folder.appendingPathComponent(".owner")
-    if let file = try DurableFile(existing: note) {
-      let present = String(decoding: try file.contents(), as: UTF8.self)
-      guard present == owner else {
-        throw StorageError.wrongFolderOwner(folder: folder.path, owner: present, asked: owner)
+    let ownerFile = folder.appendingPathComponent(".owner")
+    if let file = try DurableFile(existing: ownerFile) {
+      let recordedOwner = String(decoding: try file.contents(), as: UTF8.self)
+      guard recordedOwner == owner else {
+        throw StorageError.wrongFolderOwner(
+          folder: folder.path, owner: recordedOwner, opener: owner)
       }
       return
     }
     let names = try FileManager.default.contentsOfDirectory(atPath: folder.path)
     if let name = names.sorted().first(where: { !$0.hasPrefix(".") }) {
-      throw StorageError.foreignFile(file: folder.appendingPathComponent(name).path, asked: owner)
+      throw StorageError.foreignFile(file: folder.appendingPathComponent(name).path, opener: owner)
     }
-    // Whole or not there: the server begins its own files only after this one.
+    // Write it atomically, before the server creates any files of its own.
     try DurableFile.replace(".owner", in: folder) { try $0.append(Array(owner.utf8)) }
   }
 
   var statistics: DiskStatistics { state.withLock { $0.statistics } }
   var hasFailed: Bool { state.withLock { $0.failure != nil } }
-  /// How long the file was that was read last.
+  /// The size of the most recently read file.
   var lastReadSize: Int { state.withLock { $0.lastRead?.size ?? 0 } }
 
-  /// Does nothing any more, for a reason that the server or the disk gives.
+  /// Makes all later operations fail, and reports the error if it's the first.
   func fail(_ error: any Error) {
     let isFirst = state.withLock { state in
       defer { state.failure = state.failure ?? error }
@@ -86,7 +85,7 @@ final class DiskFolder: DataFolder, @unchecked Sendable {
     if isFirst { onFailure(addingFilePath(error)) }
   }
 
-  /// Adds the file to what the server's own code has thrown, which knows the bytes alone.
+  /// Adds the path to an error from the server's own code, which sees only bytes.
   private func addingFilePath(_ error: any Error) -> any Error {
     guard let path = state.withLock({ $0.lastRead?.path }) else { return error }
     return switch error {
@@ -97,11 +96,12 @@ final class DiskFolder: DataFolder, @unchecked Sendable {
     }
   }
 
-  /// Lets no sync come to its end any more, until this process is ended: so that the power can fail
-  /// in the middle of one. What the server says meanwhile, it says without its disk.
+  /// Makes every later fsync hang, so that a power failure can strike in the middle of one.
+  ///
+  /// Anything that the server sends in the meantime isn't backed by durable state.
   func blockSyncs() { state.withLock { $0.areSyncsBlocked = true } }
 
-  // MARK: - What the server asks for
+  // MARK: - DataFolder
 
   nonisolated(nonsending) func read(_ file: String) async throws -> [UInt8]? {
     try await run { [self] in
@@ -130,25 +130,25 @@ final class DiskFolder: DataFolder, @unchecked Sendable {
       await withUnsafeContinuation { (_: UnsafeContinuation<Void, Never>) in }
     }
     try await run { [self] in
-      // Of a file that is not there, nothing is missing on the disk.
+      // A file that doesn't exist has nothing to flush.
       guard let file = try existingFile(file) else { return }
       let start = MonotonicClock.nanoseconds
       try file.sync()
       try journal?.didSync(file)
-      let time = MonotonicClock.nanoseconds - start
-      state.withLock { $0.statistics.add(time, serving: 1) }
+      let duration = MonotonicClock.nanoseconds - start
+      state.withLock { $0.statistics.add(duration, serving: 1) }
     }
   }
 
-  nonisolated(nonsending) func replace(_ file: String, with draft: String) async throws {
+  nonisolated(nonsending) func replace(_ file: String, with temporary: String) async throws {
     try await run { [self] in
-      guard let renamed = try existingFile(draft) else {
-        throw StorageError.missing(file: try url(draft).path)
+      guard let renamed = try existingFile(temporary) else {
+        throw StorageError.missing(file: try url(temporary).path)
       }
-      let (old, new) = (try url(draft), try url(file))
-      try journal?.willReplace(file, with: draft)
+      let (old, new) = (try url(temporary), try url(file))
+      try journal?.willReplace(file, with: temporary)
       try DurableFile.rename(old, to: new)
-      files[draft] = nil
+      files[temporary] = nil
       files[file] = renamed
     }
   }
@@ -160,10 +160,11 @@ final class DiskFolder: DataFolder, @unchecked Sendable {
     }
   }
 
-  // MARK: - On the worker's thread
+  // MARK: - Worker thread
 
-  /// Waits until the worker has done it. Nothing comes between the call and its place in the
-  /// worker's queue: a server may have many calls under way, and they must not change places.
+  /// Runs `body` on the worker thread and waits for the result.
+  ///
+  /// There's no suspension point before `body` is enqueued, so concurrent calls keep their order.
   nonisolated(nonsending) private func run<Result: Sendable>(
     _ body: @escaping @Sendable () throws -> Result
   ) async throws -> Result {
@@ -173,7 +174,7 @@ final class DiskFolder: DataFolder, @unchecked Sendable {
           if let failure = state.withLock({ $0.failure }) { throw failure }
           return try body()
         }
-        // Before the server hears of it: nothing that it does then may leave any more.
+        // Fail before resuming the server, so that nothing it does in response can be sent.
         if case .failure(let error) = result { fail(error) }
         continuation.resume(with: result)
       }
@@ -181,14 +182,13 @@ final class DiskFolder: DataFolder, @unchecked Sendable {
   }
 
   private func url(_ name: String) throws(StorageError) -> URL {
-    // What begins with a dot is the host's.
+    // Names that start with a dot are reserved for the host.
     guard !name.isEmpty, !name.hasPrefix("."), !name.contains(where: { "/\0".contains($0) }) else {
       throw .invalidFileName(name)
     }
     return folder.appendingPathComponent(name)
   }
 
-  /// The file, if there is one of this name.
   private func existingFile(_ name: String) throws -> DurableFile? {
     if let file = files[name] { return file }
     let url = try url(name)
@@ -200,7 +200,6 @@ final class DiskFolder: DataFolder, @unchecked Sendable {
     return file
   }
 
-  /// The file, which begins here if there is none of this name.
   private func openOrCreate(_ name: String) throws -> DurableFile {
     if let file = try existingFile(name) { return file }
     let file = try DurableFile(url(name))

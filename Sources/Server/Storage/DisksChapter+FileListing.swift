@@ -7,40 +7,39 @@ internal import Simulator
 internal import Tracing
 
 extension DisksChapter {
-  /// Lists what stands in a server's files, for a person: record by record, as the server's own
-  /// code reads them.
+  /// Describes each record in a server's files, using the server's own code to parse them.
   ///
-  /// - Returns: whether all files can be read to their end.
-  package static func listFiles(in folder: URL, _ tell: @Sendable (String) -> Void) async throws
+  /// - Returns: Whether every file could be read to the end.
+  package static func listFiles(in folder: URL, _ output: @Sendable (String) -> Void) async throws
     -> Bool
   {
     let files = ReadOnlyFolder(folder: folder)
-    // It only reads, so it needs neither peers nor time.
+    // The server only reads, so it needs no peers or timers.
     let server = Self(
       ServerSetup(
         id: 1, peers: [], network: NoNetwork(), electionTimer: NoTimer(), heartbeatTimer: NoTimer(),
         folder: files))
-    var isWhole = true
+    var isIntact = true
     let names = try FileManager.default.contentsOfDirectory(atPath: folder.path)
-    let taker = server as? any SnapshotsChapter
-    // Only with its snapshot can the server read a log that was cut. The list says what is wrong.
-    if taker != nil { try? await server.open() }
+    let snapshotting = server as? any SnapshotsChapter
+    // A compacted log can be read only after its snapshot. Any error shows up in the listing below.
+    if snapshotting != nil { try? await server.open() }
     for name in names.sorted() where !name.hasPrefix(".") {
       let bytes = try await files.read(name) ?? []
-      tell("\(name), \(bytes.count) bytes")
-      if taker != nil, name.hasSuffix(".new") {
-        tell("  A draft that was not finished. A server does not read it.")
-      } else if let snapshot = try? await taker?.snapshot(in: bytes) {
-        tell(snapshot.summary)
+      output("\(name), \(bytes.count) bytes")
+      if snapshotting != nil, name.hasSuffix(".new") {
+        output("  An unfinished temporary file. The server ignores it.")
+      } else if let snapshot = try? await snapshotting?.snapshot(in: bytes) {
+        output(snapshot.summary)
       } else {
-        isWhole = await server.visit { $0.listRecords(bytes, tell) } && isWhole
+        isIntact = await server.visit { $0.listRecords(bytes, output) } && isIntact
       }
     }
-    return isWhole
+    return isIntact
   }
 }
 
-/// A folder that is only read, whatever the server asks for.
+/// A folder that ignores all writes.
 private struct ReadOnlyFolder: DataFolder {
   let folder: URL
 
@@ -62,36 +61,36 @@ private struct NoTimer: RestartableTimer {
 }
 
 extension DisksChapter {
-  /// Hands over a line for each record, and says whether the bytes can be read to their end.
-  fileprivate func listRecords(_ bytes: [UInt8], _ tell: (String) -> Void) -> Bool {
-    func show(at place: Int, _ text: String) {
-      tell("\(place)".rightAligned(to: 10) + "  " + text)
+  /// Outputs one line per record, and returns whether the bytes could be read to the end.
+  fileprivate func listRecords(_ bytes: [UInt8], _ output: (String) -> Void) -> Bool {
+    func show(at offset: Int, _ text: String) {
+      output("\(offset)".rightAligned(to: 10) + "  " + text)
     }
-    func tellAll(_ changes: [Change]) {
-      var place = 0
+    func showAll(_ changes: [Change]) {
+      var offset = 0
       for change in changes {
-        show(at: place, change.summary)
-        place += record(of: change).count
+        show(at: offset, change.summary)
+        offset += record(of: change).count
       }
     }
     do {
       let (changes, length) = try records(in: bytes)
-      tellAll(changes)
+      showAll(changes)
       if length < bytes.count {
-        show(at: length, "a torn end of \(bytes.count - length) bytes, which `open` cuts off")
+        show(at: length, "a torn write of \(bytes.count - length) bytes, which `open` truncates")
       }
       let state = try replay(changes)
-      tell("  All in all: \(state.summary).")
+      output("  Recovered state: \(state.summary).")
       return true
     } catch let damage as Damage {
-      // What stands before the damage can be read.
+      // The records before the corruption are still readable.
       if let (changes, _) = try? records(in: Array(bytes.prefix(max(0, damage.offset)))) {
-        tellAll(changes)
+        showAll(changes)
       }
-      show(at: damage.offset, "damaged: \(damage.reason)")
-      tell("  No power cut does that, so a server does not start with this file.")
+      show(at: damage.offset, "corrupt: \(damage.reason)")
+      output("  A power failure can't cause this, so the server won't start with this file.")
     } catch {
-      tell("  A server does not start with this file: \(error).")
+      output("  The server won't start with this file: \(error).")
     }
     return false
   }
@@ -109,7 +108,7 @@ extension Change {
 
 extension [LogEntry] {
   fileprivate var summary: String {
-    guard let first else { return "nothing" }
+    guard let first else { return "no entries" }
     let text = "\(Trace.abbreviated(first.command).escapingControlCharacters) (term \(first.term))"
     return text + (count > 1 ? ", and \(count - 1) more" : "")
   }
@@ -117,7 +116,7 @@ extension [LogEntry] {
 
 extension PersistentState {
   fileprivate static func summary(_ term: Term, _ votedFor: ServerID?) -> String {
-    "term \(term), " + (votedFor.map { "vote for \($0)" } ?? "no vote")
+    "term \(term), " + (votedFor.map { "voted for \($0)" } ?? "no vote")
   }
 
   fileprivate var summary: String {
@@ -130,7 +129,7 @@ extension PersistentState {
 
 extension Snapshot {
   fileprivate var summary: String {
-    "  All that the entries up to \(lastIncludedIndex) (term \(lastIncludedTerm)) have led to: "
+    "  A snapshot through index \(lastIncludedIndex) (term \(lastIncludedTerm)): "
       + "\(contents.count) bytes."
   }
 }

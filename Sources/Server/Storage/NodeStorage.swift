@@ -1,18 +1,17 @@
 internal import Raft
 
-/// Where a node keeps what its server must still know after a crash.
+/// Where a node keeps its server's durable state.
 enum NodeStorage: Sendable {
-  /// A log that the host writes, and what stood in it at the start.
+  /// A write-ahead log that the host maintains, and the state recovered from it at startup.
   case log(GroupCommitter, PersistentState)
-  /// Files that the server writes by itself.
+  /// Files that the server manages itself.
   case files(DiskFolder)
 
-  /// Opens what a server has saved, or begins it.
+  /// Opens a server's storage, creating it if necessary.
   ///
   /// - Parameters:
-  ///   - isOwn: whether the server saves by itself.
-  ///   - note: called with what was put right.
-  ///   - onFailure: called when a file of the server's own cannot be used any more.
+  ///   - onRepair: Called with a description of any data that was discarded during recovery.
+  ///   - onFailure: Called if one of the server's own files becomes unusable.
   static func open(
     _ settings: NodeSettings, _ chapter: Int, managesOwnFiles: Bool,
     onRepair: @escaping (String) -> Void,
@@ -21,7 +20,7 @@ enum NodeStorage: Sendable {
     do {
       guard managesOwnFiles else {
         let file = try WriteAheadLog(settings.folder, of: settings.id)
-        if let repair = file.repairNotice { onRepair(repair) }
+        if let notice = file.repairNotice { onRepair(notice) }
         let saved = file.state
         return .log(GroupCommitter(file), saved)
       }
@@ -36,12 +35,12 @@ enum NodeStorage: Sendable {
 
   var statistics: DiskStatistics {
     switch self {
-    case .log(let saver, _): saver.statistics
+    case .log(let committer, _): committer.statistics
     case .files(let folder): folder.statistics
     }
   }
 
-  /// What the server is given at its start.
+  /// The state that the server starts with.
   var saved: PersistentState {
     if case .log(_, let state) = self { state } else { PersistentState() }
   }
@@ -51,28 +50,28 @@ enum NodeStorage: Sendable {
   }
 }
 
-/// What a disk has been asked to do, and how it did.
+/// Counts and timings of a node's fsyncs.
 struct DiskStatistics: Hashable, Sendable {
   private(set) var fsyncs = 0
-  /// Saves served, by how many fsyncs served them.
+  /// The number of saves that those fsyncs covered.
   private(set) var saves = 0
   private(set) var nanoseconds: Int64 = 0
   private(set) var longest: Int64 = 0
 
-  /// Counts an fsync that took so many nanoseconds.
-  mutating func add(_ time: Int64, serving saves: Int) {
+  /// Records an fsync that took `duration` nanoseconds.
+  mutating func add(_ duration: Int64, serving saves: Int) {
     fsyncs += 1
     self.saves += saves
-    nanoseconds += time
-    longest = max(longest, time)
+    nanoseconds += duration
+    longest = max(longest, duration)
   }
 }
 
 extension PersistentState {
-  /// How many bytes of outdated changes a file may hold before it is written anew.
+  /// How many bytes of obsolete changes a file may hold before it's rewritten.
   private static let maxObsoleteBytes = 4 << 20
 
-  /// Whether a file of so many bytes would be much shorter if it held this state and nothing else.
+  /// Returns whether a file of this size would shrink substantially if it held only this state.
   func isWorthRewriting(fileSize size: Int) -> Bool {
     guard size > Self.maxObsoleteBytes else { return false }
     return size

@@ -3,23 +3,23 @@ internal import Foundation
 internal import Platform
 internal import Raft
 
-/// The snapshot of a server whose host saves for it: its bytes behind their checksum.
+/// The snapshot file that the host maintains: a checksum followed by the encoded snapshot.
 extension Snapshot {
-  /// The one in a server's folder; nil where there is none.
+  /// Loads the snapshot from a server's folder, or returns nil if there is none.
   static func stored(in folder: URL) throws -> Snapshot? {
     guard let file = try DurableFile(existing: folder.appendingPathComponent("snapshot")) else {
       return nil
     }
     let bytes = try file.contents()
     guard bytes.count > 4, UInt32(bytes[..<4]) == checksum(bytes[4...]) else {
-      throw StorageError.corrupt(file: file.path, offset: 0, reason: "a checksum is wrong")
+      throw StorageError.corrupt(file: file.path, offset: 0, reason: "checksum mismatch")
     }
-    // If only the process had ended, the disk may not know the file's name yet.
+    // If the process crashed right after renaming the file, the rename may not be durable yet.
     try DurableFile.sync(directory: folder)
     return try Snapshot(bytes[4...])
   }
 
-  /// Puts this one in its place, all at once.
+  /// Atomically replaces the folder's snapshot with this one.
   func store(in folder: URL) throws {
     let bytes = bytes
     try DurableFile.replace("snapshot", in: folder) { try $0.append(checksum(bytes).bytes + bytes) }

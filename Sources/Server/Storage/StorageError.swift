@@ -2,28 +2,28 @@ internal import Foundation
 internal import Platform
 package import Raft
 
-/// Why a server cannot use its disk, in a sentence.
+/// A reason that a server can't use its storage.
 package enum StorageError: Error, Hashable, Sendable, CustomStringConvertible {
-  /// Another process has the folder.
+  /// Another process has locked the folder.
   case inUse(folder: String)
-  /// The file begins like no log.
+  /// The file doesn't start with a log header.
   case notALog(file: String)
   case unknownVersion(file: String, version: UInt32)
-  case wrongLogOwner(file: String, owner: ServerID, asked: ServerID)
-  /// What stands at the offset is neither whole nor the unfinished end of a write.
+  case wrongLogOwner(file: String, owner: ServerID, opener: ServerID)
+  /// The data at `offset` is invalid, and a torn write doesn't explain it.
   case corrupt(file: String, offset: Int, reason: String)
-  /// One command is longer than the format allows.
+  /// A single command is larger than the format allows.
   case tooLarge(file: String)
-  /// The system or the disk does not do its part, in a sentence.
+  /// Any other failure, such as an I/O error.
   case failed(String)
 
-  // About the files of a server that saves by itself.
+  // These apply to servers that manage their own files.
 
-  /// Another server's folder, or one of another chapter.
-  case wrongFolderOwner(folder: String, owner: String, asked: String)
-  /// A file that no server of this kind has begun.
-  case foreignFile(file: String, asked: String)
-  /// The server cannot go on with what it has read.
+  /// The folder belongs to another server or another chapter.
+  case wrongFolderOwner(folder: String, owner: String, opener: String)
+  /// The folder contains a file that this kind of server didn't create.
+  case foreignFile(file: String, opener: String)
+  /// The server's own code rejected what it read.
   case unusable(file: String, reason: String)
   case missing(file: String)
   case invalidFileName(String)
@@ -34,39 +34,40 @@ package enum StorageError: Error, Hashable, Sendable, CustomStringConvertible {
   package var description: String {
     switch self {
     case .inUse(let folder):
-      "Another server is running in \(folder). A folder belongs to one process at a time."
+      "Another server is running in \(folder). Only one process can use a folder at a time."
     case .notALog(let file):
-      "\(file) is not a server's log: it begins with something else."
+      "\(file) doesn't start with a Raft log header."
     case .unknownVersion(let file, let version):
-      "\(file) has version \(version) of the log's format, and this program reads "
+      "\(file) uses log format version \(version), but this program reads only "
         + "version \(WriteAheadLog.version)."
-    case .wrongLogOwner(let file, let owner, let asked):
-      "\(file) is the log of \(owner), and this server is \(asked). "
+    case .wrongLogOwner(let file, let owner, let opener):
+      "\(file) belongs to \(owner), but this server is \(opener). "
         + "Give each server its own folder."
     case .corrupt(let file, let offset, let reason):
-      "\(file) is damaged at byte \(offset): \(reason). This is not the end of a write that "
-        + "a crash cut short, so the server does not start: it may have promised what it "
-        + "cannot read. Restore the file from a copy."
+      "\(file) is corrupt at byte \(offset): \(reason). A torn write can't explain this, so the "
+        + "server won't start: it may have acknowledged data that it can no longer read. "
+        + "Restore the file from a backup."
     case .tooLarge(let file):
-      "A command is too long for \(file): \(WALFrame.maxSize >> 20) MB is the most."
-    case .failed(let sentence): sentence
-    case .wrongFolderOwner(let folder, let owner, let asked):
-      "\(folder) belongs to \(owner), and this server is \(asked). Give each its own folder."
-    case .foreignFile(let file, let asked):
-      "\(file) was there before \(asked), and is left as it is. Give the server an empty folder."
+      "A command is too large for \(file). The limit is \(WALFrame.maxSize >> 20) MB."
+    case .failed(let message): message
+    case .wrongFolderOwner(let folder, let owner, let opener):
+      "\(folder) belongs to \(owner), but this server is \(opener). "
+        + "Give each server its own folder."
+    case .foreignFile(let file, let opener):
+      "\(file) wasn't created by \(opener) and was left untouched. Give the server an empty folder."
     case .unusable(let file, let reason):
-      "The server cannot go on with \(file), and leaves it as it is: \(reason)."
-    case .missing(let file): "There is no file \(file)."
+      "The server can't use \(file) and left it untouched: \(reason)."
+    case .missing(let file): "\(file) doesn't exist."
     case .invalidFileName(let name):
-      "\"\(name)\" cannot be the name of a file: it must have no slash, and not begin with a dot."
+      "\"\(name)\" is not a valid file name. A name can't contain a slash or start with a dot."
     case .tooManyFiles(let folder):
-      "A server may have \(DiskFolder.maxFileCount) files, and there are more in \(folder)."
+      "Too many files in \(folder). A server may have at most \(DiskFolder.maxFileCount)."
     }
   }
 }
 
 extension FileLock {
-  /// Makes a server's folder, and keeps it for this process.
+  /// Creates a server's folder if necessary and locks it for this process.
   static func lockingServerFolder(in folder: URL) throws -> FileLock {
     try DurableFile.createDirectory(folder)
     guard let lock = try FileLock(folder.appendingPathComponent(".lock")) else {

@@ -1,31 +1,36 @@
 internal import Foundation
 internal import Platform
 
-/// What a folder would still hold after a power cut, so that one can be played.
+/// Tracks which writes to a folder are durable, so that a power failure can be simulated.
 ///
-/// The system keeps what a process has written, however the process ends. So this notes how far
-/// each file was synced, and which names the disk knows. When the server starts again, its files
-/// are cut back to that. Used by one thread at a time.
+/// Killing a process loses nothing, because the page cache survives. This journal records how much
+/// of each file has been fsynced and which directory entries haven't. When the server restarts, the
+/// folder is rolled back accordingly. Use it from one thread at a time.
 final class UnsyncedWriteJournal {
   private struct Record: Codable {
     /// How many times the server has started.
     var starts = 0
-    /// How many bytes of a file the disk has, by the file's number.
+    /// The durable length of each file, keyed by inode.
     var synced: [Int: Int] = [:]
-    /// Names that were given since the folder was synced, and whether another file had the name:
-    /// that one is kept.
-    var given: [String: Bool] = [:]
+    /// The names that have changed since the folder was last fsynced, each with whether it used to
+    /// refer to a file, which is then kept as a backup.
+    var changedNames: [String: Bool] = [:]
+
+    private enum CodingKeys: String, CodingKey {
+      case starts, synced
+      case changedNames = "given"
+    }
   }
 
   private let folder: URL
   private var record = Record()
-  /// Gets a line with all notes whenever they change, so that the last whole line is right.
+  /// The journal file. Each change appends a full record, so the last complete line is current.
   private let file: DurableFile
   private let manager = FileManager.default
 
-  /// Plays the power cut that has ended the server's last life.
+  /// Opens the journal and applies the power failure that ended the server's last incarnation.
   ///
-  /// - Parameter tell: called with a sentence about each file that lost something.
+  /// - Parameter onDataLoss: Called with a message for each file that lost data.
   init(_ folder: URL, onDataLoss: (String) -> Void) throws {
     self.folder = folder
     file = try DurableFile(folder.appendingPathComponent(".synced"))
@@ -45,19 +50,20 @@ final class UnsyncedWriteJournal {
     try write()
   }
 
-  /// Whether the server is to write its file anew at this start. Not after the first power cut:
-  /// what the server did with a torn end would be gone with the old file.
+  /// Whether the server should rewrite its log at this start, which it does every other time.
+  ///
+  /// It doesn't after the first power failure, because that would hide how it handled the torn
+  /// write.
   var wantsRewrite: Bool { record.starts % 2 == 1 }
 
-  // MARK: - What happens to the files
+  // MARK: - Recording
 
   func didCreate(_ file: DurableFile, as name: String) throws {
     record.synced[try file.inode] = 0
-    if record.given[name] == nil { record.given[name] = false }
+    if record.changedNames[name] == nil { record.changedNames[name] = false }
     try write()
   }
 
-  /// Called before the file is cut.
   func willTruncate(_ file: DurableFile, to length: Int) throws {
     record.synced[try file.inode] = min(record.synced[try file.inode] ?? 0, length)
     try write()
@@ -68,42 +74,42 @@ final class UnsyncedWriteJournal {
     try write()
   }
 
-  /// Called before a file gets the name of another.
-  func willReplace(_ name: String, with draft: String) throws {
-    for name in [name, draft] where record.given[name] == nil {
-      let isThere = manager.fileExists(atPath: url(name).path)
-      if isThere { try manager.linkItem(at: url(name), to: backupURL(name)) }
-      record.given[name] = isThere
+  func willReplace(_ name: String, with temporary: String) throws {
+    for name in [name, temporary] where record.changedNames[name] == nil {
+      let exists = manager.fileExists(atPath: url(name).path)
+      if exists { try manager.linkItem(at: url(name), to: backupURL(name)) }
+      record.changedNames[name] = exists
     }
     try write()
   }
 
   func didSyncFolder() throws {
-    let given = record.given
-    record.given = [:]
+    let changedNames = record.changedNames
+    record.changedNames = [:]
     try write()
-    for (name, isKept) in given where isKept { try manager.removeItem(at: backupURL(name)) }
+    for (name, hasBackup) in changedNames where hasBackup {
+      try manager.removeItem(at: backupURL(name))
+    }
   }
 
   private func write() throws {
     try file.append(Array(try JSONEncoder().encode(record)) + [10])
   }
 
-  // MARK: - The power cut
+  // MARK: - Simulating the power failure
 
   private func url(_ name: String) -> URL { folder.appendingPathComponent(name) }
   private func backupURL(_ name: String) -> URL { url(".kept-" + name) }
 
-  /// The server's own files.
   private func serverFileNames() throws -> [String] {
     try manager.contentsOfDirectory(atPath: folder.path).filter { !$0.hasPrefix(".") }.sorted()
   }
 
-  /// The disk does not know the names that were given since the folder was synced.
+  /// Undoes the creations and renames since the folder was last fsynced.
   private func revertDirectoryChanges() throws {
-    for (name, isKept) in record.given {
+    for (name, hasBackup) in record.changedNames {
       try? manager.removeItem(at: url(name))
-      if isKept { try manager.moveItem(at: backupURL(name), to: url(name)) }
+      if hasBackup { try manager.moveItem(at: backupURL(name), to: url(name)) }
     }
     for name in try manager.contentsOfDirectory(atPath: folder.path) where name.hasPrefix(".kept-")
     {
@@ -111,15 +117,15 @@ final class UnsyncedWriteJournal {
     }
   }
 
-  /// Of what was not synced, the disk has the first half: so the last write is torn.
-  private func tearUnsyncedWrites(_ tell: (String) -> Void) throws {
+  /// Keeps only the first half of each file's unsynced bytes, which tears the last write.
+  private func tearUnsyncedWrites(_ onDataLoss: (String) -> Void) throws {
     for name in try serverFileNames() {
       guard let file = try DurableFile(existing: url(name)) else { continue }
       let (size, synced) = (try file.size, record.synced[try file.inode] ?? 0)
       guard size > synced else { continue }
-      let left = synced + (size - synced) / 2
-      try file.truncate(to: left)
-      tell("A power cut took \(size - left) bytes of \(name) that were not synced.")
+      let newSize = synced + (size - synced) / 2
+      try file.truncate(to: newSize)
+      onDataLoss("A power failure lost \(size - newSize) unsynced bytes of \(name).")
     }
   }
 }

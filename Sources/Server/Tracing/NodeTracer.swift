@@ -3,15 +3,14 @@ internal import Raft
 internal import Synchronization
 internal import Tracing
 
-/// Writes down what happens on a node, in the same way as the simulator does, and tells a person of
-/// its server's roles: one of the two, or both. From any thread.
+/// Records a node's events in the simulator's trace format, logs its role changes, or both.
 final class NodeTracer: Sendable {
   private struct State {
-    /// The server as it was seen last.
+    /// The most recently observed report.
     var report: ServerReport
-    /// The number of the message that it was given last; nil for a timer or a command.
+    /// The last message delivered to the server, or nil if a timer or command came after it.
     var lastMessageID: Int?
-    /// What the disk holds.
+    /// The durable state.
     var saved: Trace.State
     var clientCount = 0
     var received = ReceivedSnapshots()
@@ -21,24 +20,23 @@ final class NodeTracer: Sendable {
   private let file: TraceFile?
   private let roleLogger: RoleChangeLogger?
   private let tracked: Mutex<State>
-  /// Of the entries that are applied at once, only the last ones are written: a server that starts
-  /// again applies its whole log.
+  /// The limit on `applied` events per observation, since a restart reapplies the whole log.
   private static let maxAppliedEvents = 1_000
 
-  init(_ file: TraceFile?, _ teller: RoleChangeLogger?, of id: ServerID) {
+  init(_ file: TraceFile?, _ roleLogger: RoleChangeLogger?, of id: ServerID) {
     self.id = id
     self.file = file
-    self.roleLogger = teller
+    self.roleLogger = roleLogger
     let report = ServerReport(persistent: PersistentState())
     tracked = Mutex(State(report: report, saved: Trace.State(report.persistent)))
   }
 
-  /// Begins the trace of a life, which begins with what was saved.
+  /// Records the start of an incarnation and the state that it recovered.
   func begin(with report: ServerReport) {
     guard file != nil else { return }
-    tracked.withLock { memory in
-      memory.report = report
-      memory.saved = Trace.State(report.persistent)
+    tracked.withLock { current in
+      current.report = report
+      current.saved = Trace.State(report.persistent)
     }
     add(.started(id, report))
   }
@@ -47,27 +45,28 @@ final class NodeTracer: Sendable {
 
   private func setLastMessageID(_ number: Int?) { tracked.withLock { $0.lastMessageID = number } }
 
-  // MARK: - What the server does
+  // MARK: - State changes
 
-  /// A rule that the host has called for a message.
+  /// A request that a handler has just processed, and its reply.
   struct HandledRequest {
     let request: AnyMessage
     let reply: AnyMessage
     let peer: ServerID
-    /// The message's.
+    /// The request's message ID.
     let number: Int
   }
 
-  /// Writes what has changed since the server was seen last: by the call, if there was one, or else
-  /// by its own conversations. In a visit to the server.
+  /// Records what has changed since the last observation. Call it while isolated to the server.
+  ///
+  /// The changes are attributed to `call`, or else to the server's own `async` methods.
   func observe(_ now: ServerReport, after call: HandledRequest? = nil) {
     roleLogger?.observe(now)
     guard file != nil else { return }
     let before = tracked.withLock { exchange(&$0.report, with: now) }
     var event = Trace.Event.changed(id, by: call?.request.kind.request, from: before, to: now)
-    tracked.withLock { memory in
-      event.installed = memory.received.process(event)?.lastIncludedIndex
-      event.number = call?.number ?? memory.lastMessageID
+    tracked.withLock { current in
+      event.installed = current.received.process(event)?.lastIncludedIndex
+      event.number = call?.number ?? current.lastMessageID
     }
     guard call != nil || event.after != nil || event.log != nil else { return }
     (event.peer, event.message) = (call?.peer, call.map { Trace.Message($0.reply.base) })
@@ -80,7 +79,7 @@ final class NodeTracer: Sendable {
     let (old, applied) = (before.lastApplied.number, now.lastApplied.number)
     guard applied > old else { return }
     for index in max(old, applied - Self.maxAppliedEvents) + 1...applied {
-      // The entry may be in a snapshot by now, or may have come in one.
+      // The entry may have been compacted, or may have arrived in a snapshot.
       let index = LogIndex(index)
       guard let entry = now.log[index] ?? before.log[index] else { continue }
       add(.applied(id, entry.command, at: index))
@@ -89,9 +88,9 @@ final class NodeTracer: Sendable {
 
   func saved(_ state: PersistentState) {
     let now = Trace.State(state)
-    let isNew = tracked.withLock { memory in
-      defer { memory.saved = now }
-      return memory.saved != now
+    let isNew = tracked.withLock { current in
+      defer { current.saved = now }
+      return current.saved != now
     }
     if isNew { add(.saved(id, state)) }
   }
@@ -105,12 +104,12 @@ final class NodeTracer: Sendable {
 
   // MARK: - Clients
 
-  /// Writes that a client hands over a command, and gives that client a number.
+  /// Records a submitted command and returns a new ID for its client.
   func submitted(_ command: Command) -> Int {
-    let client = tracked.withLock { memory in
-      memory.clientCount += 1
-      memory.lastMessageID = nil
-      return memory.clientCount
+    let client = tracked.withLock { current in
+      current.clientCount += 1
+      current.lastMessageID = nil
+      return current.clientCount
     }
     add(.submitted(id, command, number: client))
     return client
@@ -122,36 +121,34 @@ final class NodeTracer: Sendable {
 
   // MARK: - Messages
 
-  /// A message leaves, or is lost at once.
+  /// Records an outgoing message, and its loss if it couldn't be sent.
   ///
-  /// - Parameter question: the number of the request that it answers.
+  /// - Parameter request: For a reply, the message ID of its request.
   func sent(
-    _ message: AnyMessage, _ number: Int, to peer: ServerID, answers question: Int? = nil,
+    _ message: AnyMessage, _ number: Int, to peer: ServerID, answers request: Int? = nil,
     _ loss: LossReason?
   ) {
-    add(.sent(message, number, from: id, to: peer, answering: question))
+    add(.sent(message, number, from: id, to: peer, answering: request))
     if let loss { lost(number, from: id, to: peer, loss) }
   }
 
-  /// A message is lost on its way between two servers, of which this is one.
+  /// Records the loss of a message to or from this server.
   func lost(_ number: Int, from sender: ServerID, to receiver: ServerID, _ loss: LossReason) {
     add(.lost(number, from: sender, to: receiver, loss))
   }
 
-  /// No reply to a request came in time.
   func timedOut(_ number: Int, to peer: ServerID) {
     add(Trace.Event(.unreachable, id, peer: peer, number: number) { _ in })
   }
 
-  /// A message arrives. The event has the whole message, since its sender may be killed before it
-  /// has written that it sent it.
+  /// Records an incoming message in full, since its sender may be killed before tracing it.
   func delivered(
-    _ message: AnyMessage, _ number: Int, from peer: ServerID, answers question: Int? = nil
+    _ message: AnyMessage, _ number: Int, from peer: ServerID, answers request: Int? = nil
   ) {
     guard file != nil else { return }
     setLastMessageID(number)
     let event = Trace.Event(.delivered, id, peer: peer, number: number) {
-      ($0.message, $0.answers) = (Trace.Message(message.base), question)
+      ($0.message, $0.answers) = (Trace.Message(message.base), request)
     }
     tracked.withLock { _ = $0.received.process(event) }
     add(event)

@@ -2,9 +2,9 @@ internal import Raft
 internal import Synchronization
 internal import Tracing
 
-/// Says what becomes of a server, for a person who reads along: once for each change.
+/// Logs one line each time a server's role, or the leader it follows, changes.
 final class RoleChangeLogger: Sendable {
-  /// The parts of a report that it speaks of. The whole report would keep the log in memory.
+  /// The relevant parts of a report. Keeping the whole report would retain the log.
   private struct RoleState: Hashable {
     var role = Role.follower
     var term: Term = 0
@@ -15,12 +15,12 @@ final class RoleChangeLogger: Sendable {
   private let log: @Sendable (String) -> Void
   private let last = Mutex(RoleState())
 
-  init(of id: ServerID, _ say: @escaping @Sendable (String) -> Void) {
+  init(of id: ServerID, _ log: @escaping @Sendable (String) -> Void) {
     self.id = id
-    self.log = say
+    self.log = log
   }
 
-  /// In a visit to the server, so that its changes come in their order.
+  /// Logs any change. Call it while isolated to the server, so that changes arrive in order.
   func observe(_ report: ServerReport) {
     let now = RoleState(role: report.role, term: report.currentTerm, leader: report.leader)
     let before = last.withLock { last in
@@ -30,9 +30,9 @@ final class RoleChangeLogger: Sendable {
     guard now != before else { return }
     switch (now.role, now.leader) {
     case (.follower, let leader?): log("\(id) follows \(leader) in term \(now.term)")
-    // It has only heard of a later term, or given its vote.
+    // The follower has only adopted a higher term or granted a vote.
     case (.follower, nil) where before.role == .follower: break
-    // A server may note only a moment later that it is the leader itself: that is no news.
+    // A new leader may set `leader` a moment after its role, which isn't worth another line.
     case (.leader, _) where before.role == .leader && before.term == now.term: break
     case (.candidate, _) where before.role == .candidate && before.term == now.term: break
     default:

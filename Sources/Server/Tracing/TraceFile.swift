@@ -4,10 +4,9 @@ internal import Raft
 internal import Synchronization
 internal import Tracing
 
-/// A trace that is written while it happens, by a thread of its own, so that the server does not
-/// wait for the disk.
+/// A trace file that's written on a background thread, so the server never waits for it.
 ///
-/// If the process is killed, the last moment is missing, and the last line may be cut off.
+/// If the process is killed, the latest events are lost and the last line may be incomplete.
 final class TraceFile: @unchecked Sendable {
   private struct Queue {
     var pending: [Trace.Event] = []
@@ -21,18 +20,17 @@ final class TraceFile: @unchecked Sendable {
   private let queue = Mutex(Queue())
   private let worker = BlockingWorker("trace")
 
-  // Only the worker touches the rest.
+  // Only the worker thread touches the remaining properties.
 
   private let file: FileHandle
   private let writer = Trace.LineWriter()
   private var size = 0
 
-  /// Begins a new file. Once it reaches a limit, a last line says so, and later events are left
-  /// out.
+  /// Creates the file. If a limit is reached, a final event says so and later events are dropped.
   ///
   /// - Parameters:
-  ///   - start: time 0, as `MonotonicClock` counts.
-  ///   - mostOfWaiting: how many events may wait for the disk.
+  ///   - start: The `MonotonicClock` reading that counts as time 0.
+  ///   - maxPendingEvents: How many events may be waiting to be written.
   init(
     _ url: URL, of id: ServerID, header: Trace.Header, since start: Int64,
     maxBytes: Int = 64 << 20, maxPendingEvents: Int = 50_000
@@ -47,41 +45,41 @@ final class TraceFile: @unchecked Sendable {
       try append(writer.line(header))
     } catch {
       throw .failed(
-        "The trace \(url.path) cannot be written: the folder may be missing, or the disk full.")
+        "Couldn't write the trace \(url.path). The folder may be missing or the disk may be full.")
     }
   }
 
-  /// Adds an event that happens now. From any thread; events stand in the order of their times.
+  /// Adds an event with the current time. Events from any thread are written in time order.
   func add(_ event: (_ time: Int64) -> Trace.Event) {
-    let mustWrite = queue.withLock { queue -> Bool in
+    let shouldStartWriter = queue.withLock { queue -> Bool in
       guard !queue.isClosed else { return false }
       let time = MonotonicClock.nanoseconds - start
       if queue.pending.count < maxPendingEvents {
         queue.pending.append(event(time))
       } else {
-        queue.pending.append(truncationEvent(time, "more happens than can be written"))
+        queue.pending.append(truncationEvent(time, "events arrive faster than they can be written"))
         queue.isClosed = true
       }
       defer { queue.isWriting = true }
       return !queue.isWriting
     }
-    if mustWrite { worker.run { self.write() } }
+    if shouldStartWriter { worker.run { self.write() } }
   }
 
   private func truncationEvent(_ time: Int64, _ reason: String) -> Trace.Event {
     var event = Trace.Event(at: time, .untold, id)
-    event.sentence = "\(id) tells no more of itself: \(reason)"
+    event.sentence = "\(id)'s trace ends here: \(reason)"
     return event
   }
 
-  /// Writes as long as events wait.
+  /// Writes events until none are pending.
   private func write() {
     while let events = takePending() {
       var lines = Data()
       do {
         for event in events {
           guard size + lines.count < maxBytes else {
-            let last = truncationEvent(event.time, "its trace is \(maxBytes) bytes long")
+            let last = truncationEvent(event.time, "it reached the limit of \(maxBytes) bytes")
             lines += writer.line(last)
             try append(lines)
             return close()
@@ -94,7 +92,7 @@ final class TraceFile: @unchecked Sendable {
         }
         try append(lines)
       } catch {
-        // The servers go on without a trace.
+        // A tracing failure must not stop the server.
         return close()
       }
     }

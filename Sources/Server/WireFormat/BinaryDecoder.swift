@@ -1,7 +1,7 @@
 internal import Contracts
 internal import Raft
 
-/// Reads what `BinaryEncoder` wrote, out of bytes that may be anything.
+/// Decodes the output of `BinaryEncoder` from untrusted bytes.
 final class BinaryDecoder: Decoder, SingleValueDecodingContainer {
   fileprivate(set) var reader: ByteReader
 
@@ -27,17 +27,19 @@ final class BinaryDecoder: Decoder, SingleValueDecodingContainer {
       case is [UInt8].Type: try reader.readBytes()
       default: try Value(from: self)
       }
-    guard let value = value as? Value else { throw MalformedDataError("a part is of another type") }
+    guard let value = value as? Value else {
+      throw MalformedDataError("a field has the wrong type")
+    }
     return value
   }
 }
 
 extension ByteReader {
-  /// Reads a value whose parts `ByteWriter.put(partsOf:)` wrote.
+  /// Reads a value that `ByteWriter.put(encoding:)` wrote.
   mutating func decode<Value: Decodable>(_ type: Value.Type) throws(MalformedDataError) -> Value {
-    let parts = BinaryDecoder(self)
-    defer { self = parts.reader }
-    do { return try Value(from: parts) } catch {
+    let decoder = BinaryDecoder(self)
+    defer { self = decoder.reader }
+    do { return try Value(from: decoder) } catch {
       throw error as? MalformedDataError ?? MalformedDataError("\(error)")
     }
   }
@@ -46,14 +48,14 @@ extension ByteReader {
 private struct KeyedContainer<Key: CodingKey>: KeyedDecodingContainerProtocol {
   let decoder: BinaryDecoder
   var codingPath: [any CodingKey] { [] }
-  /// No names are written: only dictionaries ask for them, and a message has none.
+  /// Keys aren't encoded. Only dictionaries need them, and no message contains one.
   var allKeys: [Key] { [] }
 
   func contains(_: Key) -> Bool { true }
   func decode<Value: Decodable>(_ type: Value.Type, forKey: Key) throws -> Value {
     try decoder.decode(type)
   }
-  /// Asked before a part that may be missing.
+  /// Reads the presence flag of an optional field.
   func decodeNil(forKey: Key) throws -> Bool { try !decoder.reader.readBool() }
 
   func nestedContainer<Inner>(keyedBy type: Inner.Type, forKey: Key) -> KeyedDecodingContainer<
@@ -73,11 +75,11 @@ private struct UnkeyedContainer: UnkeyedDecodingContainer {
   var codingPath: [any CodingKey] { [] }
   var isAtEnd: Bool { currentIndex == count }
 
-  init(_ parts: BinaryDecoder) throws {
-    self.decoder = parts
-    let count = Int(try parts.reader.readFixed())
-    guard count <= parts.reader.count else {
-      throw MalformedDataError("it says that more follows than there is")
+  init(_ decoder: BinaryDecoder) throws {
+    self.decoder = decoder
+    let count = Int(try decoder.reader.readFixed())
+    guard count <= decoder.reader.count else {
+      throw MalformedDataError("a length exceeds the remaining data")
     }
     self.count = count
   }

@@ -1,14 +1,14 @@
 internal import Contracts
 internal import Raft
 
-/// Writes the parts of a value one after the other, in their order and without their names.
+/// Encodes a value's fields in order, without their names.
 ///
-/// Both sides of a wire have the same types, so the order says which part is which, and a message
-/// needs no code of its own: what Swift makes for `Codable` is enough. `BinaryDecoder` reads it.
+/// Both ends of a connection have the same types, so the order identifies each field, and the
+/// synthesized `Codable` conformance is all that a message needs. `BinaryDecoder` is the inverse.
 final class BinaryEncoder: Encoder, SingleValueEncodingContainer {
   fileprivate(set) var writer: ByteWriter
 
-  /// Goes on behind what is written already.
+  /// Creates an encoder that appends to `writer`.
   init(_ writer: ByteWriter = ByteWriter()) { self.writer = writer }
 
   var codingPath: [any CodingKey] { [] }
@@ -19,22 +19,23 @@ final class BinaryEncoder: Encoder, SingleValueEncodingContainer {
   }
   func unkeyedContainer() -> any UnkeyedEncodingContainer { UnkeyedContainer(self) }
   func singleValueContainer() -> any SingleValueEncodingContainer { self }
-  func encodeNil() throws { throw MalformedDataError("only a part can be missing") }
+  func encodeNil() throws { throw MalformedDataError("only a field can be nil") }
 
   func encode<Value: Encodable>(_ value: Value) throws {
     switch value {
     case let number as Int: writer.put(number)
-    case let isTrue as Bool: writer.put(isTrue)
+    case let flag as Bool: writer.put(flag)
     case let text as String: writer.put(text)
-    // Nearly all that travels is entries: they have a faster way. Any empty list could be cast.
+    // Entries are most of the traffic, so they have a fast path. The type check is needed because
+    // any empty array casts to any array type.
     case let entries as [LogEntry] where Value.self == [LogEntry].self: writer.put(entries)
-    // A snapshot has millions of them.
+    // A snapshot can contain millions of bytes.
     case let bytes as [UInt8] where Value.self == [UInt8].self: writer.put(bytes)
     default: try value.encode(to: self)
     }
   }
 
-  /// What may be missing, behind a flag that says whether it is there.
+  /// Writes a presence flag, followed by the value if there is one.
   fileprivate func put<Value: Encodable>(ifPresent value: Value?) throws {
     writer.put(value != nil)
     if let value { try encode(value) }
@@ -42,13 +43,13 @@ final class BinaryEncoder: Encoder, SingleValueEncodingContainer {
 }
 
 extension ByteWriter {
-  /// Writes the parts of a value, which `ByteReader.value(of:)` reads again.
+  /// Writes a value that `ByteReader.decode(_:)` can read back.
   mutating func put(encoding value: any Encodable) {
-    let parts = BinaryEncoder(self)
-    do { try value.encode(to: parts) } catch {
-      preconditionFailure("\(type(of: value)) cannot be written: \(error)")
+    let encoder = BinaryEncoder(self)
+    do { try value.encode(to: encoder) } catch {
+      preconditionFailure("\(type(of: value)) can't be encoded: \(error)")
     }
-    self = parts.writer
+    self = encoder.writer
   }
 }
 
@@ -61,7 +62,7 @@ private struct KeyedContainer<Key: CodingKey>: KeyedEncodingContainerProtocol {
   func encodeIfPresent<Value: Encodable>(_ value: Value?, forKey: Key) throws {
     try encoder.put(ifPresent: value)
   }
-  // For these, Swift has a way of its own, which leaves out the flag.
+  // The default implementations of these overloads would omit the presence flag.
   func encodeIfPresent(_ value: Int?, forKey: Key) throws { try encoder.put(ifPresent: value) }
   func encodeIfPresent(_ value: Bool?, forKey: Key) throws { try encoder.put(ifPresent: value) }
   func encodeIfPresent(_ value: String?, forKey: Key) throws { try encoder.put(ifPresent: value) }
@@ -76,17 +77,17 @@ private struct KeyedContainer<Key: CodingKey>: KeyedEncodingContainerProtocol {
   func superEncoder(forKey: Key) -> any Encoder { encoder }
 }
 
-/// Things of one type, behind their number.
+/// Encodes an array as a count followed by its elements.
 private struct UnkeyedContainer: UnkeyedEncodingContainer {
   let encoder: BinaryEncoder
   private let start: Int
   private(set) var count = 0
   var codingPath: [any CodingKey] { [] }
 
-  init(_ parts: BinaryEncoder) {
-    self.encoder = parts
-    start = parts.writer.count
-    parts.writer.put(fixed: 0)
+  init(_ encoder: BinaryEncoder) {
+    self.encoder = encoder
+    start = encoder.writer.count
+    encoder.writer.put(fixed: 0)
   }
 
   mutating func encode<Value: Encodable>(_ value: Value) throws {
@@ -99,7 +100,7 @@ private struct UnkeyedContainer: UnkeyedEncodingContainer {
     encoder.writer.set(fixed: UInt32(count), at: start)
   }
 
-  mutating func encodeNil() throws { throw MalformedDataError("a list has no gaps") }
+  mutating func encodeNil() throws { throw MalformedDataError("an array can't contain nil") }
   mutating func nestedContainer<Inner>(keyedBy type: Inner.Type) -> KeyedEncodingContainer<Inner> {
     incrementCount()
     return encoder.container(keyedBy: type)

@@ -1,21 +1,21 @@
 internal import Contracts
 
-/// Cuts what comes out of a connection into messages, however it was cut on its way.
+/// Splits a byte stream into length-prefixed peer messages.
 ///
-/// It holds what belongs to one unfinished message, and no more than `limit`: a length that is too
-/// large is refused when it is read, and not when the memory is gone.
+/// An oversized message is rejected as soon as its length is read, so `limit` bounds the memory
+/// used.
 struct FrameReader {
   private var bytes: [UInt8] = []
   private var start = 0
-  /// The longest message that is read from now on.
+  /// The maximum size of subsequent messages.
   var limit: Int
 
   init(limit: Int = PeerMessage.maxSize) { self.limit = limit }
 
-  /// How many bytes wait for the rest of their message.
+  /// The number of buffered bytes that haven't been parsed yet.
   var count: Int { bytes.count - start }
 
-  mutating func add(_ more: some Collection<UInt8>) {
+  mutating func add(_ newBytes: some Collection<UInt8>) {
     if start == bytes.count {
       bytes.removeAll(keepingCapacity: bytes.capacity < 1 << 20)
       start = 0
@@ -23,18 +23,18 @@ struct FrameReader {
       bytes.removeFirst(start)
       start = 0
     }
-    bytes.append(contentsOf: more)
+    bytes.append(contentsOf: newBytes)
   }
 
-  /// The next message, or nil where its end has not come yet.
+  /// Returns the next message, or nil if it's incomplete.
   ///
-  /// - Throws: where it is none. What comes after that means nothing: close the connection.
+  /// - Throws: If the input is malformed. The reader can't recover, so close the connection.
   mutating func next() throws(MalformedDataError) -> PeerMessage? {
     guard count >= PeerMessage.lengthSize else { return nil }
     var reader = ByteReader(bytes[start..<start + PeerMessage.lengthSize])
     let length = Int(try reader.readFixed())
     guard length <= limit else {
-      throw MalformedDataError("a message of \(length) bytes, and \(limit) are allowed")
+      throw MalformedDataError("a message of \(length) bytes exceeds the limit of \(limit)")
     }
     guard count >= PeerMessage.lengthSize + length else { return nil }
     let body = start + PeerMessage.lengthSize

@@ -1,8 +1,8 @@
 internal import Contracts
 internal import Raft
 
-// A message in bytes: its length in four of them, its kind in one, and its parts in their order,
-// small numbers short. No names and no JSON: a heartbeat takes about fifteen bytes.
+// A frame is a four-byte length, a one-byte kind, and the message's fields in order. Integers have
+// variable length and field names are omitted, so a heartbeat takes about 15 bytes.
 
 extension PeerMessage {
   private enum Kind: UInt8 {
@@ -10,18 +10,18 @@ extension PeerMessage {
     case welcome, rejection
   }
 
-  /// The kinds from here on are those of Raft's messages, in their order.
+  /// The kind of the first Raft message. The others follow in the order of `AnyMessage.kinds`.
   private static let firstRaftKind = 4
 
-  /// No message may be longer; a longer one is not read, and not sent. A snapshot is one message.
+  /// The size of the largest message that's sent or accepted. A snapshot must fit in one message.
   static let maxSize = 256 << 20
-  /// Before the other side has said who it is, it is given this much room.
+  /// The size limit that applies until the other side has identified itself.
   static let maxHelloSize = 256
   static let lengthSize = 4
 
   private static let magic = Array("raft".utf8)
 
-  /// The whole frame, its length included; nil where it would be too long.
+  /// The encoded message with its length prefix, or nil if it exceeds `maxSize`.
   var frame: [UInt8]? {
     var writer = ByteWriter()
     writer.put(fixed: 0)
@@ -52,17 +52,17 @@ extension PeerMessage {
     }
   }
 
-  /// Reads what stands in a frame, behind its length.
+  /// Decodes a frame without its length prefix.
   init(_ bytes: ArraySlice<UInt8>) throws(MalformedDataError) {
     var reader = ByteReader(bytes)
     let kind = try reader.readByte()
     switch Kind(rawValue: kind) {
     case .hello:
       for expected in Self.magic where try reader.readByte() != expected {
-        throw MalformedDataError("it is no server of this workbook")
+        throw MalformedDataError("the sender is not a workbook server")
       }
       let version = try reader.readInt()
-      // What follows is this version's; of another one only the number is known.
+      // Another version may lay out the remaining fields differently.
       guard version == Hello.version else {
         self = .hello(Hello(version: version, from: 0, to: 0, serverCount: 0))
         return
@@ -78,7 +78,7 @@ extension PeerMessage {
     case nil:
       let index = Int(kind) - Self.firstRaftKind
       guard AnyMessage.kinds.indices.contains(index) else {
-        throw MalformedDataError("a message of an unknown kind")
+        throw MalformedDataError("unknown message kind")
       }
       let number = try reader.readInt()
       let message = try reader.decode(AnyMessage.kinds[index].type)

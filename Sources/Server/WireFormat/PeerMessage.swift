@@ -1,29 +1,28 @@
 internal import Raft
 
-/// What servers say to each other over a connection.
+/// A message between two servers.
 ///
-/// The server that opened the connection asks, and the other one answers: between two servers there
-/// are two connections, one for the questions of each.
+/// The server that opens a connection sends requests on it, and the other one replies. Each pair of
+/// servers therefore has two connections.
 enum PeerMessage: Hashable {
-  /// The first message of a connection: which server asks, and which it expects at the other end.
+  /// The first message on a connection, which names the sender and the intended receiver.
   case hello(Hello)
-  /// The answer to a hello: this is the expected server, and requests may follow.
+  /// Accepts a hello. Requests may follow.
   case welcome
-  /// The other answer to a hello: it is another server, or something else is wrong, in a sentence.
-  /// The connection closes.
+  /// Explains why the connection is about to be closed.
   case rejection(String)
-  /// A request, under a number that its reply comes back with, or that reply.
+  /// A Raft request or reply. A reply carries the same number as its request.
   case raft(number: Int, AnyMessage)
 }
 
-/// The introduction that opens a connection.
+/// The handshake that opens a connection.
 struct Hello: Hashable {
-  /// The protocol that this program speaks. Both must speak the same.
+  /// The protocol version, which must match on both sides.
   static let version = 3
 
   var version = Hello.version
   let from: ServerID
   let to: ServerID
-  /// How many servers the asking one believes the cluster to have.
+  /// The size of the cluster according to the sender.
   let serverCount: Int
 }

@@ -2,37 +2,36 @@ internal import Platform
 internal import Raft
 internal import Synchronization
 
-/// Calls that wait for one save. Its state supersedes the earlier ones that they have brought.
-struct CommitBatch<Call: Sendable> {
+/// Callbacks that are waiting for the same save, and the newest state that any of them needs.
+struct CommitBatch<Callback: Sendable> {
   var state: PersistentState
-  var callbacks: [Call] = []
+  var callbacks: [Callback] = []
 
-  mutating func add(_ call: Call, for state: PersistentState) {
+  mutating func add(_ callback: Callback, for state: PersistentState) {
     self.state = state
-    callbacks.append(call)
+    callbacks.append(callback)
   }
 }
 
-/// Saves a server's state before its messages leave: many saves, one fsync.
+/// Implements group commit, in which many saves share one fsync.
 ///
-/// Saves that come while the disk is busy wait, and the next fsync serves all of them. So a disk
-/// that takes long makes batches larger, and not the queue longer.
+/// Saves that arrive while the disk is busy all wait for the next fsync, so a slow disk makes the
+/// batches larger instead of the queue longer. Only the worker thread touches the file.
 final class GroupCommitter: @unchecked Sendable {
-  /// What becomes of a save: nil once the disk has it, or why it never will.
+  /// Receives nil once the state is durable, or the error that prevented it.
   typealias Completion = @Sendable ((any Error)?) -> Void
 
   private struct Queue {
     var saved: PersistentState
-    /// What the worker is writing.
+    /// The batch being written.
     var current: CommitBatch<Completion>?
-    /// What it will write after that.
+    /// The batch to write next.
     var next: CommitBatch<Completion>?
     var failure: (any Error)?
     var statistics = DiskStatistics()
   }
 
   private let worker = BlockingWorker("raft log")
-  /// Only the worker touches it.
   private let file: WriteAheadLog
   private let queue: Mutex<Queue>
 
@@ -43,18 +42,19 @@ final class GroupCommitter: @unchecked Sendable {
 
   var statistics: DiskStatistics { queue.withLock { $0.statistics } }
 
-  /// Saves `state`, and calls `completion` once it is on the disk: at once if it is there already.
+  /// Persists `state` and calls `completion` once it's durable, which may be immediately.
   ///
-  /// States must come in the order in which the server had them, so call it in the visit in which
-  /// the state was read. An older state is never written over a newer one. A call that waits for
-  /// the older state completes with the newer one, which supersedes what the older one promised.
+  /// States must arrive in the order the server had them, so call this from the same actor visit
+  /// that read `state`. A newer state supersedes an older one that's still waiting, and completes
+  /// its callbacks too.
   func save(_ state: PersistentState, then completion: @escaping Completion) {
-    let (isAnswered, failure, starts) = queue.withLock { queue -> (Bool, (any Error)?, Bool) in
+    let (isComplete, failure, startsWorker) = queue.withLock {
+      queue -> (Bool, (any Error)?, Bool) in
       if let failure = queue.failure { return (true, failure, false) }
       if queue.next != nil {
         queue.next?.add(completion, for: state)
-      } else if let present = queue.current {
-        if present.state == state {
+      } else if let current = queue.current {
+        if current.state == state {
           queue.current?.callbacks.append(completion)
         } else {
           queue.next = CommitBatch(state: state, callbacks: [completion])
@@ -67,36 +67,36 @@ final class GroupCommitter: @unchecked Sendable {
       }
       return (false, nil, false)
     }
-    if isAnswered { completion(failure) }
-    if starts { worker.run { [self] in writeBatches() } }
+    if isComplete { completion(failure) }
+    if startsWorker { worker.run { [self] in writeBatches() } }
   }
 
-  /// Writes batches as long as there are any.
+  /// Writes batches until none are left.
   private func writeBatches() {
     while let state = queue.withLock({ $0.current?.state }) {
       let start = MonotonicClock.nanoseconds
       let result = Result { try file.save(state) }
-      let time = MonotonicClock.nanoseconds - start
+      let duration = MonotonicClock.nanoseconds - start
       switch result {
-      case .success: finish(state, after: time)
+      case .success: finish(state, after: duration)
       case .failure(let error): return fail(error)
       }
     }
   }
 
-  private func finish(_ state: PersistentState, after time: Int64) {
+  private func finish(_ state: PersistentState, after duration: Int64) {
     let completions = queue.withLock { queue in
       let completions = queue.current?.callbacks ?? []
       queue.saved = state
       queue.current = queue.next
       queue.next = nil
-      queue.statistics.add(time, serving: completions.count)
+      queue.statistics.add(duration, serving: completions.count)
       return completions
     }
     for completion in completions { completion(nil) }
   }
 
-  /// Fails every save that waits, and every later one.
+  /// Fails every pending and future save.
   private func fail(_ error: any Error) {
     let completions = queue.withLock { queue in
       let completions = (queue.current?.callbacks ?? []) + (queue.next?.callbacks ?? [])

@@ -1,22 +1,21 @@
 internal import Contracts
 
-/// What one fsync makes durable: some changes, between two checksums.
+/// A checksummed group of changes that one fsync makes durable.
 ///
-/// Four bytes of length, four of checksum of the changes, four of checksum of these eight and of
-/// the frame's own place in the file; then the changes. A header that is valid anywhere else than
-/// where it was written is no header: so nothing that a client puts into a command can pass for a
-/// frame.
+/// The header has three four-byte fields: the payload's length, the payload's checksum, and a
+/// checksum of those two and of the frame's offset in the file. A header is therefore valid only
+/// where it was written, so nothing in a client's command can pass for a frame.
 ///
-/// A frame is written only after the one before it is on the disk. Therefore a write that a crash
-/// cut short is the last thing in the file, and what is wrong elsewhere is damage.
+/// Each frame is durable before the next is written. A torn write can occur only at the end of the
+/// file, and invalid data anywhere else is corruption.
 enum WALFrame {
   static let headerSize = 12
-  /// No frame is longer; a save that needs more is several frames, each durable before the next.
+  /// The maximum size of a frame. A larger save is split into several frames.
   static let maxSize = 64 << 20
-  /// Where a save begins a new frame.
+  /// The size at which a save starts a new frame.
   static let targetSize = 4 << 20
 
-  /// The bytes of a frame that begins at `offset`.
+  /// Encodes a frame that will be written at `offset`.
   static func encode(_ changes: [Change], at offset: Int) -> [UInt8] {
     var writer = ByteWriter()
     for _ in 0..<3 { writer.put(fixed: 0) }
@@ -29,17 +28,16 @@ enum WALFrame {
     return writer.bytes
   }
 
-  private static func headerChecksum(_ start: ArraySlice<UInt8>, at offset: Int) -> UInt32 {
+  private static func headerChecksum(_ fields: ArraySlice<UInt8>, at offset: Int) -> UInt32 {
     var checksum = Checksum()
     checksum.add(UInt64(offset))
-    checksum.add(start)
+    checksum.add(fields)
     return checksum.value
   }
 
-  /// What stands at a place in a file.
   enum ParseResult {
     case valid(payload: ArraySlice<UInt8>)
-    /// The header is right, and what follows is not; the frame would end at this offset.
+    /// The header is valid but the payload isn't. The frame would have ended at `end`.
     case invalidPayload(end: Int)
     case invalidHeader
   }
@@ -48,8 +46,8 @@ enum WALFrame {
     guard offset + headerSize <= bytes.count else { return .invalidHeader }
     var reader = ByteReader(bytes[offset..<offset + headerSize])
     guard let length = try? reader.readFixed(), let checksum = try? reader.readFixed(),
-      let ofHeader = try? reader.readFixed(), length <= maxSize,
-      ofHeader == headerChecksum(bytes[offset..<offset + 8], at: offset)
+      let storedHeaderChecksum = try? reader.readFixed(), length <= maxSize,
+      storedHeaderChecksum == headerChecksum(bytes[offset..<offset + 8], at: offset)
     else { return .invalidHeader }
     let start = offset + headerSize
     let end = start + Int(length)
@@ -66,10 +64,10 @@ enum WALFrame {
     return changes
   }
 
-  /// Whether what is wrong at `offset` can come from a crash in the middle of the last write.
+  /// Returns whether a crash during the last write explains the invalid data at `offset`.
   ///
-  /// Then no whole frame follows; and the write never reached the end of its frame, or a sector of
-  /// it was never written and reads as zeros. A bit that has flipped is neither.
+  /// It does if no valid frame follows and the frame is either incomplete or has a sector of zeros
+  /// that was never written. A flipped bit produces neither.
   static func isTornWrite(at offset: Int, in bytes: [UInt8]) -> Bool {
     let end: Int
     switch parse(at: offset, in: bytes) {
@@ -77,8 +75,8 @@ enum WALFrame {
     case .invalidPayload(let expected): end = expected
     case .invalidHeader: end = bytes.count
     }
-    let isCut = end > bytes.count || bytes.count - offset < headerSize
-    guard isCut || hasZeroedSector(in: offset..<end, of: bytes) else { return false }
+    let isIncomplete = end > bytes.count || bytes.count - offset < headerSize
+    guard isIncomplete || hasZeroedSector(in: offset..<end, of: bytes) else { return false }
     return !(offset + 1..<max(offset + 1, bytes.count - headerSize)).contains { index in
       if case .valid = parse(at: index, in: bytes) { true } else { false }
     }

@@ -3,48 +3,48 @@ internal import Foundation
 internal import Platform
 internal import Raft
 
-/// The durable log of one server: what it must still know after a crash (Raft, Figure 2).
+/// An append-only file that holds a server's persistent state (Raft, Figure 2).
 ///
-/// A file that is only appended to. Each save adds a frame that holds what has changed, and returns
-/// when the disk has it. Used by one thread at a time; `GroupCommitter` sees to that.
+/// Each save appends a frame of changes and returns once it's durable. The snapshot is stored in a
+/// separate file, and the log is rewritten whenever the snapshot changes.
 ///
-/// A snapshot stands in a file beside it. With each new one, the log's file is written anew.
+/// This class isn't thread-safe. `GroupCommitter` serializes access to it.
 final class WriteAheadLog {
-  /// The version of the file's format.
+  /// The file format version.
   static let version: UInt32 = 3
 
-  /// What is on the disk.
+  /// The durable state.
   private(set) var state: PersistentState
-  /// What was put right when the file was opened, in a sentence; nil where nothing was wrong.
+  /// A description of the torn write that was discarded on opening, if there was one.
   let repairNotice: String?
-  /// How long the file is, in bytes.
+  /// The file's size in bytes.
   private(set) var size: Int
 
   private let lock: FileLock
   private var file: DurableFile
   private let id: ServerID
-  /// Set once a save has failed: what the file's end is like is unknown from then on.
+  /// The error from a failed save, after which the end of the file is in an unknown state.
   private var failure: (any Error)?
 
-  /// Opens the log in `folder`, or begins one, for the server called `id`.
+  /// Opens the log of server `id` in `folder`, creating it if necessary.
   ///
-  /// - Throws: `StorageError` where the file is another's or damaged, `SystemError` where the
-  ///   system or the disk does not do its part.
+  /// - Throws: `StorageError` if the file is corrupt or belongs to another server, or `SystemError`
+  ///   if a system call fails.
   init(_ folder: URL, of id: ServerID) throws {
     lock = try FileLock.lockingServerFolder(in: folder)
     self.id = id
     let snapshot = try Snapshot.stored(in: folder)
-    let name = folder.appendingPathComponent("log")
-    let present = try DurableFile(name)
-    let bytes = try present.contents()
-    let reading = try ParsedLog(bytes, of: id, path: name.path, after: snapshot)
-    state = reading.state
-    repairNotice = reading.repairNotice
-    // New entries must not stand behind old ones that a snapshot has made invalid.
-    if reading.isWorthRewriting || snapshot != nil {
+    let url = folder.appendingPathComponent("log")
+    let existing = try DurableFile(url)
+    let bytes = try existing.contents()
+    let parsed = try ParsedLog(bytes, of: id, path: url.path, after: snapshot)
+    state = parsed.state
+    repairNotice = parsed.repairNotice
+    // Don't append new entries after old ones that a snapshot has invalidated.
+    if parsed.isWorthRewriting || snapshot != nil {
       (file, size) = try Self.rewrite(state, of: id, in: folder)
     } else {
-      (file, size) = (present, reading.validLength)
+      (file, size) = (existing, parsed.validLength)
       if size < bytes.count {
         try file.truncate(to: size)
         try file.sync()
@@ -52,7 +52,7 @@ final class WriteAheadLog {
     }
   }
 
-  /// Goes on with a file whose contents are known: so that a test may hand in a disk that is full.
+  /// Wraps a file with known contents, so that tests can inject a full disk.
   init(
     _ file: DurableFile, of id: ServerID = 1, size: Int, holding state: PersistentState,
     lock: FileLock
@@ -65,11 +65,11 @@ final class WriteAheadLog {
     repairNotice = nil
   }
 
-  /// Writes what has changed since the last save, and returns once the disk has it.
+  /// Appends the changes since the last save and returns once they're durable.
   ///
-  /// - Returns: whether anything had changed.
-  /// - Throws: where the disk fails. From then on every save throws: after a failed fsync it is
-  ///   unknown what the disk holds, and a second one that succeeds would prove nothing.
+  /// - Returns: Whether anything had changed.
+  /// - Throws: If the disk fails, and on every later call. After a failed fsync, the disk's
+  ///   contents are unknown, and a successful retry would prove nothing.
   @discardableResult
   func save(_ next: PersistentState) throws -> Bool {
     if let failure { throw failure }
@@ -96,13 +96,13 @@ final class WriteAheadLog {
     return snapshot != nil || !frames.isEmpty
   }
 
-  /// Writes a file that holds the state and nothing else, and puts it in the old one's place.
+  /// Atomically replaces the log with a file that holds only `state`.
   private static func rewrite(
     _ state: PersistentState, of id: ServerID, in folder: URL
   ) throws -> (DurableFile, Int) {
     let header = ParsedLog.header(of: id)
     var size = header.count
-    // Even without entries, the file says where the log begins: then a lost snapshot is noticed.
+    // Record the base index even if there are no entries, so a missing snapshot is detected.
     let base: [[Change]] = state.snapshot == nil ? [] : [[.entries([], after: state.log.baseIndex)]]
     let file = try DurableFile.replace("log", in: folder) { file in
       try file.append(header)
@@ -115,7 +115,7 @@ final class WriteAheadLog {
     return (file, size)
   }
 
-  /// The frames that lead from one state to another: usually one, and none where nothing changed.
+  /// Returns the frames that turn one state into another: usually one, or none if they're equal.
   static func frames(from before: PersistentState, to after: PersistentState) -> [[Change]] {
     var frames: [[Change]] = []
     var changes: [Change] = []

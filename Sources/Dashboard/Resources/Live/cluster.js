@@ -1,89 +1,89 @@
-// A cluster of processes: drawn whenever there is news, and handled by buttons and keys.
+// The dashboard for a cluster of real processes. It redraws on every update from the workbook.
 
-Object.assign(deeds, {
-  l: () => command("kill leader"),
-  k: () => toChosen("kill"),
-  r: () => toChosen("restart"),
-  p: () => toChosen("pause"),
-  u: () => toChosen("resume"),
-  c: () => toChosen("cut"),
-  s: () => toChosen("slow", " 200"),
-  e: () => toChosen("elect"),
-  h: () => command("heal"),
-  "/": () => at("key").focus(),
+Object.assign(actions, {
+  l: () => sendCommand("kill leader"),
+  k: () => applyToSelection("kill"),
+  r: () => applyToSelection("restart"),
+  p: () => applyToSelection("pause"),
+  u: () => applyToSelection("resume"),
+  c: () => applyToSelection("cut"),
+  s: () => applyToSelection("slow", " 200"),
+  e: () => applyToSelection("elect"),
+  h: () => sendCommand("heal"),
+  "/": () => byId("key").focus(),
 });
-listen();
+addListeners();
 
-// In a line of the terminal a blank ends the key.
-function store(word) {
-  const [key, value] = [at("key").value.trim(), at("value").value.trim()];
-  if (!key || (word === "put" && !value)) {
-    return tell(false, word === "put" ? "`put` needs a key and a value." : `\`${word}\` needs a key.`);
+// Commands are split at whitespace, as in the terminal, so a key can't contain any.
+function submitStoreCommand(verb) {
+  const [key, value] = [byId("key").value.trim(), byId("value").value.trim()];
+  if (!key || (verb === "put" && !value)) {
+    return showResult(false, verb === "put" ? "`put` needs a key and a value." : `\`${verb}\` needs a key.`);
   }
-  if (/\s/.test(key)) return tell(false, "A key that is typed here has no blanks in it.");
-  return command(word === "put" ? `put ${key} ${value}` : `${word} ${key}`);
+  if (/\s/.test(key)) return showResult(false, "A key entered here can't contain spaces.");
+  return sendCommand(verb === "put" ? `put ${key} ${value}` : `${verb} ${key}`);
 }
 
-at("form").addEventListener("submit", (event) => {
+byId("form").addEventListener("submit", (event) => {
   event.preventDefault();
-  store("put");
+  submitStoreCommand("put");
 });
-at("get").addEventListener("click", () => store("get"));
-at("delete").addEventListener("click", () => store("delete"));
+byId("get").addEventListener("click", () => submitStoreCommand("get"));
+byId("delete").addEventListener("click", () => submitStoreCommand("delete"));
 
-// MARK: Between the news
+// MARK: Animation
 
-// A message that was sent since the last news flies once, for as long as an eye needs to follow; and
-// timers run on. Where motion is unwelcome, messages stand still half way, and timers wait for news.
-const FLIGHT = 300, CROSSED = 300, MOST = 300;
-const stillness = matchMedia("(prefers-reduced-motion: reduce)");
-let underway = [], known = new Set(), heardAt = 0, isMoving = false;
+// Each new message is animated once, slowly enough to follow, and timers keep running between
+// updates. With reduced motion, messages appear halfway along and timers change only on an update.
+const FLIGHT_MS = 300, CROSS_MS = 300, MAX_IN_FLIGHT = 300;
+const reducedMotion = matchMedia("(prefers-reduced-motion: reduce)");
+let inFlight = [], seenIDs = new Set(), lastUpdateTime = 0, isAnimating = false;
 
-function launch(messages) {
+function addMessages(messages) {
   for (const message of messages) {
-    if (known.has(message.id) || underway.length >= MOST) continue;
-    underway.push({ ...message, key: message.id, start: performance.now() });
+    if (seenIDs.has(message.id) || inFlight.length >= MAX_IN_FLIGHT) continue;
+    inFlight.push({ ...message, key: message.id, start: performance.now() });
   }
-  known = new Set(messages.map((message) => message.id));
-  if (!isMoving) move();
+  seenIDs = new Set(messages.map((message) => message.id));
+  if (!isAnimating) animate();
 }
 
-function move() {
+function animate() {
   const now = performance.now();
-  const still = stillness.matches;
-  underway = underway.filter((message) =>
-    now - message.start < FLIGHT + (message.lost || still ? CROSSED : 0));
-  drawMessages(underway.map((message) => {
-    const share = Math.min(1, (now - message.start) / FLIGHT);
-    return { ...message, isOver: share === 1,
-      progress: message.progress ?? (still || message.lost ? 0.5 : 1) * (still ? 1 : share) };
+  const isStatic = reducedMotion.matches;
+  inFlight = inFlight.filter((message) =>
+    now - message.start < FLIGHT_MS + (message.lost || isStatic ? CROSS_MS : 0));
+  drawMessages(inFlight.map((message) => {
+    const fraction = Math.min(1, (now - message.start) / FLIGHT_MS);
+    return { ...message, isFinished: fraction === 1,
+      progress: message.progress ?? (isStatic || message.lost ? 0.5 : 1) * (isStatic ? 1 : fraction) };
   }));
-  const passed = still ? 0 : now - heardAt;
-  seen.servers.forEach((server, index) => drawTimer(server, index, passed));
-  isMoving = underway.length > 0
-    || (!still && seen.servers.some(({ timer }) => timer && timer.left > passed));
-  if (isMoving) requestAnimationFrame(move);
+  const elapsed = isStatic ? 0 : now - lastUpdateTime;
+  cluster.servers.forEach((server, index) => drawTimer(server, index, elapsed));
+  isAnimating = inFlight.length > 0
+    || (!isStatic && cluster.servers.some(({ timer }) => timer && timer.left > elapsed));
+  if (isAnimating) requestAnimationFrame(animate);
 }
 
-// MARK: News
+// MARK: Updates
 
 const events = new EventSource("/events");
 events.onmessage = (event) => {
   const next = JSON.parse(event.data);
   if (!next.servers) return;
-  seen = next;
-  heardAt = performance.now();
-  tellWhoLeads();
+  cluster = next;
+  lastUpdateTime = performance.now();
+  renderLeaderStatus();
   draw();
-  say(at("legend"), seen.messages
-    ? "◆V is a RequestVote, ■A an AppendEntries; hollow ones are replies, and one that is lost ends in ✗."
-      + (seen.servers.some((server) => server.snapshot) ? " " + SNAPSHOT_LEGEND : "")
-    : "Single messages are not drawn: servers do not tell of them.");
-  launch(seen.messages || []);
+  setText(byId("legend"), cluster.messages
+    ? "◆V is a RequestVote and ■A is an AppendEntries. Hollow shapes are replies, and ✗ marks a lost message."
+      + (cluster.servers.some((server) => server.snapshot) ? " " + SNAPSHOT_LEGEND : "")
+    : "Individual messages are not drawn because the servers don't report them.");
+  addMessages(cluster.messages || []);
 };
 events.onerror = () => {
-  at("line").className = "lost";
-  say(at("line"), events.readyState === EventSource.CLOSED
-    ? "The workbook does not take this page: too many are open, or it has ended. Reload to try again."
-    : "The workbook does not answer: it has ended, or is busy. This page tries again by itself.");
+  byId("status").className = "lost";
+  setText(byId("status"), events.readyState === EventSource.CLOSED
+    ? "The workbook rejected the connection: either it has exited or too many pages are open. Reload to try again."
+    : "The workbook isn't responding: it's busy or has exited. Retrying…");
 };

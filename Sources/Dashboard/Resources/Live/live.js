@@ -1,74 +1,74 @@
-// Servers that are watched: how they are drawn, chosen and handled, wherever the news comes from.
+// Drawing, selection, and commands, shared by the cluster and simulation dashboards.
 
 const token = document.querySelector("meta[name=workbook-token]").content;
-const chosen = new Set();
+const selected = new Set();
 
 function draw() {
-  if (!seen.servers.length) return;
-  if (seats.length !== seen.servers.length) {
-    buildRing(seen.servers.length, choose);
-    buildLogs(seen.servers.length);
+  if (!cluster.servers.length) return;
+  if (serverElements.length !== cluster.servers.length) {
+    buildRing(cluster.servers.length, toggleSelection);
+    buildLogs(cluster.servers.length);
   }
-  seen.servers.forEach((server, index) => drawServer(server, index, chosen.has(index + 1)));
-  seen.servers.forEach(drawLog);
+  cluster.servers.forEach((server, index) => drawServer(server, index, selected.has(index + 1)));
+  cluster.servers.forEach(drawLog);
   drawLinks();
   drawStore();
-  // Servers of chapter 3 have no logs. Those that are down do not say.
-  if (seen.servers.some((server) => (server.view.commit ?? null) !== null)) at("contents").hidden = false;
-  const names = [...chosen].sort().map((number) => "S" + number);
-  if (at("chosen")) say(at("chosen"), names.length ? names.join(", ") + ":" : "chosen: none");
+  // Chapter 3's servers have no logs, and a server that's down reports no commit index.
+  if (cluster.servers.some((server) => (server.view.commit ?? null) !== null)) byId("contents").hidden = false;
+  const names = [...selected].sort().map((number) => "S" + number);
+  if (byId("selection")) setText(byId("selection"), names.length ? names.join(", ") + ":" : "none selected");
 }
 
-function choose(number) {
-  if (number > seen.servers.length) return;
-  if (!chosen.delete(number)) chosen.add(number);
+function toggleSelection(number) {
+  if (number > cluster.servers.length) return;
+  if (!selected.delete(number)) selected.add(number);
   draw();
 }
 
-function tellWhoLeads() {
-  at("line").className = "";
-  const leaders = seen.servers.filter((server) => server.view.state === "leader");
-  say(at("line"), leaders.length
-    ? leaders.map((leader) => `S${leader.view.server} leads term ${leader.view.term}`).join(", ") + "."
-    : "No server leads.");
+function renderLeaderStatus() {
+  byId("status").className = "";
+  const leaders = cluster.servers.filter((server) => server.view.state === "leader");
+  setText(byId("status"), leaders.length
+    ? leaders.map((leader) => `S${leader.view.server} is the leader in term ${leader.view.term}`).join(", ") + "."
+    : "There's no leader.");
 }
 
-// MARK: What is done
+// MARK: Commands
 
-function tell(isGood, words) {
-  at("said").className = isGood ? "good" : "bad";
-  at("said").textContent = (isGood ? "✓ " : "✗ ") + words;
+function showResult(succeeded, text) {
+  byId("result").className = succeeded ? "success" : "error";
+  byId("result").textContent = (succeeded ? "✓ " : "✗ ") + text;
 }
 
-// `words` are for the person who did it.
-async function command(line, words = line) {
-  at("said").className = "";
-  at("said").textContent = "… " + words;
+// Sends a command line to the workbook. `label` describes it in the status area.
+async function sendCommand(line, label = line) {
+  byId("result").className = "";
+  byId("result").textContent = "… " + label;
   try {
     const response = await fetch("/command", { method: "POST", body: JSON.stringify({ line }),
       headers: { "Content-Type": "application/json", "X-Workbook-Token": token } });
-    const answer = await response.json();
-    if (response.ok) tell(answer.ok, `${words}: ${answer.said.join("\n")}`);
-    else tell(false, answer.error);
+    const result = await response.json();
+    if (response.ok) showResult(result.ok, `${label}: ${result.said.join("\n")}`);
+    else showResult(false, result.error);
   } catch {
-    tell(false, "The workbook does not answer. Look where you started it.");
+    showResult(false, "The workbook isn't responding. Check the terminal where you started it.");
   }
 }
 
-// `carryOut` gets what is to happen to the servers that are chosen.
-function toChosen(word, rest = "", carryOut = command) {
-  if (chosen.size) return carryOut(`${word} ${[...chosen].sort().join(",")}${rest}`);
-  return tell(false, "Choose servers first: click them, or press their numbers.");
+// Builds a command for the selected servers and passes it to `execute`.
+function applyToSelection(verb, suffix = "", execute = sendCommand) {
+  if (selected.size) return execute(`${verb} ${[...selected].sort().join(",")}${suffix}`);
+  return showResult(false, "Select servers first by clicking them or pressing their numbers.");
 }
 
-// What keys and buttons do, by the name of the key.
-const deeds = {
-  Escape: () => { chosen.clear(); draw(); },
+// Maps each key to its action. Buttons refer to these through their `data-key` attribute.
+const actions = {
+  Escape: () => { selected.clear(); draw(); },
 };
 
-function listen() {
+function addListeners() {
   for (const button of document.querySelectorAll("[data-key]")) {
-    button.addEventListener("click", () => deeds[button.dataset.key]());
+    button.addEventListener("click", () => actions[button.dataset.key]());
   }
   document.addEventListener("keydown", (event) => {
     if (event.ctrlKey || event.metaKey || event.altKey) return;
@@ -77,8 +77,8 @@ function listen() {
       return;
     }
     if (event.key === " " && event.target.tagName === "BUTTON") return;
-    if (/^[1-9]$/.test(event.key)) choose(Number(event.key));
-    else if (Object.hasOwn(deeds, event.key)) deeds[event.key]();
+    if (/^[1-9]$/.test(event.key)) toggleSelection(Number(event.key));
+    else if (Object.hasOwn(actions, event.key)) actions[event.key]();
     else return;
     event.preventDefault();
   });

@@ -1,20 +1,20 @@
-// A simulated cluster: its run as a trace, at a moment that goes on, stands still, or goes back.
+// The dashboard for a simulated cluster. It plays a trace, which can be paused and rewound.
 
-let trace = { events: [], servers: [], end: 0, bad: -1 };
+let trace = { events: [], servers: [], end: 0, violationIndex: -1 };
 const view = { now: 0, index: 0, steps: [], playing: false };
-let shownRun = 0, isDrawingDue = false, toldIndex = -1;
+let shownRun = 0, isRedrawScheduled = false, renderedIndex = -1;
 
-function moved() {
-  if (isDrawingDue) return;
-  isDrawingDue = true;
+function cursorDidMove() {
+  if (isRedrawScheduled) return;
+  isRedrawScheduled = true;
   requestAnimationFrame(() => {
-    isDrawingDue = false;
-    show();
+    isRedrawScheduled = false;
+    render();
   });
 }
 
-// What comes with the event, at the same time and unseen, has happened too.
-function indexShown() {
+// Returns the current event's index, advanced past the invisible events that accompany it.
+function displayedIndex() {
   let { index } = view;
   const { events } = trace;
   while (index + 1 < events.length && events[index + 1].time <= view.now && !isStep(events[index + 1])) {
@@ -23,126 +23,126 @@ function indexShown() {
   return index;
 }
 
-function show() {
+function render() {
   if (!trace.events.length) return;
-  const index = indexShown();
-  seen = { servers: serversAt(trace, index, view.now), store: storeAt(trace, index) };
+  const index = displayedIndex();
+  cluster = { servers: serversAt(trace, index, view.now), store: storeAt(trace, index) };
   draw();
   drawMessages(messagesAt(trace, index, view.now));
-  tellWhoLeads();
-  at("clock").textContent = seconds(view.now);
-  at("slider").value = view.now;
-  if (view.index === toldIndex) return;
-  toldIndex = view.index;
-  at("now").textContent = eventWords(trace, trace.events[view.index]);
-  tellAround();
+  renderLeaderStatus();
+  byId("clock").textContent = formatSeconds(view.now);
+  byId("slider").value = view.now;
+  if (view.index === renderedIndex) return;
+  renderedIndex = view.index;
+  byId("now").textContent = describeEvent(trace, trace.events[view.index]);
+  renderNearbySteps();
 }
 
-function setSpeed(by) {
-  const { options, selectedIndex } = at("speed");
-  at("speed").selectedIndex = Math.max(0, Math.min(selectedIndex + by, options.length - 1));
+function setSpeed(delta) {
+  const { options, selectedIndex } = byId("speed");
+  byId("speed").selectedIndex = Math.max(0, Math.min(selectedIndex + delta, options.length - 1));
 }
 
-const then = (deed) => () => { deed(); noteMoment(); };
-Object.assign(deeds, {
-  " ": then(() => play(!view.playing)),
-  ArrowLeft: then(() => { play(false); step(-1); }),
-  ArrowRight: then(() => { play(false); step(1); }),
-  Home: then(goToStart),
-  End: then(() => goTo(trace.events.length - 1)),
-  v: then(goToBreach),
+const withURLUpdate = (action) => () => { action(); updateURL(); };
+Object.assign(actions, {
+  " ": withURLUpdate(() => play(!view.playing)),
+  ArrowLeft: withURLUpdate(() => { play(false); step(-1); }),
+  ArrowRight: withURLUpdate(() => { play(false); step(1); }),
+  Home: withURLUpdate(goToStart),
+  End: withURLUpdate(() => goTo(trace.events.length - 1)),
+  v: withURLUpdate(goToViolation),
   l: () => killLeader(),
-  k: () => toChosen("kill", "", doNow),
-  r: () => toChosen("restart", "", doNow),
-  p: () => toChosen("pause", "", doNow),
-  u: () => toChosen("resume", "", doNow),
-  c: () => toChosen("cut", "", doNow),
-  s: () => toChosen("slow", " 200", doNow),
+  k: () => applyToSelection("kill", "", injectNow),
+  r: () => applyToSelection("restart", "", injectNow),
+  p: () => applyToSelection("pause", "", injectNow),
+  u: () => applyToSelection("resume", "", injectNow),
+  c: () => applyToSelection("cut", "", injectNow),
+  s: () => applyToSelection("slow", " 200", injectNow),
   e: () => elect(),
-  h: () => doNow("heal"),
+  h: () => injectNow("heal"),
   z: () => undo(),
-  "/": () => at("key").focus(),
+  "/": () => byId("key").focus(),
   "+": () => setSpeed(1), "=": () => setSpeed(1), "-": () => setSpeed(-1),
 });
-listen();
+addListeners();
 
-at("slider").addEventListener("input", () => goToTime(Number(at("slider").value)));
-at("slider").addEventListener("change", noteMoment);
-window.addEventListener("hashchange", goToAddress);
-at("seeds").addEventListener("submit", (event) => {
+byId("slider").addEventListener("input", () => goToTime(Number(byId("slider").value)));
+byId("slider").addEventListener("change", updateURL);
+window.addEventListener("hashchange", goToURLPosition);
+byId("seeds").addEventListener("submit", (event) => {
   event.preventDefault();
-  command(`seed ${at("seed").value.trim()}`);
+  sendCommand(`seed ${byId("seed").value.trim()}`);
 });
 
-// MARK: Another way from here
+// MARK: Manual faults
 
-let byHand = [];
+let manualFaults = [];
 
-// What is done comes after all that happens at this moment, and instead of what was done later.
-function doNow(deed) {
+// Injects a fault right after the current moment, replacing any manual faults that came later.
+function injectNow(action) {
   play(false);
   const moment = Math.floor(view.now) + 1;
   const time = `${Math.floor(moment / MILLISECOND)}.${String(moment % MILLISECOND).padStart(6, "0")}`;
-  const earlier = byHand.filter((done) => parseFloat(done) * MILLISECOND < moment);
+  const earlier = manualFaults.filter((fault) => parseFloat(fault) * MILLISECOND < moment);
   view.now = moment;
-  return command(`hand ${[...earlier, `${time} ${deed}`].join("; ")}`, `${deed} at ${seconds(moment)}`);
+  return sendCommand(`hand ${[...earlier, `${time} ${action}`].join("; ")}`, `${action} at ${formatSeconds(moment)}`);
 }
 
 function undo() {
-  if (!byHand.length) return tell(false, "Nothing was done by hand.");
-  return command(`hand ${byHand.slice(0, -1).join("; ")}`.trim(), "undo");
+  if (!manualFaults.length) return showResult(false, "There's nothing to undo.");
+  return sendCommand(`hand ${manualFaults.slice(0, -1).join("; ")}`.trim(), "undo");
 }
 
-const leading = () => seen.servers.filter((server) => server.view.state === "leader")
-  .sort((one, other) => other.view.term - one.view.term)[0];
+const currentLeader = () => cluster.servers.filter((server) => server.view.state === "leader")
+  .sort((a, b) => b.view.term - a.view.term)[0];
 
 function killLeader() {
-  const leader = leading();
-  return leader ? doNow(`kill ${leader.view.server}`) : tell(false, "No server leads at this moment.");
+  const leader = currentLeader();
+  return leader ? injectNow(`kill ${leader.view.server}`) : showResult(false, "There's no leader at this moment.");
 }
 
 function elect() {
-  const idle = seen.servers.filter(({ view, timer }) => chosen.has(view.server) && !timer);
-  return idle.length ? tell(false, `No election timer runs on S${idle[0].view.server} at this moment.`)
-    : toChosen("elect", "", doNow);
+  const idle = cluster.servers.filter(({ view, timer }) => selected.has(view.server) && !timer);
+  return idle.length ? showResult(false, `S${idle[0].view.server}'s election timer isn't running at this moment.`)
+    : applyToSelection("elect", "", injectNow);
 }
 
-at("form").addEventListener("submit", (event) => {
+byId("form").addEventListener("submit", (event) => {
   event.preventDefault();
-  const [key, value] = [at("key").value.trim(), at("value").value.trim()];
-  if (!key || !value) return tell(false, "`put` needs a key and a value.");
+  const [key, value] = [byId("key").value.trim(), byId("value").value.trim()];
+  if (!key || !value) return showResult(false, "`put` needs a key and a value.");
   if (/\s/.test(key) || /[;']/.test(key + value)) {
-    return tell(false, "A key that is typed here has no blanks in it; and neither has ; or '.");
+    return showResult(false, "The key can't contain spaces, and neither field can contain ; or '.");
   }
-  return leading() ? doNow(`put ${key} ${value}`)
-    : tell(false, "No server leads at this moment, so none takes a client's command.");
+  return currentLeader() ? injectNow(`put ${key} ${value}`)
+    : showResult(false, "There's no leader at this moment to accept the command.");
 });
 
-function tellByHand() {
-  at("by-hand").hidden = !byHand.length;
-  say(at("by-hand"), "By hand, in milliseconds: " + byHand.join("; "));
+function renderManualFaults() {
+  byId("manual-faults").hidden = !manualFaults.length;
+  setText(byId("manual-faults"), "Manual actions (times in ms): " + manualFaults.join("; "));
 }
 
 // MARK: Runs
 
-function tellRun() {
+function renderRun() {
   const { header } = trace;
-  at("title").textContent = `Chapter ${header.chapter}, simulated: faults ${header.scenario}, seed ${header.seed}`;
-  document.title = at("title").textContent;
-  if (document.activeElement !== at("seed")) at("seed").value = header.seed;
-  at("slider").max = trace.end;
-  say(at("legend"), "◆V is a RequestVote, ■A an AppendEntries, ●♥ a heartbeat. Hollow ones are replies: "
-    + "✓ says yes, – says no. One that is lost ends in ✗."
+  byId("title").textContent = `Chapter ${header.chapter}, simulated: faults ${header.scenario}, seed ${header.seed}`;
+  document.title = byId("title").textContent;
+  if (document.activeElement !== byId("seed")) byId("seed").value = header.seed;
+  byId("slider").max = trace.end;
+  setText(byId("legend"), "◆V is a RequestVote, ■A an AppendEntries, and ●♥ a heartbeat. Hollow shapes are replies: "
+    + "✓ accepts and – rejects. ✗ marks a lost message."
     + (trace.hasSnapshots ? " " + SNAPSHOT_LEGEND : ""));
-  const verdict = trace.events[trace.failed] || trace.events[trace.bad];
-  at("finding").hidden = !verdict;
-  at("finding-text").replaceChildren();
-  if (!verdict) return;
-  make("b", at("finding-text"), "", "✗ " + (verdict.word ? verdict.word + " " : ""));
-  at("finding-text").append(verdict.sentence + " ");
+  const failure = trace.events[trace.failureIndex] || trace.events[trace.violationIndex];
+  byId("failure").hidden = !failure;
+  byId("failure-text").replaceChildren();
+  if (!failure) return;
+  addElement("b", byId("failure-text"), "", "✗ " + (failure.word ? failure.word + " " : ""));
+  byId("failure-text").append(failure.sentence + " ");
 }
 
-async function take(run) {
+async function loadRun(run) {
   const response = await fetch("/trace");
   if (!response.ok) return;
   trace = readRun(await response.text());
@@ -150,23 +150,23 @@ async function take(run) {
   trace.events.forEach((event, index) => { if (isStep(event)) view.steps.push(index); });
   const isFirst = !shownRun;
   shownRun = run;
-  toldIndex = -1;
-  tellRun();
-  // Another run is looked at where the last one was: so one sees what became different.
+  renderedIndex = -1;
+  renderRun();
+  // Stay at the same time when the run changes, which makes the two runs easy to compare.
   if (!isFirst) goToTime(view.now);
-  else if (!goToAddress()) goToStart();
+  else if (!goToURLPosition()) goToStart();
 }
 
-const news = new EventSource("/events");
-news.onmessage = (event) => {
-  const { run, isTrouble, said, byHand: done } = JSON.parse(event.data);
-  if (said) tell(!isTrouble, said);
-  byHand = done ? done.split("; ") : [];
-  tellByHand();
-  if (!run) say(at("line"), "There is no run yet.");
-  else if (run !== shownRun) take(run);
+const updates = new EventSource("/events");
+updates.onmessage = (event) => {
+  const { run, isTrouble, said, byHand: faultList } = JSON.parse(event.data);
+  if (said) showResult(!isTrouble, said);
+  manualFaults = faultList ? faultList.split("; ") : [];
+  renderManualFaults();
+  if (!run) setText(byId("status"), "There is no run yet.");
+  else if (run !== shownRun) loadRun(run);
 };
-news.onerror = () => {
-  at("line").className = "lost";
-  say(at("line"), "The workbook does not answer: it has ended. What is here can still be looked at.");
+updates.onerror = () => {
+  byId("status").className = "lost";
+  setText(byId("status"), "The workbook has exited. You can still explore this run.");
 };

@@ -1,29 +1,30 @@
 "use strict";
-// Elements of a page, by their ids, and made in its parts.
+// DOM helpers shared by all pages.
 
-const at = (id) => document.getElementById(id);
+const byId = (id) => document.getElementById(id);
 
-// What is drawn is made once and changed in place: what has the focus, or is being clicked, stays.
-function make(tag, parent, className, words) {
+// Appends a new element to `parent`. Pages create elements once and then update them in place, so
+// a redraw doesn't steal the focus or interrupt a click.
+function addElement(tag, parent, className, text) {
   const element = document.createElementNS(parent.namespaceURI, tag);
   if (className) element.setAttribute("class", className);
-  if (words !== undefined) element.textContent = words;
+  if (text !== undefined) element.textContent = text;
   parent.append(element);
   return element;
 }
 
-// What stands in front of a log whose first entries are in a snapshot.
-function makeSnapshot(parent, last) {
-  make("span", parent, "snapshot", `snapshot up to ${last}`).title =
-    `The entries up to index ${last} are no longer in the log: a snapshot has what they led to.`;
+// Appends the block that stands in for the compacted prefix of a log.
+function addSnapshotBlock(parent, last) {
+  addElement("span", parent, "snapshot", `snapshot up to ${last}`).title =
+    `The entries through index ${last} have been compacted into a snapshot.`;
 }
 
-function set(element, attributes) {
+function setAttributes(element, attributes) {
   for (const [name, value] of Object.entries(attributes)) {
     if (element.getAttribute(name) !== String(value)) element.setAttribute(name, value);
   }
 }
 
-function say(element, words) {
-  if (element.textContent !== words) element.textContent = words;
+function setText(element, text) {
+  if (element.textContent !== text) element.textContent = text;
 }
