@@ -3,100 +3,96 @@ internal import Grading
 internal import Raft
 internal import RaftTesting
 
-/// 5.3 and 5.4: from two states to changes, and from changes to a state.
+/// Steps 5.3 and 5.4: computing the changes between two states, and replaying them.
 extension DisksChecks {
   @Checks static var changeChecks: [Check] {
     Check.synchronous(
-      "5.3.nothing", "Where nothing has changed, there is nothing to write.", calling: changesCall,
+      "5.3.nothing", "If the state hasn't changed, there's nothing to write.", calling: changesCall,
       of: State.self
-    ) { server, runs in
+    ) { server, check in
       for state in DiskFixtures.states {
         let changes = server.changes(from: state, to: state)
         guard !changes.isEmpty else { continue }
-        throw runs.violation(
-          "The two states are the same.",
-          [Fact("both are", state.shortDescription), Fact("changes", changes.shortDescription)],
-          reference: "none")
+        throw check.violation(
+          "changes(from:to:) returned changes for two equal states.",
+          [Fact("state", state.shortDescription)], expected: "no changes",
+          actual: describeSequence(changes))
       }
     }
 
-    // Kills: what stood behind a shorter log left there; a vote that was not taken back.
+    // Catches failing to truncate the log, and failing to clear the vote.
     Check.synchronous(
-      "5.3.leads-there", "The changes lead from the earlier state to the later one.",
+      "5.3.leads-there", "Applying the changes to the earlier state produces the later state.",
       section: "§5.1 to §5.3", calling: changesCall, of: State.self
-    ) { server, runs in
+    ) { server, check in
       try forEachStatePair { earlier, later in
         let changes = server.changes(from: earlier, to: later)
         let end = changes.reduce(into: earlier) { $0.apply($1) }
         guard end != later else { return }
-        throw runs.violation(
-          "The changes lead somewhere else.",
-          [
-            Fact("from", earlier.shortDescription), Fact("to", later.shortDescription),
-            Fact("changes", describeSequence(changes)),
-            Fact("they lead to", end.shortDescription),
-          ])
+        throw check.violation(
+          "Applying the changes produced the wrong state.",
+          [Fact("from", earlier.shortDescription), Fact("changes", describeSequence(changes))],
+          expected: later.shortDescription, actual: end.shortDescription)
       }
     }
 
-    // Kills: cutting and appending as two changes, though the entries were the same; a new vote
-    // before its term.
+    // Catches removing unchanged entries and appending them again, and writing a vote before its
+    // term.
     Check.synchronous(
       "5.3.every-beginning",
-      "The power may go between two records. So each change alone must leave a state from which a "
-        + "server can go on.", calling: changesCall, of: State.self
-    ) { server, runs in
+      "The power can fail between any two records, so the state after each change must be safe to "
+        + "restart from.", calling: changesCall, of: State.self
+    ) { server, check in
       try forEachStatePair { earlier, later in
         var state = earlier
         let common = later.log.lastCommonIndex(with: earlier.log)
         for change in server.changes(from: earlier, to: later) {
           state.apply(change)
-          let problem =
-            if state.log.lastCommonIndex(with: earlier.log) < common {
-              "entries are missing that had not changed"
-            } else if state.revokesVote(of: earlier) {
-              "the vote of term \(state.currentTerm) is another one"
-            } else { nil as String? }
-          guard let problem else { continue }
-          throw runs.violation(
-            "If the power goes after “\(change.shortDescription)”, \(problem).",
-            [
-              Fact("from", earlier.shortDescription), Fact("to", later.shortDescription),
-              Fact("in between", state.shortDescription),
-            ])
+          let losesEntries = state.log.lastCommonIndex(with: earlier.log) < common
+          guard losesEntries || state.revokesVote(of: earlier) else { continue }
+          throw check.violation(
+            "A power failure right after the change “\(change.shortDescription)” would "
+              + (losesEntries ? "lose entries." : "lose the vote in term \(state.currentTerm)."),
+            [Fact("from", earlier.shortDescription), Fact("to", later.shortDescription)],
+            expected: losesEntries
+              ? "entries intact through index \(common)"
+              : "votedFor \(earlier.votedFor.shortDescription)",
+            actual: losesEntries
+              ? "log \(state.log.fullDescription)" : "votedFor \(state.votedFor.shortDescription)")
         }
       }
     }
   }
+
   @Checks static var replayChecks: [Check] {
     Check.synchronous(
-      "5.4.all-changes", "All changes, in order, lead to the state that was saved.",
+      "5.4.all-changes", "Replaying all changes in order reproduces the saved state.",
       section: "Figure 2", calling: replayCall, of: State.self
-    ) { server, runs in
-      // What the server knows now has nothing to do with it.
+    ) { server, check in
+      // The server's current state must not affect the result.
       _ = server.deliver(AnyMessage(DiskHarness<State>.requests[1]))
-      // At the end the log loses an entry, as it has before.
+      // End with a truncation that's identical to an earlier one.
       let all = DiskFixtures.changes + [.entries([], after: 2)]
       let twice = all.flatMap { [$0, $0] }
       for count in 0...twice.count {
         for changes in [Array(all.prefix(count)), Array(twice.prefix(count))] {
-          let right = DiskFixtures.state(after: changes)
+          let expected = DiskFixtures.state(after: changes)
           let state = Result { try server.replay(changes) }
-          if (try? state.get()) == right { continue }
-          throw runs.violation(
-            "The file has \(changes.count) changes.",
+          if (try? state.get()) == expected { continue }
+          throw check.violation(
+            "replay(_:) didn't reproduce the saved state.",
             [
-              Fact("the last ones", describeSequence(changes.suffix(3))),
-              Fact("replay", (try? state.get())?.shortDescription ?? "throws"),
-            ], reference: right.shortDescription)
+              Fact("change count", "\(changes.count)"),
+              Fact("last changes", describeSequence(changes.suffix(3))),
+            ], expected: expected.shortDescription, actual: describeReplay(state))
         }
       }
     }
 
     Check.synchronous(
-      "5.4.gap", "Entries without those before them are no log: that is an error.",
+      "5.4.gap", "A log can't have gaps, so replay throws if earlier entries are missing.",
       calling: replayCall, of: State.self
-    ) { server, runs in
+    ) { server, check in
       for (last, index) in [(0, 1), (0, 2), (0, 5), (1, 2), (3, 5)] as [(LogIndex, LogIndex)] {
         let changes: [Change] = [
           .promise(term: 1, votedFor: nil),
@@ -104,34 +100,41 @@ extension DisksChecks {
           .entries([DiskFixtures.entry(1, "x")], after: index),
         ]
         let state = Result { try server.replay(changes) }
-        let right = Gap(after: last, before: index.next)
-        if case .failure(let error) = state, error as? Gap ?? right == right { continue }
-        throw runs.violation(
-          "The log ends at index \(last), and a change has an entry after index \(index).",
-          [Fact("replay", (try? state.get())?.shortDescription ?? "throws another Gap")],
-          reference: "it throws \"\(right)\"")
+        let expected = Gap(after: last, before: index.next)
+        if case .failure(let error) = state, error as? Gap ?? expected == expected { continue }
+        throw check.violation(
+          "replay(_:) didn't correctly report a gap in the log.",
+          [Fact("history", "the log ends at index \(last); a change appends after index \(index)")],
+          expected: describeReplay(.failure(expected)), actual: describeReplay(state))
       }
     }
   }
 
   private static var changesCall: String { "changes(from: earlier, to: later)" }
 
-  /// Every two states that one server can have one after the other.
+  /// Calls `body` with every pair of states that a server could go through in that order.
   private static func forEachStatePair(
-    _ judge: (_ earlier: PersistentState, _ later: PersistentState) throws -> Void
+    _ body: (_ earlier: PersistentState, _ later: PersistentState) throws -> Void
   ) rethrows {
     for earlier in DiskFixtures.states {
       for later in DiskFixtures.states
       where later.currentTerm >= earlier.currentTerm && !later.revokesVote(of: earlier) {
-        try judge(earlier, later)
+        try body(earlier, later)
       }
     }
-    let many = Log((1...3_000).map { DiskFixtures.entry(1, "\($0)") })
-    try judge(DiskFixtures.states[0], PersistentState(currentTerm: 4, log: many))
+    let longLog = Log((1...3_000).map { DiskFixtures.entry(1, "\($0)") })
+    try body(DiskFixtures.states[0], PersistentState(currentTerm: 4, log: longLog))
   }
 
   private static func describeSequence(_ changes: [Change]) -> String {
     changes.isEmpty ? "none" : changes.map(\.shortDescription).joined(separator: ", then ")
+  }
+
+  private static func describeReplay(_ result: Result<PersistentState, any Error>) -> String {
+    switch result {
+    case .success(let state): state.shortDescription
+    case .failure(let error): "throws “\(error)”"
+    }
   }
 
   private static var replayCall: String { "replay(changes)" }

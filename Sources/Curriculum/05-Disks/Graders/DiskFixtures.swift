@@ -8,8 +8,8 @@ extension Change: Describable {
   package var shortDescription: String {
     switch self {
     case .promise(let term, let votedFor):
-      "term \(term), " + (votedFor.map { "vote for \($0)" } ?? "no vote")
-    case .entries(let entries, let index): "\(Log(entries).fullDescription) after \(index)"
+      "term \(term), " + (votedFor.map { "votedFor \($0)" } ?? "votedFor none")
+    case .entries(let entries, let index): "\(Log(entries).fullDescription) after index \(index)"
     }
   }
 
@@ -22,62 +22,69 @@ extension PersistentState: Describable {
       + ", log \(log.fullDescription)"
   }
 
-  /// Whether the vote of an earlier state is missing here, or another one, in the same term.
+  /// Returns whether this state drops or changes a vote that `earlier` cast in the same term.
   func revokesVote(of earlier: PersistentState) -> Bool {
     currentTerm == earlier.currentTerm && ![nil, votedFor].contains(earlier.votedFor)
   }
 
-  /// Whether a server that starts with this keeps what it promised when it knew `earlier`, one of
-  /// `known`, in the order in which it knew them.
-  func covers(_ offset: Int, of known: [PersistentState]) -> Bool {
-    let promised = known[offset]
-    guard currentTerm >= promised.currentTerm, !revokesVote(of: promised) else { return false }
-    // Entries that it removed later were in the way of a later leader's: none of them is committed.
-    let kept = known[offset...].map { $0.log.lastCommonIndex(with: promised.log) }.min() ?? 0
-    return log.lastCommonIndex(with: promised.log) >= kept
+  /// Returns whether restarting from this state preserves everything that `states[offset]`
+  /// promised.
+  ///
+  /// - Parameter states: The server's states, oldest first.
+  func covers(_ offset: Int, of states: [PersistentState]) -> Bool {
+    let required = states[offset]
+    guard currentTerm >= required.currentTerm, !revokesVote(of: required) else { return false }
+    // Entries that the server later removed conflicted with a newer leader's, so they weren't
+    // committed.
+    let kept = states[offset...].map { $0.log.lastCommonIndex(with: required.log) }.min() ?? 0
+    return log.lastCommonIndex(with: required.log) >= kept
   }
 }
 
+extension PersistentState? {
+  /// A description of the state read from disk, where nil means that the file is unreadable.
+  var diskDescription: String { (self?.shortDescription ?? "an unreadable file") + " on disk" }
+}
+
 extension Check {
-  /// A rule that needs no time and no chance: `body` gets a new server, in one step of its own.
+  /// Creates a check that runs `body` synchronously on a new server.
   static func synchronous<State: DisksChapter>(
-    _ id: String, _ sentence: String, section: String = "chapter 5", calling call: String,
+    _ id: String, _ statement: String, section: String = "chapter 5", calling call: String,
     of _: State.Type,
     _ body: @escaping @Sendable (isolated State, CheckContext) throws -> Void
   ) -> Check {
-    Check(id, sentence, section: section, calling: call) { runs in
-      try runs.withServer(State.self, servers: 3) { scene in
-        try await scene.server.visit { try body($0, runs) }
+    Check(id, statement, section: section, calling: call) { check in
+      try check.withServer(State.self, servers: 3) { harness in
+        try await harness.server.visit { try body($0, check) }
       }
     }
   }
 }
 
-/// States and changes that servers of a cluster go through.
+/// Sample states and changes.
 enum DiskFixtures {
   static func entry(_ term: Term, _ text: String) -> LogEntry {
     LogEntry(term: term, command: Command(text))
   }
 
-  /// One after the other, each a change of the one before.
+  /// A sequence of changes, each of which applies on top of the previous one.
   static let changes: [Change] = [
-    .promise(term: 1, votedFor: 2), .entries([entry(1, "put colour blue")], after: 0),
+    .promise(term: 1, votedFor: 2), .entries([entry(1, "put banner blue")], after: 0),
     .entries([entry(1, "put a b"), entry(1, "get a")], after: 1), .promise(term: 3, votedFor: nil),
-    .entries([entry(3, "put colour dark%20green")], after: 2), .promise(term: 3, votedFor: 1),
+    .entries([entry(3, "put banner dark%20green")], after: 2), .promise(term: 3, votedFor: 1),
     .entries([], after: 2), .entries([entry(3, "")], after: 2),
   ]
 
-  /// One more, with a command whose length needs three bytes.
+  /// A further change, whose length doesn't fit in two bytes.
   static let longChange = Change.entries(
     [entry(3, String(repeating: "long ", count: 14_000))], after: 3)
   static let allChanges = changes + [longChange]
 
-  /// What each of them leads to.
   static func state(after changes: some Sequence<Change>) -> PersistentState {
     changes.reduce(into: PersistentState()) { state, change in state.apply(change) }
   }
 
-  /// Every state with up to three entries and four terms that a server can be in.
+  /// Valid combinations of a log of up to three entries, a term from 1 to 4, and a vote.
   static let states: [PersistentState] = {
     let logs: [[LogEntry]] = [
       [], [entry(1, "a")], [entry(1, "a"), entry(1, "b")], [entry(1, "a"), entry(2, "c")],
@@ -96,7 +103,7 @@ enum DiskFixtures {
 }
 
 extension PersistentState {
-  /// What a change does, as its definition says.
+  /// Applies a change according to its specification.
   mutating func apply(_ change: Change) {
     switch change {
     case .promise(let term, let votedFor): (currentTerm, self.votedFor) = (term, votedFor)

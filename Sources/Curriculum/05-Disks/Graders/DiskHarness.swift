@@ -5,18 +5,18 @@ internal import RaftTesting
 internal import Simulator
 internal import Synchronization
 
-/// The learner's server with a disk of its own: S1 of three, whose peers follow a script.
+/// Runs the learner's server as S1, with a simulated disk and scripted peers.
 ///
-/// It goes through one state after the other, and the check remembers them all.
+/// The harness records each state that the server goes through, to compare with what's on disk.
 final class DiskHarness<State: DisksChapter>: Sendable {
   let folder: SimulatedFolder
   let base: ServerHarness<State>
   private let recordedStates = Mutex<[PersistentState]>([])
   private let lastTracedState = Mutex(PersistentState())
-  /// A server that never starts. Its rules read the files, and the other one is not disturbed.
+  /// A second server that's used only to decode files, so the one under test isn't disturbed.
   private let reader: State
 
-  /// What the server knew, in order.
+  /// The server's recorded states, oldest first.
   var states: [PersistentState] { recordedStates.withLock { $0 } }
 
   var simulation: Simulation { base.simulation }
@@ -34,16 +34,18 @@ final class DiskHarness<State: DisksChapter>: Sendable {
       ServerSetup(
         id: 1, peers: [], network: NoNetwork(), electionTimer: timer, heartbeatTimer: timer))
     folder.onOperation = { operation, isDone in
-      if !isDone { simulation.record("disk", "begins \(operation)") }
-      if isDone, operation.hasPrefix("syncing") { simulation.record("disk", "ends \(operation)") }
+      if !isDone { simulation.record("disk", "starts \(operation)") }
+      if isDone, operation.hasPrefix("syncing") {
+        simulation.record("disk", "finishes \(operation)")
+      }
     }
-    folder.onFault = { simulation.record("disk", $0 == .ioError ? "fails" : "has no power") }
+    folder.onFault = { simulation.record("disk", $0 == .ioError ? "fails" : "loses power") }
     folder.onSync = { [weak self] in self?.traceDurableState() }
   }
 
-  /// Has the server save, and shows in the story when.
+  /// Calls `save()` and records its start and end in the trace.
   func save(_ number: Int = 1) async throws {
-    simulation.record("S1", "begins save \(number)")
+    simulation.record("S1", "starts save \(number)")
     do { try await server.save() } catch {
       simulation.record("S1", "save \(number) throws")
       throw error
@@ -51,108 +53,107 @@ final class DiskHarness<State: DisksChapter>: Sendable {
     simulation.record("S1", "save \(number) returns")
   }
 
-  /// Notes for the picture what the disk has now.
+  /// Records the disk's current contents for the sequence diagram.
   private func traceDurableState() {
     let contents = folder.contents
     simulation.spawn { [self] in
       guard let disk = await recoverState(from: contents) else { return }
-      let before = lastTracedState.withLock { shown in
-        defer { shown = disk }
-        return shown
+      let before = lastTracedState.withLock { lastTraced in
+        defer { lastTraced = disk }
+        return lastTraced
       }
       if disk != before { base.recordSave(disk, before: before) }
     }
   }
 
-  /// What its peers may tell it: votes, later terms, entries, others in their place, and the first
-  /// ones once more.
+  /// Sample requests that grant votes, raise the term, and append, replace, and restore entries.
   static var requests: [any RaftRequest] {
-    func entries(
-      _ term: Term, of leader: ServerID, after index: LogIndex = 0, _ before: Term = 0,
-      are new: [(Term, String)] = []
+    func append(
+      _ term: Term, from leader: ServerID, after index: LogIndex = 0, _ prevLogTerm: Term = 0,
+      entries: [(Term, String)] = []
     ) -> AppendEntries {
       AppendEntries(
-        term: term, leaderID: leader, prevLogIndex: index, prevLogTerm: before,
-        entries: new.map { DiskFixtures.entry($0.0, $0.1) })
+        term: term, leaderID: leader, prevLogIndex: index, prevLogTerm: prevLogTerm,
+        entries: entries.map { DiskFixtures.entry($0.0, $0.1) })
     }
     return [
       RequestVote(term: 2, candidateID: 2),
-      entries(2, of: 2, are: [(1, "a"), (2, "b"), (2, "c")]),
-      entries(4, of: 3, after: 1, 1, are: [(4, "d")]),
+      append(2, from: 2, entries: [(1, "a"), (2, "b"), (2, "c")]),
+      append(4, from: 3, after: 1, 1, entries: [(4, "d")]),
       RequestVote(term: 6, candidateID: 2, lastLogIndex: 9, lastLogTerm: 5),
-      entries(7, of: 2, after: 2, 4, are: [(7, "e")]),
-      // Its log is too short for a vote.
+      append(7, from: 2, after: 2, 4, entries: [(7, "e")]),
+      // Rejected, because the candidate's log is behind.
       RequestVote(term: 8, candidateID: 3),
-      // A heartbeat, and then a vote in a term that is saved.
-      entries(9, of: 2),
+      // A heartbeat, and then a vote in a term that's already durable.
+      append(9, from: 2),
       RequestVote(term: 9, candidateID: 3, lastLogIndex: 9, lastLogTerm: 8),
-      entries(10, of: 3, after: 1, 1, are: [(2, "b"), (2, "c"), (10, "f")]),
-      // S1 lacks the entry before this one, and refuses.
-      entries(11, of: 2, after: 9, 10, are: [(11, "g")]),
-      // As many entries as before, and the same term.
-      entries(11, of: 2, after: 3, 2, are: [(11, "h")]),
-      // A shorter log, and then the longer one again.
-      entries(12, of: 3, after: 1, 1, are: [(12, "i")]),
-      entries(13, of: 2, after: 1, 1, are: [(2, "b"), (2, "c"), (11, "h"), (13, "j")]),
+      append(10, from: 3, after: 1, 1, entries: [(2, "b"), (2, "c"), (10, "f")]),
+      // Rejected, because S1 doesn't have the previous entry.
+      append(11, from: 2, after: 9, 10, entries: [(11, "g")]),
+      // Changes an entry, but not the term or the length of the log.
+      append(11, from: 2, after: 3, 2, entries: [(11, "h")]),
+      // Shortens the log, and then restores the longer one.
+      append(12, from: 3, after: 1, 1, entries: [(12, "i")]),
+      append(13, from: 2, after: 1, 1, entries: [(2, "b"), (2, "c"), (11, "h"), (13, "j")]),
     ]
   }
 
-  /// Has the server learn something, without its answer leaving it.
+  /// Passes a request directly to its handler, without saving or sending the reply.
   ///
-  /// - Returns: the place of its state among the known ones.
+  /// - Returns: The index of the resulting state in `states`.
   @discardableResult
   func deliver(_ request: any RaftRequest) async -> Int {
     _ = await base.deliver(request)
     return await recordState()
   }
 
-  /// Remembers what the server knows now.
+  /// Appends the server's current state to `states` and returns its index.
   func recordState() async -> Int {
     let state = await server.report.persistent
-    return recordedStates.withLock { notes in
-      notes.append(state)
-      return notes.count - 1
+    return recordedStates.withLock { states in
+      states.append(state)
+      return states.count - 1
     }
   }
 
-  /// What a new server would know after a power cut, read with the rules of 5.2 and 5.4; nil where
-  /// they cannot read it. Names are what `open` sees to.
-  func durableState(leaving remains: DiskContents.SurvivingWrites = .nothing) async
-    -> PersistentState?
-  {
-    await recoverState(from: folder.contents, leaving: remains)
+  /// Returns the state that would survive a power failure, or nil if the learner's `records` and
+  /// `replay` can't read it.
+  ///
+  /// Directory entries count as durable here, because syncing them is the job of `open`.
+  func durableState(
+    leaving survivingWrites: DiskContents.SurvivingWrites = .nothing
+  ) async -> PersistentState? {
+    await recoverState(from: folder.contents, leaving: survivingWrites)
   }
 
   private func recoverState(
-    from contents: DiskContents, leaving remains: DiskContents.SurvivingWrites = .nothing
+    from contents: DiskContents, leaving survivingWrites: DiskContents.SurvivingWrites = .nothing
   ) async -> PersistentState? {
-    let files = contents.withSyncedDirectory.afterPowerFailure(leaving: remains).files
+    let files = contents.withSyncedDirectory.afterPowerFailure(leaving: survivingWrites).files
     return await reader.visit { reader in
       try? reader.replay(files.flatMap { try reader.records(in: $0.bytes).changes })
     }
   }
 
-  /// Whether the disk has what the server knew at this place.
-  func isDurable(_ offset: Int) async -> Bool {
-    await durableState()?.covers(offset, of: states) ?? false
+  /// Returns a violation unless the disk covers `states[index]`.
+  func durabilityViolation(
+    at index: Int, _ check: CheckContext, _ summary: @autoclosure () -> String,
+    history: @autoclosure () -> String? = nil
+  ) async -> RuleViolation? {
+    let disk = await durableState()
+    if disk?.covers(index, of: states) == true { return nil }
+    return check.violation(
+      summary(), history().map { [Fact("history", $0)] } ?? [],
+      expected: Optional(states[index]).diskDescription, actual: disk.diskDescription)
   }
 
-  /// The facts of a finding: what the server knew, and what is left of it.
-  func facts(at offset: Int, label: String = "S1 knew") async -> [Fact] {
-    [
-      Fact(label, states[offset].shortDescription),
-      Fact(
-        "after a power cut", await durableState()?.shortDescription ?? "a file that cannot be read"),
-    ]
-  }
-
-  /// A server that starts on these files: it has opened them when this returns.
+  /// Returns a harness whose server has recovered from `contents`.
   static func opened(
     on contents: DiskContents, in simulation: Simulation
   ) async throws -> DiskHarness {
-    let scene = DiskHarness(simulation, on: contents)
-    try await scene.server.open()
-    _ = await scene.recordState()
-    return scene
+    let harness = DiskHarness(simulation, on: contents)
+    try await harness.server.open()
+    _ = await harness.recordState()
+    return harness
   }
 }

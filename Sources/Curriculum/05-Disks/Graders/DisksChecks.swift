@@ -7,12 +7,12 @@ extension DisksChapter {
   package static var grader: any ChapterGrader.Type { DisksChecks<Self>.self }
 }
 
-/// The checks of chapter 5, on any `State` that keeps its contract.
+/// The checks for chapter 5.
 enum DisksChecks<State: DisksChapter>: ClusterGrader {
   typealias Server = State
   typealias Scenario = DisksScenario
 
-  /// - Parameter runs: how many more clusters step 5.10 plays than it always does.
+  /// Returns a step's checks, adding `runs` extra cluster runs to step 5.10.
   static func checks(for step: String, extraRuns runs: Int) -> [Check] {
     switch step {
     case "5.1": encodingChecks

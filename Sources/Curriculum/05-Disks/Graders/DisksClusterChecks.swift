@@ -5,12 +5,12 @@ internal import Raft
 internal import RaftTesting
 internal import Simulator
 
-/// 5.10: servers that save by themselves, and lose their power at any moment.
+/// Step 5.10: a cluster whose servers persist their own state and can lose power at any time.
 extension DisksChecks {
   @Checks static var clusterChecks: [Check] {
     check(.agreement, [.none], servers: 1...5, seeds: 1)
     check(.durability, [.forgottenWrite], servers: 3...3, seeds: 3)
-    // Of what was not synced, nothing is left, all, or some.
+    // A power failure can leave none, some, or all of the unsynced writes.
     powerFailureSweep(.durability, .powerCut, servers: [1, 3])
     check(.durability, [.allLosePower], servers: 1...4, seeds: 8)
     check(.durability, [.leaderLosesPower], servers: 3...4, seeds: 6)
@@ -19,20 +19,20 @@ extension DisksChecks {
   }
 }
 
-/// The promises of a cluster whose servers save by themselves.
+/// The rules for chapter 5's cluster.
 extension Rule {
   static let agreement = Rule(
-    "5.10.agrees", "A leader takes clients' commands, and every server soon applies them.",
+    "5.10.agrees", "A leader accepts client commands, and every server promptly applies them.",
     section: "§5.3")
   static let durability = Rule(
-    "5.10.keeps", "What a client was told stays true, whenever the power goes.",
+    "5.10.keeps", "An acknowledged write survives a power failure at any moment.",
     section: "§8, Figure 3")
   static let safety = Rule(
     "5.10.safe",
-    "A server keeps every promise that has left it: its vote, its term, and the entries that "
-      + "it said it has.", section: "Figure 2")
+    "A server never forgets a term, a vote, or an entry that it has told another server about.",
+    section: "Figure 2")
   static let traffic = Rule(
-    "5.10.manners", "A server sends to its peers alone, and not too much.",
+    "5.10.manners", "A server sends requests only to its peers, and doesn't flood them.",
     section: "chapter 5, The cluster")
 }
 
@@ -40,8 +40,7 @@ extension DisksScenario: ClusterScenario {
   static let chapter = 5
   static let properties = ClusterProperties(
     election: .agreement, agreement: .agreement, recovery: .agreement, linearizability: .durability,
-    safety: .safety,
-    hostContract: .traffic)
+    safety: .safety, hostContract: .traffic)
 
   func configure(_ options: inout ClusterOptions, servers count: Int, seed: UInt64) {
     options.rewritesFiles = seed.isMultiple(of: 2)
@@ -52,7 +51,7 @@ extension DisksScenario: ClusterScenario {
     guard self == .random else { return .none }
     var plan = FaultPlan.seeded(
       seed, servers: count, until: .milliseconds(1_500), kinds: [.crashes, .partitions])
-    // Every second crash is a power cut.
+    // Turn every other crash into a power failure.
     for (index, entry) in plan.faults.enumerated() where index.isMultiple(of: 2) {
       guard case .crash(let id) = entry.fault else { continue }
       plan.faults[index] = .init(
@@ -61,29 +60,29 @@ extension DisksScenario: ClusterScenario {
     return plan
   }
 
-  func run(in scene: ClusterHarness, _ plan: FaultPlan) async throws -> [String] {
+  func run(in harness: ClusterHarness, _ plan: FaultPlan) async throws -> [String] {
     if self == .forgottenWrite {
-      try await scene.verifyWriteSurvivesPowerFailure()
+      try await harness.verifyWriteSurvivesPowerFailure()
       return []
     }
-    let load = ClientWorkload(
+    let workload = ClientWorkload(
       clientCount: 2, keyCount: 2, thinkTime: 5...30, retryTimeout: .seconds(1))
-    return try await scene.withClients(load) {
-      scene.cluster.schedule(plan)
-      if self == .none { await scene.cluster.run(for: .milliseconds(800)) }
-      if let trouble = DiskFault(rawValue: rawValue) { try await scene.injectDiskFault(trouble) }
-      await scene.cluster.run(for: plan.end)
+    return try await harness.withClients(workload) {
+      harness.cluster.schedule(plan)
+      if self == .none { await harness.cluster.run(for: .milliseconds(800)) }
+      if let fault = DiskFault(rawValue: rawValue) { try await harness.injectDiskFault(fault) }
+      await harness.cluster.run(for: plan.end)
     } then: {
-      try await scene.recover()
+      try await harness.recover()
     }
   }
 }
 
 extension ClusterHarness {
-  /// Two of three servers have a write. One of them crashes, and the other one loses its power:
-  /// what it has on its disk is all that is left.
+  /// Writes to two of three servers, then crashes one and cuts the other's power, so that the only
+  /// remaining copy is on that server's disk.
   fileprivate func verifyWriteSurvivesPowerFailure() async throws {
-    let leader = try await waitForLeader("after the start")
+    let leader = try await waitForLeader("after the cluster started")
     let others = others(than: leader)
     cluster.apply(.isolate(others[0]))
     try await write("1")
@@ -92,12 +91,16 @@ extension ClusterHarness {
     cluster.apply(.heal)
     await cluster.run(for: .milliseconds(100))
     cluster.apply(.restart(others[1]))
-    let next = try await self.waitForLeader("after \(others[1]) ran again", excluding: leader)
-    // The first command of a term commits what the terms before have left.
+    let next = try await self.waitForLeader("after \(others[1]) restarted", excluding: leader)
+    // Committing a command in the new term also commits the entries from earlier terms.
     let read = await cluster.submit(
       KeyValue.Operation.get(key: "x").command, at: next, timeout: .seconds(1))
     if read == .answered(.applied(.value("1"))) { return }
+    let actual =
+      if case .answered(let outcome) = read { outcome.shortDescription } else { "no response" }
     throw Rule.durability.violation(
-      "A client was told that x is 1. Then \(others[1]) lost its power, and x is gone.")
+      "A client couldn't read back an acknowledged write after \(others[1]) lost power.",
+      [Fact("history", "put x 1, then get x")],
+      expected: Contracts.Outcome.applied(.value("1")).shortDescription, actual: actual)
   }
 }

@@ -4,21 +4,21 @@ internal import Raft
 internal import RaftTesting
 internal import Simulator
 
-/// 5.7: nothing leaves the server before its disk knows what it promises.
+/// Step 5.7: a server persists its state before it sends anything that depends on it.
 extension DisksChecks {
   @Checks static var persistBeforeSendChecks: [Check] {
     Checks.defaults(calling: answerCall)
 
-    // Kills: a reply that is returned while it is being saved, or before; a second yes to the same
-    // candidate, which has nothing new to save and leaves before the first is on the disk; a
-    // heartbeat that is answered while the entries before it are being written.
+    // Catches replying before the save completes, including for a duplicate request that has
+    // nothing new to save, and for a heartbeat that arrives while earlier entries are being
+    // written.
     Check(
       "5.7.reply",
-      "A reply leaves once the disk has what it promises, also where a request comes twice.",
+      "A server replies only once the state behind the reply is durable, even to a duplicate.",
       section: "Figure 2"
-    ) { runs in
-      try runs.runSeeds(10) { simulation in
-        let scene = DiskHarness<State>(simulation)
+    ) { check in
+      try check.runSeeds(10) { simulation in
+        let harness = DiskHarness<State>(simulation)
         for request in DiskHarness<State>.requests {
           let heartbeat = (request as? AppendEntries).map { entries -> any RaftRequest in
             AppendEntries(
@@ -27,134 +27,133 @@ extension DisksChecks {
           }
           let tasks = ([request, request] + (heartbeat.map { [$0] } ?? [])).map { message in
             Task { () -> RuleViolation? in
-              guard let place = try await scene.answer(message) else { return nil }
-              if await scene.isDurable(place) { return nil }
-              return runs.violation(
-                "\(request.sender) sent S1 \(AnyMessage(request).shortDescription), twice"
-                  + (heartbeat == nil ? "" : ", and a heartbeat") + ". An answer left, and then "
-                  + "the power was cut.", await scene.facts(at: place, label: "it had answered as"),
-                reference: scene.states[place].shortDescription)
+              guard let index = try await harness.answer(message) else { return nil }
+              return await harness.durabilityViolation(
+                at: index, check, "S1 replied before its state was durable.",
+                history: "\(request.sender) sent \(AnyMessage(request).shortDescription) twice"
+                  + (heartbeat == nil ? "" : ", followed by a heartbeat"))
             }
           }
-          for task in tasks { if let finding = try await task.value { throw finding } }
+          for task in tasks { if let violation = try await task.value { throw violation } }
         }
       }
     }
 
-    // Kills: saving first and deciding then; an answer made anew from what the server knows later.
+    // Catches saving before handling the request, and rebuilding the reply from newer state.
     Check(
-      "5.7.the-answer", "What leaves is the reply that the rule gave to this request.",
+      "5.7.the-answer",
+      "The reply that goes out is the one that the handler returned for this request.",
       section: "§5.1, §5.2"
-    ) { runs in
-      try runs.runSeeds(10) { simulation in
-        let scene = DiskHarness<State>(simulation)
+    ) { check in
+      try check.runSeeds(10) { simulation in
+        let harness = DiskHarness<State>(simulation)
         let request = RequestVote(term: 2, candidateID: 2)
-        let first = Task { try await scene.server.answer(AnyMessage(request)) }
-        await scene.base.wait(
+        let first = Task { try await harness.server.answer(AnyMessage(request)) }
+        await harness.base.wait(
           until: simulation.now + .microseconds(simulation.randomInt(below: 400)))
         let later = Task {
-          try await scene.server.answer(AnyMessage(RequestVote(term: 3, candidateID: 3)))
+          try await harness.server.answer(AnyMessage(RequestVote(term: 3, candidateID: 3)))
         }
         let reply = try await first.value?.base as? RequestVote.Reply
         _ = try await later.value
-        // A server that lets S3 in first says no to S2, with S3's term.
-        let right = [
+        // If the server handles S3's request first, it rejects S2's with the higher term.
+        let validReplies = [
           RequestVote.Reply(term: 2, voteGranted: true), .init(term: 3, voteGranted: false),
         ]
-        if let reply, right.contains(reply) { return }
-        throw runs.violation(
-          "S2 asked for a vote in term 2. While S1 saved it, S3 asked for one in term 3.",
-          [Fact("S2 was answered", reply.map { AnyMessage($0).shortDescription } ?? "nothing")],
-          reference: AnyMessage(right[0]).shortDescription)
+        if let reply, validReplies.contains(reply) { return }
+        throw check.violation(
+          "S1 sent S2 the wrong reply to its RequestVote.",
+          [Fact("history", "S2 asked for a vote in term 2; during the save, S3 asked in term 3")],
+          expected: validReplies[0].shortDescription, actual: reply?.shortDescription ?? "no reply")
       }
-      // S1 has no entry 3 yet, so it cannot take entry 4. It gets the others while it saves.
-      try runs.runSeeds(10) { simulation in
-        let scene = DiskHarness<State>(simulation)
+      // S1 doesn't have entry 3 yet, so it must reject entry 4. Entries 1 to 3 arrive during the
+      // save.
+      try check.runSeeds(10) { simulation in
+        let harness = DiskHarness<State>(simulation)
         let early = AppendEntries(
           term: 2, leaderID: 2, prevLogIndex: 3, prevLogTerm: 2,
           entries: [DiskFixtures.entry(2, "d")])
-        let first = Task { try await scene.server.answer(AnyMessage(early)) }
-        await scene.base.wait(
+        let first = Task { try await harness.server.answer(AnyMessage(early)) }
+        await harness.base.wait(
           until: simulation.now + .microseconds(simulation.randomInt(below: 400)))
         let later = Task {
-          try await scene.server.answer(AnyMessage(DiskHarness<State>.requests[1]))
+          try await harness.server.answer(AnyMessage(DiskHarness<State>.requests[1]))
         }
         let reply = try await first.value?.base as? AppendEntries.Reply
-        let disk = await scene.durableState()
+        let disk = await harness.durableState()
         _ = try await later.value
         if reply?.success != true || disk?.log.lastIndex == 4 { return }
-        throw runs.violation(
-          "S2 sent entry 4, which S1 could not take yet. While S1 saved the term, it got entries 1 "
-            + "to 3.",
+        throw check.violation(
+          "S1 acknowledged entry 4, which its handler had rejected and which isn't on its disk.",
           [
-            Fact(
-              "entry 4 was answered", reply.map { AnyMessage($0).shortDescription } ?? "nothing"),
-            Fact("after a power cut", disk?.shortDescription ?? "a file that cannot be read"),
-          ], reference: "no success, as the rule said")
+            Fact("history", "S2 sent entry 4 too early; entries 1 to 3 arrived during the save"),
+            Fact("on disk", disk.diskDescription),
+          ], expected: "success false", actual: "success true")
       }
     }
 
-    // Kills: a candidate that counts on a vote of its own that its disk does not know; a door that
-    // nothing can leave.
+    // Catches a candidate that counts its own vote before it's durable, and a `Door` that blocks
+    // every request.
     Check(
-      "5.7.request", "A server leads once its disk knows its term, and its own vote.",
+      "5.7.request", "A server becomes leader only once its term and its own vote are durable.",
       section: "§5.2, Figure 2", calling: "electionTimeoutElapsed()"
-    ) { runs in
-      try runs.runSeeds(10) { simulation in
-        let scene = DiskHarness<State>(simulation) { message, _ in
+    ) { check in
+      try check.runSeeds(10) { simulation in
+        let harness = DiskHarness<State>(simulation) { message, _ in
           message.base is RequestVote ? .vote(granted: true) : .heartbeat(success: true)
         }
-        // It may have stood before, in vain.
+        // In some runs, S1 has already lost an election.
         if simulation.randomInt(below: 2) == 0 {
-          _ = await scene.server.becomeCandidate()
-          try await scene.server.save()
+          _ = await harness.server.becomeCandidate()
+          try await harness.server.save()
         }
-        scene.folder.syncLatency = 20_000...30_000
-        scene.base.fireElectionTimer()
+        harness.folder.syncLatency = 20_000...30_000
+        harness.base.fireElectionTimer()
         for _ in 1...300 {
-          await scene.base.run(until: simulation.now + .milliseconds(1))
-          let report = await scene.server.report
+          await harness.base.run(until: simulation.now + .milliseconds(1))
+          let report = await harness.server.report
           guard report.role == .leader else { continue }
-          let disk = await scene.durableState()
-          try runs.expect(
+          let disk = await harness.durableState()
+          try check.expect(
             disk?.currentTerm == report.currentTerm && disk?.votedFor == 1,
-            "S1 stood for election, S2 and S3 voted for it at once, and it leads.",
-            [
-              Fact("S1 has", report.shortDescription),
-              Fact("after a power cut", disk?.shortDescription ?? "a file that cannot be read"),
-            ], reference: "it leads when its own vote is saved")
+            "S1 won an election before its own vote was durable.",
+            [Fact("S1", report.shortDescription)],
+            expected: "term \(report.currentTerm), votedFor S1 on disk",
+            actual: disk.diskDescription)
         }
-        try runs.expect(
-          !scene.base.sentAppendEntries.isEmpty,
-          "S1 stood for election. S2 and S3 vote for every candidate, and 300 ms have passed.",
-          [Fact("S1 has sent something to", scene.base.recipientsDescription)],
-          reference: "it has asked both for their votes, and leads")
+        try check.expect(
+          !harness.base.sentAppendEntries.isEmpty,
+          "S1 didn't win an election within 300 ms, although S2 and S3 grant every vote.",
+          [Fact("sent requests to", harness.base.recipientsDescription)],
+          expected: "RequestVote to S2 and S3, then heartbeats", actual: "no heartbeats")
       }
     }
 
-    // Kills: `try?` around the saving, and then the answer all the same.
+    // Catches swallowing the save's error with `try?` and sending anyway.
     Check(
-      "5.7.silent", "Where the disk has failed, nothing leaves that would need it.", section: "§5.2"
-    ) { runs in
-      try runs.runOnce { simulation in
-        let scene = DiskHarness<State>(simulation) { message, _ in
+      "5.7.silent", "After a disk failure, a server sends nothing that depends on unsaved state.",
+      section: "§5.2"
+    ) { check in
+      try check.runOnce { simulation in
+        let harness = DiskHarness<State>(simulation) { message, _ in
           message.base is RequestVote ? .vote(granted: true) : .unreachable()
         }
-        for operation in 1...100 { scene.folder.faults[operation] = .ioError }
+        for operation in 1...100 { harness.folder.faults[operation] = .ioError }
         for request in DiskHarness<State>.requests.prefix(2) {
-          let answer = await Result.awaiting { try await scene.server.answer(AnyMessage(request)) }
+          let answer = await Result.awaiting {
+            try await harness.server.answer(AnyMessage(request))
+          }
           guard case .success(let reply?) = answer else { continue }
-          throw runs.violation(
-            "The disk failed.", [Fact("S1 answered", reply.shortDescription)],
-            reference: "answer throws")
+          throw check.violation(
+            "S1 replied to a request although its disk had failed.",
+            expected: "answer(_:) throws", actual: "returns \(reply.shortDescription)")
         }
-        scene.base.fireElectionTimer()
-        await scene.base.run(until: .seconds(1))
-        guard let sent = scene.base.sentAppendEntries.first else { return }
-        throw runs.violation(
-          "The disk failed, and S1 stood for election.",
-          [Fact("it sent \(sent.peer)", AnyMessage(sent.message).shortDescription)],
-          reference: "it never leads")
+        harness.base.fireElectionTimer()
+        await harness.base.run(until: .seconds(1))
+        guard let sent = harness.base.sentAppendEntries.first else { return }
+        throw check.violation(
+          "S1 became leader although its disk had failed.", expected: "no AppendEntries",
+          actual: "\(sent.message.shortDescription) to \(sent.peer)")
       }
     }
   }
@@ -163,14 +162,14 @@ extension DisksChecks {
 }
 
 extension DiskHarness {
-  /// Hands the server a request as its host does.
+  /// Passes a request to the server the way its host would.
   ///
-  /// - Returns: the place of what the server knew when the reply left; nil where there is none, and
-  ///   where it refuses a heartbeat: then it may have got the entries since.
+  /// - Returns: The index in `states` of the server's state when it replied. Nil if it didn't
+  ///   reply, or if it rejected a heartbeat, because the missing entries may have arrived since.
   fileprivate func answer(_ request: any RaftRequest) async throws -> Int? {
     guard let reply = try await server.answer(AnyMessage(request)) else { return nil }
     let isHeartbeat = (request as? AppendEntries)?.entries.isEmpty == true
-    let isRefusal = (reply.base as? AppendEntries.Reply)?.success == false
-    return isHeartbeat && isRefusal ? nil : await recordState()
+    let isRejection = (reply.base as? AppendEntries.Reply)?.success == false
+    return isHeartbeat && isRejection ? nil : await recordState()
   }
 }

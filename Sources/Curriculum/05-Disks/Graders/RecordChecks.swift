@@ -2,65 +2,62 @@ internal import Contracts
 internal import Grading
 internal import Raft
 
-/// 5.1 and 5.2: a record, and a file of records. No check knows what a record looks like.
+/// Steps 5.1 and 5.2: encoding and decoding records. These checks accept any record format.
 extension DisksChecks {
   @Checks static var encodingChecks: [Check] {
     Check.synchronous(
-      "5.1.all-of-it", "A record holds its change: another change gives another record.",
+      "5.1.all-of-it",
+      "A record encodes its entire change, so different changes have different records.",
       calling: "record(of: change)", of: State.self
-    ) { server, runs in
+    ) { server, check in
       let records = DiskFixtures.allChanges.map { server.record(of: $0) }
-      for (place, record) in records.enumerated() {
-        let change = DiskFixtures.allChanges[place]
-        if let other = records[..<place].firstIndex(of: record) {
-          throw runs.violation(
-            "Two changes have the same record.",
+      for (index, record) in records.enumerated() {
+        let change = DiskFixtures.allChanges[index]
+        if let other = records[..<index].firstIndex(of: record) {
+          throw check.violation(
+            "Two different changes were encoded as the same record.",
             [
-              Fact("one is", DiskFixtures.changes[other].shortDescription),
-              Fact("the other", change.shortDescription),
-            ])
+              Fact("first change", DiskFixtures.changes[other].shortDescription),
+              Fact("second change", change.shortDescription),
+            ], expected: "different records", actual: "identical records")
         }
         guard record.count < change.bytes.count else { continue }
-        throw runs.violation(
-          "The record is shorter than the change's own bytes.",
-          [
-            Fact("the change", change.shortDescription),
-            Fact("its record", "\(record.count) bytes"),
-          ],
-          reference: "\(change.bytes.count) bytes, and what a reader needs besides")
+        throw check.violation(
+          "The record is too short to contain its change.",
+          [Fact("change", change.shortDescription)],
+          expected: "at least \(change.bytes.count) bytes", actual: "\(record.count) bytes")
       }
     }
 
     Check.synchronous(
       "5.1.checksum",
-      "A record says something of its bytes, too: else no reader notices a bit that flipped.",
+      "A record includes a checksum of its contents, so that a reader can detect a flipped bit.",
       calling: "record(of: change)", of: State.self
-    ) { server, runs in
-      let one = server.record(of: .promise(term: 1, votedFor: 2))
-      let other = server.record(of: .promise(term: 1, votedFor: 3))
-      let different = zip(one, other).count { $0 != $1 } + abs(one.count - other.count)
-      try runs.expect(
-        different > 1,
-        "Two changes differ in one byte, and so do their records.",
-        [Fact("the changes", "a vote for S2, and one for S3")],
-        reference: "a checksum that differs, too")
+    ) { server, check in
+      let first = server.record(of: .promise(term: 1, votedFor: 2))
+      let second = server.record(of: .promise(term: 1, votedFor: 3))
+      let differences = zip(first, second).count { $0 != $1 } + abs(first.count - second.count)
+      try check.expect(
+        differences > 1, "Changing one byte of a change didn't change any checksum in its record.",
+        [Fact("changes", "a vote for S2 and a vote for S3")],
+        expected: "records that differ in the vote and in the checksum",
+        actual: differences == 0 ? "identical records" : "records that differ in only one byte")
     }
   }
 
   @Checks static var decodingChecks: [Check] {
     Check.synchronous(
-      "5.2.reads-back", "What was written is read again: every change, in order.",
-      calling: recordsCall,
-      of: State.self
-    ) { server, runs in
-      // One message may bring more than a megabyte. With another format than the text's, that may
-      // take a right reader longer than a check may run.
-      let (record, own) = (
-        server.record(of: DiskFixtures.longChange), DiskFixtures.longChange.bytes
-      )
-      let isUsual = record.count == own.count + 12 && UInt32(record[8..<12]) == checksum(own)
+      "5.2.reads-back", "Reading a file returns every change that was written, in order.",
+      calling: recordsCall, of: State.self
+    ) { server, check in
+      // A single message can exceed a megabyte. Test that only with the chapter's format, because a
+      // correct reader for another format might be too slow for the time limit.
+      let record = server.record(of: DiskFixtures.longChange)
+      let payload = DiskFixtures.longChange.bytes
+      let isStandardFormat =
+        record.count == payload.count + 12 && UInt32(record[8..<12]) == checksum(payload)
       let large = DiskFixtures.entry(3, String(repeating: "x", count: 1_100_000))
-      let all = DiskFixtures.allChanges + (isUsual ? [.entries([large], after: 4)] : [])
+      let all = DiskFixtures.allChanges + (isStandardFormat ? [.entries([large], after: 4)] : [])
       for count in 0...all.count {
         let changes = Array(all.prefix(count))
         let bytes = changes.flatMap { server.record(of: $0) }
@@ -68,83 +65,88 @@ extension DisksChecks {
         if let read = try? read.get(), read.changes == changes, read.length == bytes.count {
           continue
         }
-        throw runs.violation(
-          "The file has \(count) whole records, in \(bytes.count) bytes.",
-          [Fact("records(in:)", describeRead(read))],
-          reference: "\(count) changes, \(bytes.count) bytes")
+        throw check.violation(
+          "records(in:) misread a file that contains only complete records.",
+          expected: describeRead(count: count, length: bytes.count),
+          actual: describeRead(read, written: changes))
       }
     }
 
-    // Kills: an error where a write was cut short; a length that includes the torn record.
+    // Catches throwing on a torn write, and including the torn record in the length.
     Check.synchronous(
       "5.2.torn-end",
-      "A power cut may leave the beginning of the last record, up to any byte: it does not count.",
+      "A power failure can cut off the last record at any byte. A reader ignores that torn write.",
       calling: recordsCall, of: State.self
-    ) { server, runs in
+    ) { server, check in
       let (bytes, starts) = sampleFile(by: server)
-      for place in starts.indices {
-        let end = place + 1 < starts.count ? starts[place + 1] : bytes.count
-        for length in starts[place]..<end {
+      for count in starts.indices {
+        let end = count + 1 < starts.count ? starts[count + 1] : bytes.count
+        for length in starts[count]..<end {
           let read = Result { try server.records(in: Array(bytes[..<length])) }
-          if let read = try? read.get(), read.changes == Array(DiskFixtures.changes.prefix(place)),
-            read.length == starts[place]
+          if let read = try? read.get(), read.changes == Array(DiskFixtures.changes.prefix(count)),
+            read.length == starts[count]
           {
             continue
           }
-          throw runs.violation(
-            "Of the last record, \(length - starts[place]) of \(end - starts[place]) bytes were "
-              + "written when the power was cut.", [Fact("records(in:)", describeRead(read))],
-            reference: "\(place) changes, \(starts[place]) bytes")
+          throw check.violation(
+            "records(in:) mishandled a file that ends in a torn write.",
+            [
+              Fact(
+                "last record", "\(length - starts[count]) of \(end - starts[count]) bytes written")
+            ],
+            expected: describeRead(count: count, length: starts[count]),
+            actual: describeRead(read, written: DiskFixtures.changes))
         }
       }
     }
 
-    // Kills: damage taken for the torn end, so that all after it is dropped; a record left out; a
-    // length that nothing protects; a checksum that only adds up, or covers a part of the bytes.
+    // Catches treating corruption as a torn write, skipping a corrupt record, an unprotected
+    // length, and a checksum that's a plain sum or covers only some of the bytes.
     Check.synchronous(
       "5.2.damage",
-      "Where all bytes of a record are there and some are wrong, the file is damaged: that is an "
-        + "error, with the place.", calling: recordsCall, of: State.self
-    ) { server, runs in
+      "A complete record with incorrect bytes is corrupt, and reading it throws Damage with the "
+        + "record's offset.", calling: recordsCall, of: State.self
+    ) { server, check in
       let (bytes, starts) = sampleFile(by: server)
       for (start, end) in zip(starts, starts.dropFirst()) {
-        for place in start..<end {
+        for offset in start..<end {
           for bit in [0, 3, 7] as [UInt8] {
-            var damaged = bytes
-            damaged[place] ^= 1 << bit
-            try expectCorruption(damaged, "A bit has flipped", place, in: start, by: server, runs)
+            var corrupted = bytes
+            corrupted[offset] ^= 1 << bit
+            try expectCorruption(corrupted, "a flipped bit", offset, in: start, by: server, check)
           }
-          guard place + 1 < end, bytes[place] != bytes[place + 1] else { continue }
-          var damaged = bytes
-          damaged.swapAt(place, place + 1)
-          try expectCorruption(damaged, "Two bytes are swapped", place, in: start, by: server, runs)
+          guard offset + 1 < end, bytes[offset] != bytes[offset + 1] else { continue }
+          var corrupted = bytes
+          corrupted.swapAt(offset, offset + 1)
+          try expectCorruption(corrupted, "two swapped bytes", offset, in: start, by: server, check)
         }
-        var damaged = bytes
-        damaged.replaceSubrange(start..<end, with: repeatElement(0, count: end - start))
-        if !Result(catching: { try server.records(in: damaged) }).isFailure {
-          try expectCorruption(damaged, "All is 0", start, in: start, by: server, runs)
+        var corrupted = bytes
+        corrupted.replaceSubrange(start..<end, with: repeatElement(0, count: end - start))
+        if !Result(catching: { try server.records(in: corrupted) }).isFailure {
+          try expectCorruption(
+            corrupted, "all zeros, starting", start, in: start, by: server, check)
         }
       }
-      // Of the last record, a wrong length may look like a torn end. In the middle of a long one
-      // stands the change itself, whatever a record looks like.
+      // In the last record, a corrupt length can look like a torn write, so flip only bits that
+      // belong to the payload in any format.
       let long = server.record(of: DiskFixtures.longChange)
-      for place in [long.count / 5, long.count / 2, long.count - 9] {
-        var damaged = bytes + long
-        damaged[bytes.count + place] ^= 1
+      for offset in [long.count / 5, long.count / 2, long.count - 9] {
+        var corrupted = bytes + long
+        corrupted[bytes.count + offset] ^= 1
         try expectCorruption(
-          damaged, of: DiskFixtures.allChanges, "A bit has flipped", bytes.count + place,
-          in: bytes.count, by: server, runs)
+          corrupted, of: DiskFixtures.allChanges, "a flipped bit", bytes.count + offset,
+          in: bytes.count, by: server, check)
       }
-      var damaged = bytes
-      for _ in 1...30 { damaged += long }
+      var corrupted = bytes
+      for _ in 1...30 { corrupted += long }
       let middle = (starts[1] + starts[2]) / 2
-      damaged[middle] ^= 1
+      corrupted[middle] ^= 1
       try expectCorruption(
-        damaged, "The file is long. A bit has flipped", middle, in: starts[1], by: server, runs)
+        corrupted, "a flipped bit", middle, in: starts[1], by: server, check)
     }
   }
 
-  /// A file of the examples, and where each of its records begins.
+  /// Returns a file of the sample changes, and the offset of each record in it.
   private static func sampleFile(by server: isolated State) -> (bytes: [UInt8], starts: [Int]) {
     DiskFixtures.changes.reduce(into: ([], [])) { file, change in
       file.1.append(file.0.count)
@@ -155,27 +157,39 @@ extension DisksChecks {
   private static var recordsCall: String { "records(in: bytes)" }
 
   private static func expectCorruption(
-    _ damaged: [UInt8], of changes: [Change] = DiskFixtures.changes, _ what: String, _ place: Int,
-    in start: Int, by server: isolated State, _ runs: CheckContext
+    _ corrupted: [UInt8], of changes: [Change] = DiskFixtures.changes, _ fault: String,
+    _ offset: Int, in start: Int, by server: isolated State, _ check: CheckContext
   ) throws {
-    let read = Result { try server.records(in: damaged) }
+    let read = Result { try server.records(in: corrupted) }
     if case .failure(let error as Damage) = read, error.offset == start { return }
-    // Some records have bytes that say nothing.
-    if let read = try? read.get(), read.changes == changes, read.length == damaged.count { return }
-    throw runs.violation(
-      "\(what) in byte \(place - start) of a record, all of whose bytes are there.",
-      [Fact("records(in:)", describeRead(read))],
-      reference: "it throws Damage(at: \(start), …). Where `record` writes nothing that would show "
-        + "it, begin there")
+    // Some formats have padding, where corruption is harmless.
+    if let read = try? read.get(), read.changes == changes, read.length == corrupted.count {
+      return
+    }
+    throw check.violation(
+      "records(in:) didn't correctly report a corrupt record.",
+      [
+        Fact("file", "\(corrupted.count) bytes"),
+        Fact("corruption", "\(fault) at byte \(offset - start) of the record at offset \(start)"),
+        Fact("hint", "if your format can't detect this, change record(of:) first"),
+      ], expected: "throws Damage(at: \(start), …)", actual: describeRead(read, written: changes))
   }
 
-  private static func describeRead(_ read: Result<(changes: [Change], length: Int), any Error>)
-    -> String
-  {
+  private static func describeRead(count: Int, length: Int) -> String {
+    "\(count) \(count == 1 ? "change" : "changes"), length \(length)"
+  }
+
+  /// Describes a result of `records(in:)`, including the first change that differs from `written`.
+  private static func describeRead(
+    _ read: Result<(changes: [Change], length: Int), any Error>, written: [Change]
+  ) -> String {
     switch read {
-    case .success(let read): "\(read.changes.count) changes, \(read.length) bytes"
-    case .failure(let error as Damage): "throws Damage(at: \(error.offset), …)"
-    case .failure(let error): "throws \(error)"
+    case .success(let read):
+      let wrong = zip(read.changes, written).first { $0 != $1 }
+      return describeRead(count: read.changes.count, length: read.length)
+        + (wrong.map { ", with “\($0.shortDescription)” for “\($1.shortDescription)”" } ?? "")
+    case .failure(let error as Damage): return "throws Damage(at: \(error.offset), …)"
+    case .failure(let error): return "throws \(error)"
     }
   }
 }

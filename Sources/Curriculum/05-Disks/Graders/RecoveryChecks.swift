@@ -4,167 +4,171 @@ internal import Raft
 internal import RaftTesting
 internal import Simulator
 
-/// 5.6: what a server finds when it starts.
+/// Step 5.6: recovering state at startup.
 extension DisksChecks {
   @Checks static var recoveryChecks: [Check] {
     Checks.defaults(calling: openCall, section: "§5.2")
 
-    // Kills: an error where there is no file yet.
-    Check("5.6.new", "A server without files is a new one.") { runs in
-      try runs.runOnce { simulation in
+    // Catches throwing when the file doesn't exist yet.
+    Check("5.6.new", "A server with no files starts with an empty state.") { check in
+      try check.runOnce { simulation in
         _ = try await recover(
-          from: DiskContents(), expecting: [PersistentState()], "The folder is empty.", runs,
+          from: DiskContents(), expecting: [PersistentState()], "the data directory is empty",
+          check,
           in: simulation)
       }
     }
 
     Check(
-      "5.6.remembers", "A server starts with everything that it had saved, as a follower.",
+      "5.6.remembers", "A server restarts as a follower, with everything that it had persisted.",
       section: "Figure 2"
-    ) { runs in
+    ) { check in
       for count in 1...DiskHarness<State>.requests.count {
-        try runs.runOnce { simulation in
-          let scene = try await makeHarness(saving: count, in: simulation)
-          let again = try await recover(
-            from: scene.folder.contents.withSyncedDirectory.afterPowerFailure(),
-            expecting: [scene.states[count]],
-            "After \(count) \(count == 1 ? "save" : "saves"), the power was cut.", runs,
+        try check.runOnce { simulation in
+          let harness = try await makeHarness(saving: count, in: simulation)
+          let restarted = try await recover(
+            from: harness.folder.contents.withSyncedDirectory.afterPowerFailure(),
+            expecting: [harness.states[count]],
+            "the power failed after \(count) \(count == 1 ? "save" : "saves")", check,
             in: simulation)
-          let report = await again.server.report
-          try runs.expect(
-            report.role == .follower && report.commitIndex == 0,
-            "S1 has just started.", [Fact("S1", report.shortDescription)],
-            reference: "a follower that knows of no commit")
+          let report = await restarted.server.report
+          try check.expect(
+            "S1 restarted with the wrong volatile state.",
+            equal: ComparedValue("role", expected: .follower, actual: report.role),
+            ComparedValue("commitIndex", expected: 0, actual: report.commitIndex))
         }
       }
-      try runs.runOnce { simulation in
-        let (scene, state) = try await makeHarnessWithLongLog(in: simulation)
+      try check.runOnce { simulation in
+        let (harness, state) = try await makeHarnessWithLongLog(in: simulation)
         _ = try await recover(
-          from: scene.folder.contents.withSyncedDirectory.afterPowerFailure(), expecting: [state],
-          "S1 had saved long and many entries, and a vote for itself. Then the power was cut.",
-          runs, in: simulation)
+          from: harness.folder.contents.withSyncedDirectory.afterPowerFailure(), expecting: [state],
+          "S1 saved a long log and a vote for itself; the power failed",
+          check, in: simulation)
       }
     }
 
-    // Kills: the torn end left in the file, so that the next record stands behind it.
-    Check("5.6.torn-end", "After a torn end, a server goes on, and what it saves next can be read.")
-    { runs in
+    // Catches leaving a torn write in the file, which makes the next record unreadable.
+    Check("5.6.torn-end", "A server recovers from a torn write, and its later saves are readable.")
+    { check in
       for count in [0, 2] {
-        try runs.runOnce { simulation in
-          let scene = try await makeHarness(saving: count, in: simulation)
-          let before = scene.folder.contents.files
-          await scene.deliver(DiskHarness<State>.requests[count])
-          try await scene.server.save()
-          let after = scene.folder.contents.files
+        try check.runOnce { simulation in
+          let harness = try await makeHarness(saving: count, in: simulation)
+          let before = harness.folder.contents.files
+          await harness.deliver(DiskHarness<State>.requests[count])
+          try await harness.server.save()
+          let after = harness.folder.contents.files
           guard let changed = zip(before, after).first(where: { $0.bytes != $1.bytes }),
             changed.1.bytes.starts(with: changed.0.bytes)
           else { return }
           for length in changed.0.bytes.count...changed.1.bytes.count {
             var files = Dictionary(uniqueKeysWithValues: after.map { ($0.name, $0.bytes) })
             files[changed.1.name] = Array(changed.1.bytes[..<length])
-            let happened =
-              "The power was cut when \(length - changed.0.bytes.count) of "
-              + "\(changed.1.bytes.count - changed.0.bytes.count) bytes were written."
+            let history =
+              "the power failed with \(length - changed.0.bytes.count) of a save's "
+              + "\(changed.1.bytes.count - changed.0.bytes.count) bytes written"
             let next = try await recover(
-              from: DiskContents(files), expecting: Array(scene.states[count...]), happened, runs,
+              from: DiskContents(files), expecting: Array(harness.states[count...]), history, check,
               in: simulation)
             await next.deliver(DiskHarness<State>.requests[3])
             try await next.server.save()
             _ = try await recover(
               from: next.folder.contents.afterPowerFailure(), expecting: [next.states[1]],
-              happened + " S1 started, saved a vote, and the power was cut again.", runs,
+              history + "; S1 restarted and saved a vote; the power failed again", check,
               in: simulation)
             if length % 8 > 0 { continue }
             for operation in 1...4 {
               try await recover(
-                from: DiskContents(files), failingAt: operation, happened, runs, in: simulation)
+                from: DiskContents(files), failingAt: operation, history, check, in: simulation)
             }
           }
         }
       }
     }
 
-    // Kills: starting with what can be read; writing over the file; a new server where the disk
-    // cannot be read.
+    // Catches starting from the readable part, overwriting the file, and treating a read error as
+    // an empty disk.
     Check(
       "5.6.damage",
-      "A server does not start from a damaged file, and leaves it as it is: a person may mend it."
-    ) { runs in
-      try runs.runOnce { simulation in
-        let scene = try await makeHarness(saving: 4, in: simulation)
-        let files = scene.folder.contents.files
+      "A server won't start from a corrupt file, and leaves it intact for an operator to repair."
+    ) { check in
+      try check.runOnce { simulation in
+        let harness = try await makeHarness(saving: 4, in: simulation)
+        let files = harness.folder.contents.files
         guard let file = files.max(by: { $0.bytes.count < $1.bytes.count }) else { return }
-        let whole = Dictionary(uniqueKeysWithValues: files.map { ($0.name, $0.bytes) })
-        func judge(
-          _ files: [String: [UInt8]], isReadable: Bool = true, _ happened: String
+        let intact = Dictionary(uniqueKeysWithValues: files.map { ($0.name, $0.bytes) })
+        func expectOpenToFail(
+          _ files: [String: [UInt8]], isReadable: Bool = true, _ history: String
         ) async throws {
           let next = DiskHarness<State>(simulation, on: DiskContents(files))
           next.folder.isReadable = { _ in isReadable }
-          let isRefused = await Result.awaiting { try await next.server.open() }.isFailure
+          let didThrow = await Result.awaiting { try await next.server.open() }.isFailure
           let isUntouched = next.folder.contents.files.allSatisfy { files[$0.name] == $0.bytes }
-          try runs.expect(
-            isRefused && isUntouched,
-            happened, [Fact("open", isRefused ? "throws, and has changed the file" : "returns")],
-            reference: "it throws, and changes nothing")
+          try check.expect(
+            didThrow && isUntouched,
+            didThrow
+              ? "S1 modified a file that it couldn't recover."
+              : "S1 started from an unusable file.",
+            [Fact("history", history)], expected: "open() throws and leaves the file unchanged",
+            actual: didThrow ? "open() throws and modifies the file" : "open() returns")
         }
-        // The last record may be taken for a torn one.
-        for place in stride(from: 0, to: file.bytes.count / 2, by: 3) {
-          var damaged = whole
-          damaged[file.name]?[place] ^= 0x10
-          try await judge(
-            damaged, "In the middle of the file, a bit has flipped: in byte \(place).")
+        // Stay in the first half, because corruption in the last record can look like a torn write.
+        for offset in stride(from: 0, to: file.bytes.count / 2, by: 3) {
+          var corrupted = intact
+          corrupted[file.name]?[offset] ^= 0x10
+          try await expectOpenToFail(corrupted, "a bit flipped in byte \(offset) of the file")
         }
         let change = Change.entries([DiskFixtures.entry(4, "x")], after: 99)
-        let gap = await scene.server.visit { $0.record(of: change) }
-        try await judge(whole.mapValues { $0 + gap }, "Entries are missing in the file.")
-        try await judge(whole, isReadable: false, "The disk could not read the file.")
+        let gap = await harness.server.visit { $0.record(of: change) }
+        try await expectOpenToFail(intact.mapValues { $0 + gap }, "the log in the file has a gap")
+        try await expectOpenToFail(intact, isReadable: false, "reading the file failed")
       }
     }
 
-    // Kills: a new file whose name the disk does not know.
+    // Catches a missing directory fsync.
     Check(
-      "5.6.name", "The file that a new server begins is there to stay: the disk knows its name."
-    ) { runs in
-      try runs.runOnce { simulation in
+      "5.6.name",
+      "A new server's log file survives a power failure: its directory entry is durable."
+    ) { check in
+      try check.runOnce { simulation in
         let new = try await DiskHarness<State>.opened(on: DiskContents(), in: simulation)
         await new.deliver(DiskHarness<State>.requests[0])
         try await new.server.save()
         _ = try await recover(
           from: new.folder.contents.afterPowerFailure(), expecting: [new.states[1]],
-          "A new server saved a vote, and then the power was cut.", runs, in: simulation)
+          "S1 created its file and saved a vote; the power failed", check, in: simulation)
       }
     }
 
-    // Kills: a file that is gone for a moment.
-    Check("5.6.again", "The power may go again while a server starts: it loses nothing by that.") {
-      runs in
+    // Catches erasing the file, however briefly.
+    Check("5.6.again", "A server loses nothing if the power fails again during recovery.") {
+      check in
       for operation in 1...6 {
-        try runs.runSeeds(6) { simulation in
-          let scene = try await makeHarness(saving: 3, in: simulation)
-          let next = DiskHarness<State>(simulation, on: scene.folder.contents)
+        try check.runSeeds(6) { simulation in
+          let harness = try await makeHarness(saving: 3, in: simulation)
+          let next = DiskHarness<State>(simulation, on: harness.folder.contents)
           next.folder.faults[operation] = .powerFailure
           simulation.spawn { try? await next.server.open() }
-          await scene.base.wait(until: simulation.now + .milliseconds(50))
-          let remains = DiskContents.SurvivingWrites.partial(
+          await harness.base.wait(until: simulation.now + .milliseconds(50))
+          let survivingWrites = DiskContents.SurvivingWrites.partial(
             UInt64(simulation.randomInt(below: 1_000)))
           _ = try await recover(
-            from: next.folder.contents.afterPowerFailure(leaving: remains),
-            expecting: [scene.states[3]],
-            "S1 started, and the power was cut before operation \(operation).", runs,
+            from: next.folder.contents.afterPowerFailure(leaving: survivingWrites),
+            expecting: [harness.states[3]],
+            "the power failed before disk operation \(operation) of open()", check,
             in: simulation)
         }
       }
     }
 
-    // Kills: a file that was read and not synced; a name that is synced by its first life only; a
-    // disk that fails, and is not noticed.
+    // Catches not fsyncing the recovered file, fsyncing the directory only when creating the file,
+    // and ignoring a disk error.
     Check(
       "5.6.synced",
-      "Where only the process ended, a server may read what the disk does not have yet. When open "
-        + "returns, the disk has it."
-    ) { runs in
+      "After a process crash, a server may read data that's only in the page cache. That data must "
+        + "be durable when open() returns."
+    ) { check in
       for operation in 1...8 {
-        try runs.runOnce { simulation in
+        try check.runOnce { simulation in
           let first = DiskHarness<State>(simulation)
           first.folder.faults[operation] = .powerFailure
           simulation.spawn {
@@ -173,111 +177,113 @@ extension DisksChecks {
             try? await first.server.save()
           }
           await first.base.wait(until: simulation.now + .milliseconds(60))
+          let crash = "S1's process crashed before disk operation \(operation)"
           for failure in 1...4 {
             try await recover(
-              from: first.folder.contents, failingAt: failure,
-              "S1's process ended before operation \(operation) of its disk.", runs, in: simulation)
+              from: first.folder.contents, failingAt: failure, crash, check, in: simulation)
           }
           let next = try await recover(
-            from: first.folder.contents, expecting: [PersistentState()] + first.states,
-            "S1's process ended before operation \(operation).", runs, in: simulation)
-          for place in 0...1 {
-            if place == 1 { await next.deliver(DiskHarness<State>.requests[3]) }
+            from: first.folder.contents, expecting: [PersistentState()] + first.states, crash,
+            check, in: simulation)
+          for index in 0...1 {
+            if index == 1 { await next.deliver(DiskHarness<State>.requests[3]) }
             try await next.server.save()
             _ = try await recover(
-              from: next.folder.contents.afterPowerFailure(), expecting: [next.states[place]],
-              "S1's process ended before operation \(operation) of its disk. It started again, "
-                + "saved, and then the power was cut.", runs, in: simulation)
+              from: next.folder.contents.afterPowerFailure(), expecting: [next.states[index]],
+              crash + "; S1 restarted and saved; the power failed", check, in: simulation)
           }
         }
       }
-      try runs.runOnce { simulation in
-        let scene = try await makeHarness(saving: 2, in: simulation)
-        let files = scene.folder.contents.files
+      try check.runOnce { simulation in
+        let harness = try await makeHarness(saving: 2, in: simulation)
+        let files = harness.folder.contents.files
         guard files.count == 1, let file = files.first else { return }
         let disk = SimulatedFolder(DiskContents([file.name: []]), in: simulation)
         try await disk.append(file.bytes.dropLast(), to: file.name)
-        // A server that writes a new file at each save has no torn ends.
+        // A server that replaces its file on every save never has to handle a torn write.
         guard let next = try? await DiskHarness<State>.opened(on: disk.contents, in: simulation)
         else { return }
         try await next.server.save()
         _ = try await recover(
           from: next.folder.contents.afterPowerFailure(), expecting: next.states,
-          "S1's process ended in the middle of a write. It started again, saved, and then the "
-            + "power was cut.", runs, in: simulation)
+          "S1's process crashed during a write; S1 restarted and saved; the power failed", check,
+          in: simulation)
       }
     }
   }
 
   private static var openCall: String { "open()" }
 
-  /// The files of a server that has learnt and saved so many things.
+  /// Returns a harness whose server has handled and saved the first `count` sample requests.
   static func makeHarness(
     saving count: Int, in simulation: Simulation
   ) async throws -> DiskHarness<State> {
-    let scene = try await DiskHarness<State>.opened(on: DiskContents(), in: simulation)
+    let harness = try await DiskHarness<State>.opened(on: DiskContents(), in: simulation)
     for request in DiskHarness<State>.requests.prefix(count) {
-      await scene.deliver(request)
-      try await scene.server.save()
+      await harness.deliver(request)
+      try await harness.server.save()
     }
-    return scene
+    return harness
   }
 
-  /// A server that has saved three long entries, more short ones than a message holds, and a vote
-  /// for itself; and what it knows.
-  static func makeHarnessWithLongLog(in simulation: Simulation) async throws -> (
-    DiskHarness<State>, PersistentState
-  ) {
-    let scene = try await makeHarness(saving: 0, in: simulation)
+  /// Returns a harness and its server's state after saving three large entries, more small ones
+  /// than fit in one message, and a vote for itself.
+  static func makeHarnessWithLongLog(
+    in simulation: Simulation
+  ) async throws -> (DiskHarness<State>, PersistentState) {
+    let harness = try await makeHarness(saving: 0, in: simulation)
     for term in [1, 2, 3] as [Term] {
-      let texts = [String(repeating: "\(term)", count: 30_000)] + (1...400).map { "\($0)" }
-      let log = await scene.base.log
-      await scene.deliver(
+      let commands = [String(repeating: "\(term)", count: 30_000)] + (1...400).map { "\($0)" }
+      let log = await harness.base.log
+      await harness.deliver(
         AppendEntries(
           term: term, leaderID: 2, prevLogIndex: log.lastIndex, prevLogTerm: log.lastTerm,
-          entries: texts.map { DiskFixtures.entry(term, $0) }))
-      if term == 3 { _ = await scene.server.becomeCandidate() }
-      try await scene.server.save()
+          entries: commands.map { DiskFixtures.entry(term, $0) }))
+      if term == 3 { _ = await harness.server.becomeCandidate() }
+      try await harness.server.save()
     }
-    return (scene, await scene.server.report.persistent)
+    return (harness, await harness.server.report.persistent)
   }
 
-  /// Has a server start from these files, and judges what it knows: the first of `known`, which was
-  /// saved, or more, on the way to the last.
+  /// Starts a server on `contents` and verifies the state that it recovers.
+  ///
+  /// The first of `states` was durable. The server may also recover any progress toward the last.
   static func recover(
-    from contents: DiskContents, expecting known: [PersistentState], _ happened: String,
-    _ runs: CheckContext, in simulation: Simulation
+    from contents: DiskContents, expecting states: [PersistentState], _ history: String,
+    _ check: CheckContext, in simulation: Simulation
   ) async throws -> DiskHarness<State> {
     do {
-      let scene = try await DiskHarness<State>.opened(on: contents, in: simulation)
-      let state = scene.states[0]
-      if known.contains(state) || (known.count > 1 && state.covers(0, of: known)) { return scene }
-      throw runs.violation(
-        happened, [Fact("S1 starts with", scene.states[0].shortDescription)],
-        reference: known.shortDescription)
-    } catch let finding as RuleViolation { throw finding } catch {
-      throw runs.violation(
-        happened, [Fact("open", "throws: \(error)")],
-        reference: "it starts with " + known.shortDescription)
+      let harness = try await DiskHarness<State>.opened(on: contents, in: simulation)
+      let state = harness.states[0]
+      if states.contains(state) || (states.count > 1 && state.covers(0, of: states)) {
+        return harness
+      }
+      throw check.violation(
+        "S1 recovered the wrong state.", [Fact("history", history)],
+        expected: states.shortDescription, actual: state.shortDescription)
+    } catch let violation as RuleViolation { throw violation } catch {
+      throw check.violation(
+        "S1 failed to recover.", [Fact("history", history)], expected: states.shortDescription,
+        actual: "open() throws: \(error)")
     }
   }
 
-  /// Has a server start from these files while its disk fails once, at this operation. Where it
-  /// goes on, it has to keep what it promises then.
+  /// Starts a server on `contents` with an I/O error at the given disk operation. If the server
+  /// keeps running, whatever it saves must still be durable.
   private static func recover(
-    from contents: DiskContents, failingAt operation: Int, _ happened: String, _ runs: CheckContext,
+    from contents: DiskContents, failingAt operation: Int, _ history: String, _ check: CheckContext,
     in simulation: Simulation
   ) async throws {
-    let scene = DiskHarness<State>(simulation, on: contents)
-    scene.folder.faults[operation] = .ioError
+    let harness = DiskHarness<State>(simulation, on: contents)
+    harness.folder.faults[operation] = .ioError
     do {
-      try await scene.server.open()
-      await scene.deliver(DiskHarness<State>.requests[3])
-      try await scene.server.save()
+      try await harness.server.open()
+      await harness.deliver(DiskHarness<State>.requests[3])
+      try await harness.server.save()
     } catch { return }
     _ = try await recover(
-      from: scene.folder.contents.afterPowerFailure(), expecting: scene.states,
-      happened + " S1 started again, and its disk failed at operation \(operation). S1 went on and "
-        + "saved a vote, and the power was cut.", runs, in: simulation)
+      from: harness.folder.contents.afterPowerFailure(), expecting: harness.states,
+      history + "; S1 restarted, ignored an I/O error in disk operation \(operation), and saved a "
+        + "vote; the power failed", check, in: simulation)
   }
 }

@@ -4,100 +4,101 @@ internal import Raft
 internal import RaftTesting
 internal import Simulator
 
-/// 5.9: a file that takes another one's place.
+/// Step 5.9: atomically replacing the log file.
 extension DisksChecks {
   @Checks static var rewriteChecks: [Check] {
     Checks.defaults(calling: rewriteCall, section: "§5.2")
 
-    // Kills: a new file without part of the state; saves that go on behind the old one.
+    // Catches omitting part of the state, and appending later saves to the old file.
     Check(
-      "5.9.same-state", "The new file has the present state, and the next save goes on behind it."
-    ) { runs in
+      "5.9.same-state", "The new file contains the current state, and later saves append to it."
+    ) { check in
       for count in 0...DiskHarness<State>.requests.count {
-        try runs.runOnce { simulation in
-          let scene = try await makeHarness(saving: count, in: simulation)
-          try await scene.server.rewrite()
+        try check.runOnce { simulation in
+          let harness = try await makeHarness(saving: count, in: simulation)
+          try await harness.server.rewrite()
           _ = try await recover(
-            from: scene.folder.contents.afterPowerFailure(), expecting: [scene.states[count]],
-            "After \(count) \(count == 1 ? "save" : "saves"), S1 wrote its file anew.", runs,
+            from: harness.folder.contents.afterPowerFailure(), expecting: [harness.states[count]],
+            "S1 rewrote its file after \(count) \(count == 1 ? "save" : "saves"); the power failed",
+            check,
             in: simulation)
-          await scene.deliver(
+          await harness.deliver(
             RequestVote(term: 99, candidateID: 3, lastLogIndex: 99, lastLogTerm: 98))
-          try await scene.server.save()
+          try await harness.server.save()
           _ = try await recover(
-            from: scene.folder.contents.afterPowerFailure(), expecting: [scene.states[count + 1]],
-            "S1 wrote its file anew, and then saved a vote.", runs, in: simulation)
+            from: harness.folder.contents.afterPowerFailure(),
+            expecting: [harness.states[count + 1]],
+            "S1 rewrote its file and saved a vote; the power failed", check, in: simulation)
         }
       }
-      try runs.runOnce { simulation in
-        let (scene, state) = try await makeHarnessWithLongLog(in: simulation)
-        try await scene.server.rewrite()
+      try check.runOnce { simulation in
+        let (harness, state) = try await makeHarnessWithLongLog(in: simulation)
+        try await harness.server.rewrite()
         _ = try await recover(
-          from: scene.folder.contents.afterPowerFailure(), expecting: [state],
-          "S1 had long and many entries, and a vote for itself. It wrote its file anew.", runs,
+          from: harness.folder.contents.afterPowerFailure(), expecting: [state],
+          "S1 rewrote a file with a long log and a vote for itself; the power failed", check,
           in: simulation)
       }
     }
 
-    Check("5.9.shorter", "The new file has nothing but the present state.") { runs in
-      try runs.runOnce { simulation in
-        let scene = try await DiskHarness<State>.opened(on: DiskContents(), in: simulation)
-        var first = 0
+    Check("5.9.shorter", "The new file contains only the current state.") { check in
+      try check.runOnce { simulation in
+        let harness = try await DiskHarness<State>.opened(on: DiskContents(), in: simulation)
+        var singleVoteSize = 0
         for term in 1...40 {
-          await scene.deliver(RequestVote(term: Term(term), candidateID: 2))
-          try await scene.server.save()
-          if term == 1 { first = scene.byteCount }
+          await harness.deliver(RequestVote(term: Term(term), candidateID: 2))
+          try await harness.server.save()
+          if term == 1 { singleVoteSize = harness.byteCount }
         }
-        try await scene.server.rewrite()
-        // Larger numbers may need more room than those of the first vote.
-        try runs.expect(
-          scene.byteCount <= 2 * first + 16,
-          "S1 had voted in 40 terms, and only the last vote matters.",
-          [Fact("its files have", "\(scene.byteCount) bytes")], reference: "about \(first) bytes")
+        try await harness.server.rewrite()
+        // Allow some slack, because a higher term may take more bytes to encode.
+        try check.expect(
+          harness.byteCount <= 2 * singleVoteSize + 16,
+          "The files are too large after a rewrite: only the last of S1's 40 votes matters.",
+          expected: "about \(singleVoteSize) bytes", actual: "\(harness.byteCount) bytes")
       }
     }
 
-    // Kills: a draft that was not synced; a name that was not synced; an old draft that is still
-    // there; the file cut before the new one is whole; a disk that fails, and is not noticed.
-    Check("5.9.power", "The power may go at any moment: there is the old file, or the new one.") {
-      runs in
+    // Catches a missing file or directory fsync, a leftover temporary file, truncating the old file
+    // before the new one is complete, and ignoring a disk error.
+    Check("5.9.power", "A power failure at any moment leaves either the old file or the new one.") {
+      check in
       for operation in 1...8 {
-        try runs.runOnce { simulation in
-          let scene = try await makeHarness(saving: 4, in: simulation)
-          scene.folder.faults[scene.folder.operationCount + operation] = .ioError
+        try check.runOnce { simulation in
+          let harness = try await makeHarness(saving: 4, in: simulation)
+          harness.folder.faults[harness.folder.operationCount + operation] = .ioError
           var saved = 4
           do {
-            try await scene.server.rewrite()
-            saved = await scene.deliver(DiskHarness<State>.requests[4])
-            try await scene.server.save()
+            try await harness.server.rewrite()
+            saved = await harness.deliver(DiskHarness<State>.requests[4])
+            try await harness.server.save()
           } catch { saved = 4 }
           _ = try await recover(
-            from: scene.folder.contents.afterPowerFailure(),
-            expecting: Array(scene.states[saved...]),
-            "The disk failed at operation \(operation) of writing the file anew. "
-              + (saved > 4 ? "S1 went on and saved, and" : "S1 threw, and")
-              + " the power was cut.", runs, in: simulation)
+            from: harness.folder.contents.afterPowerFailure(),
+            expecting: Array(harness.states[saved...]),
+            "disk operation \(operation) failed, counting from the start of rewrite(); "
+              + (saved > 4 ? "S1 continued and saved" : "S1 threw") + "; the power failed", check,
+            in: simulation)
         }
-        for remains in [.nothing, .everything]
+        for survivingWrites in [.nothing, .everything]
           + (1...6).map({ DiskContents.SurvivingWrites.partial($0) })
         {
-          try runs.runOnce { simulation in
-            let scene = try await makeHarness(saving: 4, in: simulation)
-            scene.folder.faults[scene.folder.operationCount + operation] = .powerFailure
-            simulation.spawn { try? await scene.server.rewrite() }
-            await scene.base.wait(until: simulation.now + .milliseconds(60))
-            let happened =
-              "The power was cut before operation \(operation) of writing the file anew."
+          try check.runOnce { simulation in
+            let harness = try await makeHarness(saving: 4, in: simulation)
+            harness.folder.faults[harness.folder.operationCount + operation] = .powerFailure
+            simulation.spawn { try? await harness.server.rewrite() }
+            await harness.base.wait(until: simulation.now + .milliseconds(60))
+            let history = "the power failed before disk operation \(operation) of rewrite()"
             let next = try await recover(
-              from: scene.folder.contents.afterPowerFailure(leaving: remains),
-              expecting: [scene.states[4]],
-              happened, runs, in: simulation)
+              from: harness.folder.contents.afterPowerFailure(leaving: survivingWrites),
+              expecting: [harness.states[4]],
+              history, check, in: simulation)
             await next.deliver(DiskHarness<State>.requests[4])
             try await next.server.save()
             try await next.server.rewrite()
             _ = try await recover(
               from: next.folder.contents.afterPowerFailure(), expecting: [next.states[1]],
-              happened + " S1 started, saved an entry, and wrote it anew once more.", runs,
+              history + "; S1 restarted, saved an entry, and rewrote its file again", check,
               in: simulation)
           }
         }
@@ -109,6 +110,6 @@ extension DisksChecks {
 }
 
 extension DiskHarness {
-  /// How many bytes all files have.
+  /// The total size of all files.
   fileprivate var byteCount: Int { folder.contents.files.reduce(0) { $0 + $1.bytes.count } }
 }

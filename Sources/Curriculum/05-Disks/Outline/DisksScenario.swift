@@ -1,25 +1,24 @@
-/// What happens to a cluster whose servers save by themselves, by the name that `simulate 5
-/// --faults` takes.
+/// A fault scenario for servers that persist their own state, as named by `simulate 5 --faults`.
 public enum DisksScenario: String, Hashable, Sendable, CaseIterable {
-  /// Nothing, and clients.
+  /// Client traffic with no faults.
   case none
-  /// What the chapter opens with: one of the two servers that have a write loses its power, and the
-  /// other one is down.
+  /// The chapter's opening example: of the two servers that hold a write, one loses power while the
+  /// other is down.
   case forgottenWrite = "forgotten-write"
-  /// One server loses its power before one of its disk's next operations. The seed says which.
+  /// One server loses power just before a disk operation chosen by the seed.
   case powerCut = "power-cut"
-  /// All servers lose their power at the same moment.
+  /// All servers lose power at the same moment.
   case allLosePower = "all-lose-power"
-  /// The leader loses its power while a command is on its way.
+  /// The leader loses power while a command is in flight.
   case leaderLosesPower = "leader-loses-power"
   /// A disk fails, and the host stops its server.
   case diskFails = "disk-fails"
-  /// Power cuts by chance, and crashes, on a rough network.
+  /// Random power failures and crashes on an unreliable network.
   case random
 }
 
 extension DisksScenario {
-  /// How many servers it takes.
+  /// The cluster sizes that the scenario supports.
   public var sizes: ClosedRange<Int> {
     switch self {
     case .forgottenWrite: 3...3

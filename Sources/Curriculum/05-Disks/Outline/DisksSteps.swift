@@ -22,11 +22,11 @@ extension Chapter {
     ],
     simulation: .init(
       .clusters(DisksScenario.allCases.map { .init($0.rawValue, servers: $0.sizes) }),
-      "your servers of chapter 5, and what is on their disks"),
+      "your chapter 5 servers and the contents of their disks"),
     suggestions: [
       .init(
         "simulate 5 --faults power-cut --seed 31 --open",
-        "a server loses its power: memory and disk"),
-      .init("finale --chapter 5", "real files, and power cuts"),
+        "compare a server's memory and disk when its power fails"),
+      .init("finale --chapter 5", "run with real files and simulated power failures"),
     ])
 }

@@ -5,23 +5,24 @@ internal import RaftTesting
 internal import Tracing
 
 extension CheckContext {
-  /// A finding with the history that shows it.
+  /// Returns a violation that includes a timeline of the history.
   func violation(
-    _ happened: String, _ history: [ClientOperation], actual: String, expected: String
+    _ summary: String, _ history: [ClientOperation], actual: String, expected: String
   ) -> RuleViolation {
-    // The last ones, where there are many: what came before them is much the same.
-    let more = history.count > 12 ? [Fact("before that", "\(history.count - 12) others")] : []
-    let facts = more + Timeline(history.suffix(12)).facts
-    return violation(happened, facts + [Fact("it said", actual)], reference: expected)
+    // Show only the end of a long history. The earlier operations are usually repetitive.
+    let omitted =
+      history.count > 12 ? [Fact("earlier", "\(history.count - 12) more, not shown")] : []
+    let facts = omitted + Timeline(history.suffix(12)).facts
+    return violation(summary, facts, expected: expected, actual: actual)
   }
 }
 
 extension ClientOperation {
-  /// "client 1's put x 1".
+  /// A short description, such as "client 1's put x 1".
   var summary: String { "client \(client)'s \(operation.command.text)" }
 }
 
 extension [ClientOperation] {
-  /// An order, in words.
-  var summary: String { isEmpty ? "nothing" : map(\.summary).joined(separator: ", ") }
+  /// The operations in order, separated by commas.
+  var summary: String { isEmpty ? "an empty order" : map(\.summary).joined(separator: ", ") }
 }

@@ -1,13 +1,13 @@
 internal import Contracts
 
-/// What `explore` shows of a model.
+/// The examples that the `explore` command shows for each model.
 extension ConsistencyModel {
-  /// The shortest histories that it allows, and the next stronger model does not. In each, a client
-  /// reads what another one puts.
+  /// The shortest histories that this model allows and the next stronger one doesn't. In each, one
+  /// client reads a key that another writes.
   var examples: [[ClientOperation]] {
-    var found: [[ClientOperation]] = []
-    for length in 2...5 where found.count < 2 {
-      found += HistoryEnumerator.serial(upTo: length, isSingleWriter: true)
+    var examples: [[ClientOperation]] = []
+    for length in 2...5 where examples.count < 2 {
+      examples += HistoryEnumerator.serial(upTo: length, isSingleWriter: true)
         .filter { $0.count == length && !($0.last?.isPut ?? true) }
         .filter { Set($0.filter(\.isPut).map(\.client)) != Set($0.map(\.client)) || length > 3 }
         .flatMap { self == .broken ? Array($0.withFinalReads.dropFirst()) : [$0] }
@@ -16,38 +16,42 @@ extension ConsistencyModel {
         }
         .filter { self != .linearizable || $0.contains { !$0.isPut && $0.version > 0 } }
     }
-    return found
+    return examples
   }
 
-  /// Why it allows the history, and why the next stronger one does not.
+  /// Explains why this model allows the history and the next stronger one doesn't.
   func explanation(of history: [ClientOperation]) -> [String] {
     switch self {
-    case .linearizable: ["This is linearizable: every get finds what was put last."]
+    case .linearizable:
+      return ["This history is linearizable: every get returns the most recent write."]
     case .sequential:
-      [
-        "This is sequentially consistent. One order explains it, and each client's own operations "
-          + "keep their order: \(ConsistencyOracle.order(of: history) { _, _ in false }?.summary ?? "").",
-        "It is not linearizable: \(ConsistencyOracle.firstImpossible(in: history)?.summary ?? "a get") comes "
-          + "after something newer was put, and that was over.",
+      let order = ConsistencyOracle.order(of: history) { _, _ in false }?.summary ?? ""
+      let staleRead = ConsistencyOracle.firstImpossible(in: history)?.summary ?? "a get"
+      return [
+        "This history is sequentially consistent. A single order explains it and preserves each "
+          + "client's own order: \(order).",
+        "It isn't linearizable: \(staleRead) misses a newer write that had already completed.",
       ]
     case .causal:
-      [
-        "This is causally consistent: no client sees an effect before its cause.",
-        "It is not sequentially consistent: no single order explains all the answers.",
+      return [
+        "This history is causally consistent: no client sees an effect before its cause.",
+        "It isn't sequentially consistent: no single order explains all the responses.",
       ]
     case .eventual:
-      [
-        "This is eventually consistent, if in the end, when nothing is put any more, every client "
-          + "finds the same.",
-        "It is not causally consistent: \(firstCausalViolation(in: history)?.summary ?? "a get") does not find what "
-          + "the client had to know by then.",
+      let staleRead = firstCausalViolation(in: history)?.summary ?? "a get"
+      return [
+        "This history is eventually consistent, provided that all clients converge on the same "
+          + "values once the writes stop.",
+        "It isn't causally consistent: \(staleRead) misses a write that causally precedes it.",
       ]
     case .broken:
-      ["No model allows this. A long time after the last put, a client still does not find it."]
+      return [
+        "No model allows this history. Long after the last write, a client still can't see it."
+      ]
     }
   }
 
-  /// The first get that finds something older than a cause of it.
+  /// Returns the first get that reads a version older than one of its causes.
   private func firstCausalViolation(in history: [ClientOperation]) -> ClientOperation? {
     history.indices.first { !ConsistencyOracle.satisfies(nil, Array(history[...$0])) }.map {
       history[$0]

@@ -1,17 +1,20 @@
 package import Contracts
 internal import RaftTesting
 
-/// What is right, by other ways than those of the reference: the search that judges the clusters of
-/// chapter 4, a search that knows no limit, and walks through the history.
+/// Computes the expected results for chapter 6, using different algorithms from the reference
+/// solution.
 ///
-/// Tests compare both with programs that try every order.
+/// It relies on the linearizability checker that grades clusters, an unbounded search, and single
+/// passes over the history. Tests compare both the oracle and the solution with brute force.
 package enum ConsistencyOracle {
-  /// Whether `first` was over before `second` began.
+  /// Returns whether `first` completed before `second` was called.
   package static func isBefore(_ first: ClientOperation, _ second: ClientOperation) -> Bool {
     first.answer != nil && first.returned < second.called
   }
 
-  /// `LinearizabilityChecker` does not ask whether a delete found a value. So each key at which one did is
+  /// Returns whether the history is linearizable.
+  ///
+  /// `LinearizabilityChecker` ignores whether a delete found a value, so each key where one did is
   /// searched again.
   package static func isLinearizable(_ history: [ClientOperation]) -> Bool {
     LinearizabilityChecker.result(for: ClientHistory(history)) == .linearizable
@@ -20,10 +23,10 @@ package enum ConsistencyOracle {
       }
   }
 
-  /// The answer after which there is no order any more, whatever is answered later.
+  /// Returns the first response after which no valid order exists, regardless of later responses.
   package static func firstImpossible(in history: [ClientOperation]) -> ClientOperation? {
     var answered = history.filter { $0.answer != nil }.sorted { $0.returned < $1.returned }[...]
-    // Once there is no order, there is none later. So half of them are ruled out each time.
+    // Binary search works because a nonlinearizable prefix can't become linearizable later.
     var first: ClientOperation?
     while !answered.isEmpty {
       let middle = (answered.startIndex + answered.endIndex) / 2
@@ -37,90 +40,95 @@ package enum ConsistencyOracle {
     return first
   }
 
-  /// What the clients knew at a moment: the calls until then, and the answers until then.
-  static func prefix(of history: [ClientOperation], at moment: Int64) -> [ClientOperation] {
-    history.filter { $0.called <= moment }.map { $0.returned <= moment ? $0 : $0.unanswered }
+  /// Returns the history as of `time`, in which later responses are still pending.
+  static func prefix(of history: [ClientOperation], at time: Int64) -> [ClientOperation] {
+    history.filter { $0.called <= time }.map { $0.returned <= time ? $0 : $0.unanswered }
   }
 
   package static func isSequential(_ history: [ClientOperation]) -> Bool {
     order(of: history) { _, _ in false } != nil
   }
 
-  /// An order that explains the answers, keeps that of each client, and has `first` before `second`
-  /// where `mustPrecede(first, second)`.
+  /// Returns an order that explains the responses and respects both each client's own order and
+  /// `mustPrecede`, or nil if there is none.
   package static func order(
     of history: [ClientOperation],
     where mustPrecede: (_ first: ClientOperation, _ second: ClientOperation) -> Bool
   ) -> [ClientOperation]? {
     let clients = Dictionary(grouping: history, by: \.client).sorted { $0.key < $1.key }
-    var hopeless: Set<SearchState> = []
+    var visited: Set<SearchState> = []
 
-    func rest(_ left: [ArraySlice<ClientOperation>], _ store: KeyValue.Store) -> [ClientOperation]?
-    {
-      let next = left.compactMap(\.first)
+    func search(
+      _ remaining: [ArraySlice<ClientOperation>], _ store: KeyValue.Store
+    ) -> [ClientOperation]? {
+      let next = remaining.compactMap(\.first)
       if next.allSatisfy({ $0.answer == nil }) { return [] }
-      guard hopeless.insert(SearchState(remaining: left.map(\.count), store: store)).inserted else {
+      guard visited.insert(SearchState(remaining: remaining.map(\.count), store: store)).inserted
+      else {
         return nil
       }
-      for (client, own) in left.enumerated() {
-        guard let first = own.first, !next.contains(where: { mustPrecede($0, first) }) else {
+      for (client, operations) in remaining.enumerated() {
+        guard let first = operations.first, !next.contains(where: { mustPrecede($0, first) }) else {
           continue
         }
-        var (after, store) = (left, store)
+        var (after, store) = (remaining, store)
         after[client].removeFirst()
         let answer = store.apply(first.operation)
-        if first.answer == nil || first.answer == answer, let rest = rest(after, store) {
+        if first.answer == nil || first.answer == answer, let rest = search(after, store) {
           return [first] + rest
         }
       }
       return nil
     }
-    return rest(clients.map { $0.value[...] }, KeyValue.Store())
+    return search(clients.map { $0.value[...] }, KeyValue.Store())
   }
 
-  /// How many operations of each client are left, and what the store holds.
+  /// The number of operations that each client has left, and the contents of the store.
   private struct SearchState: Hashable {
     let remaining: [Int]
     let store: KeyValue.Store
   }
 
-  /// Whether each get finds at least the version that its client must see by then. With nil for
-  /// `guarantee`, that is every version among its causes.
+  /// Returns whether every get reads at least the version that `guarantee` requires. Pass nil to
+  /// check causal consistency.
   ///
-  /// What a client must see grows with what it does. A put carries with it what has to be seen by
-  /// every client that finds it.
-  package static func satisfies(_ guarantee: SessionGuarantee?, _ history: [ClientOperation])
-    -> Bool
-  {
-    // By client, the newest version at each key: what it must see, and what its next put carries.
-    var (seen, told): ([Int: [String: Int]], [Int: [String: Int]]) = ([:], [:])
-    var carried: [ClientOperation: [String: Int]] = [:]
+  /// Each operation can raise the minimum versions that its client must see, and each put carries
+  /// minimum versions for the clients that read it.
+  package static func satisfies(
+    _ guarantee: SessionGuarantee?, _ history: [ClientOperation]
+  ) -> Bool {
+    // Versions by client and key: what the client must see, and what its next put will carry.
+    var (seen, propagated): ([Int: [String: Int]], [Int: [String: Int]]) = ([:], [:])
+    var dependencies: [ClientOperation: [String: Int]] = [:]
     for next in history {
       if next.isPut {
-        carried[next] = guarantee == nil ? seen[next.client] : told[next.client]
+        dependencies[next] = guarantee == nil ? seen[next.client] : propagated[next.client]
       } else if next.version < seen[next.client]?[next.key] ?? 0 {
         return false
       }
-      let isSeen = [nil, next.isPut ? .readYourWrites : .monotonicReads].contains(guarantee)
-      let isTold = guarantee == (next.isPut ? .monotonicWrites : .writesFollowReads)
-      let own = [next.key: next.version]
-      if isSeen { seen[next.client, default: [:]].merge(own, uniquingKeysWith: max) }
-      if isTold { told[next.client, default: [:]].merge(own, uniquingKeysWith: max) }
-      let found = history.first { $0.isPut && $0.key == next.key && $0.version == next.version }
-      if !next.isPut, let causes = found.flatMap({ carried[$0] }) {
+      let bindsClient = [nil, next.isPut ? .readYourWrites : .monotonicReads].contains(guarantee)
+      let bindsReaders = guarantee == (next.isPut ? .monotonicWrites : .writesFollowReads)
+      let observed = [next.key: next.version]
+      if bindsClient { seen[next.client, default: [:]].merge(observed, uniquingKeysWith: max) }
+      if bindsReaders {
+        propagated[next.client, default: [:]].merge(observed, uniquingKeysWith: max)
+      }
+      let source = history.first { $0.isPut && $0.key == next.key && $0.version == next.version }
+      if !next.isPut, let causes = source.flatMap({ dependencies[$0] }) {
         seen[next.client, default: [:]].merge(causes, uniquingKeysWith: max)
       }
     }
     return true
   }
 
-  /// The strongest model that a history keeps, at whose end every client reads every key.
+  /// Returns the strongest model satisfied by a history that ends with every client reading every
+  /// key.
   package static func strongestModel(of history: [ClientOperation]) -> ConsistencyModel {
     let (clients, keys) = (Set(history.map(\.client)), Set(history.map(\.key)))
-    let isTheSame = history.suffix(clients.count * keys.count).allSatisfy { get in
+    let hasConverged = history.suffix(clients.count * keys.count).allSatisfy { get in
       get.version == history.count { $0.isPut && $0.key == get.key }
     }
-    if !isTheSame { return .broken }
+    if !hasConverged { return .broken }
     if isLinearizable(history) { return .linearizable }
     if isSequential(history) { return .sequential }
     return satisfies(nil, history) ? .causal : .eventual

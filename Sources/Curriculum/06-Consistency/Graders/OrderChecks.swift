@@ -1,32 +1,34 @@
 internal import Contracts
 internal import Grading
 
-/// 6.1 and 6.2: what is before what, and what an order explains.
+/// Steps 6.1 and 6.2: real-time order, and validating a given order.
 extension ConsistencyChecks {
   // MARK: - 6.1
 
   static var realTimeOrderChecks: [Check] {
     [
       (
-        "6.1.over", "An operation is before another if it returned before the other was called.",
-        areAnswered: true
+        "6.1.over", "One operation precedes another if it returned before the other was called.",
+        isComplete: true
       ),
       (
         "6.1.no-answer",
-        "An operation without an answer may happen at any later time: it is before no other.",
-        areAnswered: false
+        "An operation with no response can take effect at any later time, so it precedes nothing.",
+        isComplete: false
       ),
-    ].map { id, sentence, areAnswered in
+    ].map { id, statement, isComplete in
       oracleCheck(
-        id, sentence, calling: "isBefore(first, second)",
-        summary: { "whether \($0[0].summary) was before \($0[1].summary)" },
+        id, statement, calling: "isBefore(first, second)",
+        summary: {
+          "Your checker is wrong about whether \($0[0].summary) precedes \($0[1].summary)."
+        },
         actual: { $0.isBefore($1[0], $1[1]) },
         expected: { ConsistencyOracle.isBefore($0[0], $0[1]) }
       ) {
         (HistoryEnumerator.overlapping(upTo: 2)
           + HistoryEnumerator.serial(upTo: 2, isSingleWriter: false)
           + HistoryEnumerator.random(upTo: 2, clients: 2, pendingPercent: 50))
-          .filter { $0.count == 2 && $0.isComplete == areAnswered }.flatMap { [$0, $0.reversed()] }
+          .filter { $0.count == 2 && $0.isComplete == isComplete }.flatMap { [$0, $0.reversed()] }
       }
     }
   }
@@ -37,33 +39,34 @@ extension ConsistencyChecks {
     [
       (
         "6.2.answers",
-        "An order explains the answers if a new store, asked in this order, gives the same ones.",
-        areAnswered: true
+        "An order explains a history if applying it to an empty store produces the same responses.",
+        isComplete: true
       ),
       (
         "6.2.no-answer",
-        "An operation without an answer changes the store, and any answer to it would do.",
-        areAnswered: false
+        "An operation with no response still changes the store, and any result is valid for it.",
+        isComplete: false
       ),
-    ].map { id, sentence, areAnswered in
+    ].map { id, statement, isComplete in
       let flaw: @Sendable (History) -> String? = { Self.flaw(in: $0, of: $0) { _, _ in false } }
       return oracleCheck(
-        id, sentence, calling: "explains(order)",
-        summary: {
-          "whether \($0.isSerial ? "this order" : "the order \($0.summary)") explains the answers"
-            + (flaw($0).map { ", but \($0)" } ?? "")
+        id, statement, calling: "explains(order)",
+        summary: { order in
+          let name = order.isSerial ? "this order" : "the order \(order.summary)"
+          return flaw(order).map { "Your checker accepted \(name), but \($0)." }
+            ?? "Your checker rejected \(name), although it explains every response."
         },
         actual: { $0.explains($1) }, expected: { flaw($0) == nil }
       ) {
         ([[]] + HistoryEnumerator.serial(upTo: 3, isSingleWriter: false) + mixedHistories)
           .flatMap { [$0, $0.map { $0.isGet ? $0 : $0.unanswered }] }
-          .filter { $0.isComplete == areAnswered }
+          .filter { $0.isComplete == isComplete }
       }
     }
   }
 
-  /// Some with a delete or a compareAndSet, answered rightly; and the other way round, once with
-  /// the times of before.
+  /// Valid histories that include deletes and swaps, plus their reversals with new and original
+  /// times.
   private static var mixedHistories: [History] {
     HistoryEnumerator.random(upTo: 3, clients: 1).flatMap { history in
       [history, [].then(history.reversed()), history.reversed()]

@@ -2,17 +2,17 @@ internal import Contracts
 internal import Grading
 internal import Tracing
 
-/// 6.3 to 6.5, and 6.9: the searches for one order.
+/// Steps 6.3 to 6.5 and 6.9: searching for a valid order.
 extension ConsistencyChecks {
-  /// The functions that look for an order.
+  /// The learner's functions that search for an order.
   private enum Search {
     case linearization, sequentialOrder, linearizationByKey
 
-    func order(of history: History, by judge: State) throws -> History? {
+    func order(of history: History, by checker: State) throws -> History? {
       switch self {
-      case .linearization: try judge.linearization(of: history)
-      case .sequentialOrder: try judge.sequentialOrder(of: history)
-      case .linearizationByKey: try judge.linearizationByKey(of: history)
+      case .linearization: try checker.linearization(of: history)
+      case .sequentialOrder: try checker.sequentialOrder(of: history)
+      case .linearizationByKey: try checker.linearizationByKey(of: history)
       }
     }
 
@@ -28,64 +28,65 @@ extension ConsistencyChecks {
     }
   }
 
-  /// Compares the order that is found with the truth: whether there is one, and whether this is it.
+  /// Creates a check that the search returns a valid order exactly when one exists.
   private static func searchCheck(
-    _ id: String, _ sentence: String, by search: Search = .linearization, steps: Int = maxSteps,
+    _ id: String, _ statement: String, by search: Search = .linearization, steps: Int = maxSteps,
     mayGiveUp: Bool = false, on histories: @escaping @Sendable () -> [History]
   ) -> Check {
     makeCheck(
-      id, sentence, calling: "\(search)(of: history)", steps: steps, mayGiveUp: mayGiveUp,
+      id, statement, calling: "\(search)(of: history)", steps: steps, mayGiveUp: mayGiveUp,
       on: histories, showing: \.self, shrinking: History.removingOperation
-    ) { runs, judge, history in
-      guard let said = try search.order(of: history, by: judge) else {
+    ) { check, checker, history in
+      guard let actual = try search.order(of: history, by: checker) else {
         guard search.hasOrder(for: history) else { return }
-        let right =
+        let expected =
           history.count > 6 ? nil : ConsistencyOracle.order(of: history, where: search.mustPrecede)
-        throw runs.violation(
-          "There is an order that explains these answers.", history, actual: "nil",
-          expected: right?.summary ?? "an order")
+        throw check.violation(
+          "Your checker found no order, but one explains this history.", history, actual: "nil",
+          expected: expected?.summary ?? "a valid order")
       }
-      guard let flaw = flaw(in: said, of: history, where: search.mustPrecede) else { return }
-      throw runs.violation(
-        "The order that it found does not explain this history: \(flaw).", history,
-        actual: said.summary,
-        expected: search.hasOrder(for: history) ? "another order" : "nil, as there is none")
+      guard let flaw = flaw(in: actual, of: history, where: search.mustPrecede) else { return }
+      throw check.violation(
+        "Your checker returned an invalid order: \(flaw).", history, actual: actual.summary,
+        expected: search.hasOrder(for: history) ? "a valid order" : "nil (no valid order exists)")
     }
   }
 
-  /// Why an order is none that explains the history; nil if it is one.
+  /// Returns the reason that `order` doesn't explain `history`, or nil if it does.
   static func flaw(
     in order: History, of history: History,
     where mustPrecede: (_ first: ClientOperation, _ second: ClientOperation) -> Bool
   ) -> String? {
-    var left = history
+    var remaining = history
     var store = KeyValue.Store()
     for next in order {
-      guard let index = left.firstIndex(of: next) else {
+      guard let index = remaining.firstIndex(of: next) else {
         return history.contains(next)
-          ? "\(next.summary) is in it twice" : "\(next.summary) is not what was asked and answered"
+          ? "\(next.summary) appears twice"
+          : "\(next.summary) doesn't match any operation in the history"
       }
-      left.remove(at: index)
-      if let other = left.first(where: { mustPrecede($0, next) }) {
-        return "\(other.summary) comes after \(next.summary)"
+      remaining.remove(at: index)
+      if let other = remaining.first(where: { mustPrecede($0, next) }) {
+        return "\(other.summary) must come before \(next.summary)"
       }
       let answer = store.apply(next.operation)
       if next.answer != nil, next.answer != answer {
-        return "there, \(next.summary) is answered \(Trace.describe(answer))"
+        return "\(next.summary) would return \(Trace.describe(answer))"
       }
     }
-    return left.first { $0.answer != nil }.map { "\($0.summary) is not in it" }
+    return remaining.first { $0.answer != nil }.map { "\($0.summary) is missing" }
   }
 
   // MARK: - 6.3
 
   @Checks static var linearizabilityChecks: [Check] {
-    searchCheck("6.3.in-turn", "Where no operations overlap, the order of time is the only one.") {
+    searchCheck("6.3.in-turn", "If no operations overlap, real-time order is the only valid order.")
+    {
       HistoryEnumerator.overlapping(upTo: 3).filter { $0.isComplete && $0.isSerial }
     }
 
-    searchCheck("6.3.overlap", "Operations that overlap may have happened in any order.") {
-      // Of four, those with two puts, both of which may have been found.
+    searchCheck("6.3.overlap", "Concurrent operations can take effect in any order.") {
+      // At four operations, keep only histories with two puts in which every get finds a value.
       HistoryEnumerator.overlapping(upTo: 4).filter { history in
         history.isComplete && !history.isSerial
           && (history.count < 4
@@ -95,24 +96,24 @@ extension ConsistencyChecks {
 
     searchCheck(
       "6.3.no-answer",
-      "An operation without an answer may have happened soon, may happen late, or never."
+      "An operation with no response can take effect at any time after its call, or never."
     ) {
       HistoryEnumerator.overlapping(upTo: 3).filter { !$0.isComplete }
         + [StressHistories.pendingPuts(2, thenReading: [1, 2])]
         + HistoryEnumerator.random(upTo: 5, clients: 3, pendingPercent: 40, stalePercent: 10)
     }
 
-    searchCheck("6.3.memory", "What has led nowhere once is not tried again.", steps: 100_000) {
+    searchCheck("6.3.memory", "The search never explores the same state twice.", steps: 100_000) {
       [true, false].map { StressHistories.rounds(25, isConsistent: $0) }
         + [[1], [1, 2, 1]].map { StressHistories.pendingPuts(8, thenReading: $0) }
     }
-    searchCheck("6.3.any-operation", "All keys are one store, and so are all operations on them.") {
+    searchCheck("6.3.any-operation", "One order covers every key and every kind of operation.") {
       HistoryEnumerator.random(upTo: 5, clients: 3, stalePercent: 20) + StressHistories.busy
     }
 
     searchCheck(
       "6.3.gives-up",
-      "A search that has taken all its steps knows nothing: it throws Undecided.", steps: 2_000,
+      "A search that runs out of steps has no result, so it throws Undecided.", steps: 2_000,
       mayGiveUp: true
     ) { [StressHistories.rounds(1, isConsistent: true)] + StressHistories.highlyConcurrent }
   }
@@ -121,32 +122,36 @@ extension ConsistencyChecks {
 
   @Checks static var firstViolationChecks: [Check] {
     firstViolationCheck(
-      "6.4.none", "Where an order explains all answers, none of them is impossible."
+      "6.4.none", "A linearizable history has no impossible response."
     ) {
       HistoryEnumerator.overlapping(upTo: 3).filter(ConsistencyOracle.isLinearizable)
     }
 
     firstViolationCheck(
       "6.4.first",
-      "The first impossible answer is the first, in the order of returns, after which no order "
-        + "is left."
+      "The first violation is the earliest response, by return time, after which no valid order "
+        + "exists."
     ) { HistoryEnumerator.overlapping(upTo: 3) + StressHistories.busy }
 
     firstViolationCheck(
-      "6.4.gives-up", "Where the search gives up, it is unknown which answer is impossible.",
+      "6.4.gives-up", "If a search gives up, the first violation is undecided.",
       steps: 500, mayGiveUp: true
     ) { StressHistories.highlyConcurrent + [StressHistories.swapChain(12)] }
   }
 
   private static func firstViolationCheck(
-    _ id: String, _ sentence: String, steps: Int = maxSteps, mayGiveUp: Bool = false,
+    _ id: String, _ statement: String, steps: Int = maxSteps, mayGiveUp: Bool = false,
     on histories: @escaping @Sendable () -> [History]
   ) -> Check {
     oracleCheck(
-      id, sentence, calling: "firstImpossible(in: history)", steps: steps, mayGiveUp: mayGiveUp,
-      summary: { _ in "for the first impossible answer" },
+      id, statement, calling: "firstImpossible(in: history)", steps: steps, mayGiveUp: mayGiveUp,
+      summary: { _ in "Your checker is wrong about the first impossible response in this history."
+      },
       actual: { try $0.firstImpossible(in: $1) }, expected: ConsistencyOracle.firstImpossible,
-      describing: { $0?.summary ?? "nil: an order explains them all" },
+      // Include the time, because a client can repeat the same operation.
+      describing: {
+        $0.map { "\($0.summary), returning at time \($0.returned)" } ?? "nil (no violation)"
+      },
       shrinking: History.removingOperation, on: histories
     )
   }
@@ -162,18 +167,19 @@ extension ConsistencyChecks {
     return [
       searchCheck(
         "6.5.no-clock",
-        "Between clients time does not count: an answer may be old. Each client's own order stays.",
+        "Sequential consistency keeps each client's own order but not real-time order, so a read "
+          + "can be stale.",
         by: .sequentialOrder
       ) {
         histories(1) + HistoryEnumerator.random(upTo: 4, clients: 2, stalePercent: 30)
           + [[].then([.put(1, "x", 1)] + (1...20).map { _ in .get(2, "x", 0) })]
       },
       searchCheck(
-        "6.5.all-keys", "One order has to explain the answers at all keys together.",
+        "6.5.all-keys", "A single order must explain the responses for all keys together.",
         by: .sequentialOrder
       ) { histories(2) },
       searchCheck(
-        "6.5.no-answer", "An operation without an answer may happen late, or never.",
+        "6.5.no-answer", "An operation with no response can take effect late, or never.",
         by: .sequentialOrder
       ) {
         HistoryEnumerator.serial(upTo: 3, isSingleWriter: false).map { history in
@@ -181,11 +187,11 @@ extension ConsistencyChecks {
         } + HistoryEnumerator.random(upTo: 4, clients: 2, pendingPercent: 40, stalePercent: 30)
       },
       searchCheck(
-        "6.5.memory", "What has led nowhere once is not tried again.", by: .sequentialOrder,
+        "6.5.memory", "The search never explores the same state twice.", by: .sequentialOrder,
         steps: 100_000
       ) { [true, false].map { StressHistories.rounds(10, isConsistent: $0) } },
       searchCheck(
-        "6.5.gives-up", "A search that has taken all its steps knows nothing here either.",
+        "6.5.gives-up", "This search also throws Undecided when it runs out of steps.",
         by: .sequentialOrder, steps: 200, mayGiveUp: true
       ) { [Array(1...8), (1...8).reversed()].map(StressHistories.concurrentPuts) },
     ]
@@ -193,20 +199,19 @@ extension ConsistencyChecks {
 
   // MARK: - 6.9
 
-  /// The same search as in 6.3, made for each key alone.
   @Checks static var perKeyChecks: [Check] {
     searchCheck(
-      "6.9.together", "The orders of the keys make one order, which keeps to the time.",
+      "6.9.together", "The per-key orders merge into one order that respects real time.",
       by: .linearizationByKey
     ) { HistoryEnumerator.overlapping(upTo: 3) + StressHistories.busy }
     searchCheck(
-      "6.9.many-keys", "What happens at one key does not matter for another.",
+      "6.9.many-keys", "Keys are independent, so each can be searched separately.",
       by: .linearizationByKey, steps: 100_000
     ) { [true, false].map { StressHistories.manyKeys(10, isLinearizable: $0) } }
 
     searchCheck(
       "6.9.gives-up",
-      "Where the search gives up at one key, it is unknown whether there is an order.",
+      "If the search gives up on any key, the whole history is undecided.",
       by: .linearizationByKey, steps: 2_000, mayGiveUp: true
     ) { StressHistories.highlyConcurrent }
   }

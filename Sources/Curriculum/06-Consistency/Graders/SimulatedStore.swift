@@ -1,18 +1,18 @@
 package import Contracts
 internal import Simulator
 
-/// A store with a copy for each of three clients. How puts get from copy to copy decides which
-/// model it keeps.
+/// A store with one replica for each of three clients, which replicates just well enough to satisfy
+/// a given consistency model.
 ///
-/// Client 1 puts at x, client 2 at y and client 3 at z. Each asks its own copy, but where the model
-/// is `.eventual`, a get may be answered by any.
+/// Clients 1, 2, and 3 write x, y, and z, respectively. Each reads from its own replica, except
+/// under `.eventual`, where any replica may serve a get.
 package struct SimulatedStore {
   private let model: ConsistencyModel
   private var rng: SeededGenerator
   private var puts: [ClientOperation] = []
-  /// For each put, those that its client had by then.
+  /// For each put, the puts that its client's replica had when it was made.
   private var causes: [Set<Int>] = []
-  /// Which puts each copy has.
+  /// The indexes of the puts that each replica has received.
   private var replicas: [Set<Int>] = [[], [], []]
   private static let keys = ["x", "y", "z"]
 
@@ -21,52 +21,53 @@ package struct SimulatedStore {
     rng = SeededGenerator(seed: seed)
   }
 
-  /// Operations one after another; then a long silence, and every client reads every key.
+  /// Returns a serial history. It ends with every client reading every key after replication
+  /// settles.
   package func history(operations: Int) -> [ClientOperation] {
     var store = self
     var history = (1...operations).map { _ in
       store.replicate(percent: 15)
-      let copy = store.rng.pick(from: 3)
+      let replica = store.rng.pick(from: 3)
       return store.rng.pick(from: 2) == 0
-        ? store.put(at: copy) : store.get(Self.keys[store.rng.pick(from: 3)], at: copy)
+        ? store.put(at: replica) : store.get(Self.keys[store.rng.pick(from: 3)], at: replica)
     }
     for _ in store.puts { store.replicate(percent: 100) }
-    for copy in 0...2 { history += Self.keys.map { store.get($0, at: copy) } }
+    for replica in 0...2 { history += Self.keys.map { store.get($0, at: replica) } }
     return [].then(history)
   }
 
-  private mutating func put(at copy: Int) -> ClientOperation {
-    // A copy that is to keep the one order of all puts takes in those that it has missed.
-    if model >= .sequential { replicas[copy] = Set(puts.indices) }
-    let key = Self.keys[copy]
-    let put = ClientOperation.put(copy + 1, key, puts.count { $0.key == key } + 1)
+  private mutating func put(at replica: Int) -> ClientOperation {
+    // To maintain a total order of puts, the replica has to catch up first.
+    if model >= .sequential { replicas[replica] = Set(puts.indices) }
+    let key = Self.keys[replica]
+    let put = ClientOperation.put(replica + 1, key, puts.count { $0.key == key } + 1)
     puts.append(put)
-    causes.append(replicas[copy])
-    replicas[copy].insert(puts.count - 1)
+    causes.append(replicas[replica])
+    replicas[replica].insert(puts.count - 1)
     if model == .linearizable { replicate(percent: 100) }
     return put
   }
 
-  private mutating func get(_ key: String, at copy: Int) -> ClientOperation {
-    let asked = model == .eventual ? rng.pick(from: 3) : copy
-    let found = replicas[asked].map { puts[$0] }.filter { $0.key == key }
-    return .get(copy + 1, key, found.map(\.version).max() ?? 0)
+  private mutating func get(_ key: String, at replica: Int) -> ClientOperation {
+    let source = model == .eventual ? rng.pick(from: 3) : replica
+    let visible = replicas[source].map { puts[$0] }.filter { $0.key == key }
+    return .get(replica + 1, key, visible.map(\.version).max() ?? 0)
   }
 
-  /// Brings puts to copies that lack them, each by chance, as far as the model allows.
+  /// Delivers each missing put to each replica with the given probability, if the model allows it.
   private mutating func replicate(percent: Int) {
-    for copy in replicas.indices {
-      for put in puts.indices where !replicas[copy].contains(put) {
+    for replica in replicas.indices {
+      for put in puts.indices where !replicas[replica].contains(put) {
         guard rng.pick(from: 100) < percent else { continue }
-        let isNext =
+        let canDeliver =
           switch model {
-          case .linearizable, .sequential: replicas[copy].count == put
-          case .causal: replicas[copy].isSuperset(of: causes[put])
+          case .linearizable, .sequential: replicas[replica].count == put
+          case .causal: replicas[replica].isSuperset(of: causes[put])
           case .eventual: true
-          // The third copy is cut off from the first client.
-          case .broken: copy != 2 || puts[put].client != 1
+          // The third replica is partitioned from the first client.
+          case .broken: replica != 2 || puts[put].client != 1
           }
-        if isNext { replicas[copy].insert(put) }
+        if canDeliver { replicas[replica].insert(put) }
       }
     }
   }

@@ -1,39 +1,42 @@
 package import Contracts
 internal import RaftTesting
 
-/// Long histories: some as they come, and some in which a search can get lost.
+/// Long histories, some random and some designed to make a naive search blow up.
 enum StressHistories {
-  /// Those of busy clients. In half of them some answers are old.
+  /// Random histories from busy clients, half of which contain stale responses.
   static var busy: [[ClientOperation]] {
     (1...20).map {
       HistoryGenerator(stalePercent: $0 % 2 == 0 ? 3 : 0).history(seed: $0).normalized
     }
   }
 
-  /// In each round three clients put at once, and the next round begins when all have returned.
-  /// Then one of them gets a value of the last round, or of the first.
+  /// Returns rounds of three concurrent puts, followed by a get that reads a value from the last
+  /// round or, if the history is inconsistent, from the first.
   static func rounds(_ count: Int, isConsistent: Bool) -> [ClientOperation] {
     (0..<count).flatMap { overlappingPuts(3, after: $0 * 3) }
       .then([.get(1, "x", isConsistent ? count * 3 : 1)])
   }
 
-  /// Twenty clients put at once. Then the first value is found, and again; or another in between.
+  /// Twenty concurrent puts, then two reads of the first value, with or without another in between.
   static var highlyConcurrent: [[ClientOperation]] {
-    [[1, 1], [1, 2, 1]].map { found in overlappingPuts(20).then(found.map { .get(1, "x", $0) }) }
+    [[1, 1], [1, 2, 1]].map { values in overlappingPuts(20).then(values.map { .get(1, "x", $0) }) }
   }
 
-  /// Eight clients put at once, and another one finds these values, one after another.
+  /// Returns eight concurrent puts, followed by another client reading `values` in order.
   static func concurrentPuts(thenReading values: [Int]) -> [ClientOperation] {
     overlappingPuts(8).then(values.map { .get(9, "x", $0) })
   }
 
-  /// So many clients put, and get no answer. Then another one finds these values.
+  /// Returns concurrent puts that get no response, followed by another client reading `values`.
   static func pendingPuts(_ clients: Int, thenReading values: [Int]) -> [ClientOperation] {
     overlappingPuts(clients).map(\.unanswered).then(values.map { .get(clients + 1, "x", $0) })
   }
 
-  /// So many clients swap, each the value of the one before it, and all succeed. Before the first
-  /// of them returns, another client finds what nobody has put. Then any of them may have happened.
+  /// Returns a chain of concurrent, successful swaps, each of which replaces the previous one's
+  /// value.
+  ///
+  /// Before any of them returns, another client reads a value that nobody wrote. At that point, any
+  /// of the swaps may have taken effect.
   static func swapChain(_ clients: Int) -> [ClientOperation] {
     let get = ClientOperation(
       client: clients + 1, .get(key: "x"), called: 0, returned: Int64(clients + 1),
@@ -48,8 +51,8 @@ enum StressHistories {
       }
   }
 
-  /// At each key three clients put at once. Then, key by key, one of the values is found; or, at
-  /// the last key, first one of them and then another.
+  /// Returns three concurrent puts per key, followed by one get per key. The nonlinearizable
+  /// version then reads a different value from the last key.
   static func manyKeys(_ count: Int, isLinearizable: Bool) -> [ClientOperation] {
     func key(_ number: Int) -> String { "k\(number % count + 1)" }
     let gets = (1...count).map { ClientOperation.get(1, key($0), $0) }
@@ -57,7 +60,7 @@ enum StressHistories {
       gets + (isLinearizable ? [] : [.get(1, "k1", count * 2)]))
   }
 
-  /// Each client puts one more than the one before it, after so many earlier puts.
+  /// Returns one concurrent put per client, with consecutive values that follow `earlier` puts.
   private static func overlappingPuts(
     _ clients: Int, after earlier: Int = 0, at key: (Int) -> String = { _ in "x" }
   ) -> [ClientOperation] {
@@ -71,41 +74,45 @@ enum StressHistories {
 }
 
 extension [ClientOperation] {
-  /// The history without one operation; nil where it has no such one.
+  /// Returns the history without the operation at `index`, or nil if the index is out of range.
   func removingOperation(at index: Int) -> Self? {
     guard indices.contains(index) else { return nil }
     return ClientHistory(Array(self[..<index] + self[(index + 1)...])).normalized
   }
 
-  /// The same where values count up: without a put, later ones at its key are one less.
+  /// Removes an operation like `removingOperation(at:)`, and keeps each key's versions consecutive.
   func removingAndRenumbering(at index: Int) -> Self? {
     guard indices.contains(index) else { return nil }
-    let gone = self[index]
-    let left = (self[..<index] + self[(index + 1)...]).map { next -> ClientOperation in
-      guard gone.isPut, next.key == gone.key, next.version >= gone.version else { return next }
+    let removed = self[index]
+    let remaining = (self[..<index] + self[(index + 1)...]).map { next -> ClientOperation in
+      guard removed.isPut, next.key == removed.key, next.version >= removed.version else {
+        return next
+      }
       return next.isPut
         ? .put(next.client, next.key, next.version - 1)
         : .get(next.client, next.key, next.version - 1)
     }
-    return [].then(left)
+    return [].then(remaining)
   }
 }
 
 extension ClientHistory {
-  /// The history as a judge of chapter 6 gets it: without what no server took, with a new name for
-  /// each client that goes on without an answer, and with no two calls or returns at one moment.
+  /// The history in the form that a chapter 6 checker expects.
+  ///
+  /// Failed operations are dropped, a client that continues after a timeout gets a new ID, and
+  /// every call and return has a distinct timestamp.
   package var normalized: [ClientOperation] {
-    let taken = operations.filter { $0.ending != .failed }.sorted { $0.called < $1.called }
-    // At the same moment calls come first: such operations overlap.
-    let moments = taken.indices
-      .flatMap { [(taken[$0].called, 0, $0), (taken[$0].returned, 1, $0)] }.sorted(by: <)
-    var times = taken.map { _ in [Int64(0), 0] }
-    for (index, moment) in moments.enumerated() { times[moment.2][moment.1] = Int64(index + 1) }
-    let clients = taken.map(\.client).max() ?? 0
-    var lost: [Int: Int] = [:]
-    return zip(taken, times).map { operation, times in
-      let client = operation.client + clients * lost[operation.client, default: 0]
-      if operation.answer == nil { lost[operation.client, default: 0] += 1 }
+    let accepted = operations.filter { $0.ending != .failed }.sorted { $0.called < $1.called }
+    // On a tie, calls come before returns, so the operations count as concurrent.
+    let events = accepted.indices
+      .flatMap { [(accepted[$0].called, 0, $0), (accepted[$0].returned, 1, $0)] }.sorted(by: <)
+    var times = accepted.map { _ in [Int64(0), 0] }
+    for (index, event) in events.enumerated() { times[event.2][event.1] = Int64(index + 1) }
+    let clients = accepted.map(\.client).max() ?? 0
+    var timeoutCounts: [Int: Int] = [:]
+    return zip(accepted, times).map { operation, times in
+      let client = operation.client + clients * timeoutCounts[operation.client, default: 0]
+      if operation.answer == nil { timeoutCounts[operation.client, default: 0] += 1 }
       return ClientOperation(
         client: client, operation.operation, called: times[0], returned: times[1],
         ending: operation.ending)

@@ -14,9 +14,9 @@ extension Chapter {
       Step("6.8", "Classifying five stores", ["strongestModel"]),
       Step("6.9", "Checking keys separately", ["linearizationByKey"], isOptional: true),
     ],
-    simulation: .init(.clients, "clients of one store, and what your judge says of their answers"),
+    simulation: .init(.clients, "a history of client operations, verified by your checker"),
     suggestions: [
-      .init("simulate 6", "your judge at work"),
-      .init("explore 6 --model sequential", "what a model allows, and the next one does not"),
+      .init("simulate 6", "watch your linearizability checker at work"),
+      .init("explore 6 --model sequential", "see what one model allows and a stronger one forbids"),
     ])
 }

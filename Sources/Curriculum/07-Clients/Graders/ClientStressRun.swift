@@ -4,30 +4,31 @@ internal import Raft
 internal import RaftTesting
 internal import Simulator
 
-/// Many calls of a client, some of them at the same time. Some callers go away. At first no server
-/// is up; then requests get lost, and some clients are forgotten; in the end all is well.
+/// Runs many overlapping client calls through a series of faults, and cancels some of them.
+///
+/// At first, every server is down. Then requests get lost and some sessions expire. Finally, the
+/// cluster recovers.
 struct ClientStressRun<State: ClientsChapter>: Sendable {
   private static var callCount: Int { 60 }
 
   private let harness: ClientHarness<State>
-  /// What each call returned, by its number.
+  /// The result of each call, by call number.
   private let results = TaskResults<KeyValue.Answer?>()
-  /// What the servers said to each call, if that is an answer.
+  /// The servers' response to each call, if it was applied.
   private let responses = TaskResults<KeyValue.Answer>()
 
-  /// A call that has not returned after a minute.
+  /// The first call that hadn't returned after a minute.
   private var stuckCall: Int?
 
   init(_ simulation: Simulation) async {
-    let isWell = TaskResults<Bool>()
-    let (forgets, isRush) = (
-      simulation.randomInt(below: 2) == 0, simulation.randomInt(below: 4) == 0
-    )
-    harness = ClientHarness(simulation, attempts: 4) { [responses] asked, before in
-      let isLost = asked.time < .seconds(1) || simulation.randomInt(below: 3) > 0
-      if isLost, isWell[1] == nil { return nil }
-      guard let command = asked.command else { return before.nextRegistration }
-      if forgets, isWell[1] == nil, command.client % 2 == 1 { return .applied(.expired) }
+    let isHealthy = TaskResults<Bool>()
+    let evictsSessions = simulation.randomInt(below: 2) == 0
+    let isBurst = simulation.randomInt(below: 4) == 0
+    harness = ClientHarness(simulation, attempts: 4) { [responses] received, earlier in
+      let isLost = received.time < .seconds(1) || simulation.randomInt(below: 3) > 0
+      if isLost, isHealthy[1] == nil { return nil }
+      guard let command = received.command else { return earlier.nextRegistration }
+      if evictsSessions, isHealthy[1] == nil, command.client % 2 == 1 { return .applied(.expired) }
       let answer: KeyValue.Answer =
         switch command.operation {
         case .put: .done
@@ -42,15 +43,15 @@ struct ClientStressRun<State: ClientsChapter>: Sendable {
       let task = simulation.spawn { [harness, results] in
         results[number] = await harness.client.call(Self.operation(number))
       }
-      if !isRush, simulation.randomInt(below: 2) == 0 {
+      if !isBurst, simulation.randomInt(below: 2) == 0 {
         await harness.wait(atMost: .milliseconds(simulation.randomInt(below: 150)))
       }
-      if Self.isCancelled(number) { task.cancel() }
+      if Self.isCanceled(number) { task.cancel() }
     }
     await harness.wait(atMost: .seconds(60)) { results.inOrder.count == Self.callCount }
     stuckCall = (1...Self.callCount).first { results[$0] == nil }
-    isWell[1] = true
-    // The first one may hear that its client is forgotten.
+    isHealthy[1] = true
+    // Make two calls, because the first may find that its session has expired.
     for number in 1...2 {
       results[Self.callCount + number] = await harness.outcome {
         await $0.call(Self.operation(Self.callCount + number))
@@ -58,9 +59,9 @@ struct ClientStressRun<State: ClientsChapter>: Sendable {
     }
   }
 
-  private static func isCancelled(_ number: Int) -> Bool { number % 3 == 0 }
+  private static func isCanceled(_ number: Int) -> Bool { number % 3 == 0 }
 
-  /// Each has a key of its own.
+  /// Returns the operation for a call. Each call uses its own key.
   private static func operation(_ number: Int) -> KeyValue.Operation {
     let key = "k\(number)"
     return switch number % 4 {
@@ -76,7 +77,7 @@ struct ClientStressRun<State: ClientsChapter>: Sendable {
   }
 }
 
-// MARK: - What may be wrong
+// MARK: - Problems
 
 extension ClientStressRun {
   typealias Problem = ScriptedServers.Problem
@@ -85,92 +86,100 @@ extension ClientStressRun {
     numberingProblem ?? responseProblem ?? harness.servers.firstAwaitedProblem ?? completionProblem
   }
 
-  /// Kills: a number for two operations; an operation that is sent with another number.
+  /// Catches two operations that share a number, and a retry that uses a new number.
   private var numberingProblem: Problem? {
     let commands = harness.servers.commands
     for number in 1...Self.callCount {
       let operation = Self.operation(number)
-      let names = Set(commands.filter { $0.operation == operation }.map(\.id))
-      let named = Set(commands.filter { names.contains($0.id) }.map(\.operation.command.text))
-      guard names.count > 1 || named.count > 1 else { continue }
-      return (
-        names.count > 1
-          ? "One operation was sent with \(names.count) numbers."
-          : "One number was given to \(named.count) operations.",
-        [
-          Fact("operations", named.sorted().commaSeparated),
-          Fact("client/number", names.sorted().commaSeparated),
-        ],
-        "a number for each operation, and no other", commands.filter { names.contains($0.id) }
-      )
+      let ids = Set(commands.filter { $0.operation == operation }.map(\.id))
+      let operations = Set(commands.filter { ids.contains($0.id) }.map(\.operation.command.text))
+      guard ids.count > 1 || operations.count > 1 else { continue }
+      return Problem(
+        summary: ids.count > 1
+          ? "The client sent one operation under \(ids.count) different numbers."
+          : "The client used one number for \(operations.count) different operations.",
+        facts: [
+          Fact("operations", operations.sorted().commaSeparated),
+          Fact("client/number", ids.sorted().commaSeparated),
+        ], expected: ids.count > 1 ? "1 number" : "1 operation",
+        actual: ids.count > 1 ? "\(ids.count) numbers" : "\(operations.count) operations",
+        commands: commands.filter { ids.contains($0.id) })
     }
     return nil
   }
 
-  /// Kills: a call that returns an answer though no server gave one.
+  /// Catches a call that returns something other than the servers' response.
   private var responseProblem: Problem? {
-    for number in 1...Self.callCount where !Self.isCancelled(number) {
+    for number in 1...Self.callCount where !Self.isCanceled(number) {
       guard let answer = results[number], answer != responses[number] else { continue }
-      return (
-        "One of them returned what no server had answered.",
-        [Fact(Self.operation(number).command.text, answer?.shortDescription ?? "nil")],
-        responses[number]?.shortDescription ?? "nil",
-        harness.servers.commands.filter { $0.operation == Self.operation(number) }
-      )
+      return Problem(
+        summary: "A call's result doesn't match the servers' response.",
+        facts: [Fact("call", Self.operation(number).command.text)],
+        expected: responses[number]?.shortDescription ?? "nil",
+        actual: answer?.shortDescription ?? "nil",
+        commands: harness.servers.commands.filter { $0.operation == Self.operation(number) })
     }
     return nil
   }
 
-  /// Kills: calls that wait for a registration that has failed; a number that is awaited for ever.
+  /// Catches calls that wait on a failed registration, and a number that's awaited forever.
   private var completionProblem: Problem? {
     if let number = stuckCall {
-      return (
-        "Servers were down for a second.",
-        [Fact(Self.operation(number).command.text, "has not returned after a minute")], "an end",
-        harness.servers.commands.filter { $0.operation == Self.operation(number) }
-      )
+      return Problem(
+        summary: "A call never returned, although the servers were down for only a second.",
+        facts: [Fact("call", Self.operation(number).command.text)], expected: "a response or nil",
+        actual: "still waiting after a minute",
+        commands: harness.servers.commands.filter { $0.operation == Self.operation(number) })
     }
     let last = Self.callCount + 2
     guard results[last] ?? nil != nil, let command = harness.servers.commands.last else {
-      return (
-        "Then all was well, and two more came.", [Fact("the second returned", "nil")], "an answer",
-        []
-      )
+      return Problem(
+        summary: "The client's second call after the cluster recovered still failed.",
+        expected: "a response", actual: results[last].resultDescription)
     }
     guard command.firstAwaited < command.number else { return nil }
-    return (
-      "All of them had ended, and one more came.",
-      [Fact("its number", "\(command.number)"), Fact("firstAwaited", "\(command.firstAwaited)")],
-      "\(command.number)", [command]
-    )
+    return Problem(
+      summary: "The client still awaits an earlier call, although all of them have finished.",
+      facts: [Fact("sequence number", "\(command.number)")],
+      expected: "firstAwaited \(command.number)", actual: "firstAwaited \(command.firstAwaited)",
+      commands: [command])
   }
 }
 
 extension ScriptedServers {
-  /// With the commands that show it; none where the end of the run does.
-  typealias Problem = (
-    happened: String, facts: [Fact], right: String, commands: [NumberedCommand]
-  )
+  /// A bug revealed by the requests that a client sent.
+  struct Problem {
+    let summary: String
+    var facts: [Fact] = []
+    let expected: String
+    let actual: String
+    /// The commands to show in the trace.
+    var commands: [NumberedCommand] = []
 
-  /// A `firstAwaited` above a number that the client still sends later.
-  var firstAwaitedProblem: Problem? {
-    // From the last command to the first, the smallest number that each client still sends.
-    var least: [Int: Int] = [:]
-    var wrong: (command: NumberedCommand, number: Int)?
-    for command in commands.reversed() {
-      let number = min(command.number, least[command.client] ?? .max)
-      least[command.client] = number
-      if command.firstAwaited > number { wrong = (command, number) }
+    func violation(_ check: CheckContext, history: String? = nil) -> RuleViolation {
+      let context = history.map { [Fact("history", $0)] } ?? []
+      return check.violation(summary, context + facts, expected: expected, actual: actual)
     }
-    guard let (command, number) = wrong else { return nil }
-    return (
-      "Number \(number) of client \(command.client) had no answer yet. Then a command said that "
-        + "the client does not await it any more.",
-      [
-        Fact("the command", ClientRequest.command(command).command.text),
-        Fact("firstAwaited", "\(command.firstAwaited)"),
-      ], "at most \(number)",
-      commands.filter { $0 == command || $0.client == command.client && $0.number == number }
-    )
+  }
+
+  /// The first `firstAwaited` that exceeds a sequence number the client sends afterward, if any.
+  var firstAwaitedProblem: Problem? {
+    // Scan backward, tracking the lowest number that each client has yet to send.
+    var lowestResent: [Int: Int] = [:]
+    var offender: (command: NumberedCommand, number: Int)?
+    for command in commands.reversed() {
+      let number = min(command.number, lowestResent[command.client] ?? .max)
+      lowestResent[command.client] = number
+      if command.firstAwaited > number { offender = (command, number) }
+    }
+    guard let (command, number) = offender else { return nil }
+    return Problem(
+      summary:
+        "Client \(command.client) stopped awaiting command \(number) while it was still in flight.",
+      facts: [Fact("sent", ClientRequest.command(command).command.text)],
+      expected: "firstAwaited at most \(number)", actual: "firstAwaited \(command.firstAwaited)",
+      commands: commands.filter {
+        $0 == command || $0.client == command.client && $0.number == number
+      })
   }
 }

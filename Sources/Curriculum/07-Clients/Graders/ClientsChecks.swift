@@ -7,12 +7,12 @@ extension ClientsChapter {
   package static var grader: any ChapterGrader.Type { ClientsChecks<Self>.self }
 }
 
-/// The checks of chapter 7, on any `State` that keeps its contract.
+/// The checks for chapter 7.
 enum ClientsChecks<State: ClientsChapter>: ClusterGrader {
   typealias Server = VariantNode<SessionVariant<State>>
   typealias Scenario = ClientsScenario
 
-  /// - Parameter runs: how many more clusters the last step plays than it always does.
+  /// Returns a step's checks, adding `runs` extra cluster runs to step 7.6.
   static func checks(for step: String, extraRuns runs: Int) -> [Check] {
     switch step {
     case "7.1": deduplicationChecks

@@ -5,7 +5,7 @@ internal import Raft
 internal import RaftTesting
 internal import Simulator
 
-/// 7.6: the learner's clients, and servers that carry out what the learner's state machine says.
+/// Step 7.6: the learner's clients and state machine, running against a full cluster.
 extension ClientsChecks {
   @Checks static var clusterChecks: [Check] {
     check(.availability, [.none], servers: 1...5, seeds: 1)
@@ -16,45 +16,45 @@ extension ClientsChecks {
   }
 }
 
-/// A right server whose store is the learner's state machine.
+/// A correct server that uses the learner's state machine as its store.
 struct SessionVariant<State: ClientsChapter>: ModelVariant, ClientTypeProviding {
   typealias Store = State.Machine
   static var clientType: any ClientsChapter.Type { State.self }
 }
 
-/// How a scenario, which has only the servers, finds the type of their clients.
+/// Lets a scenario, which sees only the servers, find the learner's client type.
 protocol ClientTypeProviding { static var clientType: any ClientsChapter.Type { get } }
 
-extension VariantNode: ClientTypeProviding where Own: ClientTypeProviding {
-  static var clientType: any ClientsChapter.Type { Own.clientType }
+extension VariantNode: ClientTypeProviding where Variant: ClientTypeProviding {
+  static var clientType: any ClientsChapter.Type { Variant.clientType }
 }
 
-/// The promises of a cluster to its clients.
+/// The rules for chapter 7's cluster.
 extension Rule {
   static let availability = Rule(
-    "7.6.answers", "A client gets an answer before long, if a majority of the servers runs.",
+    "7.6.answers", "A client promptly gets a response as long as a quorum is running.",
     section: "§8")
   static let atMostOnce = Rule(
-    "7.6.once", "However often a client asks, a command is carried out once.", section: "§8")
+    "7.6.once", "A command is applied only once, however often its client retries.", section: "§8")
   static let linearizability = Rule(
     "7.6.linearizable",
-    "Clients get true answers: they could come from one store that does one thing at a time.",
+    "Responses are linearizable: they could have come from one store, one operation at a time.",
     section: "§8")
   static let safety = Rule(
-    "7.6.safe", "What is committed stays, the same on every server.", section: "§8")
+    "7.6.safe", "A committed entry is never lost, and is the same on every server.", section: "§8")
   static let traffic = Rule(
-    "7.6.manners", "A server sends to its peers alone, and not too much.", section: "§8")
+    "7.6.manners", "A server sends requests only to its peers, and doesn't flood them.",
+    section: "§8")
 }
 
 extension ClientsScenario: ClusterScenario {
   static let chapter = 7
   static let properties = ClusterProperties(
     election: .availability, agreement: .availability, recovery: .availability,
-    linearizability: .linearizability,
-    safety: .safety, hostContract: .traffic)
+    linearizability: .linearizability, safety: .safety, hostContract: .traffic)
 
   func configure(_ options: inout ClusterOptions, servers count: Int, seed: UInt64) {
-    // Commands travel with heartbeats here.
+    // This server replicates commands only with heartbeats, so send them often.
     options.heartbeatInterval = .milliseconds(20)
     if self == .random { options.conditions = .unreliable }
   }
@@ -64,24 +64,24 @@ extension ClientsScenario: ClusterScenario {
       ? .seeded(seed, servers: count, until: .milliseconds(1_500)) : .none
   }
 
-  func run(in scene: ClusterHarness, _ plan: FaultPlan) async throws -> [String] {
-    let cluster = scene.cluster
-    let leader = try await scene.waitForLeader("after the start")
+  func run(in harness: ClusterHarness, _ plan: FaultPlan) async throws -> [String] {
+    let cluster = harness.cluster
+    let leader = try await harness.waitForLeader("after the cluster started")
     guard let server = cluster.server(leader),
-      let client = (type(of: server) as? any ClientTypeProviding.Type)?.clientType
+      let clientType = (type(of: server) as? any ClientTypeProviding.Type)?.clientType
     else { return [] }
     if self == .lostAnswer {
-      return try await scene.verifyLostResponse(clientType: client, leader: leader)
+      return try await harness.verifyLostResponse(clientType: clientType, leader: leader)
     }
-    let counting = CounterWorkload(
-      client, on: cluster, lossPercent: [.none, .leaderCrashes].contains(self) ? 0 : 20,
-      seed: scene.seed)
+    let workload = CounterWorkload(
+      clientType, on: cluster, lossPercent: [.none, .leaderCrashes].contains(self) ? 0 : 20,
+      seed: harness.seed)
     cluster.schedule(plan)
-    async let counts = counting.run(until: max(plan.end, .milliseconds(2_000)))
-    if self == .leaderCrashes { try await scene.crashLeaders() }
-    let done = await counts
-    try await scene.recover()
-    return try await counting.verify(done, isFaultFree: self == .none)
+    async let pendingOperations = workload.run(until: max(plan.end, .milliseconds(2_000)))
+    if self == .leaderCrashes { try await harness.crashLeaders() }
+    let operations = await pendingOperations
+    try await harness.recover()
+    return try await workload.verify(operations, isFaultFree: self == .none)
   }
 }
 
@@ -100,20 +100,21 @@ extension ClusterHarness {
   fileprivate func verifyLostResponse(
     clientType type: any ClientsChapter.Type, leader: ServerID
   ) async throws -> [String] {
-    func client(losing answers: Set<Int>) -> any ClientsChapter {
+    func client(dropping responses: Set<Int>) -> any ClientsChapter {
       type.init(
         servers: [leader] + others(than: leader),
-        network: SimulatedClientNetwork(to: cluster, droppingResponses: answers), attempts: 20)
+        network: SimulatedClientNetwork(to: cluster, droppingResponses: responses), attempts: 20)
     }
-    // The first answer is its number.
-    let (first, second) = (client(losing: [2]), client(losing: []))
-    let found = await runLostResponse({ await first.call($0) }, { await second.call($0) })
-    if found == .value("2") {
-      return ["The first answer to “put x 1” got lost, and its client asked again."]
+    // Response 1 is the registration, so response 2 belongs to the put.
+    let (first, second) = (client(dropping: [2]), client(dropping: []))
+    let finalValue = await runLostResponse({ await first.call($0) }, { await second.call($0) })
+    if finalValue == .value("2") {
+      return ["The first response to “put x 1” was lost, and its client retried."]
     }
     throw Rule.atMostOnce.violation(
-      "x was set to 1, and then to 2. The client of the first command had no answer, and "
-        + "asked again. Then x should be 2.",
-      [Fact("get x", found?.shortDescription ?? "nil")], isAboutClients: true)
+      "x has the wrong value after a client retried a put whose response was lost.",
+      [Fact("history", "put x 1 (response lost), put x 2, retry of put x 1, get x")],
+      expected: KeyValue.Answer.value("2").shortDescription,
+      actual: finalValue?.shortDescription ?? "nil", isAboutClients: true)
   }
 }

@@ -4,7 +4,7 @@ internal import Raft
 internal import RaftTesting
 internal import Simulator
 
-/// 7.1 and 7.2: a state machine that carries out each command at most once.
+/// Steps 7.1 and 7.2: a state machine that applies each command at most once.
 extension ClientsChecks {
   typealias Machine = State.Machine
 
@@ -12,48 +12,45 @@ extension ClientsChecks {
 
   @Checks static var deduplicationChecks: [Check] {
     let call = "apply(command)"
-    machineCheck("7.1.new-number", "Every client gets a number of its own.", calling: "register()")
-    {
+    machineCheck("7.1.new-number", "Every client gets a unique ID.", calling: "register()") {
       var machine = Machine(most: 10)
-      let answers = (1...4).map { _ in machine.apply(.register) }
-      if Set(answers).count == 4 { return }
+      let responses = (1...4).map { _ in machine.apply(.register) }
+      if Set(responses).count == 4 { return }
       throw $0.violation(
-        "Four clients registered.",
-        [Fact("they got", answers.map(\.shortDescription).commaSeparated)],
-        reference: "four different numbers")
+        "Four clients registered, but they didn't get four different IDs.",
+        expected: "four different IDs", actual: responses.map(\.shortDescription).commaSeparated)
     }
 
     logCheck(
-      "7.1.applies", "A new command is carried out, and its client gets the store's answer.",
+      "7.1.applies", "A new command is applied, and its client gets the store's response.",
       calling: call, workload: SessionWorkload(hasDuplicates: false))
     logCheck(
-      "7.1.once", "A command that comes again changes nothing, and gets the answer of before.",
+      "7.1.once", "A duplicate command changes nothing and gets the original response.",
       calling: call, workload: SessionWorkload())
     logCheck(
-      "7.1.any-order", "A client may have several commands under way. They come in any order.",
+      "7.1.any-order",
+      "A client can have several commands in flight, and they can arrive in any order.",
       calling: call, workload: SessionWorkload(maxInFlight: 3))
 
     machineCheck(
-      "7.1.strangers", "The command of an unknown client is not carried out.", calling: call
+      "7.1.strangers", "A command from an unknown client isn't applied.", calling: call
     ) {
       var machine = Machine(most: 10)
       guard case .registered(let client) = machine.apply(.register) else { return }
-      let strange = NumberedCommand(
+      let unknownCommand = NumberedCommand(
         client: client + 1, number: 1, firstAwaited: 1, .put(key: "x", value: "1"))
-      let said = machine.apply(strange)
-      let found = machine.apply(
+      let result = machine.apply(unknownCommand)
+      let value = machine.apply(
         NumberedCommand(client: client, number: 1, firstAwaited: 1, .get(key: "x")))
-      let facts = [Fact("this came", strange.summary)]
-      guard found == .value(nil) else {
-        throw $0.violation(
-          "Client \(client) registered, and client \(client + 1) did not.",
-          facts + [Fact("then x had", found.shortDescription)], reference: "no value")
-      }
-      if said == .expired { return }
-      throw $0.violation(
-        "Client \(client) registered, and client \(client + 1) did not.",
-        facts + [Fact("it said", said.shortDescription)],
-        reference: KeyValue.Answer.expired.shortDescription)
+      let facts = [
+        Fact("registered", "client \(client)"), Fact("received", unknownCommand.summary),
+      ]
+      try $0.expect(
+        value == .value(nil), "A command from an unregistered client changed x.", facts,
+        expected: "no value", actual: value.shortDescription)
+      try $0.expect(
+        result == .expired, "A command from an unregistered client got the wrong response.", facts,
+        expected: KeyValue.Answer.expired.shortDescription, actual: result.shortDescription)
     }
   }
 
@@ -62,26 +59,27 @@ extension ClientsChecks {
   @Checks static var responseDiscardChecks: [Check] {
     let call = "forgetAnswers(of: client, before: number)"
     logCheck(
-      "7.2.awaited", "What a client still awaits is kept, and so are other clients' answers.",
+      "7.2.awaited",
+      "Responses that a client still awaits are kept, and so are other clients' responses.",
       calling: call, workload: SessionWorkload(maxInFlight: 3, acknowledgesResponses: true),
       hasLateDuplicates: false)
     logCheck(
       "7.2.late",
-      "A command whose answer is forgotten may come once more. It is not carried out again.",
+      "A duplicate can arrive after its response was discarded, and it still isn't applied again.",
       calling: "apply(command)",
       workload: SessionWorkload(maxInFlight: 2, acknowledgesResponses: true),
       hasLateDuplicates: true)
     machineCheck(
-      "7.2.long", "An answer is kept until its client has it, whatever others ask meanwhile.",
+      "7.2.long", "A response is kept until its client has it, however many other requests arrive.",
       calling: call
     ) { try verifyLog(SessionWorkload.longAwaited, $0, asRequests: true) }
 
     memoryCheck(
-      "7.2.memory", "Answers that their client has are not kept.", calling: call
+      "7.2.memory", "Responses that the client has acknowledged are discarded.", calling: call
     ) { machine, count in
       guard case .registered(let client) = machine.apply(.register) else { return }
-      // Three are under way at a time, and then the client has all three answers, or gives up the
-      // first, which has never arrived.
+      // Commands come in groups of three. At first all of them arrive; later, the first of each
+      // group is lost and the client gives up on it.
       for number in 1...count where number % 3 != 1 || number < 10 {
         _ = machine.apply(
           .command(
@@ -92,27 +90,29 @@ extension ClientsChecks {
     }
   }
 
-  /// Both machines get the same requests, one of them many more. A right one may tidy up now and
-  /// then, so it may hold some hundred values.
+  /// Creates a check that a machine's size doesn't grow with the number of requests.
+  ///
+  /// A correct solution may clean up only periodically, so several hundred extra values are
+  /// allowed.
   static func memoryCheck(
-    _ id: String, _ sentence: String, calling call: String,
-    _ use: @escaping @Sendable (inout Machine, Int) -> Void
+    _ id: String, _ statement: String, calling call: String,
+    _ workload: @escaping @Sendable (inout Machine, Int) -> Void
   ) -> Check {
-    machineCheck(id, sentence, calling: call) { runs in
+    machineCheck(id, statement, calling: call) { check in
       let sizes = [20, 2_000].map { count in
         var machine = Machine(most: 4)
-        use(&machine, count)
+        workload(&machine, count)
         return contents(of: machine).split(separator: ",").count
       }
-      try runs.expect(
+      try check.expect(
         sizes[1] < sizes[0] + 1_000,
-        "After 2,000 requests your AtMostOnce held more than after 20.",
-        [Fact("values in it", "\(sizes[0]), and then \(sizes[1])")],
-        reference: "about as many as before")
+        "Your AtMostOnce keeps growing as it handles more requests.",
+        expected: "about \(sizes[0]) stored values after 2,000 requests, the same as after 20",
+        actual: "\(sizes[1]) stored values")
     }
   }
 
-  /// All values that something holds. It is the same for equal dictionaries, whatever their order.
+  /// Returns everything stored in `value`, in a form that doesn't depend on dictionary order.
   static func contents(of value: Any) -> String {
     let mirror = Mirror(reflecting: value)
     let parts = mirror.children.map { contents(of: $0.value) }
@@ -124,84 +124,89 @@ extension ClientsChecks {
 
   // MARK: - Logs
 
-  /// Has a machine carry out many logs, and compares its answers.
+  /// Creates a check that applies each of the workload's logs and verifies the responses.
   ///
-  /// - Parameter isLate: nil where no client says which answers it has. Otherwise, whether commands
-  ///   come again whose answers are forgotten.
+  /// - Parameter hasLateDuplicates: Selects logs with or without duplicates whose responses were
+  ///   discarded. Pass nil if the clients never acknowledge responses.
   private static func logCheck(
-    _ id: String, _ sentence: String, calling call: String, workload clients: SessionWorkload,
+    _ id: String, _ statement: String, calling call: String, workload: SessionWorkload,
     hasLateDuplicates: Bool? = nil
   ) -> Check {
-    machineCheck(id, sentence, calling: call) { runs in
-      for log in clients.logs where hasLateDuplicates.map({ $0 == log.hasLateDuplicate }) ?? true {
-        try verifyLog(log, runs, asRequests: hasLateDuplicates != nil)
-        // Each log is a job of its own: all together may take longer than one job may.
+    machineCheck(id, statement, calling: call) { check in
+      for log in workload.logs where hasLateDuplicates.map({ $0 == log.hasLateDuplicate }) ?? true {
+        try verifyLog(log, check, asRequests: hasLateDuplicates != nil)
+        // Run each log as its own job, because together they could exceed the per-job time limit.
         await Task.yield()
       }
     }
   }
 
-  /// At the end each client gets x, so that a change shows that no answer has shown.
+  /// Applies a log and verifies each response. A final get reveals any change that they didn't
+  /// show.
   private static func verifyLog(
-    _ log: [NumberedCommand], _ runs: CheckContext, asRequests: Bool
+    _ log: [NumberedCommand], _ check: CheckContext, asRequests: Bool
   ) throws {
     let clients = max(2, log.map(\.client).max() ?? 0)
     var machine = Machine(most: max(20, clients))
-    var names: [Int: Int] = [:]
+    var ids: [Int: Int] = [:]
     for client in 1...clients {
-      if case .registered(let name) = machine.apply(.register) { names[client] = name }
+      if case .registered(let id) = machine.apply(.register) { ids[client] = id }
     }
-    // A stranger's command does no harm.
+    // A command from an unknown client must be harmless.
     if asRequests, let command = log.first {
-      let strange = NumberedCommand(client: .min, number: 1, firstAwaited: 2, command.operation)
-      _ = machine.apply(.command(strange))
+      let unknownCommand = NumberedCommand(
+        client: .min, number: 1, firstAwaited: 2, command.operation)
+      _ = machine.apply(.command(unknownCommand))
     }
-    var (store, answers, first) = (KeyValue.Store(), [String: KeyValue.Answer](), [Int: Int]())
+    var (store, responses, firstAwaited) = (
+      KeyValue.Store(), [String: KeyValue.Answer](), [Int: Int]()
+    )
     let last = NumberedCommand(
       client: 1, number: (log.map(\.number).max() ?? 0) + 1, firstAwaited: 1, .get(key: "x"))
     var facts: [Fact] = []
-    var isLate = false
+    var sawLateDuplicate = false
     for command in log + [last] {
-      first[command.client] = max(first[command.client] ?? 1, command.firstAwaited)
-      let isForgotten = command.number < first[command.client] ?? 1
-      let before = answers[command.id]
-      let right = before ?? store.apply(command.operation)
-      answers[command.id] = right
-      let own = NumberedCommand(
-        client: names[command.client] ?? 0, number: command.number,
+      firstAwaited[command.client] = max(firstAwaited[command.client] ?? 1, command.firstAwaited)
+      let isDiscarded = command.number < firstAwaited[command.client] ?? 1
+      let cached = responses[command.id]
+      let expected = cached ?? store.apply(command.operation)
+      responses[command.id] = expected
+      let translated = NumberedCommand(
+        client: ids[command.client] ?? 0, number: command.number,
         firstAwaited: command.firstAwaited, command.operation)
-      let request = ClientRequest.command(own)
-      let said = asRequests ? machine.apply(request) : machine.apply(own)
-      let told = asRequests ? request.command.text : command.summary
-      // There is no client that hears it.
-      if isForgotten {
-        facts.append(Fact(told, "again, and the client awaits it no more"))
-        isLate = true
+      let request = ClientRequest.command(translated)
+      let result = asRequests ? machine.apply(request) : machine.apply(translated)
+      let label = asRequests ? request.command.text : command.summary
+      // No client is waiting for this response, so any value is acceptable.
+      if isDiscarded {
+        facts.append(Fact(label, "late duplicate, no longer awaited"))
+        sawLateDuplicate = true
         continue
       }
-      // A get changes nothing, so it may also be carried out again.
-      let isFresh = command.isGet && said == store.apply(command.operation)
-      if said == right || isFresh {
-        facts.append(Fact(told, said.shortDescription + (before == nil ? "" : ", again")))
+      // A get changes nothing, so it's fine to apply a duplicate again.
+      let isFresh = command.isGet && result == store.apply(command.operation)
+      if result == expected || isFresh {
+        facts.append(Fact(label, result.shortDescription + (cached == nil ? "" : " (duplicate)")))
         continue
       }
-      throw runs.violation(
-        before != nil
-          ? "This was in the log. Its last command had come before."
-          : isLate
-            ? "A command came again when its answer was forgotten, and was carried out again."
-            : "This was in the log, and the last answer is wrong.",
-        facts.suffix(12) + [Fact(told, said.shortDescription)], reference: right.shortDescription)
+      throw check.violation(
+        cached != nil
+          ? "The last command below is a duplicate, but it didn't get its original response."
+          : sawLateDuplicate
+            ? "The last response below is wrong, which suggests that a late duplicate was applied."
+            : "The last command below got the wrong response.",
+        facts.suffix(12) + [Fact(label, result.shortDescription)],
+        expected: expected.shortDescription, actual: result.shortDescription)
     }
   }
 
-  /// A check without time and chance.
+  /// Creates a check that runs `body` once, with no timing or randomness.
   static func machineCheck(
-    _ id: String, _ sentence: String, calling call: String,
+    _ id: String, _ statement: String, calling call: String,
     _ body: @escaping @Sendable (CheckContext) async throws -> Void
   ) -> Check {
-    Check(id, sentence, section: section(of: id), calling: call) { runs in
-      try runs.runOnce { _ in try await body(runs) }
+    Check(id, statement, section: section(of: id), calling: call) { check in
+      try check.runOnce { _ in try await body(check) }
     }
   }
 
@@ -209,12 +214,13 @@ extension ClientsChecks {
 }
 
 extension [NumberedCommand] {
-  /// Whether a command comes again after its client has said that it has the answer.
+  /// Whether a command appears after its client has stopped awaiting the response.
   fileprivate var hasLateDuplicate: Bool {
-    var first: [Int: Int] = [:]
+    var firstAwaited: [Int: Int] = [:]
     return contains { command in
-      let isLate = command.number < first[command.client] ?? 1
-      first[command.client] = Swift.max(first[command.client] ?? 1, command.firstAwaited)
+      let isLate = command.number < firstAwaited[command.client] ?? 1
+      firstAwaited[command.client] = Swift.max(
+        firstAwaited[command.client] ?? 1, command.firstAwaited)
       return isLate
     }
   }

@@ -4,42 +4,41 @@ internal import Grading
 internal import Raft
 internal import RaftTesting
 
-/// What the chapter opens with, told of the servers of chapter 4 and of clients without numbers.
+/// The chapter's opening example, with chapter 4's servers and clients that have no sessions.
 extension ClientsChecks {
-  static func explore(_ shown: RunOptions) throws -> RunOutput? {
+  static func explore(_ runOptions: RunOptions) throws -> RunOutput? {
     var options = ClusterOptions()
     options.isTraced = true
     let run = ClusterRun(
       Array(repeating: ModelNode.self, count: 3), seed: 1, duration: .zero,
       options: options)
     let outcome = try run.outcome { cluster in
-      let scene = ClusterHarness(cluster, ClientsScenario.properties)
-      let leader = try await scene.waitForLeader("after the start")
-      /// A client that asks until it has an answer.
-      func client(losing answers: Set<Int>) -> ClusterHarness.ClientCall {
-        let door = SimulatedClientNetwork(to: cluster, droppingResponses: answers)
+      let harness = ClusterHarness(cluster, ClientsScenario.properties)
+      let leader = try await harness.waitForLeader("after the cluster started")
+      /// Returns a client that retries until it gets a response.
+      func client(dropping responses: Set<Int>) -> ClusterHarness.ClientCall {
+        let network = SimulatedClientNetwork(to: cluster, droppingResponses: responses)
         return { operation in
           for _ in 1...20 {
-            let outcome = try? await door.submit(operation.command, to: leader)
+            let outcome = try? await network.submit(operation.command, to: leader)
             if case .applied(let answer) = outcome { return answer }
           }
           return nil
         }
       }
-      _ = await scene.runLostResponse(client(losing: [1]), client(losing: []))
+      _ = await harness.runLostResponse(client(dropping: [1]), client(dropping: []))
     }
-    let story = ClusterNarrator.lines(outcome.events, width: shown.width)
-    return .lines(story.filter { $0.contains(" leads ") || $0.contains(" answers ") })
+    let narration = ClusterNarrator.lines(outcome.events, width: runOptions.width)
+    return .lines(narration.filter { $0.contains(" wins term ") || $0.contains(" responds to ") })
   }
 }
 
 extension ClusterHarness {
   typealias ClientCall = @Sendable (KeyValue.Operation) async -> KeyValue.Answer?
 
-  /// One client sets x to 1, and does not hear the answer. Before it asks again, another client
-  /// sets x to 2. Then x should be 2.
+  /// Has `second` set x to 2 while `first` is waiting for a lost response to setting it to 1.
   ///
-  /// - Returns: what the second client finds in the end.
+  /// - Returns: The final value of x, which should be 2.
   func runLostResponse(
     _ first: @escaping ClientCall, _ second: ClientCall
   ) async -> KeyValue.Answer? {

@@ -3,17 +3,17 @@ internal import Raft
 internal import RaftTesting
 
 extension ClientsChapter {
-  /// A server for real connections, whose store is the learner's state machine.
+  /// A server type for real connections that uses the learner's state machine as its store.
   package static var server: any ReplicationChapter.Type {
     VariantNode<HostedSessionVariant<Self>>.self
   }
 }
 
-/// A right server for clients with sessions, and for those that have none.
+/// A correct server that serves clients with or without sessions.
 struct HostedSessionVariant<State: ClientsChapter>: ModelVariant {
   typealias Store = OptionalSessionStore<State.Machine>
 
-  /// Sends a command at once, and not with the next heartbeat.
+  /// Replicates a command immediately instead of waiting for the next heartbeat.
   func propose(_ command: Command, on server: inout ModelServer) -> Proposal {
     let proposal = server.propose(command)
     if case .accepted = proposal { server.heartbeatTimer = .fired }
@@ -21,14 +21,14 @@ struct HostedSessionVariant<State: ClientsChapter>: ModelVariant {
   }
 }
 
-/// A state machine with sessions that also takes operations without a client and a number, such as
-/// those of `redis-cli`.
+/// A session state machine that also accepts operations with no session, such as those from
+/// `redis-cli`.
 ///
-/// All of these together are the commands of one more client, and each has a number of its own. So
-/// it is carried out as often as it stands in the log.
+/// They all run in one internal session, each under a new sequence number, so they aren't
+/// deduplicated.
 struct OptionalSessionStore<Machine: SessionMachine>: StateMachine {
   private var machine = Machine()
-  /// The number of that client.
+  /// The client ID of the internal session.
   private var client: Int?
   private var sequenceNumber = 0
 
@@ -39,13 +39,13 @@ struct OptionalSessionStore<Machine: SessionMachine>: StateMachine {
 
   mutating func apply(_ operation: KeyValue.Operation) -> KeyValue.Answer {
     if let client, let answer = execute(operation, as: client) { return answer }
-    // It is new, or the machine has forgotten it meanwhile.
-    guard case .registered(let new) = machine.apply(.register) else { return .notUnderstood }
-    client = new
-    return execute(operation, as: new) ?? .expired
+    // The internal session doesn't exist yet, or it has been evicted.
+    guard case .registered(let id) = machine.apply(.register) else { return .notUnderstood }
+    client = id
+    return execute(operation, as: id) ?? .expired
   }
 
-  /// Nil where the machine does not know the client.
+  /// Applies an operation in the given session, or returns nil if that session has expired.
   private mutating func execute(
     _ operation: KeyValue.Operation, as client: Int
   ) -> KeyValue.Answer? {

@@ -5,7 +5,7 @@ internal import Raft
 internal import RaftTesting
 internal import Simulator
 
-/// 7.4: a client that asks until it has an answer.
+/// Step 7.4: finding the leader and retrying.
 extension ClientsChecks {
   private static var request: ClientRequest {
     .command(NumberedCommand(client: 1, number: 1, firstAwaited: 1, .put(key: "x", value: "1")))
@@ -14,260 +14,269 @@ extension ClientsChecks {
   @Checks static var retryChecks: [Check] {
     Checks.defaults(calling: "ask(request)", section: section(of: "7.4"))
 
-    leaderSearchCheck("7.4.next", "If a server does not answer, the client asks another one.") {
+    leaderSearchCheck("7.4.next", "If a server doesn't respond, the client tries another one.") {
       _, _ in nil
     }
     leaderSearchCheck(
-      "7.4.hint", "A server that refuses may name the leader. The client asks that one next.",
+      "7.4.hint", "If a rejection names the leader, the client tries that server next.",
       maxRequests: 2
     ) { _, leader in .refused(leader: leader) }
-    leaderSearchCheck("7.4.refused", "A server that refuses may know no leader. Another one does.")
-    { _, _ in
-      .refused(leader: nil)
-    }
+    leaderSearchCheck(
+      "7.4.refused", "If a server doesn't know the leader, the client tries another one."
+    ) { _, _ in .refused(leader: nil) }
 
     leaderSearchCheck(
-      "7.4.unknown", "“Unknown” is no failure. The command may be in a log, and may be lost."
+      "7.4.unknown",
+      "An unknown outcome isn't a failure. The command may be lost, so the client retries."
     ) { _, _ in .unknown }
 
-    // Kills: going back and forth between a server with an old hint, and the one that it names.
-    Check("7.4.wrong-hint", "A hint may be old. In the end the client asks every server.") { runs in
+    // Catches bouncing between a server with a stale hint and the server that it names.
+    Check(
+      "7.4.wrong-hint", "A leader hint can be stale, so the client eventually tries every server."
+    ) { check in
       try forEachServer(inClustersOf: 4...5) { count, leader in
         let others = peers(of: leader, in: count)
         let pairs = others.flatMap { one in others.filter { $0 != one }.map { (one, $0) } }
-        for ((cutOff, crashed), isBack) in pairs.flatMap({ [($0, false), ($0, true)] }) {
-          try runs.runOnce { simulation in
-            let scene = ClientHarness<State>(simulation, servers: count) { asked, _ in
-              switch asked.server {
+        for ((stale, crashed), hasRestarted) in pairs.flatMap({ [($0, false), ($0, true)] }) {
+          try check.runOnce { simulation in
+            let harness = ClientHarness<State>(simulation, servers: count) { received, _ in
+              switch received.server {
               case leader: .applied(.done)
-              case crashed where !isBack: nil
-              case cutOff: .refused(leader: crashed)
+              case crashed where !hasRestarted: nil
+              case stale: .refused(leader: crashed)
               default: .refused(leader: nil)
               }
             }
-            let said = await scene.outcome { await $0.ask(request) }
-            try runs.expect(
-              said == .some(.done),
-              "\(leader) led. \(crashed) had crashed, and \(cutOff) still took it for the leader."
-                + (isBack ? " It ran again, and knew no leader." : ""),
+            let result = await harness.outcome { await $0.ask(request) }
+            try check.expect(
+              result == .some(.done),
+              "The client never reached the leader, \(leader), because of a stale hint.",
               [
-                Fact("it asked", scene.servers.contactOrder),
-                Fact("it returned", said.resultDescription),
-              ],
-              reference: "done")
+                Fact(
+                  "history",
+                  "\(stale) still names \(crashed), which "
+                    + (hasRestarted ? "has restarted and knows no leader" : "has crashed")),
+                Fact("sent to", harness.servers.contactOrder),
+              ], expected: "done", actual: result.resultDescription)
           }
-        }
-      }
-    }
-
-    Check("7.4.asked-before", "A hint counts also for a server that has refused: it may have won.")
-    { runs in
-      try runs.runOnce { simulation in
-        let first = Locked<ServerID?>(nil)
-        let scene = ClientHarness<State>(simulation, servers: 5) { asked, _ in
-          defer { first.value = first.value ?? asked.server }
-          return asked.server == first.value ? .applied(.done) : .refused(leader: first.value)
-        }
-        let said = await scene.outcome { await $0.ask(request) }
-        try runs.expect(
-          said == .some(.done) && scene.servers.received.count <= 3,
-          "The first server that was asked knew no leader. Then it won, and the others said so.",
-          [Fact("it asked", scene.servers.contactOrder)],
-          reference: "that one again, after the hint")
-      }
-    }
-
-    // Kills: a list of servers that were silent once.
-    Check("7.4.back-again", "A server that was silent may lead later. Then a hint leads to it.") {
-      runs in
-      try forEachServer(inClustersOf: 2...5) { count, leader in
-        try runs.runOnce { simulation in
-          let isBack = Locked(false)
-          let first = peers(of: leader, in: count)[0]
-          let scene = ClientHarness<State>(simulation, servers: count) { asked, _ in
-            guard isBack.value else { return asked.server == first ? .applied(.done) : nil }
-            return asked.server == leader ? .applied(.done) : .refused(leader: leader)
-          }
-          for _ in 1...2 { _ = await scene.outcome { await $0.ask(request) } }
-          isBack.value = true
-          let before = scene.servers.received.count
-          let said = await scene.outcome { await $0.ask(request) }
-          let next = scene.servers.received.dropFirst(before).map(\.server.description)
-          try runs.expect(
-            said == .some(.done) && next.count <= 2,
-            "\(leader) was silent, and \(first) led. Then \(leader) led, and the others said so.",
-            [Fact("it asked", next.commaSeparated), Fact("it returned", said.resultDescription)],
-            reference: "done, from \(leader), after asking 2 servers at most")
         }
       }
     }
 
     Check(
-      "7.4.attempts", "The client may ask as often as `attempts` says, also if there is one server."
-    ) { runs in
+      "7.4.asked-before",
+      "The client follows a hint to a server it has already tried, which may have won since."
+    ) { check in
+      try check.runOnce { simulation in
+        let first = Locked<ServerID?>(nil)
+        let harness = ClientHarness<State>(simulation, servers: 5) { received, _ in
+          defer { first.value = first.value ?? received.server }
+          return received.server == first.value ? .applied(.done) : .refused(leader: first.value)
+        }
+        let result = await harness.outcome { await $0.ask(request) }
+        try check.expect(
+          result == .some(.done) && harness.servers.received.count <= 3,
+          "The first server rejected the request and then won, but the client ignored hints to it.",
+          [Fact("sent to", harness.servers.contactOrder)],
+          expected: "done after at most 3 requests",
+          actual: result.description(afterRequests: harness.servers.received.count))
+      }
+    }
+
+    // Catches permanently avoiding servers that once timed out.
+    Check(
+      "7.4.back-again",
+      "The client follows a hint to a server that timed out earlier, which may now be the leader."
+    ) {
+      check in
+      try forEachServer(inClustersOf: 2...5) { count, leader in
+        try check.runOnce { simulation in
+          let hasNewLeader = Locked(false)
+          let first = peers(of: leader, in: count)[0]
+          let harness = ClientHarness<State>(simulation, servers: count) { received, _ in
+            guard hasNewLeader.value else {
+              return received.server == first ? .applied(.done) : nil
+            }
+            return received.server == leader ? .applied(.done) : .refused(leader: leader)
+          }
+          for _ in 1...2 { _ = await harness.outcome { await $0.ask(request) } }
+          hasNewLeader.value = true
+          let earlierCount = harness.servers.received.count
+          let result = await harness.outcome { await $0.ask(request) }
+          let next = harness.servers.received.dropFirst(earlierCount).map(\.server.description)
+          try check.expect(
+            result == .some(.done) && next.count <= 2,
+            "The client didn't follow a hint to the new leader, \(leader).",
+            [
+              Fact("history", "\(leader) was unreachable while \(first) was leader"),
+              Fact("sent to", next.commaSeparated),
+            ], expected: "done after at most 2 requests",
+            actual: result.description(afterRequests: next.count))
+        }
+      }
+    }
+
+    Check(
+      "7.4.attempts", "The client tries up to `attempts` times, even if there's only one server."
+    ) { check in
       let outcomes: [(Contracts.Outcome?, servers: [Int])] = [
         (.refused(leader: nil), [3, 1]), (nil, [3, 1]), (.unknown, [3, 1]),
         (.refused(leader: 2), [3]),
       ]
       for (outcome, sizes) in outcomes {
         for (servers, attempts) in sizes.flatMap({ size in [1, 4, 12].map { (size, $0) } }) {
-          try runs.runOnce { simulation in
-            let scene = ClientHarness<State>(simulation, servers: servers, attempts: attempts) {
+          try check.runOnce { simulation in
+            let harness = ClientHarness<State>(simulation, servers: servers, attempts: attempts) {
               $1.count + 1 == attempts ? .applied(.done) : outcome
             }
-            let said = await scene.outcome { await $0.ask(request) }
-            try runs.expect(
-              said == .some(.done) && simulation.now < .seconds(10),
-              "With attempts = \(attempts), the servers had an answer when they were asked for the "
-                + "\(attempts)th time.",
-              [
-                Fact("servers", "\(servers)"),
-                Fact("it asked", "\(scene.servers.received.count) times"),
-                Fact("that took", ResultFormatter.describe(simulation.now)),
-                Fact("it returned", said.resultDescription),
-              ], reference: "done, within some seconds")
+            let result = await harness.outcome { await $0.ask(request) }
+            try check.expect(
+              result == .some(.done) && simulation.now < .seconds(10),
+              "The client didn't get the response that was waiting on its last allowed attempt.",
+              [Fact("cluster size", "\(servers)"), Fact("attempts", "\(attempts)")],
+              expected: KeyValue.Answer??.some(.done).description(afterRequests: attempts)
+                + ", within 10 s",
+              actual: result.description(afterRequests: harness.servers.received.count)
+                + ", at \(ResultFormatter.describe(simulation.now))")
           }
         }
       }
     }
 
-    Check("7.4.gives-up", "Then it gives up, and returns nil: it is unknown what happened.") {
-      runs in
+    Check(
+      "7.4.gives-up",
+      "After its last attempt, the client returns nil because the outcome is unknown."
+    ) {
+      check in
       let outcomes: [Contracts.Outcome?] = [
         nil, .refused(leader: nil), .refused(leader: 2), .unknown,
       ]
       for (outcome, servers) in outcomes.map({ ($0, 3) }) + [(nil, 1)] {
-        try runs.runOnce { simulation in
-          let scene = ClientHarness<State>(simulation, servers: servers, attempts: 6) { _, _ in
+        try check.runOnce { simulation in
+          let harness = ClientHarness<State>(simulation, servers: servers, attempts: 6) { _, _ in
             outcome
           }
-          let said = await scene.outcome { await $0.ask(request) }
-          try runs.expect(
-            said == .some(nil) && scene.servers.received.count <= 6,
-            "With attempts = 6, no server ever had an answer.",
-            [
-              Fact("servers", "\(servers)"),
-              Fact("it asked", "\(scene.servers.received.count) times"),
-              Fact("it returned", said.resultDescription),
-            ], reference: "nil, after 6 times")
+          let result = await harness.outcome { await $0.ask(request) }
+          try check.expect(
+            result == .some(nil) && harness.servers.received.count <= 6,
+            "No server ever had a result, but the client didn't give up correctly.",
+            [Fact("cluster size", "\(servers)"), Fact("attempts", "6")],
+            expected: "nil after at most 6 requests",
+            actual: result.description(afterRequests: harness.servers.received.count))
         }
       }
     }
 
-    Check("7.4.pauses", "A client that was refused waits a moment before it asks again.") { runs in
-      try runs.runOnce { simulation in
-        let scene = ClientHarness<State>(simulation, attempts: 10) { _, _ in .refused(leader: nil) }
-        _ = await scene.outcome { await $0.ask(request) }
-        let times = scene.servers.received.map(\.time)
-        // After a whole round it may pause once, or each time.
+    Check("7.4.pauses", "After a rejection, the client pauses before it retries.") { check in
+      try check.runOnce { simulation in
+        let harness = ClientHarness<State>(simulation, attempts: 10) { _, _ in .refused(leader: nil)
+        }
+        _ = await harness.outcome { await $0.ask(request) }
+        let times = harness.servers.received.map(\.time)
+        // Pausing once per round and pausing after every attempt are both fine.
         guard times.count > 3, let last = times.last, last < .milliseconds(60) else { return }
-        throw runs.violation(
-          "No server knew a leader, as during an election.",
-          [
-            Fact("it asked", "\(times.count) times"),
-            Fact("that took", ResultFormatter.describe(last)),
-          ], reference: "200 ms, with network.pause() in between")
+        throw check.violation(
+          "The client retried too quickly while no server knew the leader, as during an election.",
+          expected: "about 200 ms, with network.pause() between requests",
+          actual: "\(times.count) requests in \(ResultFormatter.describe(last))")
       }
     }
 
-    Check("7.4.remembers", "The next request goes to the server that answered the last one.") {
-      runs in
+    Check("7.4.remembers", "A request goes first to the server that handled the previous one.") {
+      check in
       try forEachServer(inClustersOf: 3...5) { count, leader in
-        try runs.runOnce { simulation in
-          let scene = ClientHarness<State>(simulation, servers: count) { asked, _ in
-            asked.server == leader ? .applied(.done) : nil
+        try check.runOnce { simulation in
+          let harness = ClientHarness<State>(simulation, servers: count) { received, _ in
+            received.server == leader ? .applied(.done) : nil
           }
-          for _ in 1...2 { _ = await scene.outcome { await $0.ask(request) } }
-          let before = scene.servers.received.count
-          _ = await scene.outcome { await $0.ask(request) }
-          let next = scene.servers.received.dropFirst(before).map(\.server)
-          try runs.expect(
+          for _ in 1...2 { _ = await harness.outcome { await $0.ask(request) } }
+          let earlierCount = harness.servers.received.count
+          _ = await harness.outcome { await $0.ask(request) }
+          let next = harness.servers.received.dropFirst(earlierCount).map(\.server)
+          try check.expect(
             next == [leader],
-            "\(leader) had answered two requests, and a third one came.",
-            [Fact("it asked", next.map(\.description).joined(separator: ", "))],
-            reference: "\(leader)")
+            "\(leader) handled two requests, but the client didn't send the third straight to it.",
+            expected: "sent to \(leader)",
+            actual: "sent to \(next.map(\.description).commaSeparated)")
         }
       }
     }
 
-    // Kills: one pointer for all requests, which each of them moves on.
-    Check("7.4.together", "Several requests may be under way. Each of them finds the leader.") {
-      runs in
+    // Catches a single server cursor that all requests advance.
+    Check("7.4.together", "Requests can be concurrent, and each of them finds the leader.") {
+      check in
       try forEachServer(inClustersOf: 2...5) { count, leader in
-        try runs.runOnce { simulation in
-          let scene = ClientHarness<State>(simulation, servers: count) { asked, _ in
-            asked.server == leader ? .applied(.done) : nil
+        try check.runOnce { simulation in
+          let harness = ClientHarness<State>(simulation, servers: count) { received, _ in
+            received.server == leader ? .applied(.done) : nil
           }
-          let answers = TaskResults<KeyValue.Answer?>()
+          let results = TaskResults<KeyValue.Answer?>()
           await runConcurrently(count) { number in
-            { answers[number] = await scene.client.ask(request) }
+            { results[number] = await harness.client.ask(request) }
           }
-          try runs.expect(
-            answers.inOrder.allSatisfy({ $0 == .done }),
-            "\(leader) of \(count) servers had the answer, and \(count) requests came at once.",
-            [
-              Fact("it asked", scene.servers.contactOrder),
-              Fact(
-                "they returned",
-                answers.inOrder.map { $0?.shortDescription ?? "nil" }.commaSeparated),
-            ], reference: "done, each of them")
+          try check.expect(
+            results.inOrder.allSatisfy({ $0 == .done }),
+            "Not all of \(count) concurrent requests reached the leader, \(leader).",
+            [Fact("cluster size", "\(count)"), Fact("sent to", harness.servers.contactOrder)],
+            expected: Array(repeating: "done", count: count).commaSeparated,
+            actual: results.inOrder.map { $0?.shortDescription ?? "nil" }.commaSeparated)
         }
       }
     }
 
-    Check("7.4.cancelled", "If its task is cancelled, the client asks no more, and returns.") {
-      runs in
+    Check("7.4.cancelled", "If its task is canceled, the client stops retrying and returns.") {
+      check in
       for outcome: Contracts.Outcome? in [nil, .refused(leader: nil)] {
-        try runs.runOnce { simulation in
-          let scene = ClientHarness<State>(simulation, attempts: 50) { _, _ in outcome }
-          let isBack = Locked(false)
+        try check.runOnce { simulation in
+          let harness = ClientHarness<State>(simulation, attempts: 50) { _, _ in outcome }
+          let hasReturned = Locked(false)
           let task = simulation.spawn {
-            _ = await scene.client.ask(request)
-            isBack.value = true
+            _ = await harness.client.ask(request)
+            hasReturned.value = true
           }
-          await scene.wait(atMost: .milliseconds(250))
-          let before = scene.servers.received.count
+          await harness.wait(atMost: .milliseconds(250))
+          let earlierCount = harness.servers.received.count
           task.cancel()
-          await scene.wait(atMost: .milliseconds(250))
-          let more = scene.servers.received.count - before
-          try runs.expect(
-            more == 0 && isBack.value,
-            "The task was cancelled while the client asked.",
-            [
-              Fact("it asked", more == 0 ? "no more" : "\(more) times more"),
-              Fact("it returned", isBack.value ? "soon" : "not within 250 ms"),
-            ], reference: "no more questions, and back soon")
+          await harness.wait(atMost: .milliseconds(250))
+          let extraCount = harness.servers.received.count - earlierCount
+          try check.expect(
+            "The client didn't stop when its task was canceled.",
+            equal: ComparedValue("further requests", expected: 0, actual: extraCount),
+            ComparedValue("returned within 250 ms:", expected: true, actual: hasReturned.value))
         }
       }
     }
   }
 
-  /// One server has the answer, each in turn, and the others say something else.
+  /// Creates a check that makes each server the leader in turn, while the rest use `otherResponse`.
   private static func leaderSearchCheck(
-    _ id: String, _ sentence: String, maxRequests limit: Int? = nil,
-    _ others: @escaping @Sendable (ServerID, _ leader: ServerID) -> Contracts.Outcome?
+    _ id: String, _ statement: String, maxRequests limit: Int? = nil,
+    _ otherResponse: @escaping @Sendable (ServerID, _ leader: ServerID) -> Contracts.Outcome?
   ) -> Check {
-    Check(id, sentence) { runs in
-      // The last five are S4 to S8: a client has to take the names from its list.
+    Check(id, statement) { check in
+      // Also try S4 to S8, so that the client has to take the server IDs from its list.
       for first in [1, 4] {
-        try forEachServer(inClustersOf: first == 1 ? 1...5 : 5...5) { count, seat in
-          let leader = ServerID(seat.number + first - 1)
-          try runs.runOnce { simulation in
-            let scene = ClientHarness<State>(simulation, servers: count, from: first) { asked, _ in
-              asked.server == leader ? .applied(.swapped(false)) : others(asked.server, leader)
+        try forEachServer(inClustersOf: first == 1 ? 1...5 : 5...5) { count, position in
+          let leader = ServerID(position.number + first - 1)
+          try check.runOnce { simulation in
+            let harness = ClientHarness<State>(simulation, servers: count, from: first) {
+              received, _ in
+              received.server == leader
+                ? .applied(.swapped(false)) : otherResponse(received.server, leader)
             }
-            let said = await scene.outcome { await $0.ask(request) }
-            if said == .some(.swapped(false)), scene.servers.received.count <= limit ?? .max {
+            let result = await harness.outcome { await $0.ask(request) }
+            if result == .some(.swapped(false)), harness.servers.received.count <= limit ?? .max {
               return
             }
-            throw runs.violation(
-              "\(leader) had the answer, one of \(count) servers from S\(first) on.",
+            throw check.violation(
+              "The client didn't \(limit == nil ? "find" : "go straight to") leader \(leader).",
               [
-                Fact("it asked", scene.servers.contactOrder),
-                Fact("it returned", said.resultDescription),
+                Fact("cluster", (0..<count).map { ServerID(first + $0) }.listed),
+                Fact("sent to", harness.servers.contactOrder),
               ],
-              reference: KeyValue.Answer.swapped(false).shortDescription
-                + (limit.map { ", after asking \($0) servers at most" } ?? ""))
+              expected: KeyValue.Answer.swapped(false).shortDescription
+                + (limit.map { " after at most \($0) requests" } ?? ""),
+              actual: result.description(afterRequests: harness.servers.received.count))
           }
         }
       }

@@ -1,11 +1,10 @@
 internal import Contracts
-internal import Grading
 internal import Raft
 internal import RaftTesting
 internal import Simulator
 internal import Synchronization
 
-/// Servers that answer a client as a script says, and a record of what they were asked.
+/// Fake servers that respond to a client from a script and record its requests.
 final class ScriptedServers: ClientNetwork {
   struct ReceivedRequest: Sendable {
     let request: ClientRequest
@@ -13,9 +12,9 @@ final class ScriptedServers: ClientNetwork {
     let time: Duration
   }
 
-  /// What a server says; nil where the client hears nothing.
+  /// Returns a server's response to a request, or nil to let it time out.
   typealias Script =
-    @Sendable (_ asked: ReceivedRequest, _ before: [ReceivedRequest]) -> Contracts.Outcome?
+    @Sendable (_ received: ReceivedRequest, _ earlier: [ReceivedRequest]) -> Contracts.Outcome?
 
   private let simulation: Simulation
   private let script: Script
@@ -28,7 +27,7 @@ final class ScriptedServers: ClientNetwork {
 
   var received: [ReceivedRequest] { log.withLock { $0 } }
 
-  /// The servers in the order in which they were asked.
+  /// A list of the servers that the client contacted, in order.
   var contactOrder: String {
     let names = received.map(\.server.description)
     return names.isEmpty
@@ -39,14 +38,14 @@ final class ScriptedServers: ClientNetwork {
   func send(_ request: ClientRequest, to server: ServerID) async throws -> Contracts.Outcome {
     try Task.checkCancellation()
     let next = ReceivedRequest(request: request, server: server, time: simulation.now)
-    let before = log.withLock { log in
+    let earlier = log.withLock { log in
       log.append(next)
       return Array(log.dropLast())
     }
-    simulation.record("client", "asks \(server): \(request.command.text)")
-    guard let outcome = script(next, before) else {
+    simulation.record("client", "sends to \(server): \(request.command.text)")
+    guard let outcome = script(next, earlier) else {
       try await wait(.milliseconds(100))
-      simulation.record("client", "hears nothing of \(server)")
+      simulation.record("client", "times out waiting for \(server)")
       throw Unreachable(server)
     }
     try await wait(.milliseconds(2))
@@ -60,60 +59,11 @@ final class ScriptedServers: ClientNetwork {
     do {
       try await simulation.clock.sleep(for: duration)
     } catch {
-      // The run is over, and the client's caller has not gone away: it must not ask once more.
+      // If the simulation ended but the caller wasn't canceled, suspend forever to prevent a retry.
       guard Task.isCancelled else {
         return await withUnsafeContinuation { (_: UnsafeContinuation<Void, Never>) in }
       }
       throw error
-    }
-  }
-}
-
-/// The learner's client among scripted servers: S1 and so on, or others that follow each other.
-struct ClientHarness<State: ClientsChapter>: Sendable {
-  let simulation: Simulation
-  let servers: ScriptedServers
-  let client: State
-
-  init(
-    _ simulation: Simulation, servers count: Int = 3, from first: Int = 1, attempts: Int = 30,
-    _ script: @escaping ScriptedServers.Script
-  ) {
-    self.simulation = simulation
-    servers = ScriptedServers(simulation, script)
-    client = State(
-      servers: (0..<count).map { ServerID(first + $0) }, network: servers, attempts: attempts)
-  }
-
-  /// What a call comes to; nil if it has not returned after a minute.
-  func outcome(
-    of call: @escaping @Sendable (State) async -> KeyValue.Answer?
-  ) async -> KeyValue.Answer?? {
-    let answers = TaskResults<KeyValue.Answer?>()
-    let task = simulation.spawn { [client] in answers[1] = await call(client) }
-    await wait(atMost: .seconds(60)) { answers[1] != nil }
-    task.cancel()
-    return answers[1]
-  }
-
-  /// Lets time pass, until `isOver` holds.
-  func wait(atMost limit: Duration, until isOver: () -> Bool = { false }) async {
-    let end = simulation.now + limit
-    while simulation.now < end, !isOver() { await wait(.milliseconds(5)) }
-  }
-
-  private func wait(_ duration: Duration) async {
-    try? await simulation.clock.sleep(for: duration)
-  }
-}
-
-extension KeyValue.Answer?? {
-  /// "done", "nil" or "nothing yet".
-  var resultDescription: String {
-    switch self {
-    case nil: "nothing yet"
-    case .some(nil): "nil"
-    case .some(let answer?): answer.shortDescription
     }
   }
 }

@@ -4,196 +4,183 @@ internal import Raft
 internal import RaftTesting
 internal import Simulator
 
-/// 7.5: a client that numbers its commands, so that servers know them again.
+/// Step 7.5: the client numbers its commands so that servers can detect duplicates.
 extension ClientsChecks {
   @Checks static var sequenceNumberChecks: [Check] {
     Checks.defaults(calling: "call(operation)", section: section(of: "7.5"))
 
-    Check("7.5.registers", "A client registers once, and gives that number with each command.") {
-      runs in
-      try runs.runOnce { simulation in
-        let scene = makeHarness(simulation) { _, _ in .applied(.done) }
+    Check("7.5.registers", "A client registers once, and sends its client ID with every command.") {
+      check in
+      try check.runOnce { simulation in
+        let harness = makeHarness(simulation) { _, _ in .applied(.done) }
         for number in 1...3 {
-          let said = await scene.outcome { await $0.call(put(number)) }
-          try runs.expect(
-            said == .some(.done),
-            "The servers answer each request at once.",
-            [
-              Fact("it asked", scene.servers.requestSummary),
-              Fact("it returned", said.resultDescription),
-            ],
-            reference: "done")
+          let result = await harness.outcome { await $0.call(put(number)) }
+          try check.expect(
+            result == .some(.done),
+            "The call didn't return its result, although the servers respond to every request.",
+            [harness.servers.requestsFact], expected: "done", actual: result.resultDescription)
         }
-        let registrations = scene.servers.received.count { $0.request == .register }
-        let clients = Set(scene.servers.commands.map(\.client))
-        try runs.expect(
-          registrations == 1 && clients == [5],
-          "Three operations were called, one after another.",
-          [Fact("it asked", scene.servers.requestSummary)],
-          reference: "register, and then three commands of client 5")
+        let registrations = harness.servers.received.count { $0.request == .register }
+        let clients = Set(harness.servers.commands.map(\.client)).sorted()
+        try check.expect(
+          "The client didn't use a single session for three consecutive calls.",
+          [harness.servers.requestsFact],
+          equal: ComparedValue("registrations", expected: 1, actual: registrations),
+          ComparedValue("client IDs", expected: [5], actual: clients))
       }
-      try runs.runOnce { simulation in
-        let scene = ClientHarness<State>(simulation) { _, _ in nil }
-        let said = await scene.outcome { await $0.call(put(1)) }
-        try runs.expect(
-          said == .some(nil) && scene.servers.commands.isEmpty,
-          "No server answered, so the client has no number.",
-          [
-            Fact("it asked", scene.servers.requestSummary),
-            Fact("it returned", said.resultDescription),
-          ],
-          reference: "nil, and no command")
+      try check.runOnce { simulation in
+        let harness = ClientHarness<State>(simulation) { _, _ in nil }
+        let result = await harness.outcome { await $0.call(put(1)) }
+        try check.expect(
+          "The client didn't give up when no server responded to its registration.",
+          [harness.servers.requestsFact],
+          equal: ComparedValue("result", expected: .some(nil), actual: result) {
+            $0.resultDescription
+          },
+          ComparedValue("commands sent", expected: 0, actual: harness.servers.commands.count))
       }
     }
 
     Check(
-      "7.5.same-number", "A new operation gets a new number. One that is sent again keeps it."
-    ) { runs in
-      try runs.runOnce { simulation in
-        let scene = makeHarness(simulation, attempts: 3) { _, _ in nil }
-        for number in 1...3 { _ = await scene.outcome { await $0.call(put(number)) } }
-        let commands = scene.servers.commands
-        try runs.expect(
-          Set(commands.map(\.id)).count == 3 && Set(commands).count == 3,
-          "With attempts = 3, no server answered three operations, one after another.",
-          [Fact("it asked", scene.servers.requestSummary)],
-          reference: "one number for each operation")
+      "7.5.same-number", "Each operation gets a new sequence number, and its retries reuse it."
+    ) { check in
+      try check.runOnce { simulation in
+        let harness = makeHarness(simulation, attempts: 3) { _, _ in nil }
+        for number in 1...3 { _ = await harness.outcome { await $0.call(put(number)) } }
+        let commands = harness.servers.commands
+        try check.expect(
+          "Three consecutive operations timed out, and the client didn't give each one number.",
+          [Fact("attempts", "3"), harness.servers.requestsFact],
+          equal: ComparedValue(
+            "distinct numbers", expected: 3, actual: Set(commands.map(\.id)).count),
+          ComparedValue("distinct commands", expected: 3, actual: Set(commands).count))
       }
     }
 
-    // Kills: one command for two calls that ask for the same.
-    Check("7.5.its-own", "Several calls may be under way. Each gets its own answer.") { runs in
+    // Catches merging identical concurrent calls into one command.
+    Check("7.5.its-own", "Calls can be concurrent, and each one gets its own response.") { check in
       let swap = KeyValue.Operation.compareAndSet(key: "x", expected: nil, value: "1")
       for operation in [.get(key: "x"), swap] {
-        try runs.runSeeds(10) { simulation in
-          // The answers differ, so that it shows for which command each was.
-          let scene = makeHarness(simulation) { command, _ in
+        try check.runSeeds(10) { simulation in
+          // Each response names its command, so a mix-up is visible.
+          let harness = makeHarness(simulation) { command, _ in
             simulation.randomInt(below: 3) == 0 ? nil : .applied(.value(command.id))
           }
-          // Otherwise the five register while the others do.
-          if simulation.randomInt(below: 2) == 0 { _ = await scene.client.call(put(1)) }
-          let answers = TaskResults<KeyValue.Answer?>()
+          // Register first in half the runs. In the others, the five calls race to register.
+          if simulation.randomInt(below: 2) == 0 { _ = await harness.client.call(put(1)) }
+          let results = TaskResults<KeyValue.Answer?>()
           await runConcurrently(5) { number in
-            { answers[number] = await scene.client.call(operation) }
+            { results[number] = await harness.client.call(operation) }
           }
-          try runs.expect(
-            Set(answers.inOrder.compactMap(\.self)).count == 5,
-            "“\(operation.command.text)” was called five times at once. Each command got an "
-              + "answer of its own.",
+          let distinctCount = Set(results.inOrder.compactMap(\.self)).count
+          try check.expect(
+            distinctCount == 5,
+            "Five concurrent “\(operation.command.text)” calls didn't each get their own response.",
             [
-              Fact("it asked", scene.servers.requestSummary),
-              Fact(
-                "they returned",
-                answers.inOrder.map { $0?.shortDescription ?? "nil" }.commaSeparated),
-            ], reference: "five numbers, and five answers")
+              harness.servers.requestsFact,
+              Fact("results", results.inOrder.map { $0?.shortDescription ?? "nil" }.commaSeparated),
+            ], expected: "distinct responses 5", actual: "distinct responses \(distinctCount)")
         }
       }
     }
 
     Check(
-      "7.5.awaited", "`firstAwaited` is never above the number of a call that is under way."
-    ) { runs in
-      try runs.runOnce { simulation in
-        // The first two are never answered.
-        let scene = makeHarness(simulation) { command, _ in
+      "7.5.awaited", "`firstAwaited` never exceeds the sequence number of a call that's in flight."
+    ) { check in
+      try check.runOnce { simulation in
+        // The first two commands never get a response.
+        let harness = makeHarness(simulation) { command, _ in
           ["k1", "k2"].contains(command.operation.key) ? nil : .applied(.done)
         }
-        _ = await scene.client.call(put(9))
-        for number in 1...2 { simulation.spawn { _ = await scene.client.call(put(number)) } }
-        await scene.wait(atMost: .milliseconds(10))
-        for number in 10...300 { _ = await scene.client.call(put(number)) }
-        // Long enough for the client to send the first two again.
-        await scene.wait(atMost: .milliseconds(250))
-        guard let problem = scene.servers.firstAwaitedProblem else { return }
-        throw runs.violation(problem.happened, problem.facts, reference: problem.right)
+        _ = await harness.client.call(put(9))
+        for number in 1...2 { simulation.spawn { _ = await harness.client.call(put(number)) } }
+        await harness.wait(atMost: .milliseconds(10))
+        for number in 10...300 { _ = await harness.client.call(put(number)) }
+        // Wait long enough for the client to retry the first two.
+        await harness.wait(atMost: .milliseconds(250))
+        guard let problem = harness.servers.firstAwaitedProblem else { return }
+        throw problem.violation(check)
       }
     }
 
     Check(
-      "7.5.moves-on", "What has ended is no longer awaited, whether it was answered or given up."
-    ) { runs in
-      for isAnswered in [true, false] {
-        try runs.runOnce { simulation in
-          let scene = makeHarness(simulation, attempts: 3) { command, _ in
-            isAnswered || command.operation == put(4) ? .applied(.done) : nil
+      "7.5.moves-on", "A finished call is no longer awaited, whether it got a response or gave up."
+    ) { check in
+      for getsResponses in [true, false] {
+        try check.runOnce { simulation in
+          let harness = makeHarness(simulation, attempts: 3) { command, _ in
+            getsResponses || command.operation == put(4) ? .applied(.done) : nil
           }
-          for number in 1...4 { _ = await scene.outcome { await $0.call(put(number)) } }
-          guard let last = scene.servers.commands.last, last.firstAwaited < last.number else {
+          for number in 1...4 { _ = await harness.outcome { await $0.call(put(number)) } }
+          guard let last = harness.servers.commands.last, last.firstAwaited < last.number else {
             return
           }
-          throw runs.violation(
-            "Three calls had " + (isAnswered ? "their answers" : "given up")
-              + ", and a fourth one came.",
-            [Fact("its number", "\(last.number)"), Fact("firstAwaited", "\(last.firstAwaited)")],
-            reference: "\(last.number)")
+          throw check.violation(
+            "The client still awaits an earlier call, although all three "
+              + (getsResponses ? "got responses." : "gave up."),
+            [Fact("sequence number", "\(last.number)")],
+            expected: "firstAwaited \(last.number)", actual: "firstAwaited \(last.firstAwaited)")
         }
       }
-      try runs.runOnce { simulation in
-        let scene = makeHarness(simulation) { command, before in
-          before.contains { $0.command?.operation == command.operation } ? .applied(.done) : nil
+      try check.runOnce { simulation in
+        let harness = makeHarness(simulation) { command, earlier in
+          earlier.contains { $0.command?.operation == command.operation } ? .applied(.done) : nil
         }
         for number in 1...30 {
-          simulation.spawn { _ = await scene.client.call(put(number)) }
-          await scene.wait(atMost: .milliseconds(60))
+          simulation.spawn { _ = await harness.client.call(put(number)) }
+          await harness.wait(atMost: .milliseconds(60))
         }
-        guard let last = scene.servers.commands.last(where: { $0.operation == put(30) }),
+        guard let last = harness.servers.commands.last(where: { $0.operation == put(30) }),
           last.firstAwaited < last.number - 10
         else { return }
-        throw runs.violation(
-          "Thirty calls came. Each began before the last one had its answer, and ended soon.",
-          [Fact("its number", "\(last.number)"), Fact("firstAwaited", "\(last.firstAwaited)")],
-          reference: "a number of the last calls")
+        throw check.violation(
+          "firstAwaited fell far behind during 30 short, overlapping calls.",
+          [Fact("sequence number", "\(last.number)")],
+          expected: "firstAwaited at least \(last.number - 10)",
+          actual: "firstAwaited \(last.firstAwaited)")
       }
     }
 
     Check(
       "7.5.expired",
-      "“Expired” says nothing about earlier attempts: the outcome is unknown. Register again for "
-        + "the next command."
-    ) { runs in
-      try runs.runOnce { simulation in
-        // The second attempt comes too late.
-        let scene = makeHarness(simulation) { command, before in
+      "An expired session says nothing about earlier attempts, so the outcome is unknown. The "
+        + "client registers again for its next command."
+    ) { check in
+      try check.runOnce { simulation in
+        // The first attempt times out, and the session expires before the retry.
+        let harness = makeHarness(simulation) { command, earlier in
           guard command.client == 5 else { return .applied(.done) }
-          return before.contains { $0.command != nil } ? .applied(.expired) : nil
+          return earlier.contains { $0.command != nil } ? .applied(.expired) : nil
         }
-        let said = await scene.outcome { await $0.call(put(1)) }
-        let names = Set(scene.servers.commands.map(\.id))
-        try runs.expect(
-          said == .some(nil) && names.count == 1,
-          "The first attempt got no answer, and the second one “expired”.",
-          [
-            Fact("it asked", scene.servers.requestSummary),
-            Fact("it returned", said.resultDescription),
-          ],
-          reference: "nil, and no other number for this operation")
-        let next = await scene.outcome { await $0.call(put(2)) }
-        try runs.expect(
+        let result = await harness.outcome { await $0.call(put(1)) }
+        let commandIDs = Set(harness.servers.commands.map(\.id))
+        try check.expect(
+          "The client mishandled a retry that came back expired.", [harness.servers.requestsFact],
+          equal: ComparedValue("result", expected: .some(nil), actual: result) {
+            $0.resultDescription
+          },
+          ComparedValue("numbers used", expected: 1, actual: commandIDs.count))
+        let next = await harness.outcome { await $0.call(put(2)) }
+        try check.expect(
           next == .some(.done),
-          "The servers had forgotten the client, and it had another operation.",
-          [
-            Fact("it asked", scene.servers.requestSummary),
-            Fact("it returned", next.resultDescription),
-          ],
-          reference: "done, after it registered again")
+          "The client didn't register again and complete its next call after its session expired.",
+          [harness.servers.requestsFact], expected: "done", actual: next.resultDescription)
       }
     }
 
     Check(
       "7.5.in-trouble",
-      "All this holds as well while servers are down or forget clients, and some callers go away. "
-        + "Then the next call has its answer."
-    ) { runs in
-      try runs.runSeeds(40) { simulation in
+      "These rules also hold while servers are down, sessions expire, and calls are canceled. Once "
+        + "the faults end, the next call succeeds."
+    ) { check in
+      try check.runSeeds(40) { simulation in
         guard let problem = await ClientStressRun<State>(simulation).problem else { return }
-        var finding = runs.violation(
-          "Many calls came, some of them at the same time. " + problem.happened, problem.facts,
-          reference: problem.right)
+        var violation = problem.violation(check, history: "many overlapping calls during faults")
         let shown = Set(problem.commands.map { ClientRequest.command($0).command.text })
-        finding.trace = simulation.trace.filter { event in
+        violation.trace = simulation.trace.filter { event in
           shown.contains { event.text.hasSuffix(": \($0)") }
         }
-        throw finding
+        throw violation
       }
     }
   }
@@ -202,17 +189,17 @@ extension ClientsChecks {
     .put(key: "k\(number)", value: "\(number)")
   }
 
-  /// Servers that register clients from number 5 on, and answer commands as `script` says.
+  /// Returns a harness whose servers assign client IDs from 5 and answer commands using `script`.
   private static func makeHarness(
     _ simulation: Simulation, attempts: Int = 30,
     _ script:
-      @escaping @Sendable (NumberedCommand, _ before: [ScriptedServers.ReceivedRequest])
+      @escaping @Sendable (NumberedCommand, _ earlier: [ScriptedServers.ReceivedRequest])
       -> Contracts.Outcome?
   ) -> ClientHarness<State> {
-    ClientHarness(simulation, attempts: attempts) { asked, before in
-      switch asked.request {
-      case .register: before.nextRegistration
-      case .command(let command): script(command, before)
+    ClientHarness(simulation, attempts: attempts) { received, earlier in
+      switch received.request {
+      case .register: earlier.nextRegistration
+      case .command(let command): script(command, earlier)
       }
     }
   }
@@ -225,26 +212,27 @@ extension ScriptedServers.ReceivedRequest {
 }
 
 extension ScriptedServers {
-  /// The commands that it was asked for, again and again.
+  /// Every command received, including retries.
   var commands: [NumberedCommand] { received.compactMap(\.command) }
 
-  /// The requests in words, the last ones where there are many.
-  var requestSummary: String {
-    let told = received.map { asked in
-      asked.command.map { "\($0.id) \($0.operation.command.text)" } ?? "register"
+  /// A fact that lists the most recent requests.
+  var requestsFact: Fact {
+    let requests = received.map { request in
+      request.command.map { "\($0.id) \($0.operation.command.text)" } ?? "register"
     }
-    return (told.count > 8 ? "…, " : "") + Array(told.suffix(8)).commaSeparated
+    return Fact(
+      "sent", (requests.count > 8 ? "…, " : "") + Array(requests.suffix(8)).commaSeparated)
   }
 }
 
 extension [ScriptedServers.ReceivedRequest] {
-  /// What the next client hears that registers: the first one gets number 5.
+  /// The response to the next registration. Client IDs start at 5.
   var nextRegistration: Contracts.Outcome {
     .applied(.registered(5 + count { $0.request == .register }))
   }
 }
 
 extension [String] {
-  /// "a, b, c".
+  /// The elements separated by commas, or "nothing" if there are none.
   var commaSeparated: String { isEmpty ? "nothing" : joined(separator: ", ") }
 }

@@ -3,30 +3,30 @@ internal import Grading
 internal import RaftTesting
 internal import Simulator
 
-/// 7.3: a state machine that remembers so many clients and no more.
+/// Step 7.3: limiting the number of sessions.
 extension ClientsChecks {
   @Checks static var evictionChecks: [Check] {
     let call = "forgetClient()"
     evictionCheck(
-      "7.3.new-number", "No client gets the number of another one, also not of a forgotten one.",
+      "7.3.new-number", "A client ID is never reused, even after its session is evicted.",
       calling: "register()"
     ) { $0.accesses.allSatisfy { $0 == nil } }
 
     evictionCheck(
       "7.3.least-recent",
-      "The client goes whose last request is the longest ago, be it to register or a command.",
+      "The least recently used session is evicted. Both registrations and commands count as use.",
       calling: call
     ) { !$0.hasEvictedAccess }
 
     evictionCheck(
-      "7.3.expired", "A client that was forgotten is not a new one: it has to register again.",
+      "7.3.expired", "An evicted client's commands expire, and it has to register again.",
       calling: call
     ) { $0.hasEvictedAccess }
 
     machineCheck(
-      "7.3.same", "Every server comes to the same state, since it has the same log.",
+      "7.3.same", "Servers that apply the same log reach the same state.",
       calling: call
-    ) { runs in
+    ) { check in
       let states = (1...2).map { _ in
         var machine = Machine(most: 3)
         for _ in 1...5 {
@@ -35,13 +35,12 @@ extension ClientsChecks {
         }
         return contents(of: machine)
       }
-      try runs.expect(
-        states[0] == states[1],
-        "Two servers had the same log.",
-        [Fact("one holds", states[0]), Fact("the other holds", states[1])], reference: "the same")
+      try check.expect(
+        states[0] == states[1], "Two state machines applied the same log, and the second diverged.",
+        expected: states[0], actual: states[1])
     }
 
-    memoryCheck("7.3.memory", "Forgotten clients leave nothing behind.", calling: call) {
+    memoryCheck("7.3.memory", "An evicted session uses no memory.", calling: call) {
       machine, count in
       for _ in 1...count {
         guard case .registered(let client) = machine.apply(.register) else { return }
@@ -56,63 +55,70 @@ extension ClientsChecks {
   }
 
   private static func evictionCheck(
-    _ id: String, _ sentence: String, calling call: String,
-    _ isWanted: @escaping @Sendable (AccessPattern) -> Bool
+    _ id: String, _ statement: String, calling call: String,
+    _ isIncluded: @escaping @Sendable (AccessPattern) -> Bool
   ) -> Check {
-    machineCheck(id, sentence, calling: call) { runs in
-      for visits in AccessPattern.all where isWanted(visits) {
-        for isOdd in [false, true] { try verifyEviction(visits, isReordered: isOdd, runs) }
-        try verifyEviction(visits, isReordered: false, repeats: true, runs)
+    machineCheck(id, statement, calling: call) { check in
+      for pattern in AccessPattern.all where isIncluded(pattern) {
+        for isReordered in [false, true] {
+          try verifyEviction(pattern, isReordered: isReordered, check)
+        }
+        try verifyEviction(pattern, isReordered: false, repeats: true, check)
       }
     }
   }
 
+  /// Plays an access pattern and verifies that the right sessions are evicted.
+  ///
   /// - Parameters:
-  ///   - isOdd: whether clients begin with a get, and send two commands at a time.
-  ///   - repeats: whether each of them sends its first command again and again.
+  ///   - isReordered: Whether each client starts with a get and sends its commands in swapped
+  ///     pairs.
+  ///   - repeats: Whether each client keeps retrying its first command.
   private static func verifyEviction(
-    _ visits: AccessPattern, isReordered: Bool, repeats: Bool = false, _ runs: CheckContext
+    _ pattern: AccessPattern, isReordered: Bool, repeats: Bool = false, _ check: CheckContext
   ) throws {
-    var machine = Machine(most: visits.capacity)
-    var names: [Int] = []
+    var machine = Machine(most: pattern.capacity)
+    var ids: [Int] = []
     var numbers: [Int: Int] = [:]
-    var facts = [Fact("room for", visits.capacity == 1 ? "1 client" : "\(visits.capacity) clients")]
-    for (visit, isKnown) in zip(visits.accesses, visits.liveSessionFlags()) {
-      guard let visit else {
-        let said = machine.apply(.register)
-        guard case .registered(let name) = said, !names.contains(name) else {
-          throw runs.violation(
-            "A new client registered.", facts + [Fact("it said", said.shortDescription)],
-            reference: "a number that no client has had")
+    var facts = [Fact("session limit", "\(pattern.capacity)")]
+    for (access, hasSession) in zip(pattern.accesses, pattern.liveSessionFlags()) {
+      guard let access else {
+        let result = machine.apply(.register)
+        guard case .registered(let id) = result, !ids.contains(id) else {
+          throw check.violation(
+            "A new client didn't get a fresh ID.", facts, expected: "an ID that was never used",
+            actual: result.shortDescription)
         }
-        names.append(name)
-        facts.append(Fact("a new client", said.shortDescription))
+        ids.append(id)
+        facts.append(Fact("new client", result.shortDescription))
         continue
       }
-      numbers[visit] = repeats ? 1 : numbers[visit, default: 0] + 1
+      numbers[access] = repeats ? 1 : numbers[access, default: 0] + 1
       let command = NumberedCommand.next(
-        of: names[visit], numbers[visit] ?? 0, isReordered: isReordered)
-      let said = machine.apply(.command(command))
-      let right = !isKnown ? KeyValue.Answer.expired : command.isGet ? .value(nil) : .swapped(true)
-      let fact = Fact("client \(names[visit])", said.shortDescription)
-      try runs.expect(
-        said == right,
-        isKnown
-          ? "Client \(names[visit]) has been forgotten, and another one should have been."
-            + (repeats ? " A command that comes again is a request, too." : "")
-          : "Client \(names[visit]) should have been forgotten by then.",
-        facts.prefix(1) + facts.dropFirst().suffix(12) + [fact], reference: right.shortDescription)
+        of: ids[access], numbers[access] ?? 0, isReordered: isReordered)
+      let result = machine.apply(.command(command))
+      let expected =
+        !hasSession ? KeyValue.Answer.expired : command.isGet ? .value(nil) : .swapped(true)
+      let fact = Fact("client \(ids[access])", result.shortDescription)
+      try check.expect(
+        result == expected,
+        hasSession
+          ? "Client \(ids[access]) should still have its session, but its command failed."
+            + (repeats ? " A retry counts as use, too." : "")
+          : "Client \(ids[access]) should have been evicted by now.",
+        facts.prefix(1) + facts.dropFirst().suffix(12) + [fact],
+        expected: expected.shortDescription, actual: result.shortDescription)
       facts.append(fact)
     }
   }
 }
 
-/// What clients do, one after another: nil for a new client, or the client that has a new
-/// command. The first client is 0.
+/// A sequence of registrations and commands, for a machine with a given session limit.
 private struct AccessPattern {
   var capacity: Int
+  /// Nil for a registration, or else the zero-based index of the client that sends a command.
   var accesses: [Int?]
-  /// Whether a client comes that is forgotten.
+  /// Whether an evicted client sends a command.
   var hasEvictedAccess = false
 
   static let all =
@@ -123,47 +129,47 @@ private struct AccessPattern {
         capacity: 3, accesses: [nil, nil, nil] + Array(repeating: 2, count: 2_000) + [nil, 1]),
     ]
 
-  /// Every order of up to six visits.
-  private static let short: [AccessPattern] = (1...3).flatMap { room in
-    var found = [AccessPattern(capacity: room, accesses: [nil])]
+  /// Every pattern of up to six accesses.
+  private static let short: [AccessPattern] = (1...3).flatMap { capacity in
+    var patterns = [AccessPattern(capacity: capacity, accesses: [nil])]
     var offset = 0
-    while offset < found.count, found[offset].accesses.count < 6 {
-      let visits = found[offset].accesses
-      for next in [nil] + (0..<visits.count { $0 == nil }).map({ $0 }) as [Int?] {
-        found.append(AccessPattern(capacity: room, accesses: visits + [next]))
+    while offset < patterns.count, patterns[offset].accesses.count < 6 {
+      let accesses = patterns[offset].accesses
+      for next in [nil] + (0..<accesses.count { $0 == nil }).map({ $0 }) as [Int?] {
+        patterns.append(AccessPattern(capacity: capacity, accesses: accesses + [next]))
       }
       offset += 1
     }
-    return found.map { visits in
-      var visits = visits
-      visits.hasEvictedAccess = visits.liveSessionFlags().contains(false)
-      return visits
+    return patterns.map { pattern in
+      var pattern = pattern
+      pattern.hasEvictedAccess = pattern.liveSessionFlags().contains(false)
+      return pattern
     }
   }
 
-  /// For each visit, whether the client is known by then.
+  /// Returns whether the client has a session, for each access.
   func liveSessionFlags() -> [Bool] {
-    var known: [Int] = []
+    var sessions: [Int] = []
     var clients = 0
-    return accesses.map { visit in
-      if let visit, !known.contains(visit) { return false }
-      let client = visit ?? clients
-      if visit == nil {
+    return accesses.map { access in
+      if let access, !sessions.contains(access) { return false }
+      let client = access ?? clients
+      if access == nil {
         clients += 1
-        if known.count == capacity { known.removeFirst() }
+        if sessions.count == capacity { sessions.removeFirst() }
       }
-      known.removeAll { $0 == client }
-      known.append(client)
+      sessions.removeAll { $0 == client }
+      sessions.append(client)
       return true
     }
   }
 }
 
 extension NumberedCommand {
-  /// A client's next command: it puts a key that no other command puts.
+  /// Returns a client's next command, which writes a key that no other command uses.
   ///
-  /// - Parameter isOdd: whether the first one is a get; and, of two, the one with the higher number
-  ///   comes first.
+  /// - Parameter isReordered: Whether the first command is a get, and each pair of commands arrives
+  ///   with the higher sequence number first.
   fileprivate static func next(of client: Int, _ count: Int, isReordered: Bool) -> NumberedCommand {
     let key = "\(client).\(count)"
     let first = isReordered ? count - (count + 1) % 2 : count

@@ -2,27 +2,26 @@ internal import Contracts
 internal import Raft
 internal import Simulator
 
-/// Clients that number their commands as they should, and a log in which these stand: some of them
-/// twice, and some not in their order.
+/// Generates logs of commands from well-behaved clients, including duplicates and reordering.
 struct SessionWorkload {
-  /// How many commands of a client are under way at most.
+  /// The maximum number of commands that a client has in flight.
   var maxInFlight = 1
-  /// Whether a command may come again.
+  /// Whether a command can appear more than once.
   var hasDuplicates = true
-  /// Whether the clients say which answers they have.
+  /// Whether clients advance `firstAwaited` as they receive responses.
   var acknowledgesResponses = false
 
-  /// Logs of two to ten commands, the shortest first. Every second one is of client 1 alone, the
-  /// others are of clients 1 and 2.
+  /// Logs of two to ten commands, shortest first, alternating between one client and two. Longer
+  /// logs follow if commands can overlap.
   var logs: [[NumberedCommand]] {
     (0..<3_000).map { seed in
-      var chance = SeededGenerator(seed: UInt64(seed))
-      return log(length: 2 + seed * 9 / 3_000, of: 1 + seed % 2, using: &chance)
+      var rng = SeededGenerator(seed: UInt64(seed))
+      return log(length: 2 + seed * 9 / 3_000, of: 1 + seed % 2, using: &rng)
     } + (maxInFlight > 1 ? longLogs : [])
   }
 
-  /// Two hundred clients that await all their answers. In the end each asks for its first command
-  /// again, and more than a thousand others have come since.
+  /// A log in which 200 clients await all their responses, and each retries its first command after
+  /// more than 1,000 other commands.
   static var longAwaited: [NumberedCommand] {
     (Array(1...6) + [1]).flatMap { number in
       (1...200).map { client in
@@ -33,52 +32,52 @@ struct SessionWorkload {
     }
   }
 
-  /// Many clients, and many commands under way. Numbers have to rise, and need not do so by one.
+  /// Logs with many clients and many commands in flight, whose sequence numbers have gaps.
   private var longLogs: [[NumberedCommand]] {
     (0..<60).map { seed in
-      var chance = SeededGenerator(seed: UInt64(seed))
-      return log(length: 200, of: 12, steps: [1, 10, 100, 1_000], using: &chance)
+      var rng = SeededGenerator(seed: UInt64(seed))
+      return log(length: 200, of: 12, increments: [1, 10, 100, 1_000], using: &rng)
     }
   }
 
   private func log(
-    length: Int, of clients: Int, steps: [Int] = [1], using chance: inout SeededGenerator
+    length: Int, of clients: Int, increments: [Int] = [1], using rng: inout SeededGenerator
   ) -> [NumberedCommand] {
-    let atOnce = steps.count > 1 ? maxInFlight * 10 : maxInFlight
+    let limit = increments.count > 1 ? maxInFlight * 10 : maxInFlight
     var log: [NumberedCommand] = []
     var sent: [Int: [NumberedCommand]] = [:]
     var answered: Set<String> = []
     while log.count < length {
-      let client = chance.pick(from: clients) + 1
-      let own = sent[client, default: []]
-      let awaited = own.filter { !answered.contains($0.id) }
-      if awaited.count < atOnce, chance.pick(from: 2) == 0 || own.isEmpty {
-        let number = (own.last?.number ?? 0) + steps[chance.pick(from: steps.count)]
-        let first = acknowledgesResponses ? awaited.first?.number ?? number : 1
+      let client = rng.pick(from: clients) + 1
+      let commands = sent[client, default: []]
+      let awaited = commands.filter { !answered.contains($0.id) }
+      if awaited.count < limit, rng.pick(from: 2) == 0 || commands.isEmpty {
+        let number = (commands.last?.number ?? 0) + increments[rng.pick(from: increments.count)]
+        let firstAwaited = acknowledgesResponses ? awaited.first?.number ?? number : 1
         let next = NumberedCommand(
-          client: client, number: number, firstAwaited: first,
-          operation(value: "\(client)/\(number)", using: &chance))
+          client: client, number: number, firstAwaited: firstAwaited,
+          operation(value: "\(client)/\(number)", using: &rng))
         sent[client, default: []].append(next)
         continue
       }
-      var next = own[chance.pick(from: own.count)]
+      var next = commands[rng.pick(from: commands.count)]
       guard hasDuplicates || !log.contains(next) else { continue }
-      // When it asks again, it may await less than before.
-      if acknowledgesResponses, awaited.contains(next), chance.pick(from: 2) == 0 {
+      // A retry may carry a higher `firstAwaited` than the original.
+      if acknowledgesResponses, awaited.contains(next), rng.pick(from: 2) == 0 {
         next = NumberedCommand(
           client: client, number: next.number, firstAwaited: awaited[0].number, next.operation)
       }
       log.append(next)
-      // The client may have heard the answer, or not.
-      if !hasDuplicates || chance.pick(from: 2) == 0 { answered.insert(next.id) }
+      // The response may or may not reach the client.
+      if !hasDuplicates || rng.pick(from: 2) == 0 { answered.insert(next.id) }
     }
     return log
   }
 
   private func operation(
-    value: String, using chance: inout SeededGenerator
+    value: String, using rng: inout SeededGenerator
   ) -> KeyValue.Operation {
-    switch chance.pick(from: 4) {
+    switch rng.pick(from: 4) {
     case 0: .put(key: "x", value: value)
     case 1: .get(key: "x")
     case 2: .delete(key: "x")
@@ -88,11 +87,11 @@ struct SessionWorkload {
 }
 
 extension NumberedCommand {
-  /// By which servers know it again: "3/8" for client 3, number 8.
+  /// The key that servers deduplicate by, such as "3/8" for client 3, sequence number 8.
   var id: String { "\(client)/\(number)" }
 
   var isGet: Bool { if case .get = operation { true } else { false } }
 
-  /// "client 1, number 2: get x".
+  /// A short description, such as "client 1, number 2: get x".
   var summary: String { "client \(client), number \(number): \(operation.command.text)" }
 }

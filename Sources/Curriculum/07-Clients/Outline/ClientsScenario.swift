@@ -1,19 +1,19 @@
-/// What happens between clients and a cluster, by the name that `simulate 7 --faults` takes.
+/// A fault scenario for clients and their cluster, as named by `simulate 7 --faults`.
 public enum ClientsScenario: String, Hashable, Sendable, CaseIterable {
-  /// Nothing.
+  /// No faults.
   case none
-  /// What the chapter opens with: a client does not hear the answer, and asks again.
+  /// The chapter's opening example: a response is lost, and the client retries.
   case lostAnswer = "lost-answer"
-  /// Of a hundred requests and answers of clients, twenty are lost.
+  /// The network drops 20 percent of client requests and responses.
   case lostAnswers = "lost-answers"
-  /// One leader after another crashes, and comes back.
+  /// One leader after another crashes and restarts.
   case leaderCrashes = "leader-crashes"
-  /// Crashes, pauses, cuts and lost messages by chance, and lost answers besides.
+  /// Random crashes, pauses, partitions, and dropped messages, including client responses.
   case random
 }
 
 extension ClientsScenario {
-  /// How many servers it takes.
+  /// The cluster sizes that the scenario supports.
   public var sizes: ClosedRange<Int> {
     switch self {
     case .leaderCrashes: 3...5

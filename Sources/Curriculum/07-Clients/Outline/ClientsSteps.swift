@@ -13,8 +13,8 @@ extension Chapter {
     ],
     simulation: .init(
       .clusters(ClientsScenario.allCases.map { .init($0.rawValue, servers: $0.sizes) }),
-      "your clients of chapter 7, and servers that carry out each command at most once"),
+      "your chapter 7 clients, and servers that apply each command at most once"),
     suggestions: [
-      .init("simulate 7 --faults lost-answers", "your clients ask again, and nothing happens twice")
+      .init("simulate 7 --faults lost-answers", "watch your clients retry without duplicates")
     ])
 }

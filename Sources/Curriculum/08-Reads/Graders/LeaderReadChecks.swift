@@ -6,163 +6,180 @@ internal import Simulator
 
 extension Contracts.Outcome: Describable {}
 
-/// 8.4: a read that writes nothing, and sees all that was committed when it began.
+/// Step 8.4: a read appends nothing to the log, and sees everything committed before it started.
 extension ReadsChecks {
   @Checks static var leaderReadChecks: [Check] {
     Checks.defaults(calling: "read(key)", section: "§8")
 
-    // Kills: a follower that answers from its own store; a server that sends clients to itself.
-    Check("8.4.refused", "A server that does not lead refuses, and may name the leader.") { runs in
-      try forEachNonLeaderRole(runs) { scene, role in
-        let right = Contracts.Outcome.refused(leader: await scene.server.report.leader)
-        let read = scene.read()
-        await scene.run(until: scene.simulation.now + .milliseconds(5))
-        try runs.expect(
-          [right, .refused(leader: nil), .unknown].contains(read.result), "S1 is \(role).",
-          [Fact("read", read.resultDescription)], reference: right.shortDescription)
+    // Catches a follower that reads from its own store, and a server that redirects clients to
+    // itself.
+    Check("8.4.refused", "A server that isn't the leader rejects a read, and may name the leader.")
+    { check in
+      try forEachNonLeaderRole(check) { harness, role in
+        let expected = Contracts.Outcome.refused(leader: await harness.server.report.leader)
+        let read = harness.read()
+        await harness.run(until: harness.simulation.now + .milliseconds(5))
+        try check.expect(
+          [expected, .refused(leader: nil), .unknown].contains(read.result),
+          "S1 is \(role), but it didn't reject a read correctly.",
+          expected: expected.shortDescription, actual: read.resultDescription)
       }
     }
 
-    // Kills: a read through the log; an entry for each read.
-    Check("8.4.no-entry", "A read adds nothing to the log.") { runs in
-      try runMixedWorkload(runs) { scene, reads in
-        let log = await scene.log
-        try runs.expect(
+    // Catches appending the read itself, or any other entry, for each read.
+    Check("8.4.no-entry", "A read adds nothing to the log.") { check in
+      try runMixedWorkload(check) { harness, reads in
+        let log = await harness.log
+        try check.expect(
           log.lastIndex.number <= reads.count + 1,
-          "Clients wrote \(reads.count) times, and read as often.",
-          [Fact("entries in the log", "\(log.lastIndex)")],
-          reference: "\(reads.count + 1): S1's own, and one for each write")
+          "S1's log grew by more than one entry per write.",
+          [Fact("history", "\(reads.count) writes and \(reads.count) reads")],
+          expected: "\(reads.count + 1) entries, including the no-op",
+          actual: "\(log.lastIndex) entries")
       }
     }
 
     staleLeaderChecks
     freshQuorumCheck("8.4.since-the-call", "read(key)") { $0.readProbe }
 
-    // Kills: a look before the store is there; a read in a new term that is refused.
-    Check("8.4.applied", "A read waits until all that it must see is applied.") { runs in
-      // Later, a majority has answered S1, and it still knows of no commit.
+    // Catches reading before the read index is applied, and rejecting reads early in a term.
+    Check("8.4.applied", "A read waits until its read index has been applied.") { check in
+      // With the later start, a quorum has already replied, but S1 still knows of no commits.
       for (servers, start) in (1...5).flatMap({ [($0, 0), ($0, 30)] }) {
-        try runs.runOnce { simulation in
-          let scene = await makeNewLeader(simulation, servers: servers, rejections: 3)
-          await scene.run(until: .milliseconds(start))
-          let read = scene.read()
-          await scene.run(until: .milliseconds(800))
-          try runs.expect(
+        try check.runOnce { simulation in
+          let harness = await makeNewLeader(simulation, servers: servers, rejections: 3)
+          await harness.run(until: .milliseconds(start))
+          let read = harness.read()
+          await harness.run(until: .milliseconds(800))
+          try check.expect(
             read.result == .applied(.value("40")),
-            "The leader before S1 had put a to 40. S1 has just won, and its peers lack its entries "
-              + "at first.", [Fact("read", read.resultDescription)],
-            reference: "value \"40\", once it is applied")
+            "S1 has just won, and its read didn't return the previous leader's last write.",
+            [
+              Fact(
+                "history", "the previous leader set a to 40; S1's peers reject its entries at first"
+              )
+            ],
+            expected: Contracts.Outcome.applied(.value("40")).shortDescription,
+            actual: read.resultDescription)
         }
       }
       for (last, value) in [
         (.delete(key: "a"), nil), (.compareAndSet(key: "a", expected: "1", value: "2"), "2"),
       ] as [(KeyValue.Operation, String?)] {
-        try runs.runOnce { simulation in
+        try check.runOnce { simulation in
           let commands = Array(repeating: "put a 1", count: 9) + [last.command]
-          let scene = await makeNewLeader(
+          let harness = await makeNewLeader(
             simulation, servers: 3, rejections: 3, commands: commands, committed: 9)
-          let (read, right) = (scene.read(), Contracts.Outcome.applied(.value(value)))
-          await scene.run(until: .milliseconds(800))
-          try runs.expect(
-            read.result == right,
-            "S1 has just won. It has applied “put a 1”, and not yet “\(last.command)”, which the "
-              + "leader before it may have committed.", [Fact("read", read.resultDescription)],
-            reference: right.shortDescription)
+          let (read, expected) = (harness.read(), Contracts.Outcome.applied(.value(value)))
+          await harness.run(until: .milliseconds(800))
+          try check.expect(
+            read.result == expected,
+            "S1 has just won, and its read missed a command that may already be committed.",
+            [Fact("history", "S1 has applied “put a 1” but not yet “\(last.command)”")],
+            expected: expected.shortDescription, actual: read.resultDescription)
         }
       }
     }
 
-    // Kills: an index, or a value, that was taken when another read began.
-    Check("8.4.present", "A read finds what was there when it began, or what came later.") { runs in
-      try runMixedWorkload(runs) { _, reads in
-        for (least, read) in reads {
+    // Catches reusing an index or a value from an earlier read.
+    Check("8.4.present", "A read returns the value from when it started, or a newer one.") {
+      check in
+      try runMixedWorkload(check) { _, reads in
+        for (minimum, read) in reads {
           if case .applied(.value(let value)) = read.result,
-            value.flatMap({ Int($0) }) ?? 0 >= least
+            value.flatMap({ Int($0) }) ?? 0 >= minimum
           {
             continue
           }
-          throw runs.violation(
-            "Clients put 1, 2, 3 and so on, and others read meanwhile.",
+          throw check.violation(
+            "A read didn't return a current value while other clients were writing.",
             [
-              Fact("done when the read began", "put a \(least)"),
-              Fact("read", read.resultDescription),
+              Fact(
+                "history",
+                "clients set a to 1, 2, 3, …; “put a \(minimum)” finished before the read")
             ],
-            reference: "\(least) or more")
+            expected: "a value of at least \(minimum)", actual: read.resultDescription)
         }
       }
     }
 
-    // Kills: a read that waits for ever, or that answers with a value all the same.
-    Check("8.4.ends", "A read ends when its server leads no longer, and says so.") { runs in
-      try runs.runSeeds(4) { simulation in
-        let scene = await makeNewLeader(simulation, servers: 3, rejections: .max)
-        let read = scene.read()
-        await scene.run(until: .milliseconds(100))
-        await scene.deliverTerm5VoteRequest()
-        await scene.run(until: .milliseconds(700))
+    // Catches a read that waits forever, or returns a value anyway.
+    Check("8.4.ends", "A pending read is rejected when its server steps down.") { check in
+      try check.runSeeds(4) { simulation in
+        let harness = await makeNewLeader(simulation, servers: 3, rejections: .max)
+        let read = harness.read()
+        await harness.run(until: .milliseconds(100))
+        await harness.deliverTerm5VoteRequest()
+        await harness.run(until: .milliseconds(700))
         if case .refused(let hint) = read.result, hint != 1 { return }
-        try runs.expect(
+        try check.expect(
           read.result == .unknown,
-          "A client read from S1, whose peers lacked its entries. Then S3 opened a later term.",
-          [Fact("600 ms later", read.resultDescription)], reference: "refused")
+          "S1 stepped down during a read, but hadn't rejected it correctly 600 ms later.",
+          [Fact("history", "S1's peers kept rejecting its entries; then S3 started term 5")],
+          expected: "refused, without naming S1 as leader", actual: read.resultDescription)
       }
     }
 
     starvationCheck("8.4.busy", "read(key)") { $0.readProbe }
   }
 
-  /// Clients write 1, 2, 3, and others read meanwhile; `least` was done when the read began.
+  /// Writes 1, 2, 3, and so on while reading, and passes the reads to `body`.
+  ///
+  /// Each read comes with the highest value whose write had finished when it started.
   private static func runMixedWorkload(
-    _ runs: CheckContext,
-    _ judge:
+    _ check: CheckContext,
+    _ body:
       @escaping @Sendable (
-        ServerHarness<State>, [(least: Int, read: PendingCall<Contracts.Outcome>)]
+        ServerHarness<State>, [(minimum: Int, read: PendingCall<Contracts.Outcome>)]
       ) async throws -> Void
   ) throws {
-    try runs.runSeeds(15) { simulation in
-      let scene = ServerHarness<State>(simulation, servers: 1 + simulation.randomInt(below: 5)) {
+    try check.runSeeds(15) { simulation in
+      let harness = ServerHarness<State>(simulation, servers: 1 + simulation.randomInt(below: 5)) {
         _, _ in
         .heartbeat(success: true, after: .milliseconds(5 + simulation.randomInt(below: 40)))
       }
-      await scene.makeLeader()
-      let done = TaskResults<Bool>()
-      var reads: [(least: Int, read: PendingCall<Contracts.Outcome>)] = []
+      await harness.makeLeader()
+      let isApplied = TaskResults<Bool>()
+      var reads: [(minimum: Int, read: PendingCall<Contracts.Outcome>)] = []
       for number in 1...25 {
         let command = KeyValue.Operation.put(key: "a", value: "\(number)").command
         simulation.spawn {
-          if case .applied = await scene.server.submit(command) { done[number] = true }
+          if case .applied = await harness.server.submit(command) { isApplied[number] = true }
         }
-        // The commands enter the log in their order.
-        await scene.run(until: simulation.now + .milliseconds(1 + simulation.randomInt(below: 20)))
-        reads.append(((1...number).last { done[$0] == true } ?? 0, scene.read()))
+        // Waiting here ensures that the commands enter the log in order.
+        await harness.run(
+          until: simulation.now + .milliseconds(1 + simulation.randomInt(below: 20)))
+        reads.append(((1...number).last { isApplied[$0] == true } ?? 0, harness.read()))
       }
-      await scene.run(until: simulation.now + .seconds(2))
-      try await judge(scene, reads)
+      await harness.run(until: simulation.now + .seconds(2))
+      try await body(harness, reads)
     }
   }
 
-  /// S1 has entries of an earlier leader. Its peers answer, and take nothing yet.
+  /// Returns a harness in which S1 has just won with entries from an earlier term.
   ///
-  /// - Parameter lacking: a peer that never takes any.
+  /// - Parameters:
+  ///   - rejections: The number of requests that each peer rejects before it accepts entries.
+  ///   - laggingPeer: A peer that never accepts any.
   static func makeNewLeader(
     _ simulation: Simulation, servers: Int, rejections: Int, laggingPeer: ServerID? = nil,
     commands: [Command] = (1...40).map { Command("put a \($0)") }, committed: LogIndex = 0
   ) async -> ServerHarness<State> {
     let saved = commands.map { LogEntry(term: 1, command: $0) }
-    let sent = TaskResults<Int>()
-    let scene = ServerHarness<State>(
+    let requestCounts = TaskResults<Int>()
+    let harness = ServerHarness<State>(
       simulation, servers: servers, saved: PersistentState(currentTerm: 1, log: Log(saved))
     ) { _, peer in
-      sent[peer.number] = (sent[peer.number] ?? 0) + 1
-      let takes = peer != laggingPeer && sent[peer.number] ?? 0 > rejections
-      return .heartbeat(success: takes, after: .milliseconds(5))
+      requestCounts[peer.number] = (requestCounts[peer.number] ?? 0) + 1
+      let accepts = peer != laggingPeer && requestCounts[peer.number] ?? 0 > rejections
+      return .heartbeat(success: accepts, after: .milliseconds(5))
     }
     if committed > 0 {
-      await scene.deliver(
+      await harness.deliver(
         AppendEntries(term: 1, leaderID: 2, entries: saved, leaderCommit: committed))
     }
-    await scene.makeLeader()
-    return scene
+    await harness.makeLeader()
+    return harness
   }
 }
 
@@ -171,10 +188,10 @@ extension ServerHarness where State: ReadsChapter {
     PendingCall(self, "read(\"a\")") { await $0.read("a") }
   }
 
-  /// Whether a read is answered that begins while another client writes.
+  /// Starts a read alongside another client's write. The result is whether it returns a value.
   fileprivate var readProbe: PendingCall<Bool> {
     simulation.spawn { [server] in _ = await server.submit("put a 1") }
-    return PendingCall(self, "read(\"a\")") {
+    return PendingCall(self, "read(\"a\")", describe: { $0 ? "read served" : "read rejected" }) {
       if case .applied = await $0.read("a") { true } else { false }
     }
   }

@@ -4,28 +4,30 @@ internal import Raft
 internal import RaftTesting
 internal import Simulator
 
-/// 8.5 and 8.6: elections go on while clients read.
+/// Steps 8.5 and 8.6: reads must not interfere with elections.
 extension ReadsChecks {
-  /// S1 leads five servers, or follows S2. It reaches no peer, and is asked.
+  /// Creates a check that a read leaves the election timer alone on an isolated leader or follower.
   static func electionTimerCheck(
-    _ id: String, _ call: String, _ ask: @escaping @Sendable (ServerHarness<State>) async -> Void
+    _ id: String, _ call: String,
+    _ startProbe: @escaping @Sendable (ServerHarness<State>) async -> Void
   ) -> Check {
     Check(
-      id, "A read does not restart the election timer: while clients read, it would never elapse.",
+      id, "A read doesn't restart the election timer, or it would never fire while clients read.",
       section: "dissertation, §6.2", calling: call
-    ) { runs in
-      for leads in [true, false] {
-        try runs.withServer(State.self, servers: 5) { scene in
-          _ = await scene.follow(from: 0, to: 3)
-          if leads { await scene.makeLeader() }
-          _ = scene.timers.election.takeEffect()
-          await ask(scene)
-          await scene.run(until: .milliseconds(100))
-          let timer = scene.timers.election.takeEffect()
-          try runs.expect(
+    ) { check in
+      for isLeader in [true, false] {
+        try check.withServer(State.self, servers: 5) { harness in
+          _ = await harness.follow(from: 0, to: 3)
+          if isLeader { await harness.makeLeader() }
+          _ = harness.timers.election.takeEffect()
+          await startProbe(harness)
+          await harness.run(until: .milliseconds(100))
+          let timer = harness.timers.election.takeEffect()
+          try check.expect(
             timer != .restarted && timer != .stopped,
-            "S1 \(leads ? "leads" : "follows S2"), and reaches no peer. A client read.",
-            [Fact("its election timer was", timer.map { "\($0)" } ?? "")], reference: "left alone")
+            "A read changed the election timer of an isolated \(isLeader ? "leader" : "follower").",
+            expected: "election timer unchanged", actual: "election timer \(timer.shortDescription)"
+          )
         }
       }
     }
@@ -34,65 +36,77 @@ extension ReadsChecks {
   @Checks static var electionDuringReadChecks: [Check] {
     Checks.defaults(calling: "readAsFollower(key)", section: "dissertation, §6.4")
 
-    electionTimerCheck("8.6.timer", "receive(ReadIndex(…)), readAsFollower(key)") { scene in
-      if await scene.server.report.role == .leader {
-        _ = scene.readIndexProbe
+    electionTimerCheck("8.6.timer", "receive(ReadIndex(…)), readAsFollower(key)") { harness in
+      if await harness.server.report.role == .leader {
+        _ = harness.readIndexProbe
       } else {
-        _ = scene.readAsFollower()
+        _ = harness.readAsFollower()
       }
     }
 
     Check(
       "8.6.late-index",
-      "An index that comes in a later term changes no role, and lets no read look too early."
-    ) { runs in
-      for change in ["won the next term", "stood for election", "followed S3 in term 5"] {
-        try runs.withServer(State.self) { _, _ in
+      "A read index from an earlier term doesn't change a server's role or allow a stale read."
+    ) { check in
+      for change in TermChange.allCases {
+        try check.withServer(State.self) { _, _ in
           .init(to: ReadIndex.self, after: .milliseconds(30)) {
             $0.term == 1 ? .init(term: 1, index: 2) : nil
           }
-        } _: { scene in
+        } _: { harness in
           let entries = ["put a 1", "put a 2"].map { LogEntry(term: 1, command: $0) }
-          await scene.deliver(
+          await harness.deliver(
             AppendEntries(term: 1, leaderID: 2, entries: entries, leaderCommit: 1))
-          let read = scene.readAsFollower()
-          await scene.wait(until: .milliseconds(20))
-          if change.hasPrefix("won") { await scene.makeLeader() }
-          if change.hasPrefix("stood") { _ = await scene.server.becomeCandidate() }
-          if change.hasPrefix("followed") {
-            await scene.deliver(AppendEntries(term: 5, leaderID: 3))
+          let read = harness.readAsFollower()
+          await harness.wait(until: .milliseconds(20))
+          switch change {
+          case .won: await harness.makeLeader()
+          case .startedElection: _ = await harness.server.becomeCandidate()
+          case .followed: await harness.deliver(AppendEntries(term: 5, leaderID: 3))
           }
-          let before = await scene.server.report
-          await scene.wait(until: .milliseconds(60))
-          let after = await scene.server.report
-          let happened = "S1 asked S2 for the read index, and \(change). Then index 2 came."
-          try runs.expect(
-            read.result != .applied(.value("1")), happened + " Entry 2 is “put a 2”.",
-            [Fact("read", read.resultDescription)], reference: "refused")
-          try runs.expect(
-            (after.role, after.leader) == (before.role, before.leader), happened,
-            [Fact("S1 is", "a \(after.role.rawValue), leader \(after.leader.shortDescription)")],
-            reference: "a \(before.role.rawValue), leader \(before.leader.shortDescription)")
+          let before = await harness.server.report
+          await harness.wait(until: .milliseconds(60))
+          let after = await harness.server.report
+          let history = Fact(
+            "history", "S1 asked S2 for a read index and \(change.rawValue); then index 2 arrived")
+          try check.expect(
+            read.result != .applied(.value("1")),
+            "S1 served a stale read before applying entry 2, “put a 2”.", [history],
+            expected: "refused", actual: read.resultDescription)
+          try check.expect(
+            "A ReadIndex reply from an earlier term changed S1's role or leader.", [history],
+            equal: ComparedValue("role", expected: before.role, actual: after.role),
+            ComparedValue("leader", expected: before.leader, actual: after.leader) {
+              $0.shortDescription
+            })
         }
       }
     }
 
     Check(
-      "8.6.own-term", "A reply has the term of the server that gives it.", section: "§5.1",
+      "8.6.own-term", "A reply carries the current term of the server that sends it.",
+      section: "§5.1",
       calling: "receive(ReadIndex(…))"
-    ) { runs in
-      try runs.withServer(State.self, saved: PersistentState(currentTerm: 4)) { _, _ in
+    ) { check in
+      try check.withServer(State.self, saved: PersistentState(currentTerm: 4)) { _, _ in
         .heartbeat(success: true, after: .milliseconds(2))
-      } _: { scene in
-        await scene.makeLeader()
-        let term = PendingCall(scene, "receive(ReadIndex(…))") {
+      } _: { harness in
+        await harness.makeLeader()
+        let term = PendingCall(harness, "receive(ReadIndex(…))") {
           await $0.receive(ReadIndex(term: 2, readerID: 3)).term
         }
-        await scene.run(until: .milliseconds(300))
-        try runs.expect(
-          term.result == 5, "S1 leads term 5, and S3 asked it in term 2.",
-          [Fact("the reply's term", term.resultDescription)], reference: "5")
+        await harness.run(until: .milliseconds(300))
+        try check.expect(
+          term.result == 5, "S1 didn't reply with its own term to a ReadIndex request from term 2.",
+          expected: "term 5", actual: term.result.map { "term \($0)" } ?? term.resultDescription)
       }
     }
   }
+}
+
+/// A way for S1 to move to a higher term during a read. The raw value appears in failures.
+private enum TermChange: String, CaseIterable {
+  case won = "won the next term"
+  case startedElection = "started an election"
+  case followed = "followed S3 in term 5"
 }

@@ -4,101 +4,125 @@ internal import Raft
 internal import RaftTesting
 internal import Simulator
 
-/// 8.1 and 8.2: the entry with which a leader's term begins, and what a read has to wait for.
+/// Steps 8.1 and 8.2: the no-op entry that begins a term, and the read index.
 extension ReadsChecks {
-  /// A leader at one moment.
+  /// The state of a leader at one moment.
   private struct LeaderObservation: Sendable {
-    let summary: String
-    /// The log with which it won.
+    let situation: String
+    let clusterSize: Int
     let logAtElection: Log
     let report: ServerReport
-    /// What `readIndex` returns; 0 where that is not asked yet.
-    var readIndex: LogIndex = 0
+    /// The result of `readIndex()`, or 0 if it wasn't called.
+    let readIndex: LogIndex
+
+    func problem(_ summary: String, expectedIndex: String) -> Problem {
+      (summary, "readIndex \(expectedIndex)", "readIndex \(readIndex)")
+    }
   }
+
+  private typealias Problem = (summary: String, expected: String, actual: String)
 
   @Checks static var noOpChecks: [Check] {
     leaderCheck("8.1.own-entry", "A new leader's term begins with an entry of that term.") {
-      moment in
-      let (before, report) = (moment.logAtElection, moment.report)
+      observation in
+      let (before, report) = (observation.logAtElection, observation.report)
       let isKept = report.log.lastCommonIndex(with: before) >= before.lastIndex
-      // A server alone may have put its entry into a snapshot already.
+      // A single server may already have compacted the entry into a snapshot.
       let first = max(before.lastIndex.next, report.log.baseIndex)
-      let isThere = report.log.term(at: first) == report.currentTerm
-      return isKept && isThere
-        ? nil : "\(before.fullDescription), and then an entry of term \(report.currentTerm)"
+      let hasNewEntry = report.log.term(at: first) == report.currentTerm
+      if isKept && hasNewEntry { return nil }
+      return (
+        isKept ? "S1 didn't append an entry from its new term." : "S1 lost entries when it won.",
+        "log \(before.fullDescription), then an entry from term \(report.currentTerm)",
+        "log \(report.log.fullDescription)"
+      )
     }
 
-    leaderCheck(
-      "8.1.no-command", "The entry with which a term begins changes nothing in the store."
-    ) {
-      moment in
+    leaderCheck("8.1.no-command", "The entry that begins a term doesn't change the store.") {
+      observation in
       var store = KeyValue.Store()
       for key in ["", "a", "x"] { _ = store.apply(.put(key: key, value: "1")) }
       let before = store
-      for entry in moment.report.log.suffix(from: moment.logAtElection.lastIndex.next) {
-        _ = store.apply(entry.command)
-      }
-      return store == before ? nil : "a command that no store understands, such as \"no-op\""
+      let entries = observation.report.log.suffix(from: observation.logAtElection.lastIndex.next)
+      for entry in entries { _ = store.apply(entry.command) }
+      if store == before { return nil }
+      return (
+        "S1 began its term with a command that modifies the store.",
+        "a command with no effect, such as “no-op”",
+        entries.map { "“\($0.command.text)”" }.joined(separator: ", ")
+      )
     }
 
-    leaderCheck("8.1.alone", "A server alone commits its entry at once, and all that came before.")
+    leaderCheck("8.1.alone", "A single server immediately commits its entry and all earlier ones.")
     {
-      let last = $0.report.log.lastIndex
-      return $0.summary.contains("alone") && $0.report.commitIndex != last
-        ? "commitIndex \(last)" : nil
+      let (last, commitIndex) = ($0.report.log.lastIndex, $0.report.commitIndex)
+      // Step 8.1 observes a leader only at the moment it wins.
+      guard $0.clusterSize == 1, commitIndex != last else { return nil }
+      return (
+        "S1 is a quorum by itself, but it didn't commit its log.", "commitIndex \(last)",
+        "commitIndex \(commitIndex)"
+      )
     }
   }
 
   @Checks static var readIndexChecks: [Check] {
     leaderCheck(
       "8.2.own-entry",
-      "A read waits at least for all that came before the leader's term: a new leader does not "
-        + "know yet what of it is committed."
-    ) { moment in
-      let (log, term) = (moment.report.log, moment.report.currentTerm)
+      "A read waits for at least every entry from before the leader's term, because a new leader "
+        + "doesn't know yet which of them are committed."
+    ) { observation in
+      let (log, term) = (observation.report.log, observation.report.currentTerm)
       var start = log.lastIndex
       while start > 1, log.term(at: start.previous) == term { start = start.previous }
-      return moment.readIndex < start.previous ? "\(start), where its term began" : nil
+      guard observation.readIndex < start.previous else { return nil }
+      return observation.problem(
+        "S1's read index doesn't cover the entries from earlier terms.",
+        expectedIndex: "\(start), where S1's term began")
     }
 
     leaderCheck(
       "8.2.commit-index",
-      "A read waits for all that is committed when it begins: a client may have been told so."
+      "A read waits for everything committed when it starts, because a client may have seen it."
     ) {
-      let committed = $0.report.commitIndex
-      return $0.readIndex < committed ? "\(committed), the commit index" : nil
+      guard $0.readIndex < $0.report.commitIndex else { return nil }
+      return $0.problem(
+        "S1's read index is below its commit index.",
+        expectedIndex: "at least \($0.report.commitIndex)")
     }
 
     leaderCheck(
-      "8.2.in-the-log", "A read waits for entries that the leader has: others may never come."
+      "8.2.in-the-log",
+      "A read waits only for entries in the leader's log, because others may never exist."
     ) {
-      let last = $0.report.log.lastIndex
-      return $0.readIndex > last ? "at most \(last), where its log ends" : nil
+      guard $0.readIndex > $0.report.log.lastIndex else { return nil }
+      return $0.problem(
+        "S1's read index is past the end of its log.",
+        expectedIndex: "at most \($0.report.log.lastIndex)")
     }
   }
 
-  /// - Parameter right: what is right, where something is wrong.
+  /// Creates a check that looks for a problem in leaders with various logs and cluster sizes.
   private static func leaderCheck(
-    _ id: String, _ sentence: String, _ right: @escaping @Sendable (LeaderObservation) -> String?
+    _ id: String, _ statement: String,
+    _ findProblem: @escaping @Sendable (LeaderObservation) -> Problem?
   ) -> Check {
-    let readsToo = id.hasPrefix("8.2")
+    let includesReadIndex = id.hasPrefix("8.2")
     return Check(
-      id, sentence, section: "§8", calling: readsToo ? "readIndex()" : "beginTerm()"
-    ) { runs in
+      id, statement, section: "§8", calling: includesReadIndex ? "readIndex()" : "beginTerm()"
+    ) { check in
       for servers in 1...5 {
         for log in ["", "put a 1", "put a 1,put a 2", "put a 1,get a,no-op"] {
-          try runs.runOnce { simulation in
-            for moment in await observeLeader(simulation, servers, log, includesReadIndex: readsToo)
-            {
-              guard let right = right(moment) else { continue }
-              throw runs.violation(
-                moment.summary,
+          try check.runOnce { simulation in
+            let observations = await observeLeader(
+              simulation, servers, log, includesReadIndex: includesReadIndex)
+            for observation in observations {
+              guard let problem = findProblem(observation) else { continue }
+              throw check.violation(
+                problem.summary,
                 [
-                  Fact("S1 has", moment.report.shortDescription),
-                  Fact("its log", moment.report.log.fullDescription),
-                ]
-                  + (readsToo ? [Fact("readIndex()", "\(moment.readIndex)")] : []), reference: right
-              )
+                  Fact("history", observation.situation),
+                  Fact("S1", observation.report.shortDescription),
+                ], expected: problem.expected, actual: problem.actual)
             }
           }
         }
@@ -106,50 +130,52 @@ extension ReadsChecks {
     }
   }
 
-  /// S1 wins, commits what it has, takes commands and commits them; and then wins once more.
+  /// Observes S1 as it wins, commits its log, accepts and commits commands, and wins again.
   private static func observeLeader(
     _ simulation: Simulation, _ servers: Int, _ commands: String, includesReadIndex: Bool
   ) async -> [LeaderObservation] {
     let saved = commands.split(separator: ",").map { LogEntry(term: 3, command: Command("\($0)")) }
-    let scene = ServerHarness<State>(
+    let harness = ServerHarness<State>(
       simulation, servers: servers, saved: PersistentState(currentTerm: 3, log: Log(saved))
     ) { _, _ in .unreachable() }
-    var moments: [LeaderObservation] = []
-    func look(
-      _ happened: String, _ before: Log, after deed: @Sendable (isolated State) -> Void = { _ in }
+    var observations: [LeaderObservation] = []
+    func observe(
+      _ situation: String, _ before: Log,
+      after action: @Sendable (isolated State) -> Void = { _ in }
     ) async {
-      let (report, index) = await scene.invoke(handler: happened) { server in
-        deed(server)
+      let (report, index) = await harness.invoke(handler: situation) { server in
+        action(server)
         return (server.report, includesReadIndex ? server.readIndex() : 0)
       }
-      moments.append(
+      observations.append(
         LeaderObservation(
-          summary: happened, logAtElection: before, report: report, readIndex: index))
+          situation: situation, clusterSize: servers, logAtElection: before, report: report,
+          readIndex: index))
     }
     for _ in 1...(servers == 1 ? 1 : 2) {
-      let before = await scene.log
-      // In the very step in which it wins: a task of its own would come too late.
-      await look(servers == 1 ? "S1 is alone, and has won." : "S1 has just won.", before) {
-        $0.win(with: scene.peers)
+      let before = await harness.log
+      // Observe synchronously with the win, because appending the entry in a task is too late.
+      await observe("S1 has just won", before) {
+        $0.win(with: harness.peers)
       }
-      await scene.commitAll()
+      await harness.commitAll()
       if includesReadIndex {
-        await look("S1 leads, and its own entry is committed.", before)
-        for text in ["put a 3", "put a 4"] { _ = await scene.server.propose(Command(text)) }
-        await look("Two commands are on their way.", before)
-        await scene.commitAll()
-        await look("All entries are committed.", before)
-        _ = await scene.server.propose("put a 5")
-        await look("One more command is on its way.", before)
+        await observe("S1's no-op entry is committed", before)
+        for text in ["put a 3", "put a 4"] { _ = await harness.server.propose(Command(text)) }
+        await observe("two commands are in flight", before)
+        await harness.commitAll()
+        await observe("all entries are committed", before)
+        _ = await harness.server.propose("put a 5")
+        await observe("one more command is in flight", before)
       }
-      await scene.deliver(RequestVote(term: 8, candidateID: 2))
+      await harness.deliver(RequestVote(term: 8, candidateID: 2))
     }
-    return moments
+    return observations
   }
 }
 
 extension ServerHarness where State: ReadsChapter {
-  /// Every peer takes all that S1 has, by its rules alone.
+  /// Has every peer acknowledge S1's entire log, by calling its handlers directly.
   fileprivate func commitAll() async {
     let peers = peers
     await invoke(handler: "all replies") { server in

@@ -4,70 +4,72 @@ internal import Raft
 internal import RaftTesting
 internal import Simulator
 
-/// 8.8, and parts of 8.3 and 8.4: reads that come all the time.
+/// Step 8.8 and parts of 8.3 and 8.4: a steady stream of reads.
 extension ReadsChecks {
-  /// S1 leads, and its peers answer within 20 ms.
+  /// Returns a harness in which S1 is leader and its peers reply in 20 ms.
   private static func makeLeader(in simulation: Simulation) async -> ServerHarness<State> {
-    let scene = ServerHarness<State>(simulation, servers: 3) { _, _ in
+    let harness = ServerHarness<State>(simulation, servers: 3) { _, _ in
       .heartbeat(success: true, after: .milliseconds(20))
     }
-    await scene.makeLeader()
-    await scene.run(until: .milliseconds(60))
-    return scene
+    await harness.makeLeader()
+    await harness.run(until: .milliseconds(60))
+    return harness
   }
 
-  /// Kills: a question that waits for all later ones; a heartbeat that each question puts off; a
-  /// read that waits for every later write.
-  static func starvationCheck(_ id: String, _ call: String, _ ask: @escaping LeadershipProbe)
-    -> Check
-  {
-    Check(
-      id, "Reads that come all the time do not hold up those before them.",
-      section: "§8", calling: call
-    ) { runs in
-      try runs.runOnce { simulation in
-        let scene = await makeLeader(in: simulation)
-        let first = ask(scene)
+  /// Creates a check that later calls don't starve an earlier one.
+  ///
+  /// It catches a call that waits for all later calls or writes, and calls that postpone the
+  /// heartbeat.
+  static func starvationCheck(
+    _ id: String, _ call: String, _ startProbe: @escaping LeadershipProbe
+  ) -> Check {
+    Check(id, "A steady stream of reads doesn't starve earlier ones.", section: "§8", calling: call)
+    { check in
+      try check.runOnce { simulation in
+        let harness = await makeLeader(in: simulation)
+        let first = startProbe(harness)
         for _ in 1...100 {
-          _ = ask(scene)
-          await scene.run(until: simulation.now + .milliseconds(4))
+          _ = startProbe(harness)
+          await harness.run(until: simulation.now + .milliseconds(4))
         }
-        try runs.expect(
+        try check.expect(
           first.result == true,
-          "S1 leads, and its peers answer within 20 ms. A read comes every 4 ms.",
-          [Fact("the first read, 400 ms later", first.resultDescription)], reference: "answered")
+          "The first \(call) call hadn't succeeded after 400 ms.",
+          [Fact("history", "S1's peers reply in 20 ms, and a new read arrives every 4 ms")],
+          expected: first.describe(true), actual: first.resultDescription)
       }
     }
   }
 
-  /// Kills: one question after another.
+  /// Catches running leadership checks one at a time.
   @Checks static var readBatchingChecks: [Check] {
     Check(
-      "8.8.one-round", "Questions that come at the same time are answered together.", section: "§8",
+      "8.8.one-round", "Concurrent leadership checks share a round of heartbeats.", section: "§8",
       calling: "isStillLeader()"
-    ) { runs in
-      try runs.runOnce { simulation in
-        let scene = await makeLeader(in: simulation)
-        await scene.run(until: .milliseconds(75))
-        let alone = scene.leadershipProbe
-        await scene.run(until: .milliseconds(98))
-        // A round that a read begins is over by now. One that waited for the heartbeat is not.
-        let isAtOnce = alone.result == true
-        let before = scene.network.sentRPCs.count
-        var questions: [PendingCall<Bool>] = []
+    ) { check in
+      try check.runOnce { simulation in
+        let harness = await makeLeader(in: simulation)
+        await harness.run(until: .milliseconds(75))
+        let singleProbe = harness.leadershipProbe
+        await harness.run(until: .milliseconds(98))
+        // By now, a round started by the call has finished, but the next regular heartbeat hasn't.
+        let startsRoundImmediately = singleProbe.result == true
+        let earlierCount = harness.network.sentRPCs.count
+        var probes: [PendingCall<Bool>] = []
         for _ in 1...100 {
-          questions += [scene.leadershipProbe, scene.leadershipProbe]
-          await scene.run(until: simulation.now + .milliseconds(1))
+          probes += [harness.leadershipProbe, harness.leadershipProbe]
+          await harness.run(until: simulation.now + .milliseconds(1))
         }
-        await scene.run(until: simulation.now + .milliseconds(120))
-        let yes = questions.count { $0.result == true }
-        try runs.expect(
-          yes == 200,
-          "Two reads began in each of 100 ms, and every answer took 20 ms.",
-          [Fact("120 ms later", "\(yes) of 200 had been answered")], reference: "all")
-        // Not a mistake: the step is not begun.
-        let isFewer = scene.network.sentRPCs[before...].count { $0.peer == 2 } <= 30
-        if !isFewer || !isAtOnce {
+        await harness.run(until: simulation.now + .milliseconds(120))
+        let confirmedCount = probes.count { $0.result == true }
+        try check.expect(
+          confirmedCount == 200,
+          "Some leadership checks hadn't succeeded 120 ms after the last one started.",
+          [Fact("history", "two calls per millisecond for 100 ms; peers reply in 20 ms")],
+          expected: "200 confirmed", actual: "\(confirmedCount) confirmed")
+        // Not batching is correct, so report the step as not implemented instead of failing it.
+        let isBatched = harness.network.sentRPCs[earlierCount...].count { $0.peer == 2 } <= 30
+        if !isBatched || !startsRoundImmediately {
           todo("8.8 Batching reads", path: "Chapters/08-Reads/State.swift", line: 0)
         }
       }

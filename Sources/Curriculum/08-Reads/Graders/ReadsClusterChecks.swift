@@ -5,9 +5,9 @@ internal import Raft
 internal import RaftTesting
 internal import Simulator
 
-/// 8.5 and 8.7, and parts of 8.4 and 8.9: clusters, and clients that read from them.
+/// The cluster checks for steps 8.4, 8.5, 8.7, and 8.9.
 extension ReadsChecks {
-  /// Kills: a leader that answers from its memory without asking.
+  /// Catches a leader that reads from its store without confirming its leadership.
   @Checks static var staleLeaderChecks: [Check] {
     check(.noStaleReads, [.oldLeader], servers: 3...5, seeds: 2)
   }
@@ -24,32 +24,33 @@ extension ReadsChecks {
   }
 }
 
-/// The promises of a cluster whose reads write nothing.
+/// The rules for chapter 8's cluster.
 extension Rule {
   private static let citation = "§8; dissertation, §6.2 and §6.4"
 
   static let noStaleReads = Rule(
-    "8.4.old-leader", "A leader that is cut off does not answer with an old value.",
-    section: citation
-  )
+    "8.4.old-leader", "An isolated leader never serves a stale read.", section: citation)
   static let stepsDown = Rule(
     "8.5.steps-down",
-    "A leader that no majority answers steps down, and its clients get an answer.",
+    "A leader that doesn't hear from a quorum steps down and responds to its waiting clients.",
     section: citation)
   static let keepsLeading = Rule(
-    "8.5.keeps-leading", "A leader that a majority answers goes on leading.", section: citation)
+    "8.5.keeps-leading", "A leader that hears from a quorum stays leader.", section: citation)
   static let runsAgain = Rule(
-    "8.5.waits", "A leader that has stepped down waits like any follower: it may stand again.",
+    "8.5.waits",
+    "After stepping down, a leader can time out and start an election like any follower.",
     section: citation)
   static let clients = Rule(
-    "8.7.clients", "Clients are answered before long, and no read finds an old value.",
+    "8.7.clients", "Clients get prompt responses, and no read is stale.",
     section: citation)
   static let safety = Rule(
-    "8.7.safe", "What is committed stays, the same everywhere.", section: citation)
+    "8.7.safe", "A committed entry is never lost, and is the same on every server.",
+    section: citation)
   static let traffic = Rule(
-    "8.7.manners", "A server sends to its peers alone, and not too much.", section: citation)
+    "8.7.manners", "A server sends requests only to its peers, and doesn't flood them.",
+    section: citation)
   static let leases = Rule(
-    "8.9.clients", "With leases, too, clients are answered before long, and no read is old.",
+    "8.9.clients", "With leases, clients still get prompt responses, and no read is stale.",
     section: citation)
 }
 
@@ -57,8 +58,7 @@ extension ReadsScenario: ClusterScenario {
   static let chapter = 8
   static let properties = ClusterProperties(
     election: .clients, agreement: .clients, recovery: .clients, linearizability: .clients,
-    safety: .safety,
-    hostContract: .traffic)
+    safety: .safety, hostContract: .traffic)
 
   func configure(_ options: inout ClusterOptions, servers count: Int, seed: UInt64) {
     if hasRandomFaults, !seed.isMultiple(of: 3) { options.conditions = .unreliable }
@@ -72,13 +72,13 @@ extension ReadsScenario: ClusterScenario {
 
   private var hasRandomFaults: Bool { self == .random || self == .leases }
 
-  func run(in scene: ClusterHarness, _ plan: FaultPlan) async throws -> [String] {
+  func run(in harness: ClusterHarness, _ plan: FaultPlan) async throws -> [String] {
     switch self {
-    case .oldLeader: try await scene.readFromDeposedLeader()
-    case .noMajority: try await scene.isolateMajority()
-    case .minorityCut: try await scene.isolateMinority()
-    case .none, .random: return try await scene.runClients(under: plan, rule: .clients)
-    case .leases: return try await scene.runClients(under: plan, rule: .leases)
+    case .oldLeader: try await harness.readFromDeposedLeader()
+    case .noMajority: try await harness.isolateMajority()
+    case .minorityCut: try await harness.isolateMinority()
+    case .none, .random: return try await harness.runClients(under: plan, rule: .clients)
+    case .leases: return try await harness.runClients(under: plan, rule: .leases)
     }
     return []
   }
@@ -89,42 +89,44 @@ extension ClusterHarness {
     await cluster.submit(operation.command, at: id, timeout: .milliseconds(1_200))
   }
 
-  /// The leader is cut off, another one takes a write, and a client reads from the old one.
+  /// Isolates the leader, writes through its successor, and then reads from the old leader.
   fileprivate func readFromDeposedLeader() async throws {
-    let old = try await write("1")
-    cluster.apply(.isolate(old))
-    let new = try await write("2", excluding: old)
-    guard case .answered(.applied(let answer)) = await perform(.get(key: "x"), at: old) else {
+    let oldLeader = try await write("1")
+    cluster.apply(.isolate(oldLeader))
+    let newLeader = try await write("2", excluding: oldLeader)
+    guard case .answered(.applied(let answer)) = await perform(.get(key: "x"), at: oldLeader) else {
       return
     }
     throw Rule.noStaleReads.violation(
-      "\(old) was cut off, and \(new) put x to 2. Then a client read x from \(old).",
-      [Fact("it was answered", answer.shortDescription)], at: cluster.now)
+      "\(oldLeader) served a read while isolated, after \(newLeader) had set x to 2.",
+      expected: "refused, or no response", actual: answer.shortDescription, at: cluster.now)
   }
 
-  /// Of an even number, half are left to the leader.
+  /// Leaves the leader one server short of a quorum, and verifies that it steps down.
   fileprivate func isolateMajority() async throws {
-    let old = try await write("1")
-    let others = others(than: old)
+    let oldLeader = try await write("1")
+    let others = others(than: oldLeader)
     for id in others.dropFirst(servers.count / 2 - 1) { cluster.apply(.isolate(id)) }
-    // Where there are two, no other server can win the next election: it lacks this entry.
-    await cluster.propose("in vain", at: old)
-    async let heard = perform(seed == 1 ? .put(key: "x", value: "2") : .get(key: "x"), at: old)
+    // With two servers, the other one can't win the next election, because it lacks this entry.
+    await cluster.propose("doomed", at: oldLeader)
+    async let pendingResult = perform(
+      seed == 1 ? .put(key: "x", value: "2") : .get(key: "x"), at: oldLeader)
     await cluster.run(for: .milliseconds(1_200))
-    let answer = await heard
-    let role = cluster.state(of: old)?.role
-    if role == .leader || answer == .timedOut {
+    let result = await pendingResult
+    let role = cluster.state(of: oldLeader)?.role
+    if role == .leader || result == .timedOut {
       throw Rule.stepsDown.violation(
-        "\(old) reached \(servers.count / 2 - 1) of \(others.count) others for 1.2 s.",
-        [
-          Fact("\(old) is", role.shortDescription),
-          Fact("a client there", answer == .timedOut ? "still waits" : "has ended"),
-        ])
+        "\(oldLeader) had no quorum for 1.2 s, but it "
+          + (role == .leader ? "didn't step down." : "left a client waiting."),
+        [Fact("reachable peers", "\(servers.count / 2 - 1) of \(others.count)")],
+        expected: role == .leader ? "follower or candidate" : "a response",
+        actual: role == .leader ? "leader" : "still waiting")
     }
     cluster.apply(.heal)
-    try await waitForLeader("after the others came back", rule: .runsAgain)
+    try await waitForLeader("after the partition healed", rule: .runsAgain)
   }
 
+  /// Isolates a minority, and verifies that the leader keeps its role and term.
   fileprivate func isolateMinority() async throws {
     let leader = try await write("1")
     let term = cluster.liveness.highestTerm
@@ -136,16 +138,17 @@ extension ClusterHarness {
       let report = cluster.state(of: leader)?.report
       if report?.role == .leader, report?.currentTerm == term { continue }
       throw Rule.keepsLeading.violation(
-        "\(leader) led term \(term), and a majority of \(servers.count) was up and "
-          + "answered.", [Fact("\(leader) is", report.shortDescription)])
+        "\(leader) stepped down although a quorum was responding.",
+        [Fact("cluster size", "\(servers.count)")], expected: "leader, term \(term)",
+        actual: report.map { "\($0.role.rawValue), term \($0.currentTerm)" } ?? "not running")
     }
   }
 
   fileprivate func runClients(under plan: FaultPlan, rule: Rule) async throws -> [String] {
-    let load = ClientWorkload(
+    let workload = ClientWorkload(
       clientCount: 4, keyCount: 2, thinkTime: 5...40, retryTimeout: .seconds(1),
       readsFromAnyServer: true)
-    return try await withClients(load, rule: rule) {
+    return try await withClients(workload, rule: rule) {
       cluster.schedule(plan)
       await cluster.run(for: max(plan.end, .milliseconds(800)))
     } then: {

@@ -3,17 +3,24 @@ internal import Raft
 internal import RaftTesting
 internal import Simulator
 
-/// What peers and clients do to S1 in step 8.6.
+/// Requests from peers and clients for step 8.6.
 extension ServerHarness where State: ReadsChapter {
-  /// S3 asks for the read index: whether it is given one.
+  /// Starts a ReadIndex request from S3. The result is whether S1 returns an index.
   var readIndexProbe: PendingCall<Bool> {
-    PendingCall(self, "receive(ReadIndex(…))") { await $0.requestReadIndexAsS3() != nil }
+    PendingCall(self, "receive(ReadIndex(…))", describe: { $0 ? "an index" : "no index" }) {
+      await $0.requestReadIndexAsS3() != nil
+    }
   }
 
-  /// The same for an index that may be too low. One that S1 gives as the leader of a new term is
-  /// right: S1 may have asked its peers anew.
+  /// Starts a ReadIndex request from S3. The result is whether S1 returns an index that may be
+  /// stale.
+  ///
+  /// An index from a new term that S1 leads is valid, because S1 may have reconfirmed its
+  /// leadership.
   var staleReadIndexProbe: PendingCall<Bool> {
-    PendingCall(self, "receive(ReadIndex(…))") { server in
+    PendingCall(
+      self, "receive(ReadIndex(…))", describe: { $0 ? "a stale index" : "no stale index" }
+    ) { server in
       guard let index = await server.requestReadIndexAsS3() else { return false }
       let report = await server.report
       let term = report.log.term(at: max(index, report.log.baseIndex))
@@ -21,7 +28,7 @@ extension ServerHarness where State: ReadsChapter {
     }
   }
 
-  /// S1 asks whether it still leads. Meanwhile a question of S2 arrives, which may be much older.
+  /// Starts an `isStillLeader()` call, during which a possibly much older request from S2 arrives.
   var leadershipProbeWithDelayedRequest: PendingCall<Bool> {
     simulation.spawn {
       await wait(until: simulation.now + .milliseconds(2))
@@ -34,9 +41,8 @@ extension ServerHarness where State: ReadsChapter {
     PendingCall(self, "readAsFollower(\"a\")") { await $0.readAsFollower("a") }
   }
 
-  /// S1 gets entries of S2, which leads term 1, and applies them.
-  ///
-  /// - Returns: the index of the last one.
+  /// Delivers committed entries after index `first` from S2, the leader of term 1, and returns
+  /// `last`.
   func follow(from first: Int, to last: Int) async -> Int {
     let entries = (first..<last).map { LogEntry(term: 1, command: Command("put a \($0 + 1)")) }
     await deliver(
@@ -48,7 +54,7 @@ extension ServerHarness where State: ReadsChapter {
 }
 
 extension ReadsChapter {
-  /// S3 asks in this server's term.
+  /// Sends a ReadIndex request from S3 in this server's current term.
   fileprivate func requestReadIndexAsS3() async -> LogIndex? {
     await receive(ReadIndex(term: report.currentTerm, readerID: 3)).index
   }

@@ -4,89 +4,92 @@ internal import Raft
 internal import RaftTesting
 internal import Simulator
 
-/// 8.5: what a leader keeps when it steps down, and when it must not.
+/// Step 8.5: what a leader keeps when it steps down, and when it must not step down.
 extension ReadsChecks {
   @Checks static var stepDownChecks: [Check] {
     Checks.defaults(calling: "leaderTimeoutElapsed()", section: "dissertation, §6.2")
 
-    // Kills: a vote, or entries, that are taken back together with the lead.
+    // Catches clearing the vote or dropping entries when stepping down.
     Check(
       "8.5.keeps-all",
-      "A leader that steps down follows, keeps its log, and gives no second vote in its term."
-    ) { runs in
-      try runs.runOnce { simulation in
+      "A leader that steps down becomes a follower, and keeps its log and its vote."
+    ) { check in
+      try check.runOnce { simulation in
         let saved = (1...4).map { LogEntry(term: 1, command: Command("put a \($0)")) }
-        let scene = ServerHarness<State>(
+        let harness = ServerHarness<State>(
           simulation, servers: 3, saved: PersistentState(currentTerm: 1, log: Log(saved))
         ) { _, _ in .unreachable() }
-        await scene.makeLeader()
+        await harness.makeLeader()
         for _ in 1...4 {
-          scene.fireElectionTimer()
-          await scene.wait(until: simulation.now + .milliseconds(5))
-          let report = await scene.server.report
-          try runs.expect(
+          harness.fireElectionTimer()
+          await harness.wait(until: simulation.now + .milliseconds(5))
+          let report = await harness.server.report
+          try check.expect(
             report.currentTerm > 2 || report.role != .candidate,
-            "S1 had won term 2, and stepped down.", [Fact("S1 is", report.shortDescription)],
-            reference: "a follower: a late vote must not elect it again")
-          try runs.expect(
+            "S1 stepped down to candidate in the term it had won, so a late vote could reelect it.",
+            expected: "follower, term \(report.currentTerm)",
+            actual: "candidate, term \(report.currentTerm)")
+          try check.expect(
             report.log.lastIndex >= 4,
-            "S1 had won term 2 with four entries, and stepped down.",
-            [Fact("its log", report.log.fullDescription)], reference: "these four, and its own")
+            "S1 lost log entries when it stepped down.",
+            expected: "the original 4 entries and the no-op",
+            actual: "log \(report.log.fullDescription)")
           let request = RequestVote(term: 2, candidateID: 3, lastLogIndex: 9, lastLogTerm: 2)
-          guard await scene.deliver(request)?.voteGranted == true else { continue }
-          throw runs.violation(
-            "S1 had won term 2 with its own vote, and stepped down.",
-            [Fact("S3 asked in term 2", "voteGranted true")], reference: "voteGranted false")
+          guard await harness.deliver(request)?.voteGranted == true else { continue }
+          throw check.violation(
+            "S1 voted twice in term 2: first for itself, then for S3 after stepping down.",
+            [Fact("received", request.shortDescription)], expected: "voteGranted false",
+            actual: "voteGranted true")
         }
       }
     }
 
     electionTimerCheck("8.5.timer", "isStillLeader()") { _ = $0.leadershipProbe }
 
-    // Kills: a leader that wants the answers to its last rounds.
-    Check("8.5.slow-peers", "A leader whose peers answer late goes on leading.") { runs in
-      try runs.withServer(
+    // Catches requiring replies to the most recent rounds.
+    Check("8.5.slow-peers", "A leader stays leader if its peers reply slowly.") { check in
+      try check.withServer(
         State.self, servers: 3,
         peers: { _, _ in .heartbeat(success: true, after: .milliseconds(170)) }
-      ) { scene in
-        await scene.makeLeader()
+      ) { harness in
+        await harness.makeLeader()
         for time in 1...8 {
-          await scene.run(until: .milliseconds(time * 250))
-          scene.fireElectionTimer()
-          await scene.run(until: .milliseconds(time * 250 + 2))
-          let report = await scene.server.report
-          try runs.expect(
+          await harness.run(until: .milliseconds(time * 250))
+          harness.fireElectionTimer()
+          await harness.run(until: .milliseconds(time * 250 + 2))
+          let report = await harness.server.report
+          try check.expect(
             report.role == .leader,
-            "S1 led, and its peers answered within 170 ms. Its election timer ran for 250 ms.",
-            [Fact("S1 is", report.shortDescription)], reference: "leader")
+            "S1 stepped down, although its peers reply in 170 ms of a 250 ms election timeout.",
+            expected: "leader", actual: report.role.rawValue)
         }
       }
     }
 
-    // Kills: rounds that are counted anew after an election, so that old answers count for them.
-    Check("8.5.late-answers", "Answers of before an election count for nothing after it.") { runs in
-      try runs.runOnce { simulation in
-        let scene = ServerHarness<State>(simulation, servers: 3) { message, _ in
+    // Catches restarting the round numbers after an election, which lets old replies count.
+    Check("8.5.late-answers", "Replies from before an election don't count after it.") { check in
+      try check.runOnce { simulation in
+        let harness = ServerHarness<State>(simulation, servers: 3) { message, _ in
           if simulation.now < .milliseconds(400) { return .heartbeat(success: true) }
           return message.term == 1
             ? .heartbeat(success: true, after: .milliseconds(450)) : .unreachable()
         }
-        await scene.makeLeader()
-        await scene.run(until: .milliseconds(500))
+        await harness.makeLeader()
+        await harness.run(until: .milliseconds(500))
         for _ in 1...3 {
-          guard await scene.server.report.role == .leader else { break }
-          scene.fireElectionTimer()
-          await scene.run(until: simulation.now + .milliseconds(90))
+          guard await harness.server.report.role == .leader else { break }
+          harness.fireElectionTimer()
+          await harness.run(until: simulation.now + .milliseconds(90))
         }
-        await scene.makeLeader()
-        await scene.run(until: .milliseconds(960))
-        let question = scene.leadershipProbe
-        await scene.run(until: .milliseconds(1_100))
-        try runs.expect(
-          question.result != true,
-          "S1 stepped down and won again. Its peers do not answer any more, but late answers to "
-            + "its first term come.", [Fact("isStillLeader()", question.resultDescription)],
-          reference: "not yet, or false")
+        await harness.makeLeader()
+        await harness.run(until: .milliseconds(960))
+        let probe = harness.leadershipProbe
+        await harness.run(until: .milliseconds(1_100))
+        try check.expect(
+          probe.result != true,
+          "S1 confirmed its leadership using delayed replies from an earlier term.",
+          [Fact("history", "S1 stepped down and won again; no peer has replied in the new term")],
+          expected: "false, or still waiting", actual: probe.resultDescription)
       }
     }
   }

@@ -1,22 +1,22 @@
-/// What happens to a cluster whose clients read, by the name that `simulate 8 --faults` takes.
+/// A fault scenario for a cluster that serves reads, as named by `simulate 8 --faults`.
 public enum ReadsScenario: String, Hashable, Sendable, CaseIterable {
-  /// Nothing, and clients that read and write.
+  /// Reads and writes with no faults.
   case none
-  /// What the chapter opens with: the leader is cut off, another one takes a write, and a client
-  /// reads from the old one.
+  /// The chapter's opening example: the leader is isolated, a new leader accepts a write, and a
+  /// client reads from the old one.
   case oldLeader = "old-leader"
-  /// The leader reaches fewer servers than a majority.
+  /// The leader can't reach a quorum.
   case noMajority = "no-majority"
-  /// As many servers are cut off as the cluster can do without.
+  /// The largest possible minority is isolated.
   case minorityCut = "minority-cut"
-  /// Faults by chance, beside clients that read and write.
+  /// Random faults while clients read and write.
   case random
-  /// The same, where leaders need not ask before each read.
+  /// Random faults, with leader leases enabled.
   case leases
 }
 
 extension ReadsScenario {
-  /// How many servers it takes.
+  /// The cluster sizes that the scenario supports.
   public var sizes: ClosedRange<Int> {
     switch self {
     case .none, .minorityCut, .random, .leases: 1...5

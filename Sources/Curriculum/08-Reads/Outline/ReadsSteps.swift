@@ -23,9 +23,9 @@ extension Chapter {
     ],
     simulation: .init(
       .clusters(ReadsScenario.allCases.map { .init($0.rawValue, servers: $0.sizes) }),
-      "your servers of chapter 8, and clients that read"),
+      "your chapter 8 servers, with clients that read from them"),
     suggestions: [
-      .init("simulate 8 --faults old-leader", "a leader is cut off, and a client reads from it"),
-      .init("finale --chapter 8", "your servers as processes, and reads that write nothing"),
+      .init("simulate 8 --faults old-leader", "watch a client read from an isolated leader"),
+      .init("finale --chapter 8", "run your servers as processes, with reads that skip the log"),
     ])
 }

@@ -1,0 +1,169 @@
+internal import Contracts
+internal import Grading
+internal import Raft
+internal import RaftTesting
+internal import Simulator
+
+/// A way for S1 not to be the leader. The raw value appears in failures.
+private enum NonLeaderRole: String, CaseIterable {
+  case follower = "a follower of S2"
+  case candidate = "a candidate"
+  case deposed = "a leader that has just stepped down"
+  case unelected = "a single server that hasn't held an election yet"
+}
+
+/// A way for S1 to lose its leadership during a call. The raw value appears in failures.
+private enum LeadershipLoss: String, CaseIterable {
+  case higherTermReply = "a peer replied with term 5"
+  case newElection = "S2 started an election in term 5"
+  case reelection = "S1 stepped down and won again"
+}
+
+/// Checks that apply to every call that has to confirm leadership.
+extension ReadsChecks {
+  /// Calls `body` with S1 in each non-leader role. If S1 has peers, its store holds a value from
+  /// S2.
+  static func forEachNonLeaderRole(
+    _ check: CheckContext,
+    _ body: @escaping @Sendable (ServerHarness<State>, _ role: String) async throws -> Void
+  ) throws {
+    for role in NonLeaderRole.allCases {
+      try check.runOnce { simulation in
+        let harness = ServerHarness<State>(simulation, servers: role == .unelected ? 1 : 3) {
+          _, _ in
+          .heartbeat(success: true)
+        }
+        let entry = LogEntry(term: 1, command: "put a 1")
+        if role != .unelected {
+          await harness.deliver(
+            AppendEntries(term: 1, leaderID: 2, entries: [entry], leaderCommit: 1))
+        }
+        if role == .candidate { _ = await harness.server.becomeCandidate() }
+        if role == .deposed {
+          await harness.makeLeader()
+          await harness.deliverTerm5VoteRequest()
+        }
+        try await body(harness, role.rawValue)
+      }
+    }
+  }
+
+  /// Creates a check that a call succeeds only after a quorum replies to recent enough requests.
+  ///
+  /// It catches counting replies to requests from before the call or from an earlier term, and
+  /// accepting half the servers or a single peer as a quorum.
+  ///
+  /// - Parameters:
+  ///   - lease: How long before the call a request may have been sent.
+  ///   - requester: The peer that makes the call, which counts toward the quorum.
+  static func freshQuorumCheck(
+    _ id: String, _ call: String, lease: Duration? = nil, by requester: ServerID? = nil,
+    _ startProbe: @escaping LeadershipProbe
+  ) -> Check {
+    Check(
+      id,
+      lease == nil
+        ? "Leadership is confirmed only when a quorum replies to requests sent after the call."
+        : "A lease starts when the requests that a quorum acknowledges are sent, not when the "
+          + "replies arrive.", section: "§8", calling: call
+    ) { check in
+      try check.runSeeds(120) { simulation in
+        let servers = 2 + simulation.randomInt(below: 4)
+        let maxDelay = 1 + simulation.randomInt(below: 150)
+        let harness = ServerHarness<State>(simulation, servers: servers, lease: lease) { _, _ in
+          simulation.randomInt(below: 10) < 5
+            ? .unreachable(after: .milliseconds(20))
+            : .heartbeat(
+              success: true, after: .milliseconds(1 + simulation.randomInt(below: maxDelay)))
+        }
+        await harness.makeLeader()
+        for _ in 1...5 {
+          await harness.run(until: simulation.now + .milliseconds(simulation.randomInt(below: 200)))
+          if simulation.randomInt(below: 3) == 0 { await harness.stepDownAndWinAgain() }
+          let staleCount = harness.network.sentRPCs.count {
+            $0.time <= simulation.now - (lease ?? .zero)
+          }
+          let probe = startProbe(harness)
+          for _ in 1...60 where probe.result == nil {
+            await harness.run(until: simulation.now + .milliseconds(1))
+          }
+          let acknowledging = Set(
+            harness.network.sentRPCs[staleCount...].filter { $0.replyTime != nil }.map(\.peer)
+              + harness.peers.filter { $0 == requester })
+          let isQuorum = Quorum(of: servers).isReached(by: acknowledging.count + 1)
+          try check.expect(
+            probe.result != true || isQuorum,
+            "\(call) succeeded before a quorum had acknowledged a recent enough request.",
+            [
+              Fact("cluster", "\(servers) servers, with many messages delayed or lost"),
+              Fact(
+                "history",
+                "\(acknowledging.listed) replied to requests sent "
+                  + (lease.map { "at most \(ResultFormatter.describe($0)) before" } ?? "after")
+                  + " the call"),
+            ], expected: "still waiting", actual: probe.resultDescription)
+        }
+      }
+    }
+  }
+
+  /// Creates a check that a call fails if the server steps down while it's waiting.
+  ///
+  /// It catches counting a reply with a higher term, waiting forever, and rechecking only the role.
+  static func lostLeadershipCheck(
+    _ id: String, _ call: String, _ startProbe: @escaping LeadershipProbe
+  ) -> Check {
+    Check(
+      id,
+      "A leader that sees a higher term can't confirm its leadership, even if it has won again, "
+        + "because another server may have led in between.", section: "§8", calling: call
+    ) { check in
+      for loss in LeadershipLoss.allCases {
+        for servers in [2, 3, 5] {
+          try check.runSeeds(3) { simulation in
+            let harness = ServerHarness<State>(simulation, servers: servers) { message, _ in
+              guard simulation.now > .milliseconds(60), message.term == 1 else {
+                return .heartbeat(success: true, after: .milliseconds(2))
+              }
+              return loss == .higherTermReply
+                ? .heartbeat(success: false, term: 5, after: .milliseconds(5)) : .unreachable()
+            }
+            await harness.makeLeader()
+            await harness.run(until: .milliseconds(70))
+            let probe = startProbe(harness)
+            await harness.run(until: .milliseconds(90))
+            if loss == .newElection { await harness.deliver(RequestVote(term: 5, candidateID: 2)) }
+            if loss == .reelection {
+              await harness.stepDownAndWinAgain()
+              // A call made in the new term must not affect the earlier one.
+              _ = startProbe(harness)
+            }
+            // An unanswered request times out after 500 ms.
+            await harness.run(until: .milliseconds(700))
+            try check.expect(
+              probe.result == false,
+              "\(call) didn't report that S1 had lost its leadership.",
+              [Fact("history", "while the call was waiting, \(loss.rawValue)")],
+              expected: probe.describe(false), actual: probe.resultDescription)
+          }
+        }
+      }
+    }
+  }
+}
+
+extension ServerHarness where State: ReadsChapter {
+  /// Starts an `isStillLeader()` call.
+  var leadershipProbe: PendingCall<Bool> {
+    PendingCall(self, "isStillLeader()") { await $0.isStillLeader() }
+  }
+
+  /// Has S1 see a higher term and win the next one before any other task can run.
+  func stepDownAndWinAgain() async {
+    let peers = peers
+    await invoke(handler: "a higher term, then its peers' votes") { server in
+      server.observe(server.report.currentTerm.next)
+      server.win(with: peers)
+    }
+  }
+}

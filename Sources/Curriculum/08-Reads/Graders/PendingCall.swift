@@ -1,0 +1,29 @@
+internal import Contracts
+internal import Grading
+internal import RaftTesting
+internal import Simulator
+
+/// A call to the learner's server that runs in the background, and its eventual result.
+struct PendingCall<Answer: Describable & Sendable>: Sendable {
+  private let results = TaskResults<Answer>()
+  /// Describes a result for traces and failure messages.
+  let describe: @Sendable (Answer) -> String
+
+  init<State: ReadsChapter>(
+    _ harness: ServerHarness<State>, _ name: String,
+    describe: @escaping @Sendable (Answer) -> String = { $0.shortDescription },
+    _ call: @escaping @Sendable (State) async -> Answer
+  ) {
+    self.describe = describe
+    harness.simulation.record("client", "calls \(name)")
+    harness.simulation.spawn { [results] in
+      let answer = await call(harness.server)
+      harness.simulation.record("client", "\(name): \(describe(answer))")
+      results[1] = answer
+    }
+  }
+
+  /// The result, or nil if the call hasn't returned yet.
+  var result: Answer? { results[1] }
+  var resultDescription: String { result.map(describe) ?? "still waiting" }
+}
