@@ -2,20 +2,20 @@ public import Contracts
 internal import Raft
 internal import Simulator
 
-/// How many clients a cluster has, and what they do.
+/// The number of simulated clients, and how they behave.
 public struct ClientWorkload: Hashable, Sendable {
   public var clientCount: Int
-  /// Over how many keys: few, so that clients get in each other's way.
+  /// Keep this small, so that clients contend for the same keys.
   public var keyCount: Int
-  /// Milliseconds between the end of an operation and the next.
+  /// The pause between operations, in milliseconds.
   public var thinkTime: ClosedRange<Int>
-  /// Milliseconds that a command, or its answer, takes between client and server.
+  /// The one-way delay between a client and a server, in milliseconds.
   public var latency: ClosedRange<Int>
-  /// How long a client waits for the answer of one server.
+  /// How long a client waits for one server to respond.
   public var requestTimeout: Duration
-  /// How long it looks for a server that takes its command.
+  /// How long a client keeps looking for a server that accepts its command.
   public var retryTimeout: Duration
-  /// Whether it reads from any server, and not only where the leader seems to be.
+  /// Whether reads go to a random server instead of the presumed leader.
   public var readsFromAnyServer: Bool
 
   public init(
@@ -33,34 +33,35 @@ public struct ClientWorkload: Hashable, Sendable {
   }
 }
 
-/// The clients of a cluster: each does one operation after another until `stop`, and all of them
-/// keep one history. What they do is drawn from a seed.
+/// Simulated clients that run random operations until they're stopped, and share one history.
+///
+/// Confined to the simulation's thread.
 public final class ClientPool: @unchecked Sendable {
   private let cluster: Cluster
-  private let load: ClientWorkload
+  private let workload: ClientWorkload
   private let clients: [SimulatedClient]
   private var isStopped = false
   private var tasks: [Task<Void, Never>] = []
   private var finished: [ClientOperation] = []
 
-  /// Lets the clients begin.
-  public init(of cluster: Cluster, _ load: ClientWorkload = ClientWorkload(), seed: UInt64) {
+  /// Starts the clients.
+  public init(of cluster: Cluster, _ workload: ClientWorkload = ClientWorkload(), seed: UInt64) {
     self.cluster = cluster
-    self.load = load
-    clients = (1...max(load.clientCount, 1)).map {
-      SimulatedClient($0, of: cluster, load, seed: seed)
+    self.workload = workload
+    clients = (1...max(workload.clientCount, 1)).map {
+      SimulatedClient($0, of: cluster, workload, seed: seed)
     }
     for client in clients {
       tasks.append(cluster.spawn { [self] in await run(client) })
     }
   }
 
-  /// What the clients have asked and been answered so far, in the order of their calls.
+  /// The finished operations, in the order they were called.
   public var history: ClientHistory {
     ClientHistory(finished.sorted { ($0.called, $0.client) < ($1.called, $1.client) })
   }
 
-  /// Lets every client finish what it is doing, and begin nothing more.
+  /// Stops the clients, and waits for their pending operations.
   public func stop() async {
     isStopped = true
     for task in tasks { await task.value }
@@ -68,9 +69,9 @@ public final class ClientPool: @unchecked Sendable {
     cluster.clientHistory = history
   }
 
-  /// Has one client read every key, to see what the store holds in the end. After `stop`.
+  /// Adds a final read of every key to the history. Call this after `stop()`.
   public func readAllKeys() async {
-    for key in 1...max(load.keyCount, 1) {
+    for key in 1...max(workload.keyCount, 1) {
       finished.append(await clients[0].perform(.get(key: SimulatedClient.name(ofKey: key))))
     }
     cluster.clientHistory = history
@@ -85,27 +86,28 @@ public final class ClientPool: @unchecked Sendable {
   }
 }
 
-/// One client: it finds the leader, submits one command at a time, and returns the outcome.
+/// A client that finds the leader and submits one command at a time.
 ///
-/// An operation that no server took is tried elsewhere, since it can't have taken effect. One whose
-/// outcome is unknown is never tried again: it may be in a log, and would be done twice (§8).
+/// It retries a rejected operation on another server, since that can't have taken effect. It never
+/// retries after an unknown outcome, which could apply the command twice (§8). Confined to the
+/// simulation's thread.
 final class SimulatedClient: @unchecked Sendable {
   private let number: Int
   private let cluster: Cluster
-  private let load: ClientWorkload
+  private let workload: ClientWorkload
   private var rng: SeededGenerator
-  /// The server that it takes for the leader.
+  /// The presumed leader.
   private var server: ServerID
   private var writeCount = 0
-  /// Whether the simulation has ended under it.
+  /// Whether the simulation has ended.
   private(set) var hasEnded = false
-  /// What it has last seen at each key, to compare with.
+  /// The expected values for `compareAndSet`.
   private var lastSeenValues: [String: String] = [:]
 
-  init(_ number: Int, of cluster: Cluster, _ load: ClientWorkload, seed: UInt64) {
+  init(_ number: Int, of cluster: Cluster, _ workload: ClientWorkload, seed: UInt64) {
     self.number = number
     self.cluster = cluster
-    self.load = load
+    self.workload = workload
     rng = SeededGenerator(seed: seed ^ UInt64(number) &* 0xC1_1E_27)
     server = cluster.servers[(number - 1) % cluster.servers.count]
   }
@@ -116,9 +118,9 @@ final class SimulatedClient: @unchecked Sendable {
     range.lowerBound + rng.pick(from: range.count)
   }
 
-  /// The next operation: mostly puts and gets; each value is written once.
+  /// Returns a random operation, usually a put or a get. No value is written twice.
   func nextOperation() -> KeyValue.Operation {
-    let key = Self.name(ofKey: randomInt(in: 1...max(load.keyCount, 1)))
+    let key = Self.name(ofKey: randomInt(in: 1...max(workload.keyCount, 1)))
     let choice = randomInt(in: 1...100)
     if choice <= 35 { return .get(key: key) }
     if choice <= 42 { return .delete(key: key) }
@@ -128,10 +130,10 @@ final class SimulatedClient: @unchecked Sendable {
     return .compareAndSet(key: key, expected: lastSeenValues[key], value: value)
   }
 
-  /// Does an operation, and returns it with its outcome.
+  /// Runs an operation, and returns its record for the history.
   func perform(_ operation: KeyValue.Operation) async -> ClientOperation {
     let called = cluster.now
-    let ending = await ending(of: operation, until: called + load.retryTimeout)
+    let ending = await ending(of: operation, until: called + workload.retryTimeout)
     updateLastSeen(operation, ending)
     return ClientOperation(
       client: number, operation, called: called.nanoseconds,
@@ -139,27 +141,26 @@ final class SimulatedClient: @unchecked Sendable {
   }
 
   private func ending(
-    of operation: KeyValue.Operation, until end: Duration
+    of operation: KeyValue.Operation, until deadline: Duration
   ) async -> ClientOperation.Ending {
-    while cluster.now < end, !hasEnded, !cluster.shouldStop {
-      await sleep(randomInt(in: load.latency))
-      let asked = target(for: operation)
-      let submission = await cluster.submit(
-        operation.command, at: asked, timeout: load.requestTimeout)
-      await sleep(randomInt(in: load.latency))
-      switch submission {
+    while cluster.now < deadline, !hasEnded, !cluster.shouldStop {
+      await sleep(randomInt(in: workload.latency))
+      let recipient = target(for: operation)
+      let result = await cluster.submit(
+        operation.command, at: recipient, timeout: workload.requestTimeout)
+      await sleep(randomInt(in: workload.latency))
+      switch result {
       case .answered(.applied(let answer)):
         return .ok(answer)
       case .answered(.unknown), .crashed, .timedOut:
-        server = next(after: asked)
+        server = next(after: recipient)
         return .unknown
-      case .answered(.refused(let leader?)) where leader != asked:
+      case .answered(.refused(let leader?)) where leader != recipient:
         server = leader
-        // A server may still name a leader that is down, so the client waits a little before it
-        // asks again.
+        // The server may be pointing to a leader that's down, so pause before retrying.
         await sleep(5)
       case .answered(.refused), .unreachable:
-        server = next(after: asked)
+        server = next(after: recipient)
         await sleep(randomInt(in: 10...40))
       }
     }
@@ -167,7 +168,7 @@ final class SimulatedClient: @unchecked Sendable {
   }
 
   private func target(for operation: KeyValue.Operation) -> ServerID {
-    guard load.readsFromAnyServer, case .get = operation else { return server }
+    guard workload.readsFromAnyServer, case .get = operation else { return server }
     return cluster.servers[rng.pick(from: cluster.servers.count)]
   }
 
@@ -186,9 +187,9 @@ final class SimulatedClient: @unchecked Sendable {
     }
   }
 
-  func pauseBetweenOperations() async { await sleep(randomInt(in: load.thinkTime)) }
+  func pauseBetweenOperations() async { await sleep(randomInt(in: workload.thinkTime)) }
 
-  /// Waits in virtual time; not any longer than the simulation runs.
+  /// Sleeps in virtual time, or until the simulation ends.
   private func sleep(_ milliseconds: Int) async {
     await withUnsafeContinuation { (continuation: UnsafeContinuation<Void, Never>) in
       let due = cluster.simulation.nanoseconds + Int64(milliseconds) * 1_000_000

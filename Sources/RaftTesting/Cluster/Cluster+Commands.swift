@@ -3,45 +3,46 @@ public import Raft
 internal import Simulator
 internal import Tracing
 
-/// What a client learns about a command that it has handed to a server.
+/// The result that a client sees after submitting a command.
 public enum SubmitResult: Hashable, Sendable {
-  /// The server's answer.
   case answered(Outcome)
-  /// The server was down, or takes no commands: no server has the command.
+  /// The server was down or doesn't accept commands, so the command isn't in any log.
   case unreachable
-  /// The server's life ended before it had answered: the command may be in a log, or in none.
+  /// The server crashed before responding. The command may or may not be in a log.
   case crashed
-  /// No answer came within the time that the client would wait. As after a crash, the outcome is
-  /// unknown.
+  /// The client stopped waiting. The command may or may not be in a log.
   case timedOut
 }
 
 extension Cluster {
-  /// Calls the rule `propose` of a server, and saves before the answer leaves it.
+  /// Calls a server's `propose` handler, and persists its state before returning.
   ///
-  /// - Returns: nil if the server is down, stands still, or takes no commands.
+  /// - Returns: Nil if the server is down, is paused, or doesn't accept commands.
   @discardableResult
   public func propose(_ command: Command, at id: ServerID) async -> Proposal? {
     await machine(id)?.incarnation?.host?.propose(command)
   }
 
-  /// Hands a command to a server as a client does, and waits for what becomes of it.
+  /// Submits a command to a server as a client would, and waits for the result.
   ///
-  /// The server's `submit` runs in a task of its own, which goes on when the client waits no
-  /// longer. The server's state is saved before the client gets the answer. A server that stands
-  /// still takes the command, and answers, when it goes on.
+  /// The server's `submit` runs in its own task, which continues after a timeout. The server's
+  /// state is persisted before the client gets a response. A paused server handles the command when
+  /// it resumes.
   public func submit(
     _ command: Command, at id: ServerID, timeout: Duration? = nil
   ) async -> SubmitResult {
     submissionCount += 1
     let number = submissionCount
-    guard let life = machine(id)?.incarnation, life.isOpen else { return .unreachable }
+    guard let incarnation = machine(id)?.incarnation, incarnation.isOpen else {
+      return .unreachable
+    }
     return await withUnsafeContinuation { continuation in
-      life.clients[number] = Incarnation.WaitingClient(command: command, continuation: continuation)
-      guard life.host?.submit(command, as: number) == true else {
-        return life.respond(.unreachable, to: number)
+      incarnation.clients[number] = Incarnation.WaitingClient(
+        command: command, continuation: continuation)
+      guard incarnation.host?.submit(command, as: number) == true else {
+        return incarnation.respond(.unreachable, to: number)
       }
-      if let timeout { after(timeout.nanoseconds) { life.respond(.timedOut, to: number) } }
+      if let timeout { after(timeout.nanoseconds) { incarnation.respond(.timedOut, to: number) } }
     }
   }
 }
@@ -49,7 +50,7 @@ extension Cluster {
 extension SimulatedHost {
   func propose(_ command: Command) async -> Proposal? {
     guard let commands else { return nil }
-    // A server that saves by itself does so for the clients of `submit`.
+    // A server that manages its own persistence does so in `submit`, which this call bypasses.
     defer {
       if let saving { incarnation.cluster.spawn { [server] in try? await saving.save(server) } }
     }
@@ -74,7 +75,7 @@ extension SimulatedHost {
     return true
   }
 
-  /// Whether a command is taken now, in the same step as the conversation that it starts.
+  /// Returns whether the server can take the command now. Runs in the same step as its `submit`.
   fileprivate func beginSubmission(
     _ command: Command, as number: Int, at server: isolated Server
   ) -> Bool {
@@ -90,7 +91,7 @@ extension SimulatedHost {
     return true
   }
 
-  /// Saves, and lets the client have its answer.
+  /// Persists the server's state, and then responds to the client.
   fileprivate func finishSubmission(
     _ outcome: Outcome, to number: Int, at server: isolated Server
   ) {
@@ -101,7 +102,7 @@ extension SimulatedHost {
 }
 
 extension RaftServer {
-  /// Takes a command and starts its conversation without a gap between the two.
+  /// Accepts a command and starts serving it, with no suspension point in between.
   fileprivate func submit(
     _ command: Command, as number: Int, to host: SimulatedHost<Self>, _ commands: Commands<Self>
   ) async {
@@ -112,18 +113,18 @@ extension RaftServer {
 }
 
 extension Incarnation {
-  /// Gives a client its answer, unless it has one already; later, if the server stands still.
-  func respond(_ submission: SubmitResult, to number: Int) {
+  /// Responds to a client that's still waiting. If the server is paused, the response is deferred.
+  func respond(_ result: SubmitResult, to number: Int) {
     guard let client = clients[number] else { return }
-    if submission != .timedOut, machine.isPaused {
-      return machine.deferUntilResumed { [self] in respond(submission, to: number) }
+    if result != .timedOut, machine.isPaused {
+      return machine.deferUntilResumed { [self] in respond(result, to: number) }
     }
     clients[number] = nil
-    respond(submission, to: client, number)
+    respond(result, to: client, number)
   }
 
-  func respond(_ submission: SubmitResult, to client: WaitingClient, _ number: Int) {
-    cluster.record(.clientResponse(id, client.command, submission, number: number))
-    client.continuation.resume(returning: submission)
+  func respond(_ result: SubmitResult, to client: WaitingClient, _ number: Int) {
+    cluster.record(.clientResponse(id, client.command, result, number: number))
+    client.continuation.resume(returning: result)
   }
 }

@@ -3,22 +3,21 @@ public import Raft
 public import Simulator
 public import Tracing
 
-/// One to five servers, each with its host, on a network that misbehaves as asked, in virtual time.
+/// A simulated cluster of one to five servers on a faulty network, in virtual time.
 ///
-/// Everything that chance decides is drawn from `seed` here and from the simulation's schedule, so
-/// that the two numbers replay a run. Confined to the simulation's thread, like the simulation.
+/// All randomness comes from `seed` and the simulation's schedule, so those two values replay a
+/// run. Confined to the simulation's thread.
 ///
-/// A host visits its server, and in that one visit calls the rule, saves, and puts the reply on the
-/// wire. A request leaves a conversation through `send`, which visits the server once more to save
-/// before the message is on the wire. So other tasks may run between the decision to send and the
-/// sending, as on a machine whose disk takes its time. Between two statements of a rule no other
-/// task runs, and no interleaving is added where `send` does not wait anyway.
+/// For an incoming request, the host calls the handler, persists and sends the reply in a single
+/// hop to the server's actor. An outgoing RPC takes one more hop inside `send`, to persist before
+/// the message leaves. Other tasks can therefore run between deciding to send and sending, as they
+/// could with a real disk. Handlers are never interrupted, and the only extra suspension points are
+/// inside `send`.
 public final class Cluster: @unchecked Sendable {
   public let options: ClusterOptions
   let seed: UInt64
-  /// S1, S2, … in order.
+  /// The server IDs in order, starting with S1.
   public let servers: [ServerID]
-  /// Those of them with which the cluster began.
   let initialMembers: [ServerID]
   public let quorum: Quorum
 
@@ -32,17 +31,14 @@ public final class Cluster: @unchecked Sendable {
   private var waitCount = 0
   var submissionCount = 0
   let crashedTasks = CrashedTasks()
-  /// How often a server has lost its power.
   var powerFailureCount = 0
 
-  /// What servers did to their hosts that they must not do.
   public internal(set) var misuses: [HostMisuse] = []
-  /// What its clients asked and were answered, once they have stopped.
+  /// The clients' operations, available once the clients have stopped.
   public internal(set) var clientHistory = ClientHistory()
-  /// What the cluster's liveness is judged by.
   public internal(set) var liveness = Liveness()
 
-  /// Starts the servers, all of them as followers. They may be of different types.
+  /// Starts every server as a follower. The servers may have different types.
   public init(
     _ members: [any RaftServer.Type], in simulation: Simulation, seed: UInt64,
     options: ClusterOptions = ClusterOptions()
@@ -66,33 +62,32 @@ public final class Cluster: @unchecked Sendable {
   }
 
   public var now: Duration { simulation.now }
-  /// The events kept, in order.
+  /// The recorded events, which are empty unless the run is traced.
   public var events: [Trace.Event] { recorder?.events ?? [] }
-  /// The invariants found broken, in order.
   public var violations: [InvariantViolation] { invariants.violations }
   public var hasFailures: Bool { !invariants.violations.isEmpty || !misuses.isEmpty }
 
-  /// A server as last seen; nil while it is down.
+  /// Returns a server's last observed state, or nil if it's down.
   public func state(of id: ServerID) -> ServerState? { machine(id)?.incarnation?.state }
 
-  /// What the server's host has saved.
+  /// Returns a server's durable state.
   public func disk(of id: ServerID) -> PersistentState? { machine(id)?.disk }
 
-  /// How far the consumer of a server's commits has come in this life; nil while it is down.
+  /// Returns the last index consumed from a server since it started, or nil if it's down.
   public func lastApplied(by id: ServerID) -> LogIndex? {
     machine(id)?.incarnation?.consumer.lastApplied
   }
 
-  /// How far entries are committed, whether or not a server knows it yet: on a majority of disks.
-  /// Known while invariants are checked.
+  /// The highest index that's actually committed, whether or not any server knows it yet. Only
+  /// tracked when invariants are checked.
   public var commitIndex: LogIndex { invariants.commits.index }
 
-  /// Whether the entry of this index and term is committed, be it in a log or in a snapshot.
+  /// Returns whether the entry is committed, even if it has since been compacted.
   public func hasCommitted(_ index: LogIndex, of term: Term) -> Bool {
     invariants.commits.contains(index, term: term)
   }
 
-  /// The server itself in its present life; nil while it is down.
+  /// Returns a server's current instance, or nil if it's down.
   public func server(_ id: ServerID) -> (any RaftServer)? {
     machine(id)?.incarnation?.host?.anyServer
   }
@@ -106,7 +101,7 @@ public final class Cluster: @unchecked Sendable {
     recorder?.add(event())
   }
 
-  /// Calls `body` in virtual time; not at all when the simulation ends before.
+  /// Calls `body` after `delay` virtual nanoseconds, unless the simulation ends first.
   func after(_ delay: Int64, _ body: @escaping () -> Void) {
     simulation.wake(at: simulation.nanoseconds + delay) { isCancelled in
       if !isCancelled { body() }
@@ -128,15 +123,16 @@ extension Cluster {
     let continuation: UnsafeContinuation<Bool, Never>
   }
 
-  /// Lets virtual time pass; less where the options say to stop at the first finding.
+  /// Advances virtual time, stopping early at a failure if `stopsAtFirstFailure` is set.
   public func run(for duration: Duration) async {
     await wait(atMost: duration) { _ in false }
   }
 
-  /// Lets time pass until `condition` holds, and says whether it came to hold within the limit.
+  /// Advances virtual time until `condition` is true, and returns false if that doesn't happen in
+  /// time.
   ///
-  /// The condition is tested whenever a server's term, role or commitIndex, the agreement, or a
-  /// fault has changed something, and when a commit has been read.
+  /// The condition is reevaluated after every fault and applied entry, and whenever the agreed
+  /// leader or a server's term, role or commit index changes.
   @discardableResult
   public func wait(
     atMost limit: Duration, until condition: @escaping @Sendable (Cluster) -> Bool
@@ -156,34 +152,34 @@ extension Cluster {
 
   var shouldStop: Bool { options.stopsAtFirstFailure && hasFailures }
 
-  /// Resumes the callers of `wait(atMost:until:)` whose condition holds by now.
+  /// Resumes the callers of `wait(atMost:until:)` whose condition is true.
   func wakeWaiters() {
     guard !waiters.isEmpty else { return }
-    let mustStop = shouldStop
-    resumeWaiters { $0.condition(self) ? true : (mustStop ? false : nil) }
+    let shouldStop = shouldStop
+    resumeWaiters { $0.condition(self) ? true : (shouldStop ? false : nil) }
   }
 
-  private func resumeWaiters(_ verdict: (Waiter) -> Bool?) {
-    var left: [Waiter] = []
+  private func resumeWaiters(_ result: (Waiter) -> Bool?) {
+    var remaining: [Waiter] = []
     for waiter in waiters {
-      if let verdict = verdict(waiter) {
-        waiter.continuation.resume(returning: verdict)
+      if let result = result(waiter) {
+        waiter.continuation.resume(returning: result)
       } else {
-        left.append(waiter)
+        remaining.append(waiter)
       }
     }
-    waiters = left
+    waiters = remaining
   }
 
-  /// Puts every server down for good, and lets conversations end that a crash left hanging.
+  /// Stops every server, and cancels the RPCs that crashes left suspended.
   ///
-  /// To be called before the simulation's body returns: afterwards nothing runs here any more.
+  /// Call this before the simulation's body returns, because nothing can run after that.
   public func shutDown() {
     for machine in machines { machine.shutDown() }
     crashedTasks.end()
   }
 
-  /// Notes a misuse once per server and kind.
+  /// Records a misuse, at most once per server and kind.
   func recordMisuse(_ kind: HostMisuse.Kind, by server: ServerID) {
     guard !misuses.contains(where: { $0.server == server && $0.kind == kind }) else { return }
     let misuse = HostMisuse(server: server, kind: kind, time: now)
@@ -192,14 +188,16 @@ extension Cluster {
     wakeWaiters()
   }
 
-  /// Has the invariants look at something, and notes what they found.
-  func checkInvariants(_ look: (inout InvariantChecker) -> Void) {
+  /// Runs an invariant check, and traces any new violations.
+  func checkInvariants(_ body: (inout InvariantChecker) -> Void) {
     guard options.checksInvariants else { return }
-    let known = invariants.violations.count
+    let previousCount = invariants.violations.count
     invariants.time = now
-    look(&invariants)
-    guard invariants.violations.count > known else { return }
-    for broken in invariants.violations[known...] { record(recorder?.event(of: broken)) }
+    body(&invariants)
+    guard invariants.violations.count > previousCount else { return }
+    for violation in invariants.violations[previousCount...] {
+      record(recorder?.event(of: violation))
+    }
     wakeWaiters()
   }
 }

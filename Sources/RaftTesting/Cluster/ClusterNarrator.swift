@@ -4,71 +4,72 @@ internal import Raft
 internal import Simulator
 public import Tracing
 
-/// A run as a person would tell it: who stood, who voted for whom, who led, what became of
-/// commands, and what went wrong.
+/// Describes a run in plain English: its elections, commands, faults and failures.
 ///
-/// Made of a run's events and of nothing else, so it is the same wherever the run is the same.
+/// The output depends only on the run's events, so it's as deterministic as the run.
 public struct ClusterNarrator {
-  /// The cuts of this moment, and the indices of its commands: they share a line.
+  /// Simultaneous blocked links share a line, as do simultaneous commands.
   private var blockedLinks: [(from: ServerID, to: ServerID)] = []
   private var acceptedIndices: [LogIndex] = []
   private var startedServers: Set<ServerID> = []
   private var messages: [Int: Trace.Message] = [:]
-  /// Leaders and their peers, while a snapshot is sent again and again. Only the first gets a line.
+  /// The leader and peer of each snapshot transfer in progress, so that retries don't get a line.
   private var snapshotTransfers: Set<[ServerID]> = []
   private var received = ReceivedSnapshots()
 
-  /// One line per thing worth telling, in order, at most `width` columns wide.
+  /// Returns a timestamped description of each notable event, wrapped to `width` columns.
   public static func lines(_ events: [Trace.Event], width: Int = 100) -> [String] {
-    var (story, events) = (ClusterNarrator(), events)
-    // A server steps down first, and then it votes or appends.
+    var (narrator, events) = (ClusterNarrator(), events)
+    // Show a server stepping down before the vote or append that caused it to.
     for index in events.indices.dropFirst()
     where events[index].kind == .role && events[index - 1].kind == .called {
       events.swapAt(index - 1, index)
     }
     return events.indices.flatMap { index -> [String] in
-      guard let text = story.describe(events[index], before: events[(index + 1)...]) else {
+      guard let description = narrator.describe(events[index], before: events[(index + 1)...])
+      else {
         return []
       }
-      let head = timestamp(.nanoseconds(events[index].time)) + "  "
-      let lines = TextStyle(width: width, usesColor: false).wrapped(text, indent: head.count)
-      return [head + lines[0].dropFirst(head.count)] + lines.dropFirst()
+      let prefix = timestamp(.nanoseconds(events[index].time)) + "  "
+      let lines = TextStyle(width: width, usesColor: false).wrapped(
+        description, indent: prefix.count)
+      return [prefix + lines[0].dropFirst(prefix.count)] + lines.dropFirst()
     }
   }
 
-  /// Nil for what a story leaves out, or tells together with one of the later events.
+  /// Returns nil for an event that's omitted or merged with a later one.
   private mutating func describe(
     _ event: Trace.Event, before later: ArraySlice<Trace.Event>
   ) -> String? {
     let installed = received.process(event)
-    let atOnce = later.lazy.prefix { $0.time == event.time }
-    let isCutNext = atOnce.first?.kind == .cut
+    let simultaneous = later.lazy.prefix { $0.time == event.time }
+    let isPartitionNext = simultaneous.first?.kind == .cut
     guard let id = event.server else {
-      // A partition opens every way first: the next line says what it cuts.
-      return event.kind == .healed && !isCutNext ? "every way is open" : event.sentence
+      // A partition starts by healing every link, which isn't worth a line.
+      return event.kind == .healed && !isPartitionNext ? "the network heals" : event.sentence
     }
     let isFirst = [.started, .crashed].contains(event.kind) && startedServers.insert(id).inserted
     switch event.kind {
     case .started:
-      return isFirst ? nil : event.after.map { "\(id) starts again, \($0.recoveryDescription)" }
-    case .crashed: return event.word == nil ? "\(id) crashes" : "\(id) loses its power"
-    case .paused: return "\(id) stands still"
-    case .resumed: return "\(id) goes on"
-    case .consumerBlocked: return "the consumer of \(id)'s commits stops reading"
-    case .consumerUnblocked: return "the consumer of \(id)'s commits reads again"
+      return isFirst ? nil : event.after.map { "\(id) restarts, \($0.recoveryDescription)" }
+    case .crashed: return event.word == nil ? "\(id) crashes" : "\(id) loses power"
+    case .paused: return "\(id) pauses"
+    case .resumed: return "\(id) resumes"
+    case .consumerBlocked: return "\(id)'s commit consumer stops reading"
+    case .consumerUnblocked: return "\(id)'s commit consumer resumes reading"
     case .cut:
       blockedLinks.append((id, event.peer ?? id))
-      if isCutNext { return nil }
+      if isPartitionNext { return nil }
       defer { blockedLinks = [] }
       return Self.describeBlockedLinks(blockedLinks)
     case .sent, .delivered: return describeSnapshotTransfer(event, id)
     case .submitted:
-      // The line of a refusal is enough.
-      let isRefused = atOnce.contains { $0.word == "refused" && $0.number == event.number }
-      return isRefused ? nil : "\(id) is handed “\(event.command ?? "")”"
+      // A rejection gets its own line, which is enough.
+      let isRejected = simultaneous.contains { $0.word == "refused" && $0.number == event.number }
+      return isRejected ? nil : "\(id) receives “\(event.command ?? "")”"
     case .called where event.command != nil:
       let silent: [Trace.Kind] = [.saved, .timerSet, .timerFired, .timerElapsed, .sent]
-      return describeProposal(event, id, next: atOnce.first { !silent.contains($0.kind) })
+      return describeProposal(event, id, next: simultaneous.first { !silent.contains($0.kind) })
     case .called, .changed:
       guard (event.message?.base as? RequestVote.Reply)?.voteGranted == true, let peer = event.peer,
         let term = event.message?.term
@@ -79,10 +80,10 @@ public struct ClusterNarrator {
     }
   }
 
-  private mutating func describeProposal(_ event: Trace.Event, _ id: ServerID, next: Trace.Event?)
-    -> String?
-  {
-    if event.advancesCommitIndex { return event.sentence.map { $0 + ", and commits it" } }
+  private mutating func describeProposal(
+    _ event: Trace.Event, _ id: ServerID, next: Trace.Event?
+  ) -> String? {
+    if event.advancesCommitIndex { return event.sentence.map { $0 + " and commits it" } }
     guard let index = event.index else { return event.sentence }
     acceptedIndices.append(index)
     if let next, next.kind == .called, next.server == id, next.index != nil,
@@ -93,7 +94,7 @@ public struct ClusterNarrator {
     defer { acceptedIndices = [] }
     return acceptedIndices.count == 1
       ? event.sentence
-      : "\(id) takes \(acceptedIndices.count) commands, from index \(acceptedIndices[0]) on"
+      : "\(id) accepts \(acceptedIndices.count) commands, starting at index \(acceptedIndices[0])"
   }
 
   private mutating func describeSnapshotTransfer(_ event: Trace.Event, _ id: ServerID) -> String? {
@@ -106,66 +107,68 @@ public struct ClusterNarrator {
     guard let request = message.base as? InstallSnapshot,
       snapshotTransfers.insert([id, peer]).inserted
     else { return nil }
-    return "\(id) sends \(peer) its snapshot up to \(request.lastIncludedIndex)"
+    return "\(id) sends \(peer) its snapshot up to index \(request.lastIncludedIndex)"
   }
 
-  /// How a server's log and its commitIndex have changed; nil where they have not.
+  /// Describes the changes to a server's log and commit index, or returns nil if there are none.
   private static func describeLogChange(
     _ id: ServerID, _ event: Trace.Event, _ installed: InstallSnapshot?
   ) -> String? {
     guard let before = event.before else { return nil }
     let after = event.after ?? before
-    var deeds: [String] = []
+    var actions: [String] = []
     if let change = event.log, change.kept < before.lastIndex {
-      let dropped = range(change.kept.next, before.lastIndex)
-      deeds.append("drops \(dropped)" + (event.peer.map { ", unlike \($0)'s log" } ?? ""))
+      let truncated = range(change.kept.next, before.lastIndex)
+      actions.append("truncates \(truncated)" + (event.peer.map { " to match \($0)'s log" } ?? ""))
     }
     if let installed {
-      deeds.append("installs \(installed.leaderID)'s snapshot up to \(installed.lastIncludedIndex)")
+      actions.append(
+        "installs \(installed.leaderID)'s snapshot up to index \(installed.lastIncludedIndex)")
     }
     if let change = event.log, !change.appended.isEmpty {
-      let own = after.role == .leader ? " as leader of term \(after.term)" : ""
-      let source = event.peer.map { " from \($0)" } ?? own
-      deeds.append("appends \(range(change.kept.next, after.lastIndex))\(source)")
+      let asLeader = after.role == .leader ? " as leader of term \(after.term)" : ""
+      let source = event.peer.map { " from \($0)" } ?? asLeader
+      actions.append("appends \(range(change.kept.next, after.lastIndex))\(source)")
     }
-    // What is in the leader's snapshot was committed before.
-    let known = max(before.commitIndex ?? 0, installed?.lastIncludedIndex ?? 0)
-    if let committed = after.commitIndex, committed > known {
-      deeds.append("commits \(range(known.next, committed))")
+    // The entries in the leader's snapshot were already committed.
+    let previousCommit = max(before.commitIndex ?? 0, installed?.lastIncludedIndex ?? 0)
+    if let committed = after.commitIndex, committed > previousCommit {
+      actions.append("commits \(range(previousCommit.next, committed))")
     }
     if let base = after.baseIndex,
       base > max(before.baseIndex ?? 0, installed?.lastIncludedIndex ?? 0)
     {
-      deeds.append("puts everything up to \(base) into a snapshot")
+      actions.append("takes a snapshot up to index \(base)")
     }
-    guard let last = deeds.popLast() else { return nil }
-    return "\(id) " + (deeds.isEmpty ? last : deeds.joined(separator: ", ") + ", and " + last)
+    guard let last = actions.popLast() else { return nil }
+    let separator = actions.count == 1 ? " and " : ", and "
+    return "\(id) " + (actions.isEmpty ? last : actions.joined(separator: ", ") + separator + last)
   }
 
   private static func range(_ first: LogIndex, _ last: LogIndex) -> String {
     first == last ? "index \(first)" : "indices \(first) to \(last)"
   }
 
-  /// Cuts of one moment, in one line: "cut: S1 ↔ S2, S1 → S3".
-  private static func describeBlockedLinks(_ cuts: [(from: ServerID, to: ServerID)]) -> String {
-    var ways: [String] = []
-    for (offset, cut) in cuts.enumerated() {
-      let isBack = cuts.firstIndex { $0.from == cut.to && $0.to == cut.from }
-      if let isBack, isBack < offset { continue }
-      ways.append("\(cut.from) \(isBack == nil ? "→" : "↔") \(cut.to)")
+  /// Describes simultaneous blocked links, as in "partition blocks S1 ↔ S2, S1 → S3".
+  private static func describeBlockedLinks(_ links: [(from: ServerID, to: ServerID)]) -> String {
+    var descriptions: [String] = []
+    for (offset, link) in links.enumerated() {
+      let reverse = links.firstIndex { $0.from == link.to && $0.to == link.from }
+      if let reverse, reverse < offset { continue }
+      descriptions.append("\(link.from) \(reverse == nil ? "→" : "↔") \(link.to)")
     }
-    return "cut: " + ways.joined(separator: ", ")
+    return "partition blocks " + descriptions.joined(separator: ", ")
   }
 
   static func describeConditions(_ conditions: NetworkConditions) -> String {
     if conditions.dropPercent == 0, conditions.slowPercent == 0, conditions.duplicatePercent == 0 {
-      return "the network is calm"
+      return "the network becomes reliable"
     }
-    return "the network is rough: of 100 messages \(conditions.dropPercent) are lost, "
-      + "\(conditions.duplicatePercent) arrive twice, \(conditions.slowPercent) are slow"
+    return "the network becomes unreliable: \(conditions.dropPercent)% of messages dropped, "
+      + "\(conditions.duplicatePercent)% duplicated, \(conditions.slowPercent)% delayed"
   }
 
-  /// A virtual time to the millisecond: " 1.204 s".
+  /// Formats a virtual time to the millisecond, as in " 1.204 s".
   static func timestamp(_ time: Duration) -> String {
     let (seconds, rest) = (time.nanoseconds / 1_000_000).quotientAndRemainder(dividingBy: 1_000)
     return "\(seconds).\(String(1_000 + rest).dropFirst()) s".rightAligned(to: 8)
@@ -179,8 +182,8 @@ extension Trace.Event {
 extension Trace.State {
   fileprivate var recoveryDescription: String {
     let vote = votedFor.map { "its vote for \($0)" } ?? "no vote"
-    let snapshot = baseIndex.map { ", a snapshot up to \($0)" } ?? ""
-    let log = lastIndex > baseIndex ?? 0 ? ", and a log that ends at \(lastIndex)" : ""
+    let snapshot = baseIndex.map { ", a snapshot up to index \($0)" } ?? ""
+    let log = lastIndex > baseIndex ?? 0 ? ", and a log that ends at index \(lastIndex)" : ""
     return "remembering term \(term) and \(vote)\(snapshot)\(log)"
   }
 }

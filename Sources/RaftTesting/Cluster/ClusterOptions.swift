@@ -1,60 +1,58 @@
 public import Raft
 
-/// How a cluster's hosts and its network behave, beyond what is scripted.
+/// Settings for a cluster's hosts and network.
 public struct ClusterOptions: Hashable, Sendable {
-  /// The election timeout is drawn from these milliseconds at each restart of the timer (§5.2).
+  /// The range of election timeouts, in milliseconds. Each restart picks a new one (§5.2).
   public var electionTimeout = 150...300
   public var heartbeatInterval = Duration.milliseconds(50)
-  /// How long `send` waits for a reply. Longer than an election timeout, so that replies of an
-  /// election long over still arrive.
+  /// How long `send` waits for a reply. It exceeds the election timeout so that stale replies can
+  /// arrive.
   public var rpcTimeout = Duration.milliseconds(500)
   public var conditions = NetworkConditions.reliable
-  /// The numbers of messages that are lost whatever chance says. It is asked about these as well,
-  /// so that it says of all others what it would have said.
+  /// The numbers of messages to always drop. They still consume random numbers, so other messages
+  /// are unaffected.
   public var droppedMessages: Set<Int> = []
-  /// Whether hosts save the persistent state before anything leaves. Only the tests that show what
-  /// the saving is good for turn it off.
+  /// Whether hosts persist state before sending. Only tests of why that matters turn it off.
   public var persistsBeforeSending = true
-  /// Whether servers that save by themselves write their files anew each time they start.
+  /// Whether servers that manage their own persistence rewrite their files at each start.
   public var rewritesFiles = false
-  /// After how many applied entries hosts have their servers take a snapshot; nil where servers see
-  /// to that themselves.
+  /// The number of applied entries after which a host requests a snapshot, or nil to leave it to
+  /// the server.
   public var snapshotInterval: Int?
   public var checksInvariants = true
-  /// Whether servers vote for no other one while they hear their leader, and may rely on it.
+  /// Whether leader leases are enabled: a server that hears from its leader won't vote for another.
   public var usesLeases = false
-  /// How many servers begin the cluster; nil for all. An entry in the log may add the others.
+  /// The size of the initial configuration, or nil for all servers. The rest can be added later.
   public var initialMemberCount: Int?
-  /// What is on the servers' disks when they start: S1's first. The other disks are empty.
+  /// The initial disks, starting with S1's. The remaining disks are empty.
   public var disks: [PersistentState] = []
-  /// Whether events are kept. A run is faster without them.
+  /// Whether to record events, which slows the run down.
   public var isTraced = false
-  /// Whether `run` ends at the first broken invariant or misuse.
+  /// Whether the run ends at the first invariant violation or host misuse.
   public var stopsAtFirstFailure = true
-  /// How long the consumer of a server's commits takes over each (chapter 4).
+  /// How long a commit consumer takes to process each entry (chapter 4).
   public var consumerDelay = Duration.zero
-  /// How many messages and timeouts of one server within one virtual second are a flood.
+  /// The most messages and timeouts that one server may produce in a virtual second.
   public var floodLimit = 2_000
 
   public init() {}
 
-  /// How long a server votes for no other one after a message of its leader: for as long as it does
-  /// not stand itself.
+  /// Also the lease duration: how long a server withholds its vote after hearing from its leader.
   var minElectionTimeout: Duration { .milliseconds(electionTimeout.lowerBound) }
 
-  /// The longest time that a server waits before it stands for election.
   public var maxElectionTimeout: Duration { .milliseconds(electionTimeout.upperBound) }
 }
 
-/// What the network does to messages, each on its own. Whole milliseconds, so that events meet:
-/// which of them comes first is then the schedule's to choose.
+/// The delays and faults that the network applies to each message independently.
+///
+/// Delays are whole milliseconds so that events often coincide, which lets the scheduler vary their
+/// order.
 public struct NetworkConditions: Hashable, Sendable {
-  /// The usual way takes from one to so many milliseconds.
+  /// The range of normal one-way delays, in milliseconds.
   public var delay = 1...10
-  /// Of a hundred messages, how many take `slowDelay` instead.
+  /// The percentage of messages that take `slowDelay` instead.
   public var slowPercent = 0
   public var slowDelay = 100...600
-  /// Of a hundred messages, how many are lost, and how many arrive twice.
   public var dropPercent = 0
   public var duplicatePercent = 0
 
@@ -69,10 +67,10 @@ public struct NetworkConditions: Hashable, Sendable {
     self.duplicatePercent = duplicatePercent
   }
 
-  /// Everything arrives, once and soon.
+  /// Every message arrives promptly, exactly once.
   public static let reliable = NetworkConditions()
 
-  /// Some messages are lost, repeated, or later than an election timeout; order is by chance.
+  /// Messages may be dropped, duplicated, reordered, or delayed past an election timeout.
   public static let unreliable = NetworkConditions(
     delay: 1...30, slowPercent: 8, dropPercent: 8, duplicatePercent: 8)
 }

@@ -2,12 +2,12 @@ internal import Contracts
 internal import Raft
 internal import Tracing
 
-/// Keeps the events of a run, and adds to each what earlier events say about it.
+/// Records a run's events, and links each one to its cause.
 final class ClusterRecorder {
   private(set) var events: [Trace.Event] = []
-  /// The time of the next events.
+  /// The timestamp for subsequent events.
   var time: Int64 = 0
-  /// The number of the message that each server was given last; none after a timer or a command.
+  /// The number of the last message delivered to each server. A timer or command clears it.
   private var lastDelivered: [ServerID: Int] = [:]
   private var received = ReceivedSnapshots()
 
@@ -26,8 +26,8 @@ final class ClusterRecorder {
     if event.kind == .called { insert(event) } else { events.append(event) }
   }
 
-  /// Puts a call before its effects: the host records a call only when it is over, and by then
-  /// invariants have seen what it did.
+  /// Inserts a call before its effects, which are recorded first because the host records a call
+  /// only after it returns.
   private func insert(_ call: Trace.Event) {
     let earlier = events.lastIndex {
       $0.time != call.time || $0.server != call.server || ($0.kind != .role && $0.kind != .broken)
@@ -37,35 +37,39 @@ final class ClusterRecorder {
     events.insert(call, at: index)
   }
 
-  /// A breach with the server that caused it, and what that server had just sent or received.
-  func event(of broken: InvariantViolation) -> Trace.Event {
-    let last = events.last { $0.kind != .broken && $0.server.map(broken.servers.contains) == true }
-    let id = last?.server ?? broken.servers.first
+  /// Returns an event for a violation, linked to the responsible server and its latest message.
+  func event(of violation: InvariantViolation) -> Trace.Event {
+    let last = events.last {
+      $0.kind != .broken && $0.server.map(violation.servers.contains) == true
+    }
+    let id = last?.server ?? violation.servers.first
     let before = events.last { $0.kind != .broken }
     let isSending = before?.kind == .sent && before?.server == id
-    return Trace.Event(.broken, id, peer: broken.servers.first { $0 != id }) {
+    return Trace.Event(.broken, id, peer: violation.servers.first { $0 != id }) {
       $0.number = isSending ? before?.number : id.flatMap { lastDelivered[$0] }
-      ($0.word, $0.sentence) = (broken.name, broken.summary)
+      ($0.word, $0.sentence) = (violation.name, violation.summary)
     }
   }
 }
 
 extension Trace.Event {
-  static func sent(_ sent: Envelope) -> Self {
-    .sent(sent.message, sent.number, from: sent.from, to: sent.to, answering: sent.requestNumber)
+  static func sent(_ envelope: Envelope) -> Self {
+    .sent(
+      envelope.message, envelope.number, from: envelope.from, to: envelope.to,
+      answering: envelope.requestNumber)
   }
 
   static func delivered(_ envelope: Envelope) -> Self {
     Self(.delivered, envelope.to, peer: envelope.from, number: envelope.number)
   }
 
-  static func lost(_ envelope: Envelope, _ loss: LossReason) -> Self {
-    .lost(envelope.number, from: envelope.from, to: envelope.to, loss)
+  static func lost(_ envelope: Envelope, _ reason: LossReason) -> Self {
+    .lost(envelope.number, from: envelope.from, to: envelope.to, reason)
   }
 
-  static func called(_ id: ServerID, _ call: HostCall, before: ServerState, after: ServerState)
-    -> Self
-  {
+  static func called(
+    _ id: ServerID, _ call: HostCall, before: ServerState, after: ServerState
+  ) -> Self {
     var event = changed(id, by: "propose", from: before.report, to: after.report)
     switch call {
     case .deliver(let request, let peer, let reply):
@@ -73,7 +77,7 @@ extension Trace.Event {
       event.message = Trace.Message(reply.base)
     case .propose(let command, .accepted(let index, _)):
       (event.command, event.index) = (Trace.abbreviated(command), index)
-      event.sentence = "\(id) takes “\(Trace.abbreviated(command))” as index \(index)"
+      event.sentence = "\(id) accepts “\(Trace.abbreviated(command))” at index \(index)"
     case .propose(let command, .refused(let leader)):
       event.command = Trace.abbreviated(command)
       event.sentence = Trace.describeResponse(id, command, .refused(leader: leader))
@@ -81,14 +85,16 @@ extension Trace.Event {
     return event
   }
 
-  static func clientResponse(_ id: ServerID, _ command: Command, _ end: SubmitResult, number: Int)
-    -> Self
-  {
-    if case .answered(let outcome) = end { return answered(id, command, outcome, number: number) }
+  static func clientResponse(
+    _ id: ServerID, _ command: Command, _ result: SubmitResult, number: Int
+  ) -> Self {
+    if case .answered(let outcome) = result {
+      return answered(id, command, outcome, number: number)
+    }
     var event = answered(id, command, nil, number: number)
-    if end == .timedOut {
+    if result == .timedOut {
       event.sentence =
-        "\(id) has not answered “\(Trace.abbreviated(command))”, and its client waits no longer"
+        "a client times out waiting for \(id) to answer “\(Trace.abbreviated(command))”"
     }
     return event
   }

@@ -2,9 +2,9 @@ public import Contracts
 public import Simulator
 public import Tracing
 
-/// A cluster's run from beginning to end: what is to happen, to whom, and what came of it.
+/// The servers, faults and options for one run of a cluster.
 ///
-/// The members and the seed decide everything; the same run gives the same outcome.
+/// A run is deterministic: the same values always produce the same outcome.
 public struct ClusterRun: Sendable {
   public var members: [any RaftServer.Type]
   public var seed: UInt64
@@ -26,12 +26,12 @@ public struct ClusterRun: Sendable {
     self.limits = limits
   }
 
-  /// Runs the plan for the whole duration, or to the first finding.
+  /// Runs the plan for the whole duration, or until the first failure.
   public func outcome() throws -> ClusterOutcome {
     try outcome { await $0.run(for: duration) }
   }
 
-  /// Runs the plan while `body` goes on: it waits, and applies further faults as it likes.
+  /// Runs the plan until `body` returns. The body advances time, and may inject more faults.
   public func outcome(
     _ body: @escaping @Sendable (Cluster) async throws -> Void
   ) throws -> ClusterOutcome {
@@ -46,22 +46,20 @@ public struct ClusterRun: Sendable {
   }
 }
 
-/// What a run came to.
+/// The results of a cluster run.
 public struct ClusterOutcome: Hashable, Sendable {
   public let events: [Trace.Event]
   public let violations: [InvariantViolation]
   public let misuses: [HostMisuse]
   public let liveness: Liveness
-  /// What its clients asked and were answered.
   public let clientHistory: ClientHistory
-  /// What left the simulation, or tried to: real sleeps, real threads.
+  /// Attempts to escape the simulation, such as real sleeps and threads.
   public let leaks: [SimulationLeak]
-  /// The servers' logs in the end.
+  /// The servers' final logs.
   public let logs: LogTable
   public let time: Duration
-  /// How often a server has lost its power.
   public let powerFailureCount: Int
-  /// The simulation's jobs, for measuring.
+  /// The number of jobs that the simulation ran.
   public let steps: Int
 
   init(_ cluster: Cluster, _ simulation: Simulation) {

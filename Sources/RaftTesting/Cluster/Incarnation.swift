@@ -3,27 +3,26 @@ internal import Raft
 internal import Simulator
 internal import Tracing
 
-/// One life of a server: from a start to a crash. What belongs to a life ends with it.
+/// One run of a server, from its start to its crash. Confined to the simulation's thread.
 final class Incarnation: @unchecked Sendable {
   let machine: SimulatedMachine
-  /// Holds the server. Set to nil when the life ends, since server and life refer to each other.
+  /// The server's host. Cleared by `end()` to break the reference cycle.
   var host: (any AnySimulatedHost)?
   private(set) var electionTimer: SimulatedTimer!
   private(set) var heartbeatTimer: SimulatedTimer!
-  /// The server's files in this life; nil where its host saves for it.
+  /// The server's files, or nil if its host persists state for it.
   var folder: SimulatedFolder?
-  /// Whether the server knows what it knew before: until then nothing is delivered.
+  /// Whether the server has recovered its state. Nothing is delivered until it has.
   var isOpen = false
-  /// The reader of the server's commits.
   let consumer = CommitConsumer()
-  /// The clients that wait here, by the numbers of their commands.
+  /// The waiting clients, keyed by submission number.
   var clients: [Int: WaitingClient] = [:]
   private let crashedTasks: CrashedTasks
-  /// The server as last seen.
+  /// The server's last observed state.
   var state: ServerState?
-  /// The latest term in which the server took an AppendEntries for its leader's.
+  /// The latest term in which the server accepted a request from a leader.
   var lastLeaderTerm: Term?
-  /// Until when the server votes for no other one, where there are leases.
+  /// The time until which the server withholds its vote, if leases are enabled.
   var leaseExpiration: Duration
   private(set) var hasEnded = false
   private var isObservationScheduled = false
@@ -42,7 +41,7 @@ final class Incarnation: @unchecked Sendable {
   init(_ machine: SimulatedMachine) {
     self.machine = machine
     crashedTasks = machine.cluster.crashedTasks
-    // It may have heard its leader just before it crashed.
+    // The server may have heard from its leader just before it crashed.
     leaseExpiration = machine.cluster.now + machine.cluster.options.minElectionTimeout
     electionTimer = SimulatedTimer(.election, of: self)
     heartbeatTimer = SimulatedTimer(.heartbeat, of: self)
@@ -51,13 +50,11 @@ final class Incarnation: @unchecked Sendable {
   var cluster: Cluster { machine.cluster }
   var id: ServerID { machine.id }
 
-  /// What the server may rely on as a leader.
+  /// The lease that the server can rely on as leader.
   var lease: Lease? {
     guard cluster.options.usesLeases else { return nil }
-    return Lease(duration: cluster.options.minElectionTimeout) {
-      [simulation = cluster.simulation] in
-      simulation.now
-    }
+    let simulation = cluster.simulation
+    return Lease(duration: cluster.options.minElectionTimeout) { simulation.now }
   }
 
   var clock: ServerClock {
@@ -79,13 +76,13 @@ final class Incarnation: @unchecked Sendable {
     crashedTasks.adopt(pending.sorted { $0.key < $1.key }.map(\.value.continuation))
     pending = [:]
     consumer.stop()
-    let unheard = clients.sorted { $0.key < $1.key }
+    let waitingClients = clients.sorted { $0.key < $1.key }
     clients = [:]
-    for (number, client) in unheard { respond(.crashed, to: client, number) }
+    for (number, client) in waitingClients { respond(.crashed, to: client, number) }
   }
 
-  /// Has the host look at the server once all jobs that are ready now have run: a conversation has
-  /// just been given a reply, and will have called a rule with it by then.
+  /// Observes the server after all ready jobs have run, by which time a reply has reached its
+  /// handler.
   func observeSoon() {
     guard !isObservationScheduled, !hasEnded else { return }
     isObservationScheduled = true
@@ -95,7 +92,7 @@ final class Incarnation: @unchecked Sendable {
     }
   }
 
-  /// Starts the conversation of a timer that has elapsed.
+  /// Calls the server's method for a timer that has fired.
   func fireTimer(_ kind: TimerKind, generation: Int) {
     guard !hasEnded, machine.checkFloodLimit() else { return }
     if machine.isPaused {
@@ -106,10 +103,10 @@ final class Incarnation: @unchecked Sendable {
   }
 }
 
-// MARK: - Conversations that wait for a reply
+// MARK: - Outgoing RPCs
 
 extension Incarnation {
-  /// Waits for the reply to a request that has just left.
+  /// Waits for the reply to a request that was just sent.
   func reply(to request: Int, from peer: ServerID) async throws -> AnyMessage {
     try await withTaskCancellationHandler {
       try await withUnsafeThrowingContinuation { continuation in
@@ -123,19 +120,17 @@ extension Incarnation {
     }
   }
 
-  /// Waits until the cluster ends: a server that has crashed gets no replies.
+  /// Suspends until the cluster shuts down, since a crashed server gets no replies.
   func waitForShutdown() async throws -> AnyMessage {
     try await withUnsafeThrowingContinuation { crashedTasks.adopt([$0]) }
   }
 
-  /// Hands a reply to the conversation that waits for it.
+  /// Delivers a reply to the RPC that's waiting for it.
   func deliverReply(_ envelope: Envelope) {
     guard !hasEnded else { return machine.drop(envelope) }
     if machine.isPaused { return machine.deferUntilResumed { [self] in deliverReply(envelope) } }
     guard let number = envelope.requestNumber, let waiting = pending.removeValue(forKey: number)
-    else {
-      return cluster.record(.lost(envelope, .unawaited))
-    }
+    else { return cluster.record(.lost(envelope, .unawaited)) }
     cluster.record(.delivered(envelope))
     waiting.continuation.resume(returning: envelope.message)
     observeSoon()
@@ -151,14 +146,15 @@ extension Incarnation {
   }
 }
 
-/// Holds the conversations of servers that have crashed. They get no reply, and end with the
-/// cluster.
+/// Holds the suspended RPCs and disk operations of crashed servers until the cluster shuts down.
+///
+/// Confined to the simulation's thread.
 final class CrashedTasks: @unchecked Sendable {
   private var waiting: [UnsafeContinuation<AnyMessage, any Error>] = []
   private var folders: [SimulatedFolder] = []
   private var hasEnded = false
 
-  /// After the end, a conversation that still asks for more is never resumed.
+  /// Takes over suspended RPCs. Those that start after shutdown are never resumed.
   func adopt(_ continuations: [UnsafeContinuation<AnyMessage, any Error>]) {
     if !hasEnded { waiting.append(contentsOf: continuations) }
   }
@@ -177,21 +173,21 @@ final class CrashedTasks: @unchecked Sendable {
   }
 }
 
-/// A timer of a server's life.
+/// A timer that belongs to one incarnation. Confined to the simulation's thread.
 ///
-/// Each restart, stop and expiry begins a new generation; an expiry counts only if its generation
-/// is still the present one when the server is visited to deliver it.
+/// Restarting, stopping or firing it starts a new generation. A timeout is delivered only if its
+/// generation is still current when it reaches the server's actor.
 final class SimulatedTimer: RestartableTimer, @unchecked Sendable {
   private let kind: TimerKind
   private let incarnation: Incarnation
   private(set) var generation = 0
   private var due: Int64?
-  /// When this timer next looks whether it is due. One such look serves many restarts.
+  /// When the timer next checks whether it's due. One wake-up covers many restarts.
   private var nextWakeUp = Int64.max
 
-  init(_ kind: TimerKind, of life: Incarnation) {
+  init(_ kind: TimerKind, of incarnation: Incarnation) {
     self.kind = kind
-    self.incarnation = life
+    self.incarnation = incarnation
   }
 
   func restart() {
@@ -218,7 +214,6 @@ final class SimulatedTimer: RestartableTimer, @unchecked Sendable {
     incarnation.fireTimer(kind, generation: generation)
   }
 
-  /// Lets it elapse now, if it runs.
   func fireIfRunning() {
     if due != nil { fire() }
   }
@@ -227,7 +222,7 @@ final class SimulatedTimer: RestartableTimer, @unchecked Sendable {
     nextWakeUp = time
     incarnation.cluster.after(time - incarnation.cluster.simulation.nanoseconds) {
       [self, incarnation] in
-      // A later restart may have asked for an earlier look: then this one is of no more use.
+      // A later restart may have scheduled an earlier wake-up, which makes this one obsolete.
       guard !incarnation.hasEnded, nextWakeUp == time else { return }
       nextWakeUp = .max
       guard let due else { return }
@@ -239,7 +234,7 @@ final class SimulatedTimer: RestartableTimer, @unchecked Sendable {
 }
 
 extension Cluster {
-  /// How long a timer runs that is restarted now, in nanoseconds.
+  /// Returns the duration for a timer that's being restarted, in nanoseconds.
   fileprivate func period(of kind: TimerKind) -> Int64 {
     switch kind {
     case .heartbeat:

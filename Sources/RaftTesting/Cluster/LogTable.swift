@@ -2,16 +2,16 @@ internal import Grading
 internal import Platform
 public import Raft
 
-/// The logs of a cluster as a person would draw them: index across, servers down, terms in the
-/// cells (Raft, Figures 6 and 7).
+/// A table of a cluster's logs, drawn like Figures 6 and 7 of the paper: one row per server, with a
+/// term in each cell.
 ///
-/// Left of a server's bar stands what it knows to be committed. An entry that is in a snapshot is a
-/// grey cell. Where the logs are too long for the line, their ends are shown.
+/// A vertical bar marks each server's commit index, and compacted entries are shaded. If the logs
+/// are too long to fit, only their ends are shown.
 public struct LogTable: Hashable, Sendable {
   /// One server's log.
   public struct Row: Hashable, Sendable {
     public let server: ServerID
-    /// Nil while the server is down: then the log is what its disk holds.
+    /// Nil if the server is down, in which case the row shows its disk.
     public let role: Role?
     public let term: Term
     public let log: Log
@@ -28,14 +28,14 @@ public struct LogTable: Hashable, Sendable {
     }
 
     fileprivate var label: String {
-      let standing =
+      let status =
         switch role {
         case nil: "\(server) down"
         case .follower: "\(server) term \(term)"
-        case .candidate: "\(server) stands in term \(term)"
+        case .candidate: "\(server) candidate in term \(term)"
         case .leader: "\(server) leads term \(term)"
         }
-      return standing + (log.baseIndex > 0 ? ", snapshot up to \(log.baseIndex)" : "")
+      return status + (log.baseIndex > 0 ? ", snapshot up to \(log.baseIndex)" : "")
     }
   }
 
@@ -43,24 +43,24 @@ public struct LogTable: Hashable, Sendable {
 
   public init(_ rows: [Row]) { self.rows = rows }
 
-  /// A line of indices and one for each server, at most `width` columns wide.
+  /// Returns a header and one line per server, at most `width` columns wide.
   public func lines(width: Int = 100) -> [String] {
     let labels = rows.map(\.label)
-    let head = (labels.map(\.count).max() ?? 0) + 2
+    let labelWidth = (labels.map(\.count).max() ?? 0) + 2
     let last = rows.map { max($0.log.lastIndex, $0.commitIndex) }.max() ?? 0
-    guard last > 0 else { return labels.map { $0.padded(to: head) + "no entries" } }
-    let terms = rows.map { $0.log.lastTerm.description.count }.max() ?? 1
-    // A blank before each cell, and the bar behind it.
-    let cell = max(last.description.count, terms) + 2
-    let room = max(1, (width - head - 2) / cell)
-    let first = LogIndex(max(1, last.number - room + 1))
+    guard last > 0 else { return labels.map { $0.padded(to: labelWidth) + "no entries" } }
+    let termWidth = rows.map { $0.log.lastTerm.description.count }.max() ?? 1
+    // Leave room for a space before each cell and the commit bar after it.
+    let cellWidth = max(last.description.count, termWidth) + 2
+    let columnCount = max(1, (width - labelWidth - 2) / cellWidth)
+    let first = LogIndex(max(1, last.number - columnCount + 1))
     let shown = (first.number...last.number).map { LogIndex($0) }
-    let isCut = first > 1
-    let start = isCut ? "… " : "  "
-    let top = shown.map { $0.description.rightAligned(to: cell - 1) + " " }.joined()
-    return [("index".padded(to: head) + start + top).trimmed]
+    let isTruncated = first > 1
+    let start = isTruncated ? "… " : "  "
+    let header = shown.map { $0.description.rightAligned(to: cellWidth - 1) + " " }.joined()
+    return [("index".padded(to: labelWidth) + start + header).trimmedEnd]
       + zip(rows, labels).map { row, label in
-        (label.padded(to: head) + start + row.cells(shown, cell)).trimmed
+        (label.padded(to: labelWidth) + start + row.cells(shown, cellWidth)).trimmedEnd
       }
   }
 }
@@ -79,21 +79,17 @@ extension LogTable.Row {
 }
 
 extension Cluster {
-  /// The servers' logs as they are now; of a server that is down, what its disk holds.
+  /// The servers' current logs. A server that's down shows the log on its disk.
   public var logTable: LogTable {
     LogTable(
       machines.map { machine in
-        guard let situation = machine.incarnation?.state else {
+        guard let state = machine.incarnation?.state else {
           return LogTable.Row(
             machine.id, role: nil, term: machine.disk.currentTerm, log: machine.disk.log)
         }
         return LogTable.Row(
-          machine.id, role: situation.role, term: situation.currentTerm, log: situation.log,
-          commitIndex: situation.commitIndex)
+          machine.id, role: state.role, term: state.currentTerm, log: state.log,
+          commitIndex: state.commitIndex)
       })
   }
-}
-
-extension String {
-  fileprivate var trimmed: String { String(reversed().drop { $0 == " " }.reversed()) }
 }

@@ -1,29 +1,28 @@
 public import Contracts
 public import Raft
 
-/// A rule that a host called, and what it returned.
+/// A handler call that a host made, and its result.
 public enum HostCall: Hashable, Sendable {
-  /// The rule for a request of a peer.
+  /// A call to the handler for a peer's request.
   case deliver(AnyMessage, from: ServerID, reply: AnyMessage)
   case propose(Command, Proposal)
 }
 
-/// A message on its way.
+/// A message in flight.
 public struct Envelope: Hashable, Sendable {
-  /// Counts the messages of a run; a copy keeps the number.
+  /// The message's sequence number within the run. A duplicate has the same number.
   public let number: Int
   public let from: ServerID
   public let to: ServerID
   public let message: AnyMessage
-  /// The number of the request that this answers, and the request; nil for a request.
+  /// For a reply, the number of the request that it answers. Otherwise nil.
   public let requestNumber: Int?
   public let request: AnyMessage?
 }
 
-/// A server, seen from outside at one moment.
+/// A server's observable state at one moment.
 ///
-/// It never changes, and is an object so that many can hold the same one at the cost of a
-/// reference.
+/// It's an immutable class so that it's cheap to share.
 public final class ServerState: Sendable {
   public let report: ServerReport
 
@@ -45,12 +44,13 @@ extension ServerState: Equatable {
   }
 }
 
-/// What a learner's server must never do to its host.
+/// A violation of the contract between a server and its host.
 public struct HostMisuse: Hashable, Sendable {
   public enum Kind: Hashable, Sendable {
     case sentToItself
     case sentToNonPeer(ServerID)
-    /// So many messages and timeouts within one virtual second that the host stopped the server.
+    /// More than `count` messages and timeouts within one virtual second. The host stops the
+    /// server.
     case flood(count: Int)
   }
 
@@ -67,20 +67,36 @@ public struct HostMisuse: Hashable, Sendable {
   public var summary: String {
     switch kind {
     case .sentToItself: "\(server) sent a message to itself."
-    case .sentToNonPeer(let stranger): "\(server) sent a message to \(stranger), which is no peer."
-    case .flood(let count):
-      "\(server) sent more than \(count) messages within a second, and was stopped."
+    case .sentToNonPeer(let recipient):
+      "\(server) sent a message to \(recipient), which isn't a peer."
+    case .flood: "\(server) flooded the cluster with messages or timeouts, so its host stopped it."
+    }
+  }
+
+  public var expected: String {
+    switch kind {
+    case .sentToItself, .sentToNonPeer: "messages to peers only"
+    case .flood(let count): "at most \(count) per second"
+    }
+  }
+
+  public var actual: String {
+    switch kind {
+    case .sentToItself: "a message to \(server)"
+    case .sentToNonPeer(let recipient): "a message to \(recipient)"
+    case .flood(let count): "more than \(count) in one second"
     }
   }
 }
 
-/// Something that holds in every correct cluster, and did not hold here.
+/// A violation of a property that holds in every correct cluster.
 public struct InvariantViolation: Hashable, Sendable {
-  /// The invariant's number in the list that the graders share.
+  /// The number by which graders and tests refer to the invariant.
   public let number: Int
   public let name: String
-  /// What happened, in a sentence.
+  /// One sentence about what happened.
   public let summary: String
+  public let expected, actual: String
   public let servers: [ServerID]
   public let time: Duration
 }

@@ -2,30 +2,32 @@ internal import Contracts
 internal import Raft
 internal import Simulator
 
-/// How a host treats a server that saves by itself, and requests whose replies take time.
+// Hosting for servers that manage their own persistence, and for requests that are handled
+// asynchronously.
 extension SimulatedHost {
   func open(then begin: @escaping @Sendable () -> Void) {
     guard let saving else { return begin() }
     incarnation.cluster.spawn { [self] in await server.open(for: self, saving, then: begin) }
   }
 
-  /// Has the server take a snapshot, if so much has been applied.
+  /// Tells the server to take a snapshot if enough entries have been applied.
   func takeSnapshot(by saving: Saving<Server>) {
     guard let takeSnapshot = saving.takeSnapshot,
-      let every = incarnation.cluster.options.snapshotInterval
+      let interval = incarnation.cluster.options.snapshotInterval
     else { return }
     incarnation.cluster.spawn { [self] in
       let report = await server.report
-      guard !incarnation.hasEnded, report.lastApplied.number - report.log.baseIndex.number >= every
+      guard !incarnation.hasEnded,
+        report.lastApplied.number - report.log.baseIndex.number >= interval
       else { return }
-      // While the server saves, it is seen that its log has become shorter.
+      // Observe the compacted log while the server is still persisting the snapshot.
       incarnation.observeSoon()
-      // Where the disk fails, the host stops the server.
+      // A disk failure is handled by the machine, which stops the server.
       try? await takeSnapshot(server)
     }
   }
 
-  /// Hands the server a request, and puts its reply on the wire when the server has saved.
+  /// Delivers a request, and sends the reply once the server has persisted its state.
   func handleAsync(_ envelope: Envelope, twice: Bool) {
     for _ in 0..<(twice ? 2 : 1) {
       incarnation.cluster.spawn { [self] in
@@ -34,14 +36,14 @@ extension SimulatedHost {
     }
   }
 
-  /// Goes on with a request that the server has, and for which it has no rule.
+  /// Continues with a delivered request that has no synchronous handler.
   func handleAsync(_ envelope: Envelope, from before: ServerState) {
     incarnation.cluster.spawn { [self] in
       await server.handleAsync(envelope, for: self) { _ in before }
     }
   }
 
-  /// The server before the request, in the step in which it gets it; nil where it does not.
+  /// Returns the server's state just before it handles the request, or nil if it can't do so now.
   fileprivate func beginHandling(_ envelope: Envelope, to server: isolated Server) -> ServerState? {
     guard !incarnation.hasEnded else {
       incarnation.machine.drop(envelope)
@@ -61,13 +63,12 @@ extension SimulatedHost {
     _ reply: AnyMessage, to envelope: Envelope, before: ServerState, at server: isolated Server
   ) {
     guard !incarnation.hasEnded else { return }
-    // Other looks may have recorded changes while the server saved: start from the last of them.
-    let told = incarnation.state ?? before
+    // Changes may have been traced while the server was persisting, so continue from those.
+    let lastRecorded = incarnation.state ?? before
     let after = observe(server, recordsChange: false)
     incarnation.cluster.recordCall(
       .deliver(envelope.message, from: envelope.from, reply: reply), of: incarnation,
-      before: before,
-      after: after, lastRecorded: told)
+      before: before, after: after, lastRecorded: lastRecorded)
     _ = incarnation.send(reply, to: envelope.from, as: after, answering: envelope)
   }
 }
@@ -80,7 +81,7 @@ extension RaftServer {
       try await saving.open(self)
       if host.incarnation.cluster.options.rewritesFiles { try await saving.rewrite(self) }
     } catch {
-      // A disk that fails is no mistake of the server's.
+      // A disk failure isn't the server's fault.
       guard !host.incarnation.hasEnded, host.incarnation.folder?.hasFailed == false else { return }
       return host.incarnation.cluster.checkInvariants {
         $0.reportOpenFailure(host.incarnation.id, because: error)
@@ -96,16 +97,16 @@ extension RaftServer {
     from begin: @Sendable (isolated Self) -> ServerState?
   ) async {
     guard let before = begin(self) else { return }
-    // Where saving fails, nothing leaves, and the host stops the server.
+    // If persisting fails, no reply is sent and the machine stops the server.
     guard let reply = try? await route(envelope.message) else { return }
     host.send(reply, to: envelope, before: before, at: self)
   }
 }
 
 extension DisksChapter {
-  /// What a server of this type knows after it has started from these files.
+  /// Returns the state that a server of this type recovers from `contents`.
   ///
-  /// It starts in a simulation of its own, which is over when this returns.
+  /// The server runs in a separate simulation, which ends before this method returns.
   static func state(on contents: DiskContents) throws -> PersistentState {
     let simulation = Simulation(schedule: .inOrder, limits: SimulationLimits(maxSteps: 10_000))
     return try simulation.run { simulation in

@@ -2,54 +2,57 @@ internal import Contracts
 internal import Raft
 internal import Tracing
 
-/// What the rest of the cluster knows of a host, whatever the type of its server.
+/// A host with its server's type erased.
 protocol AnySimulatedHost: AnyObject, Sendable {
   var anyServer: any RaftServer { get }
-  /// The server before anything has happened to it.
   var initialState: ServerState { get }
-  /// Calls `begin` once the server knows what it knew: at once, unless it has files of its own.
+  /// Calls `begin` once the server has recovered, which is immediately unless it has its own files.
   func open(then begin: @escaping @Sendable () -> Void)
-  /// Delivers a request; `twice` if the network brings it twice in a row.
+  /// Delivers a request, or two copies of it back to back.
   func deliver(_ envelope: Envelope, twice: Bool)
   func fireTimer(_ kind: TimerKind, generation: Int)
-  /// Sees what the server's own conversations have changed.
+  /// Starts a task that observes changes made by the server's own tasks.
   func scheduleObservation()
-  /// The same in a visit of its own, which is over when this returns.
+  /// Observes the server, and returns when that's done.
   func observeNow() async
-  /// Begins to read the server's commits, if it is one of chapter 4.
+  /// Starts reading the server's commit stream, if it has one.
   func startConsumer()
-  /// Calls `propose`; nil if the server is down, stands still, or takes no commands.
+  /// Calls `propose`. Returns nil if the server is down, is paused, or doesn't accept commands.
   func propose(_ command: Command) async -> Proposal?
-  /// Begins the conversation `submit` for the client of this number; false as above.
+  /// Starts `submit` for a waiting client. Returns false if the server doesn't accept commands.
   func submit(_ command: Command, as number: Int) -> Bool
-  /// Saves, then puts the request on the wire; nil if the server's life is over.
+  /// Persists, and then sends the request. Returns its number, or nil if the server has crashed.
   func dispatch(_ request: AnyMessage, to peer: ServerID) async -> Int?
 }
 
-/// Runs one life of a server of type `Server`, as the contract says.
+/// Runs one incarnation of a server according to the host contract.
 ///
-/// Generic and therefore thin: whatever can be done without the server's type is done elsewhere.
+/// Anything that doesn't need the server's type lives outside this generic class. Confined to the
+/// simulation's thread.
 final class SimulatedHost<Server: RaftServer>: AnySimulatedHost, @unchecked Sendable {
   let server: Server
   let incarnation: Incarnation
   let commands: Commands<Server>?
-  /// Nil where this host saves for its server.
+  /// Nil if this host persists state for its server.
   let saving: Saving<Server>?
   var initialState: ServerState
 
   init(
-    _ life: Incarnation, restoring saved: PersistentState, commands: Commands<Server>?,
+    _ incarnation: Incarnation, restoring saved: PersistentState, commands: Commands<Server>?,
     saving: Saving<Server>? = nil
   ) {
-    self.incarnation = life
+    self.incarnation = incarnation
     self.commands = commands
     self.saving = saving
     server = Server(
       ServerSetup(
-        id: life.id, peers: life.cluster.initialMembers.filter { $0 != life.id },
-        network: life, electionTimer: life.electionTimer, heartbeatTimer: life.heartbeatTimer,
-        saved: saved, folder: life.folder, lease: life.lease, founders: life.cluster.initialMembers,
-        clock: life.clock))
+        id: incarnation.id,
+        peers: incarnation.cluster.initialMembers.filter { $0 != incarnation.id },
+        network: incarnation, electionTimer: incarnation.electionTimer,
+        heartbeatTimer: incarnation.heartbeatTimer,
+        saved: saved, folder: incarnation.folder, lease: incarnation.lease,
+        founders: incarnation.cluster.initialMembers,
+        clock: incarnation.clock))
     initialState = ServerState(ServerReport(persistent: saved))
   }
 
@@ -81,25 +84,27 @@ final class SimulatedHost<Server: RaftServer>: AnySimulatedHost, @unchecked Send
   func dispatch(_ request: AnyMessage, to peer: ServerID) async -> Int? {
     await server.visit { server in
       guard !incarnation.hasEnded, incarnation.machine.checkFloodLimit() else { return nil }
-      let situation = observe(server, recordsChange: true)
-      return incarnation.send(request, to: peer, as: situation, answering: nil)
+      let state = observe(server, recordsChange: true)
+      return incarnation.send(request, to: peer, as: state, answering: nil)
     }
   }
 }
 
 extension Incarnation {
-  /// A host that does all that a server of this type can: commands, files of its own, snapshots.
+  /// Returns a host that supports the server's capabilities: commands, its own files and snapshots.
   func makeHost<Server: RaftServer>(
     of type: Server.Type, restoring saved: PersistentState
   ) -> any AnySimulatedHost {
-    func compacting<Own: SnapshotsChapter>(_: Own.Type) -> any AnySimulatedHost {
-      SimulatedHost<Own>(self, restoring: saved, commands: Commands(), saving: Saving<Own>())
+    func compacting<Concrete: SnapshotsChapter>(_: Concrete.Type) -> any AnySimulatedHost {
+      SimulatedHost<Concrete>(
+        self, restoring: saved, commands: Commands(), saving: Saving<Concrete>())
     }
-    func saving<Own: DisksChapter>(_: Own.Type) -> any AnySimulatedHost {
-      SimulatedHost<Own>(self, restoring: saved, commands: Commands(), saving: Saving<Own>())
+    func saving<Concrete: DisksChapter>(_: Concrete.Type) -> any AnySimulatedHost {
+      SimulatedHost<Concrete>(
+        self, restoring: saved, commands: Commands(), saving: Saving<Concrete>())
     }
-    func replicating<Own: ReplicationChapter>(_: Own.Type) -> any AnySimulatedHost {
-      SimulatedHost<Own>(self, restoring: saved, commands: Commands())
+    func replicating<Concrete: ReplicationChapter>(_: Concrete.Type) -> any AnySimulatedHost {
+      SimulatedHost<Concrete>(self, restoring: saved, commands: Commands())
     }
     if let type = type as? any SnapshotsChapter.Type { return compacting(type) }
     if let type = type as? any DisksChapter.Type { return saving(type) }
@@ -109,23 +114,23 @@ extension Incarnation {
 }
 
 extension SimulatedHost {
-  /// Reads the server's report, and tells the cluster what has changed since the last time.
+  /// Reads the server's report, and notifies the cluster of any change.
   func observe(_ server: isolated Server, recordsChange: Bool) -> ServerState {
     let before = incarnation.state ?? initialState
     let report = server.report
     guard report != before.report else { return before }
-    let situation = ServerState(report)
-    incarnation.state = situation
-    // A server alone commits what it has just appended, and sends no message that would make it
-    // save.
-    if incarnation.machine.peers.isEmpty { incarnation.machine.save(situation) }
+    let state = ServerState(report)
+    incarnation.state = state
+    // A single server commits as soon as it appends, without sending a message to trigger a save.
+    if incarnation.machine.peers.isEmpty { incarnation.machine.save(state) }
     incarnation.cluster.stateDidChange(
-      of: incarnation, from: before, to: situation, recordsChange: recordsChange)
+      of: incarnation, from: before, to: state, recordsChange: recordsChange)
     if let saving, report.lastApplied > before.lastApplied { takeSnapshot(by: saving) }
-    return situation
+    return state
   }
 
-  /// Whether an expiry still counts, in the same step as the conversation that it starts.
+  /// Returns whether a timeout is still current. Runs in the same step as the method that it
+  /// starts.
   private func isDue(_ kind: TimerKind, _ generation: Int, at server: isolated Server) -> Bool {
     guard !incarnation.hasEnded, incarnation.timer(kind).generation == generation else {
       return false
@@ -142,7 +147,7 @@ extension SimulatedHost {
     return true
   }
 
-  /// Calls the rule for a request, saves, and puts the reply on the wire: one step.
+  /// Calls the handler, persists, and sends the reply, all in one step.
   private func receive(_ envelope: Envelope, twice: Bool, at server: isolated Server) {
     guard !incarnation.hasEnded else { return incarnation.machine.drop(envelope) }
     if incarnation.machine.isPaused {
@@ -170,14 +175,12 @@ extension SimulatedHost {
     guard !incarnation.hasEnded else { return after }
     incarnation.cluster.recordCall(
       .deliver(envelope.message, from: envelope.from, reply: reply), of: incarnation,
-      before: before,
-      after: after)
+      before: before, after: after)
     _ = incarnation.send(reply, to: envelope.from, as: after, answering: envelope)
     return after
   }
 }
 
-/// The server's way to its peers.
 extension Incarnation: Network {
   func send<R: Request>(_ request: R, to peer: ServerID) async throws -> R.Reply {
     try Task.checkCancellation()

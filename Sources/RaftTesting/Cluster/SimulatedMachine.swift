@@ -3,39 +3,42 @@ internal import Raft
 internal import Simulator
 internal import Tracing
 
-/// What a server runs on: its disk, and the server's present life, if it has one.
+/// A server's machine: its disk and its current incarnation, if any.
+///
+/// Confined to the simulation's thread.
 final class SimulatedMachine: @unchecked Sendable {
   let id: ServerID
   let peers: [ServerID]
   private let serverType: any RaftServer.Type
-  /// The same type, if its servers save by themselves; nil where hosts save for them.
+  /// The server's type if it manages its own persistence, or nil if its host does.
   private let persistentServerType: (any DisksChapter.Type)?
-  /// Nil once the cluster has ended, since cluster and machine refer to each other.
+  /// Cleared by `shutDown()` to break the reference cycle.
   private(set) var cluster: Cluster!
 
-  /// What survives a crash.
+  /// The state that survives a crash.
   private(set) var disk: PersistentState
-  /// The disk's files between two lives, where the server saves by itself.
+  /// The files between incarnations, for a server that manages its own persistence.
   private var contents = DiskContents()
-  /// What goes wrong with the disk in the next life, and what a power cut then leaves.
+  /// The disk faults scheduled for the next incarnation.
   private var pendingDiskFaults: [Int: SimulatedFolder.OperationFault] = [:]
   private var survivingWrites = DiskContents.SurvivingWrites.nothing
   private(set) var incarnation: Incarnation?
   private(set) var isPaused = false
   private(set) var isConsumerBlocked = false
   private var incarnationCount = 0
-  /// What arrived while the server stood still, in order.
+  /// Everything that arrived while the server was paused, in order.
   private var deferredDeliveries: [() -> Void] = []
   private var activity = RateCounter()
-  /// How many messages the server may still send before it crashes; nil for any number.
+  /// The number of messages that the server sends before it crashes, if a crash is scheduled.
   var messagesUntilCrash: Int?
 
-  init(_ id: ServerID, _ member: any RaftServer.Type, _ disk: PersistentState, in cluster: Cluster)
-  {
+  init(
+    _ id: ServerID, _ serverType: any RaftServer.Type, _ disk: PersistentState, in cluster: Cluster
+  ) {
     self.id = id
     self.disk = disk
-    self.serverType = member
-    persistentServerType = member as? any DisksChapter.Type
+    self.serverType = serverType
+    persistentServerType = serverType as? any DisksChapter.Type
     self.cluster = cluster
     peers = cluster.servers.filter { $0 != id }
   }
@@ -43,50 +46,50 @@ final class SimulatedMachine: @unchecked Sendable {
   var isUp: Bool { incarnation != nil }
   var isRunning: Bool { isUp && !isPaused }
 
-  /// Begins a life from what is on the disk.
+  /// Starts a new incarnation from the disk.
   func start() {
     guard incarnation == nil, cluster != nil else { return }
     incarnationCount += 1
-    let life = Incarnation(self)
-    incarnation = life
-    if persistentServerType != nil { life.folder = makeFolder(for: life) }
-    let host = life.makeHost(of: serverType, restoring: disk)
-    life.host = host
-    host.open { [self] in begin(life, host) }
+    let started = Incarnation(self)
+    incarnation = started
+    if persistentServerType != nil { started.folder = makeFolder(for: started) }
+    let host = started.makeHost(of: serverType, restoring: disk)
+    started.host = host
+    host.open { [self] in begin(started, host) }
   }
 
-  /// The server knows what it knew: from now on it takes part.
-  private func begin(_ life: Incarnation, _ host: any AnySimulatedHost) {
-    life.isOpen = true
-    let situation = host.initialState
-    life.state = situation
-    life.consumer.recordSnapshot(situation.persistent.snapshot, since: 0)
-    cluster.record(.started(id, situation.report))
+  /// Brings the server into the cluster once it has recovered its state.
+  private func begin(_ incarnation: Incarnation, _ host: any AnySimulatedHost) {
+    incarnation.isOpen = true
+    let state = host.initialState
+    incarnation.state = state
+    incarnation.consumer.recordSnapshot(state.persistent.snapshot, since: 0)
+    cluster.record(.started(id, state.report))
     cluster.checkInvariants {
-      $0.checkStart(id, situation, savesItself: persistentServerType != nil)
+      $0.checkStart(id, state, ownsDisk: persistentServerType != nil)
     }
     cluster.updateAgreement()
-    life.electionTimer.restart()
+    incarnation.electionTimer.restart()
     host.scheduleObservation()
     host.startConsumer()
   }
 
-  /// Ends the present life. From now on nothing is delivered to it.
+  /// Ends the current incarnation.
   func stop() {
-    guard let life = incarnation else { return }
+    guard let ending = incarnation else { return }
     incarnation = nil
     isPaused = false
     deferredDeliveries = []
     messagesUntilCrash = nil
-    // What was written is in the machine's memory, and outlives the process. After a failure it may
-    // be there and nowhere else, so the machine is started anew, too.
-    if let folder = life.folder {
+    // Unsynced writes are in the page cache, which outlives the process. After an I/O error the
+    // cache may have data that will never reach the disk, so the machine reboots as well.
+    if let folder = ending.folder {
       contents = folder.hasFailed ? folder.contents.afterPowerFailure() : folder.contents
     }
-    life.end()
+    ending.end()
   }
 
-  /// Ends the present life, the last one.
+  /// Stops the server permanently.
   func shutDown() {
     stop()
     cluster = nil
@@ -114,12 +117,12 @@ final class SimulatedMachine: @unchecked Sendable {
     incarnation?.consumer.resume()
   }
 
-  /// Has the election timer run out, where the server waits for it.
+  /// Fires the election timer early, if it's running.
   func forceElection() {
     if isRunning { incarnation?.electionTimer.fireIfRunning() }
   }
 
-  /// Has the commits of the server's lives read no more, or read again.
+  /// Blocks or unblocks the commit consumer. The setting survives restarts.
   func setConsumer(blocked: Bool) {
     guard isConsumerBlocked != blocked else { return }
     isConsumerBlocked = blocked
@@ -127,31 +130,29 @@ final class SimulatedMachine: @unchecked Sendable {
     if !blocked { incarnation?.consumer.resume() }
   }
 
-  /// Keeps a delivery for when the server goes on.
   func deferUntilResumed(_ delivery: @escaping () -> Void) { deferredDeliveries.append(delivery) }
 
-  /// Notes that a message came to a life that is over.
+  /// Traces a message that arrived for an incarnation that has ended.
   func drop(_ envelope: Envelope) { cluster?.record(.lost(envelope, .down)) }
 
-  /// Saves what must survive a crash, before something leaves.
-  func save(_ situation: ServerState) {
+  /// Persists the server's state, unless it manages its own persistence.
+  func save(_ state: ServerState) {
     guard persistentServerType == nil, cluster.options.persistsBeforeSending else { return }
     let isNew =
-      disk.currentTerm != situation.currentTerm || disk.votedFor != situation.votedFor
-      || disk.log != situation.log
+      disk.currentTerm != state.currentTerm || disk.votedFor != state.votedFor
+      || disk.log != state.log
     guard isNew else { return }
-    disk = situation.persistent
+    disk = state.persistent
     cluster.record(.saved(id, disk))
     cluster.checkInvariants { $0.recordSave(id, disk) }
   }
 
-  /// Allows for a command in the count of messages: it may cause a timeout and a message to each
-  /// peer.
+  /// Raises the flood limit for a command, which may cause a timeout and a message to each peer.
   func allowForCommand() {
     activity.exclude(events: 1 + peers.count, at: cluster.simulation.nanoseconds)
   }
 
-  /// Counts a message or a timeout; false once there are too many, and the server is stopped.
+  /// Counts a message or timeout. Stops the server and returns false if there are too many.
   func checkFloodLimit() -> Bool {
     let count = activity.count(at: cluster.simulation.nanoseconds)
     guard count > cluster.options.floodLimit else { return true }
@@ -161,40 +162,39 @@ final class SimulatedMachine: @unchecked Sendable {
     return false
   }
 
-  /// Counts a message that has left; the server crashes after its last.
+  /// Counts down to a scheduled crash.
   func didSendMessage() {
-    guard let left = messagesUntilCrash else { return }
-    messagesUntilCrash = left - 1
-    guard left <= 1 else { return }
+    guard let remaining = messagesUntilCrash else { return }
+    messagesUntilCrash = remaining - 1
+    guard remaining <= 1 else { return }
     crash()
     cluster.updateAgreement()
   }
 }
 
-// MARK: - Servers that save by themselves
+// MARK: - Disks
 
 extension SimulatedMachine {
-  /// The files that a life begins with.
-  private func makeFolder(for life: Incarnation) -> SimulatedFolder {
+  private func makeFolder(for owner: Incarnation) -> SimulatedFolder {
     let folder = SimulatedFolder(
       contents, in: cluster.simulation,
       seed: cluster.seed ^ UInt64(id.number << 32 | incarnationCount))
-    folder.onSync = { [unowned self] in updateDurableState(of: life) }
-    folder.onFault = { [unowned self] trouble in
-      switch trouble {
-      case .powerFailure: if incarnation === life { losePower(leaving: survivingWrites) }
-      // The server has time to do something about it, or to do something wrong.
-      case .ioError: cluster.after(20_000_000) { [self] in if incarnation === life { crash() } }
+    folder.onSync = { [unowned self] in updateDurableState(of: owner) }
+    folder.onFault = { [unowned self] fault in
+      switch fault {
+      case .powerFailure: if incarnation === owner { losePower(leaving: survivingWrites) }
+      // Give the server time to react, correctly or not.
+      case .ioError: cluster.after(20_000_000) { [self] in if incarnation === owner { crash() } }
       }
     }
     (folder.faults, pendingDiskFaults) = (pendingDiskFaults, [:])
     return folder
   }
 
-  /// The server's host has something to say of the disk: what a server would know that starts from
-  /// it after a power cut.
-  private func updateDurableState(of life: Incarnation) {
-    guard let persistentServerType, let folder = life.folder, cluster.options.checksInvariants
+  /// Updates `disk` to the state that the server would recover if the power failed now.
+  private func updateDurableState(of incarnation: Incarnation) {
+    guard let persistentServerType, let folder = incarnation.folder,
+      cluster.options.checksInvariants
     else { return }
     do {
       let state = try persistentServerType.state(on: folder.contents.afterPowerFailure())
@@ -207,36 +207,35 @@ extension SimulatedMachine {
     }
   }
 
-  /// The machine has no power any more: all that was not synced is gone, or some of it.
-  func losePower(leaving remains: DiskContents.SurvivingWrites) {
+  /// Crashes the server and discards some or all of its unsynced writes.
+  func losePower(leaving writes: DiskContents.SurvivingWrites) {
     guard isUp else { return }
     stop()
-    contents = contents.afterPowerFailure(leaving: remains)
+    contents = contents.afterPowerFailure(leaving: writes)
     cluster.powerFailureCount += 1
     cluster.record(Trace.Event(.crashed, id) { $0.word = "power" })
     cluster.updateAgreement()
   }
 
-  /// Has the disk do nothing wrong any more.
   func clearDiskFaults() {
     pendingDiskFaults = [:]
     incarnation?.folder?.faults = [:]
   }
 
-  /// Has the disk do something wrong at one of the next operations; the next one has the number 1.
+  /// Schedules a fault for an upcoming disk operation, where 1 is the next one.
   func scheduleDiskFault(
-    _ trouble: SimulatedFolder.OperationFault, at number: Int, leaving: DiskContents.SurvivingWrites
+    _ fault: SimulatedFolder.OperationFault, at number: Int, leaving: DiskContents.SurvivingWrites
   ) {
     survivingWrites = leaving
     if let folder = incarnation?.folder {
-      folder.faults[folder.operationCount + number] = trouble
+      folder.faults[folder.operationCount + number] = fault
     } else {
-      pendingDiskFaults[number] = trouble
+      pendingDiskFaults[number] = fault
     }
   }
 }
 
-/// How often something has happened within the present second.
+/// Counts the events in the current second.
 struct RateCounter {
   private var second: Int64 = 0
   private var eventCount = 0
@@ -248,18 +247,18 @@ struct RateCounter {
     return eventCount
   }
 
-  /// So many more in this second, or in the next, do not count.
-  mutating func exclude(events more: Int, at nanoseconds: Int64) {
+  /// Excludes the given number of events from the counts for this second and the next.
+  mutating func exclude(events: Int, at nanoseconds: Int64) {
     advance(to: nanoseconds)
-    eventCount -= more
-    excludedCount += more
+    eventCount -= events
+    excludedCount += events
   }
 
   private mutating func advance(to nanoseconds: Int64) {
-    let present = nanoseconds / 1_000_000_000
-    guard present != second else { return }
-    eventCount = present == second + 1 ? -excludedCount : 0
-    second = present
+    let current = nanoseconds / 1_000_000_000
+    guard current != second else { return }
+    eventCount = current == second + 1 ? -excludedCount : 0
+    second = current
     excludedCount = 0
   }
 }

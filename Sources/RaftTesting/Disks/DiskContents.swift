@@ -1,11 +1,12 @@
 internal import Simulator
 
-/// What is on a disk: what was synced, and behind it what a power cut forgets.
+/// A simulated disk's files, including the unsynced writes that a power failure can lose.
 public struct DiskContents: Sendable {
-  /// What a power cut leaves of everything that was not synced.
+  /// The unsynced writes that survive a power failure.
   public enum SurvivingWrites: Hashable, Sendable {
     case nothing, everything
-    /// Of each file a beginning, up to any byte, and the names as they are or were, by the seed.
+    /// A random prefix of each file's writes, possibly torn, and either the old or the new
+    /// directory.
     case partial(UInt64)
   }
 
@@ -16,26 +17,25 @@ public struct DiskContents: Sendable {
 
   fileprivate struct File {
     var synced: [UInt8] = []
-    /// What was done to it since, in order.
+    /// The changes since the last sync, in order.
     var edits: [Edit] = []
-    /// How many edits came before these.
     var syncedEditCount = 0
-    /// What a program reads.
+    /// The contents in the page cache, which is what a read returns.
     var cached: [UInt8] = []
   }
 
-  /// How far a file had come when it was to be synced.
+  /// A file's position in its sequence of edits when a sync began.
   struct Mark {
     fileprivate let file: Int
     fileprivate let edits: Int
   }
 
   fileprivate var stored: [File] = []
-  /// Which file has which name, as programs see it, and as the disk knows it.
+  /// The directory as programs see it. `syncedNames` is the directory on the disk.
   private(set) var names: [String: Int] = [:]
   private var syncedNames: [String: Int] = [:]
 
-  /// A disk with these files, synced.
+  /// Creates a disk on which the given files are synced.
   public init(_ files: [String: [UInt8]] = [:]) {
     for (name, bytes) in files.sorted(by: { $0.key < $1.key }) {
       names[name] = stored.count
@@ -44,10 +44,10 @@ public struct DiskContents: Sendable {
     syncedNames = names
   }
 
-  /// What a program reads in the file; nil where there is none.
+  /// The contents that a read would return, or nil if the file doesn't exist.
   public subscript(name: String) -> [UInt8]? { names[name].map { stored[$0].cached } }
 
-  /// The files that a program sees, by their names, in order.
+  /// The visible files, sorted by name.
   public var files: [(name: String, bytes: [UInt8])] {
     names.sorted { $0.key < $1.key }.map { ($0.key, stored[$0.value].cached) }
   }
@@ -66,7 +66,7 @@ public struct DiskContents: Sendable {
     stored[file].cached.keep(first: length)
   }
 
-  /// The number of the file, which is begun if it is not there.
+  /// Returns the file's index, creating the file if necessary.
   private mutating func openOrCreate(_ name: String) -> Int {
     if let file = names[name] { return file }
     names[name] = stored.count
@@ -74,28 +74,28 @@ public struct DiskContents: Sendable {
     return stored.count - 1
   }
 
-  /// False where there is no such draft.
-  mutating func replace(_ name: String, with draft: String) -> Bool {
-    guard let file = names.removeValue(forKey: draft) else { return false }
+  /// Renames `source` to `name`. Returns false if `source` doesn't exist.
+  mutating func replace(_ name: String, with source: String) -> Bool {
+    guard let file = names.removeValue(forKey: source) else { return false }
     names[name] = file
     return true
   }
 
   // MARK: - Syncing
 
-  /// Where the file is now; nil where there is none.
+  /// Returns the file's current position, or nil if it doesn't exist.
   func mark(_ name: String) -> Mark? {
     names[name].map { Mark(file: $0, edits: stored[$0].syncedEditCount + stored[$0].edits.count) }
   }
 
-  /// The disk has everything that was done to the file up to the mark.
+  /// Makes the file's edits up to the mark durable.
   mutating func sync(upTo mark: Mark) {
     let count = max(0, mark.edits - stored[mark.file].syncedEditCount)
     stored[mark.file].sync(first: count)
   }
 
-  /// What was done to the file up to the mark is lost, though programs still read it. What is
-  /// written behind it keeps its place.
+  /// Simulates a failed fsync: appends up to the mark reach the disk as zeros, although reads still
+  /// see the data. Later writes keep their offsets.
   mutating func lose(upTo mark: Mark) {
     let count = max(0, mark.edits - stored[mark.file].syncedEditCount)
     for index in 0..<count {
@@ -106,30 +106,30 @@ public struct DiskContents: Sendable {
 
   mutating func syncNames(_ names: [String: Int]) { syncedNames = names }
 
-  /// The same disk, if it knew every name.
+  /// The same disk after syncing its directory.
   public var withSyncedDirectory: DiskContents {
     var contents = self
     contents.syncedNames = names
     return contents
   }
 
-  // MARK: - A power cut
+  // MARK: - Power failures
 
-  /// The disk as it is found when the power is back.
-  public func afterPowerFailure(leaving remains: SurvivingWrites = .nothing) -> DiskContents {
-    var random = SeededGenerator(seed: remains.seed ^ 0xD15C)
+  /// Returns the disk as it would be after a power failure.
+  public func afterPowerFailure(leaving writes: SurvivingWrites = .nothing) -> DiskContents {
+    var rng = SeededGenerator(seed: writes.seed ^ 0xD15C)
     var contents = self
-    let keepsNames = remains == .everything || (remains != .nothing && random.pick(from: 2) == 0)
+    let keepsNames = writes == .everything || (writes != .nothing && rng.pick(from: 2) == 0)
     contents.names = keepsNames ? names : syncedNames
     for index in stored.indices {
       let edits = stored[index].edits
       var count = 0
-      if remains == .everything { count = edits.count }
-      if case .partial = remains {
-        count = random.pick(from: edits.count + 1)
+      if writes == .everything { count = edits.count }
+      if case .partial = writes {
+        count = rng.pick(from: edits.count + 1)
         if count < edits.count, case .append(let bytes) = edits[count] {
           contents.stored[index].edits[count] = .append(
-            Array(bytes.prefix(random.pick(from: bytes.count + 1))))
+            Array(bytes.prefix(rng.pick(from: bytes.count + 1))))
           count += 1
         }
       }

@@ -1,46 +1,47 @@
 public import Contracts
 public import Simulator
 
-/// A folder in virtual time, whose disk can fail, fill up and lose its power.
+/// A data folder in virtual time that can simulate I/O errors and power failures.
 ///
 /// Confined to the simulation's thread.
 public final class SimulatedFolder: DataFolder, @unchecked Sendable {
-  /// What goes wrong with an operation.
+  /// A fault in one disk operation.
   public enum OperationFault: Hashable, Sendable {
-    /// It throws. A write has arrived in part; what a `sync` should have saved is lost.
+    /// The operation throws. A write is partly applied, and a sync loses the data it should have
+    /// saved.
     case ioError
-    /// The power goes before it takes effect. No operation returns any more.
+    /// The power fails before the operation takes effect, and no operation returns after that.
     case powerFailure
   }
 
-  /// What the disk says when it does not do its part.
+  /// The error that a failed operation throws.
   public struct Failure: Error, Hashable, CustomStringConvertible {
     public let operation: String
-    public var description: String { "the disk failed at \(operation)" }
+    public var description: String { "the disk failed while \(operation)" }
   }
 
   private let simulation: Simulation
   private var rng: SeededGenerator
   public private(set) var contents: DiskContents
-  /// How many operations have begun that write or sync.
+  /// The number of writes and syncs that have started.
   public private(set) var operationCount = 0
-  /// How many times a file was synced.
+  /// The number of file syncs.
   public private(set) var syncCount = 0
   public private(set) var hasFailed = false
-  /// What goes wrong, by the number of the operation; the first has the number 1.
+  /// The faults to inject, keyed by operation number starting at 1.
   public var faults: [Int: OperationFault] = [:]
-  /// Called when something has reached the disk.
+  /// Called when data becomes durable.
   public var onSync: () -> Void = {}
-  /// Called when an operation has failed, or the power has gone.
+  /// Called when a fault is injected.
   public var onFault: (OperationFault) -> Void = { _ in }
-  /// Called when an operation that writes or syncs begins, and when it has done its part.
+  /// Called when a write or sync starts, and again when it succeeds.
   public var onOperation: (_ operation: String, _ isDone: Bool) -> Void = { _, _ in }
-  /// Whether a file can be read. Where it cannot, `read` throws.
+  /// Whether a file can be read. If not, `read` throws.
   public var isReadable: (_ file: String) -> Bool = { _ in true }
-  /// How long a sync takes, in microseconds.
+  /// The range of sync latencies, in microseconds.
   public var syncLatency = 500...4_000
   private var isHalted = false
-  /// Operations whose server is gone: they return when all is over.
+  /// The suspended operations of a crashed server, which `release()` resumes.
   private var abandoned: [UnsafeContinuation<Void, Never>] = []
   private var isReleased = false
 
@@ -52,10 +53,10 @@ public final class SimulatedFolder: DataFolder, @unchecked Sendable {
     rng = SeededGenerator(seed: seed ^ 0xF01D)
   }
 
-  /// From now on no operation returns: the server that called it is gone.
+  /// Suspends every current and future operation, because the server has crashed.
   public func halt() { isHalted = true }
 
-  /// Lets the tasks of a server that is gone come to their end. One that goes on is not heard.
+  /// Cancels the suspended operations so that their tasks can finish. Any later ones never return.
   public func release() {
     (isHalted, isReleased) = (true, true)
     for operation in abandoned { operation.resume() }
@@ -82,44 +83,44 @@ public final class SimulatedFolder: DataFolder, @unchecked Sendable {
 
   nonisolated(nonsending) public func cut(_ file: String, to length: Int) async throws {
     if begin() == nil { contents.truncate(file, to: length) }
-    try await finish("cutting \(file)", 5...50)
+    try await finish("truncating \(file)", 5...50)
   }
 
   nonisolated(nonsending) public func sync(_ file: String) async throws {
     syncCount += 1
-    let trouble = begin()
+    let fault = begin()
     let mark = contents.mark(file)
-    if trouble == .ioError, let mark { contents.lose(upTo: mark) }
+    if fault == .ioError, let mark { contents.lose(upTo: mark) }
     try await finish("syncing \(file)", syncLatency) {
-      guard let mark, trouble == nil else { return }
+      guard let mark, fault == nil else { return }
       self.contents.sync(upTo: mark)
       self.onSync()
     }
   }
 
   nonisolated(nonsending) public func replace(
-    _ file: String, with draft: String
+    _ file: String, with source: String
   ) async throws {
-    let isDone = begin() == nil && contents.replace(file, with: draft)
-    try await finish("renaming \(draft)", 5...50)
-    if !isDone { throw Failure(operation: "renaming \(draft): there is no such file") }
+    let isDone = begin() == nil && contents.replace(file, with: source)
+    try await finish("renaming \(source)", 5...50)
+    if !isDone { throw Failure(operation: "renaming \(source), which doesn't exist") }
   }
 
   nonisolated(nonsending) public func syncFolder() async throws {
-    let trouble = begin()
+    let fault = begin()
     let names = contents.names
     try await finish("syncing the folder", syncLatency) {
-      guard trouble == nil else { return }
+      guard fault == nil else { return }
       self.contents.syncNames(names)
       self.onSync()
     }
   }
 
-  // MARK: - Trouble and time
+  // MARK: - Faults and latency
 
   private var currentFault: OperationFault?
 
-  /// Counts an operation, and says what goes wrong with it.
+  /// Counts an operation, and returns its fault, if any.
   private func begin() -> OperationFault? {
     operationCount += 1
     currentFault = isHalted ? .powerFailure : faults[operationCount]
@@ -128,16 +129,16 @@ public final class SimulatedFolder: DataFolder, @unchecked Sendable {
     return currentFault
   }
 
-  /// Lets the operation take its time, and has it take effect at the end.
+  /// Waits for the operation's latency, and then applies its effect.
   nonisolated(nonsending) private func finish(
     _ operation: String, _ microseconds: ClosedRange<Int>, then effect: () -> Void = {}
   ) async throws {
-    let trouble = currentFault
+    let fault = currentFault
     currentFault = nil
     onOperation(operation, false)
-    if let trouble { onFault(trouble) }
+    if let fault { onFault(fault) }
     try await wait(microseconds)
-    if trouble == .ioError { throw Failure(operation: operation) }
+    if fault == .ioError { throw Failure(operation: operation) }
     effect()
     onOperation(operation, true)
   }
@@ -145,13 +146,13 @@ public final class SimulatedFolder: DataFolder, @unchecked Sendable {
   nonisolated(nonsending) private func wait(_ microseconds: ClosedRange<Int>) async throws {
     let time = Int64(microseconds.lowerBound + rng.pick(from: microseconds.count)) * 1_000
     if !isHalted {
-      await withUnsafeContinuation { (waiting: UnsafeContinuation<Void, Never>) in
-        simulation.wake(at: simulation.nanoseconds + time) { _ in waiting.resume() }
+      await withUnsafeContinuation { (continuation: UnsafeContinuation<Void, Never>) in
+        simulation.wake(at: simulation.nanoseconds + time) { _ in continuation.resume() }
       }
     }
     guard isHalted else { return }
-    await withUnsafeContinuation { (waiting: UnsafeContinuation<Void, Never>) in
-      if !isReleased { abandoned.append(waiting) }
+    await withUnsafeContinuation { (continuation: UnsafeContinuation<Void, Never>) in
+      if !isReleased { abandoned.append(continuation) }
     }
     throw CancellationError()
   }

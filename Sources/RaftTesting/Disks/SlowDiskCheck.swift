@@ -4,24 +4,27 @@ internal import Raft
 internal import Simulator
 
 extension DisksChapter {
-  /// Returns a check that notes when a follower's saves queue up behind a slow disk.
+  /// Returns an advisory check that detects saves queuing up behind a slow disk.
   package static func keepsUpWithSlowDisk(rule id: String) -> Check {
-    Check(id, "A save doesn't wait for later changes.", calling: "save()") { runs in
-      try runs.withServer(Self.self, disk: DiskContents()) { scene in
-        scene.folder?.syncLatency = 20_000...20_000
+    Check(id, "A save doesn't wait for later changes.", calling: "save()") { check in
+      try check.withServer(Self.self, disk: DiskContents()) { harness in
+        harness.folder?.syncLatency = 20_000...20_000
         let isSaved = TaskResults<Bool>()
         for index in 1...100 {
-          await scene.deliver(
+          await harness.deliver(
             AppendEntries(
               term: 1, leaderID: 2, prevLogIndex: LogIndex(index - 1),
               prevLogTerm: index == 1 ? 0 : 1, entries: [LogEntry(term: 1, command: "no-op")]))
-          scene.simulation.spawn { isSaved[index] = (try? await scene.server.save()) != nil }
-          await scene.wait(until: scene.simulation.now + .milliseconds(5))
+          harness.simulation.spawn { isSaved[index] = (try? await harness.server.save()) != nil }
+          await harness.wait(until: harness.simulation.now + .milliseconds(5))
         }
-        try runs.expect(isSaved[70] == true, "After 150 ms, a save was still waiting for the disk.")
+        try check.expect(
+          isSaved[70] == true, "After 150 ms, a save was still waiting for the disk.",
+          expected: "save() has returned", actual: "save() is still waiting")
       }
     }.advising(
-      "if entries arrive faster than the disk syncs, your saves queue up and replies get later and "
-        + "later. A save can return as soon as `saved` covers what it was called for (step 5.11).")
+      "if entries arrive faster than the disk can sync, your saves queue up and replies fall "
+        + "further and further behind. A save can return as soon as `saved` covers the changes "
+        + "made before it was called (step 5.11).")
   }
 }

@@ -3,21 +3,21 @@ internal import Simulator
 internal import Tracing
 
 extension Cluster {
-  /// Has the faults of a plan happen at their times, counted from now.
+  /// Schedules the plan's faults, relative to the current time.
   public func schedule(_ plan: FaultPlan) {
-    for entry in plan.faults {
-      after(entry.time.nanoseconds) { [self] in apply(entry.fault) }
+    for scheduled in plan.faults {
+      after(scheduled.time.nanoseconds) { [self] in apply(scheduled.fault) }
     }
   }
 
-  /// Has a fault happen now. One that makes no sense, such as crashing twice, does nothing.
+  /// Injects a fault now. One that doesn't apply, such as crashing a crashed server, does nothing.
   public func apply(_ fault: Fault) {
     switch fault {
     case .crash(let id): machine(id)?.crash()
     case .crashAfterSending(let id, let count): machine(id)?.messagesUntilCrash = max(count, 1)
-    case .powerFailure(let id, let remains): machine(id)?.losePower(leaving: remains)
-    case .powerFailureAt(let id, let operation, let remains):
-      machine(id)?.scheduleDiskFault(.powerFailure, at: operation, leaving: remains)
+    case .powerFailure(let id, let writes): machine(id)?.losePower(leaving: writes)
+    case .powerFailureAt(let id, let operation, let writes):
+      machine(id)?.scheduleDiskFault(.powerFailure, at: operation, leaving: writes)
     case .failDisk(let id, let operation):
       machine(id)?.scheduleDiskFault(.ioError, at: operation, leaving: .nothing)
     case .restart(let id): machine(id)?.start()
@@ -50,7 +50,7 @@ extension Cluster {
     updateAgreement()
   }
 
-  /// Hands a command to the leader of the latest term, and lets its client wait alone.
+  /// Submits a command to the leader with the highest term, without waiting for the result.
   private func submit(_ command: Command) {
     let leaders = servers.filter { state(of: $0)?.role == .leader }
     let latest = leaders.max {
@@ -62,8 +62,8 @@ extension Cluster {
 
   private func slow(_ id: ServerID, by delay: Int64) {
     guard machine(id) != nil, network.setExtraDelay(id, by: delay) else { return }
-    let sentence = Trace.describeDelay(id, by: delay)
-    record(Trace.Event(.conditions, id) { ($0.delay, $0.sentence) = (delay, sentence) })
+    let description = Trace.describeDelay(id, by: delay)
+    record(Trace.Event(.conditions, id) { ($0.delay, $0.sentence) = (delay, description) })
   }
 
   private func heal() {
@@ -72,14 +72,12 @@ extension Cluster {
 
   private func blockLink(from: ServerID, to: ServerID) {
     guard from != to, machine(from) != nil, machine(to) != nil, network.isOpen(from: from, to: to)
-    else {
-      return
-    }
+    else { return }
     network.blockLink(from: from, to: to)
     record(Trace.Event(.cut, from, peer: to))
   }
 
-  /// Opens every way within a group and cuts every other.
+  /// Opens the links within each group, and blocks all others.
   private func partition(_ groups: [[ServerID]]) {
     heal()
     for from in servers {

@@ -1,38 +1,36 @@
 internal import Raft
 
-/// What may happen to the disks of servers that save by themselves, by the name that `simulate N
-/// --faults` takes.
+/// A disk fault scenario. The raw values are the names that `simulate N --faults` accepts.
 package enum DiskFault: String {
-  /// One server loses its power before one of its disk's next operations. The seed says which.
+  /// One server loses power just before a disk operation that the seed selects.
   case powerFailure = "power-cut"
-  /// All servers lose their power at the same moment.
+  /// Every server loses power at the same moment.
   case allLosePower = "all-lose-power"
-  /// The leader loses its power while a command is on its way.
+  /// The leader loses power while a command is in flight.
   case leaderLosesPower = "leader-loses-power"
   /// A disk fails, and the host stops its server.
   case diskFails = "disk-fails"
 }
 
 extension ClusterHarness {
-  /// Lets it happen, and then some time pass.
-  package func injectDiskFault(_ trouble: DiskFault) async throws {
+  /// Injects the fault, and lets the cluster run for a while.
+  package func injectDiskFault(_ fault: DiskFault) async throws {
     let seed = Int(seed)
-    // Of what was not synced, nothing is left, all, or some.
-    let remains: [DiskContents.SurvivingWrites] = [.nothing, .everything, .partial(self.seed)]
-    let remainder = remains[(seed + seed / servers.count) % 3]
-    switch trouble {
+    let choices: [DiskContents.SurvivingWrites] = [.nothing, .everything, .partial(self.seed)]
+    let writes = choices[(seed + seed / servers.count) % 3]
+    switch fault {
     case .powerFailure:
       let (operation, victim) = seed.quotientAndRemainder(dividingBy: servers.count)
       cluster.apply(
-        .powerFailureAt(servers[victim], operation: operation + 1, leaving: remainder))
+        .powerFailureAt(servers[victim], operation: operation + 1, leaving: writes))
       await cluster.run(for: .milliseconds(700))
     case .allLosePower:
       await cluster.run(for: .milliseconds(400 + seed * 7))
-      for id in servers { cluster.apply(.powerFailure(id, leaving: remainder)) }
+      for id in servers { cluster.apply(.powerFailure(id, leaving: writes)) }
     case .leaderLosesPower:
-      try await waitForLeader("after the start")
+      try await waitForLeader("after the cluster started")
       await cluster.run(for: .milliseconds(100 + seed * 3))
-      cluster.apply(.powerFailure(try await waitForLeader("later"), leaving: remainder))
+      cluster.apply(.powerFailure(try await waitForLeader("later"), leaving: writes))
       await cluster.run(for: .milliseconds(400))
     case .diskFails:
       cluster.apply(.failDisk(servers[seed % servers.count], operation: 3 + seed / 2))

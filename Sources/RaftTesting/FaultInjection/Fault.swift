@@ -1,44 +1,43 @@
 public import Raft
 
-/// Something that goes wrong in a cluster, or is put right again.
+/// A fault to inject into a cluster, or the repair of one.
 public enum Fault: Hashable, Sendable {
-  /// The server loses everything volatile; what its host saved stays.
+  /// The server loses its volatile state and keeps its persistent state.
   case crash(ServerID)
-  /// The server crashes right after it has sent this many more messages, replies included.
+  /// The server crashes right after sending this many more messages, including replies.
   case crashAfterSending(ServerID, messages: Int)
-  /// The server's machine loses its power, and the disk all that was not synced, or some of it
-  /// (chapter 5).
+  /// The machine loses power, along with some or all of its unsynced writes (chapter 5).
   case powerFailure(ServerID, leaving: DiskContents.SurvivingWrites = .nothing)
-  /// The same at one of its disk's next operations: at the next one for 1.
+  /// The machine loses power at an upcoming disk operation, where 1 is the next one.
   case powerFailureAt(ServerID, operation: Int, leaving: DiskContents.SurvivingWrites = .nothing)
-  /// One of its disk's next operations fails (chapter 5).
+  /// An upcoming disk operation fails with an I/O error (chapter 5).
   case failDisk(ServerID, operation: Int = 1)
-  /// A crashed server starts again, from what its host saved.
+  /// A crashed server restarts from its persistent state.
   case restart(ServerID)
-  /// The server stands still: nothing is delivered and no timer elapses until it resumes.
+  /// The server gets no messages or timeouts until it resumes.
   case pause(ServerID)
   case resume(ServerID)
-  /// The consumer stops reading the server's commits, until it is let go on (chapter 4).
+  /// The server's commit consumer stops reading until it's unblocked (chapter 4).
   case blockConsumer(ServerID)
   case unblockConsumer(ServerID)
-  /// Nothing arrives that goes one way; the other way stays open.
+  /// Messages are dropped in one direction only.
   case blockLink(from: ServerID, to: ServerID)
-  /// No message from the server arrives, and none reaches it.
+  /// All messages to and from the server are dropped.
   case isolate(ServerID)
-  /// Only servers of one group reach each other; a server in no group is alone.
+  /// Only servers in the same group can communicate. A server in no group is isolated.
   case partition([[ServerID]])
-  /// Everything that the server sends from now on arrives so much later; zero ends that.
+  /// The server's outgoing messages take this much longer. Zero removes the delay.
   case slow(ServerID, by: Duration)
-  /// The server's election timer runs out at once, if it runs.
+  /// The server's election timer fires immediately, if it's running.
   case forceElection(ServerID)
-  /// Every way is open again, and no server is slow.
+  /// All partitions, extra delays and scheduled disk faults are removed.
   case heal
   case conditions(NetworkConditions)
-  /// No fault: a client hands a command to the leader, if there is one (chapter 4).
+  /// Not a fault: a client submits a command to the leader, if there is one (chapter 4).
   case command(Command)
 }
 
-/// Which faults happen when.
+/// A schedule of faults.
 public struct FaultPlan: Hashable, Sendable {
   public struct ScheduledFault: Hashable, Sendable {
     public let time: Duration
@@ -52,15 +51,15 @@ public struct FaultPlan: Hashable, Sendable {
 
   public var faults: [ScheduledFault]
 
-  public init(_ entries: [ScheduledFault] = []) { self.faults = entries }
+  public init(_ faults: [ScheduledFault] = []) { self.faults = faults }
 
-  /// A script: `[(.seconds(1), .crash(2)), …]`.
+  /// Creates a plan from pairs, as in `[(.seconds(1), .crash(2))]`.
   public init(_ script: [(Duration, Fault)]) {
     faults = script.map { ScheduledFault($0.0, $0.1) }
   }
 
   public static let none = FaultPlan()
 
-  /// When the last fault happens.
+  /// The time of the last fault.
   public var end: Duration { faults.map(\.time).max() ?? .zero }
 }

@@ -2,7 +2,7 @@ internal import Raft
 internal import Simulator
 
 extension FaultPlan {
-  /// What may go wrong in a plan that chance draws up.
+  /// The kinds of faults that a random plan may include.
   public struct Kinds: OptionSet, Hashable, Sendable {
     public let rawValue: Int
     public init(rawValue: Int) { self.rawValue = rawValue }
@@ -11,27 +11,26 @@ extension FaultPlan {
     public static let pauses = Kinds(rawValue: 2)
     public static let partitions = Kinds(rawValue: 4)
     public static let conditions = Kinds(rawValue: 8)
-    /// Consumers of commits that stand still for a while (chapter 4); not among `all`.
+    /// Commit consumers that block for a while (chapter 4). Not included in `all`.
     public static let consumers = Kinds(rawValue: 16)
     public static let all: Kinds = [.crashes, .pauses, .partitions, .conditions]
   }
 
-  /// Faults drawn from a seed, until `end`: by then everything is put right again, but for a
-  /// minority that may stay down, as a cluster must get by without one.
+  /// Returns a random plan that repairs every fault at `end`, apart from `leavingDown` crashed
+  /// servers.
   ///
-  /// Mostly one thing goes wrong at a time, and for about as long as an election takes; now and
-  /// then the whole cluster crashes at once.
+  /// Usually there's one fault at a time, lasting about as long as an election. Occasionally the
+  /// whole cluster crashes at once.
   public static func seeded(
     _ seed: UInt64, servers count: Int, until end: Duration, kinds: Kinds = .all,
-    leavingDown down: Int = 0
+    leavingDown downCount: Int = 0
   ) -> FaultPlan {
-    var draft = Builder(seed: seed, count: count, end: end)
-    draft.addFaults(kinds)
-    draft.addRecovery(kinds, leavingDown: down)
-    return FaultPlan(draft.faults)
+    var builder = Builder(seed: seed, count: count, end: end)
+    builder.addFaults(kinds)
+    builder.addRecovery(kinds, leavingDown: downCount)
+    return FaultPlan(builder.faults)
   }
 
-  /// A plan while it is drawn up.
   private struct Builder {
     var faults: [ScheduledFault] = []
     private var rng: SeededGenerator
@@ -71,11 +70,11 @@ extension FaultPlan {
       }
     }
 
-    /// A crash, and the restart some time later or at the end; now and then of every server.
+    /// Adds a crash and a later restart, usually of one server and occasionally of all.
     private mutating func addCrash() {
       let start = time
-      let fallen = randomInt(0...9) == 0 ? servers : [randomServer()]
-      for id in fallen {
+      let victims = randomInt(0...9) == 0 ? servers : [randomServer()]
+      for id in victims {
         time = start
         add(.crash(id))
         time = min(start + Int64(randomInt(1...1_000)), end)
@@ -114,7 +113,7 @@ extension FaultPlan {
       }
     }
 
-    mutating func addRecovery(_ kinds: Kinds, leavingDown down: Int) {
+    mutating func addRecovery(_ kinds: Kinds, leavingDown downCount: Int) {
       faults = faults.enumerated()
         .sorted { ($0.element.time, $0.offset) < ($1.element.time, $1.offset) }.map(\.element)
       time = end
@@ -125,7 +124,7 @@ extension FaultPlan {
         add(.restart(id))
         if kinds.contains(.consumers) { add(.unblockConsumer(id)) }
       }
-      for id in servers.shuffled(using: &rng).prefix(down) { add(.crash(id)) }
+      for id in servers.shuffled(using: &rng).prefix(downCount) { add(.crash(id)) }
     }
   }
 }

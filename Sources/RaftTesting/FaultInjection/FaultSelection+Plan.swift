@@ -1,16 +1,17 @@
 internal import Grading
 
 extension FaultSelection {
-  /// Those of a plan that happen by a time, among those that are kept already.
-  init(_ kept: FaultSelection?, of plan: FaultPlan, seed: UInt64, until time: Duration) {
-    let happened = plan.faults.indices
+  /// Narrows a selection, or the whole plan if it's nil, to the faults that occur by `time`.
+  init(_ selection: FaultSelection?, of plan: FaultPlan, seed: UInt64, until time: Duration) {
+    let occurred = plan.faults.indices
       .filter { plan.faults[$0].time <= time && plan.faults[$0].time < plan.end }
       .map { $0 + 1 }
     self.init(
-      seed: kept?.seed ?? seed, Set(happened).intersection(kept?.numbers ?? Set(happened)))
+      seed: selection?.seed ?? seed, Set(occurred).intersection(selection?.numbers ?? Set(occurred))
+    )
   }
 
-  /// The plan with these faults, and with its end.
+  /// Returns the plan with only the selected faults and its final repairs.
   func applied(to plan: FaultPlan) -> FaultPlan {
     FaultPlan(
       plan.faults.enumerated()

@@ -3,10 +3,10 @@ internal import Grading
 internal import Raft
 
 extension ManualFaults {
-  /// How long the run goes on after the last of them, to show what comes of it.
+  /// How long the run continues after the last fault, to show its effects.
   static let settlingTime = Duration.seconds(2)
 
-  /// What they are in a simulated cluster.
+  /// The equivalent plan for a simulated cluster.
   var plan: FaultPlan {
     FaultPlan(entries.map { FaultPlan.ScheduledFault($0.time, $0.action.fault) })
   }

@@ -2,13 +2,13 @@ internal import Raft
 internal import Simulator
 internal import Tracing
 
-/// Which ways are open, and what chance does to a message.
+/// Tracks network partitions and randomly decides which messages to delay, drop, or duplicate.
 struct NetworkModel {
   var conditions: NetworkConditions
   private(set) var messageCount = 0
   private let serverCount: Int
   private var isBlocked: [Bool]
-  /// How much later arrives what each server sends, in nanoseconds.
+  /// The extra delay on each server's outgoing messages, in nanoseconds.
   private var delays: [Int64]
   private var rng: SeededGenerator
 
@@ -20,21 +20,19 @@ struct NetworkModel {
     rng = SeededGenerator(seed: seed ^ 0x11_E7_0F_CA)
   }
 
-  /// Counts a message, and gives it its number.
   mutating func nextMessageNumber() -> Int {
     messageCount += 1
     return messageCount
   }
 
-  /// Nanoseconds on the way from a server, always some: nothing arrives at the instant at which it
-  /// leaves.
+  /// Returns a random delay in nanoseconds. It's never zero, so nothing arrives instantly.
   mutating func delay(from sender: ServerID) -> Int64 {
     let range = roll(percent: conditions.slowPercent) ? conditions.slowDelay : conditions.delay
-    let usual = Int64(max(1, range.lowerBound + rng.pick(from: range.count))) * 1_000_000
-    return usual + delays[sender.number - 1]
+    let base = Int64(max(1, range.lowerBound + rng.pick(from: range.count))) * 1_000_000
+    return base + delays[sender.number - 1]
   }
 
-  /// Has everything that a server sends arrive later; false if it does so already.
+  /// Sets the extra delay on a server's messages, and returns whether it changed.
   mutating func setExtraDelay(_ id: ServerID, by delay: Int64) -> Bool {
     defer { delays[id.number - 1] = delay }
     return delays[id.number - 1] != delay
@@ -44,11 +42,10 @@ struct NetworkModel {
     percent > 0 && rng.pick(from: 100) < percent
   }
 
-  /// One of two, as likely as the other.
   mutating func flipCoin() -> Bool { rng.pick(from: 2) == 0 }
 }
 
-// MARK: - Cuts
+// MARK: - Partitions
 
 extension NetworkModel {
   private func linkIndex(_ from: ServerID, _ to: ServerID) -> Int {
@@ -59,7 +56,7 @@ extension NetworkModel {
 
   mutating func blockLink(from: ServerID, to: ServerID) { isBlocked[linkIndex(from, to)] = true }
 
-  /// Opens every way; false if every way was open.
+  /// Opens every link, and returns whether any was blocked.
   mutating func heal() -> Bool {
     defer { isBlocked = Array(repeating: false, count: isBlocked.count) }
     return isBlocked.contains(true)
@@ -67,12 +64,12 @@ extension NetworkModel {
 }
 
 extension Incarnation {
-  /// Saves, and puts a message on the wire, in one step. The message's number is returned.
+  /// Persists the server's state and sends a message in one step. Returns the message's number.
   func send(
-    _ message: AnyMessage, to peer: ServerID, as situation: ServerState,
+    _ message: AnyMessage, to peer: ServerID, as state: ServerState,
     answering request: Envelope?
   ) -> Int {
-    machine.save(situation)
+    machine.save(state)
     let cluster = cluster
     let envelope = Envelope(
       number: cluster.network.nextMessageNumber(), from: id, to: peer, message: message,
@@ -84,7 +81,7 @@ extension Incarnation {
       cluster.record(.lost(envelope, .misaddressed))
       return envelope.number
     }
-    cluster.checkInvariants { $0.checkOutgoing(envelope, situation, disk: machine.disk) }
+    cluster.checkInvariants { $0.checkOutgoing(envelope, state, disk: machine.disk) }
     cluster.transmit(envelope)
     machine.didSendMessage()
     return envelope.number
@@ -92,7 +89,7 @@ extension Incarnation {
 }
 
 extension Cluster {
-  /// Puts a message on its way, or loses it, or sends it twice, as chance decides.
+  /// Schedules a message's delivery, randomly dropping or duplicating it.
   fileprivate func transmit(_ envelope: Envelope) {
     guard network.isOpen(from: envelope.from, to: envelope.to) else {
       return record(.lost(envelope, .cut))
@@ -100,38 +97,40 @@ extension Cluster {
     if network.roll(percent: network.conditions.dropPercent) {
       return record(.lost(envelope, .dropped))
     }
-    let isTwice = network.roll(percent: network.conditions.duplicatePercent)
-    let isAtOnce = isTwice && network.flipCoin()
-    let copy = isTwice && !isAtOnce ? network.delay(from: envelope.from) : nil
+    let isDuplicated = network.roll(percent: network.conditions.duplicatePercent)
+    let isBackToBack = isDuplicated && network.flipCoin()
+    let duplicateDelay = isDuplicated && !isBackToBack ? network.delay(from: envelope.from) : nil
     let delay = network.delay(from: envelope.from)
     guard !options.droppedMessages.contains(envelope.number) else {
       return record(.lost(envelope, .dropped))
     }
-    if isTwice {
+    if isDuplicated {
       record(Trace.Event(.duplicated, envelope.to, peer: envelope.from, number: envelope.number))
     }
-    if let copy { after(copy) { [self] in arrive(envelope, twice: false) } }
-    after(delay) { [self] in arrive(envelope, twice: isAtOnce) }
+    if let duplicateDelay { after(duplicateDelay) { [self] in arrive(envelope, twice: false) } }
+    after(delay) { [self] in arrive(envelope, twice: isBackToBack) }
   }
 
-  /// Brings a message to its receiver's host.
+  /// Delivers a message to the recipient's host.
   private func arrive(_ envelope: Envelope, twice: Bool) {
     let receiver = machines[envelope.to.number - 1]
     guard network.isOpen(from: envelope.from, to: envelope.to) else {
       return record(.lost(envelope, .cut))
     }
-    guard let life = receiver.incarnation, life.isOpen else {
+    guard let incarnation = receiver.incarnation, incarnation.isOpen else {
       return record(.lost(envelope, .down))
     }
     if receiver.isPaused {
       receiver.deferUntilResumed { [self] in arrive(envelope, twice: twice) }
-    } else if options.usesLeases, envelope.message.base is RequestVote, now < life.leaseExpiration {
+    } else if options.usesLeases, envelope.message.base is RequestVote,
+      now < incarnation.leaseExpiration
+    {
       record(.lost(envelope, .dropped))
     } else if envelope.requestNumber != nil {
-      life.deliverReply(envelope)
-      if twice { life.deliverReply(envelope) }
+      incarnation.deliverReply(envelope)
+      if twice { incarnation.deliverReply(envelope) }
     } else {
-      life.host?.deliver(envelope, twice: twice)
+      incarnation.host?.deliver(envelope, twice: twice)
     }
   }
 }

@@ -1,42 +1,40 @@
 package import Raft
 
-/// Something that can happen to a server.
+/// Something that can happen to the server under test.
 ///
-/// It is described by what happens in the cluster, and not as a finished call. So it also fits a
-/// server that rightly differs from most: one that appends an entry of its own when it wins, or
-/// that sends smaller messages. A peer has the number of its place among the others, from 0.
+/// An event describes what happens in the cluster rather than an exact call. That way it also works
+/// for a correct server that differs from the model, such as one that appends a no-op when elected
+/// or sends smaller batches. Peers are identified by zero-based index.
 package enum HandlerEvent: Hashable, Codable, Sendable {
   case observe(Term)
-  /// The election timer elapses.
   case electionTimeout
-  /// A peer asks for the server's vote, in a term that it stands in.
+  /// A peer starts an election in the given term and requests the server's vote.
   case requestVote(Int, in: Term)
-  /// A peer's log is compared, as when it asks for a vote.
+  /// A candidate's log is compared with the server's.
   case compareLog(Int, in: Term)
-  /// A peer's reply to the server's election of this term arrives.
+  /// A peer replies to the server's RequestVote from the given term.
   case voteReply(Int, in: Term, ReplyKind)
-  /// A peer's reply to a heartbeat of that term arrives, in a chapter without logs.
+  /// A peer replies to a heartbeat from the given term. Used in chapters without a log.
   case heartbeatReply(Int, in: Term, ReplyKind)
-  /// A client's command arrives, or the last one once more.
+  /// A client sends a new command, or repeats the previous one.
   case propose(again: Bool = false)
-  /// The server writes the message for a peer, which gets it at once, or perhaps later.
+  /// The server builds a request for a peer, which receives it either immediately or later.
   case send(Int, arrives: Bool = true)
-  /// A message of a term's leader arrives: a part of its log, when it had so many new commands.
+  /// A leader appends `fresh` new commands, and then sends `count` entries following `previous`.
   case appendEntries(
     leader: Int, term: Term, fresh: Int = 0, previous: LogIndex = 0, count: Int = 0,
     commit: LeaderCommit = .known)
-  /// A peer's reply to a message of the server arrives: to the latest, or one that many before it.
+  /// A peer replies to the server's latest request, or to the one `back` requests earlier.
   case appendReply(Int, back: Int = 0, ReplyVariant = .plain)
-  /// The leader is asked to commit what it can.
   case advanceCommit
 
   package enum ReplyKind: Hashable, Codable, Sendable {
     case granted
-    /// Refused, in this term.
+    /// A rejection that carries the given term.
     case rejected(Term)
   }
 
-  /// What the leader takes for committed as it sends.
+  /// How much the leader claims is committed.
   package enum LeaderCommit: Hashable, Codable, Sendable { case nothing, known, all }
 
   package enum ReplyVariant: Hashable, Codable, Sendable {
@@ -44,16 +42,16 @@ package enum HandlerEvent: Hashable, Codable, Sendable {
   }
 }
 
-/// What is known of a cluster from the calls that the learner's server has had, and so what can
-/// still happen to it.
+/// What the calls so far imply about the cluster, which determines the events that are still
+/// possible.
 package struct ClusterHistory: Sendable {
-  /// A message that this server sent as a leader, and what came back.
+  /// A request that the server sent as leader, and its reply.
   struct Exchange: Hashable, Sendable {
     let request: AppendEntries
     var reply: AppendEntries.Reply?
   }
 
-  /// This server's election in a term: what it asked, and what its peers answered.
+  /// The server's RequestVote for one term, and the replies.
   package struct Election: Hashable, Sendable {
     let request: RequestVote
     package var replies: [ServerID: RequestVote.Reply] = [:]
@@ -62,29 +60,27 @@ package struct ClusterHistory: Sendable {
   package var cluster: ModelCluster
   package var elections: [Term: Election] = [:]
   var sent: [ServerID: [Exchange]] = [:]
-  /// How much of its log agrees with the leader's of a term, as far as it knows.
+  /// For each term, the highest index known to match that term's leader.
   package var matchedIndices: [Term: LogIndex] = [:]
-  /// How far any leader has said that it has committed.
   package var highestLeaderCommit: LogIndex = 0
-  /// The leaders that it has heard of.
+  /// The leaders that the server has heard from.
   package var leaders: [Term: ServerID] = [:]
-  /// The terms that it has led.
   package var termsLed: Set<Term> = []
-  /// Whether its election timer runs. The host starts it together with the server.
+  /// Initially true, because the host starts the election timer when it starts the server.
   package var isElectionTimerRunning = true
-  /// How many commands have come to it.
   var commandCount = 0
 
   var serverID: ServerID { cluster.serverID }
   package var peers: [ServerID] { cluster.peers }
-  /// How many servers there are, this one included.
+  /// The size of the cluster.
   package var servers: Int { peers.count + 1 }
 }
 
 extension ClusterHistory {
-  /// Lets `event` happen in the cluster.
+  /// Applies `event` to the cluster.
   ///
-  /// - Returns: the call that it comes to at `server`; nil where no cluster could lead to it.
+  /// - Returns: The resulting call to `server`, or nil if the event is impossible in a real
+  ///   cluster.
   mutating func call(for event: HandlerEvent, at server: ServerReport) -> (any HandlerCall)? {
     switch event {
     case .observe(let term): return ObserveCall(term: term)
@@ -92,61 +88,61 @@ extension ClusterHistory {
       guard server.role != .leader else { return nil }
       isElectionTimerRunning = false
       return BecomeCandidateCall()
-    case .requestVote(let number, let term):
-      return peer(number).flatMap { cluster.startElection($0, in: term) }
-    case .compareLog(let number, let term):
-      return peer(number).flatMap { cluster.startElection($0, in: term) }.map(IsUpToDateCall.init)
-    case .voteReply(let number, let term, let ballot):
-      return peer(number).flatMap { voteReply(of: $0, in: term, ballot) }
-    case .heartbeatReply(let number, let term, let ballot):
-      return peer(number).flatMap { heartbeatReply(of: $0, in: term, ballot) }
+    case .requestVote(let index, let term):
+      return peer(index).flatMap { cluster.startElection($0, in: term) }
+    case .compareLog(let index, let term):
+      return peer(index).flatMap { cluster.startElection($0, in: term) }.map(IsUpToDateCall.init)
+    case .voteReply(let index, let term, let kind):
+      return peer(index).flatMap { voteReply(of: $0, in: term, kind) }
+    case .heartbeatReply(let index, let term, let kind):
+      return peer(index).flatMap { heartbeatReply(of: $0, in: term, kind) }
     case .propose(let again):
-      let number = again ? commandCount : commandCount + 1
-      return number > 0 ? Command("c\(number)") : nil
-    case .send(let number, let arrives):
+      let count = again ? commandCount : commandCount + 1
+      return count > 0 ? Command("c\(count)") : nil
+    case .send(let index, let arrives):
       return server.role == .leader
-        ? peer(number).map { EntriesCall(peer: $0, isDelivered: arrives) } : nil
-    case .appendEntries(let number, let term, let fresh, let previous, let count, let commit):
-      guard let leader = peer(number), cluster.elect(leader, in: term, asking: peers),
+        ? peer(index).map { EntriesCall(peer: $0, isDelivered: arrives) } : nil
+    case .appendEntries(let index, let term, let fresh, let previous, let count, let commit):
+      guard let leader = peer(index), cluster.elect(leader, in: term, asking: peers),
         cluster.propose(fresh, in: term)
       else { return nil }
       return message(in: term, after: previous, count: count, commit)
-    case .appendReply(let number, let back, let manner):
-      return peer(number).flatMap { reply(of: $0, back: back, manner, to: server) }
+    case .appendReply(let index, let back, let variant):
+      return peer(index).flatMap { reply(of: $0, back: back, variant, to: server) }
     case .advanceCommit: return server.role == .leader ? AdvanceCommitCall() : nil
     }
   }
 
-  private func peer(_ number: Int) -> ServerID? {
-    peers.indices.contains(number) ? peers[number] : nil
+  private func peer(_ index: Int) -> ServerID? {
+    peers.indices.contains(index) ? peers[index] : nil
   }
 
-  /// Brings a peer into a term in which it is to refuse: it stands, and so has its own vote.
+  /// Moves a peer to `term` by starting an election, so that it has already voted for itself.
   private mutating func advance(_ peer: ServerID, to term: Term) {
     if cluster[peer].term < term { _ = cluster.startElection(peer, in: term) }
   }
 
   private mutating func voteReply(
-    of peer: ServerID, in term: Term, _ ballot: HandlerEvent.ReplyKind
+    of peer: ServerID, in term: Term, _ kind: HandlerEvent.ReplyKind
   ) -> VoteReplyCall? {
     guard let election = elections[term] else { return nil }
-    if election.replies[peer] == nil, case .rejected(let later) = ballot {
-      advance(peer, to: later)
+    if election.replies[peer] == nil, case .rejected(let replyTerm) = kind {
+      advance(peer, to: replyTerm)
     }
     let reply = election.replies[peer] ?? cluster[peer].receive(election.request)
     elections[term]?.replies[peer] = reply
-    guard ballot == (reply.voteGranted ? .granted : .rejected(reply.term)) else { return nil }
+    guard kind == (reply.voteGranted ? .granted : .rejected(reply.term)) else { return nil }
     return VoteReplyCall(reply: reply, peer: peer, request: election.request)
   }
 
   private mutating func heartbeatReply(
-    of peer: ServerID, in term: Term, _ ballot: HandlerEvent.ReplyKind
+    of peer: ServerID, in term: Term, _ kind: HandlerEvent.ReplyKind
   ) -> AppendReplyCall? {
     guard termsLed.contains(term) else { return nil }
-    if case .rejected(let later) = ballot { advance(peer, to: later) }
+    if case .rejected(let replyTerm) = kind { advance(peer, to: replyTerm) }
     let request = AppendEntries(term: term, leaderID: serverID)
     let reply = cluster[peer].receive(request)
-    guard ballot == (reply.success ? .granted : .rejected(reply.term)) else { return nil }
+    guard kind == (reply.success ? .granted : .rejected(reply.term)) else { return nil }
     return AppendReplyCall(reply: reply, peer: peer, request: request)
   }
 
@@ -154,56 +150,57 @@ extension ClusterHistory {
     in term: Term, after previous: LogIndex, count: Int, _ commit: HandlerEvent.LeaderCommit
   ) -> AppendEntries? {
     if commit == .all { cluster.commitAll(term) }
-    guard let reign = cluster.leaderTerms[term], let previousTerm = reign.log.term(at: previous),
-      previous.number + count <= reign.log.lastIndex.number
+    guard let leaderTerm = cluster.leaderTerms[term],
+      let previousTerm = leaderTerm.log.term(at: previous),
+      previous.number + count <= leaderTerm.log.lastIndex.number
     else { return nil }
     return AppendEntries(
-      term: term, leaderID: reign.leader, prevLogIndex: previous, prevLogTerm: previousTerm,
-      entries: Array(reign.log.suffix(from: previous.next).prefix(count)),
-      leaderCommit: commit == .nothing ? 0 : reign.commitIndexes.last ?? 0)
+      term: term, leaderID: leaderTerm.leader, prevLogIndex: previous, prevLogTerm: previousTerm,
+      entries: Array(leaderTerm.log.suffix(from: previous.next).prefix(count)),
+      leaderCommit: commit == .nothing ? 0 : leaderTerm.commitIndexes.last ?? 0)
   }
 
   private mutating func reply(
-    of peer: ServerID, back: Int, _ manner: HandlerEvent.ReplyVariant, to server: ServerReport
+    of peer: ServerID, back: Int, _ variant: HandlerEvent.ReplyVariant, to server: ServerReport
   ) -> AppendReplyCall? {
     guard let exchanges = sent[peer], exchanges.count > back else { return nil }
     let offset = exchanges.count - 1 - back
     let request = exchanges[offset].request
-    if exchanges[offset].reply == nil, manner == .higherTerm {
+    if exchanges[offset].reply == nil, variant == .higherTerm {
       advance(peer, to: max(request.term, server.currentTerm).next)
     }
     let reply = exchanges[offset].reply ?? cluster[peer].receive(request)
     sent[peer]?[offset].reply = reply
-    guard (reply.term > request.term) == (manner == .higherTerm),
-      manner != .withConflictHint || reply.conflict != nil
+    guard (reply.term > request.term) == (variant == .higherTerm),
+      variant != .withConflictHint || reply.conflict != nil
     else { return nil }
-    let hint = manner == .withConflictHint ? reply.conflict : nil
+    let hint = variant == .withConflictHint ? reply.conflict : nil
     return AppendReplyCall(
       reply: .init(term: reply.term, success: reply.success, conflict: hint), peer: peer,
       request: request)
   }
 }
 
-/// Events one after the other, from a server's start on.
+/// An initial state and the sequence of events that follows it.
 package struct EventPath: Hashable, Sendable {
   package var start: InitialState
   var events: [HandlerEvent] = []
 
-  /// The same path of another server of the cluster.
-  func relocated(to me: ServerID) -> Self {
+  /// Returns the same path with a different member of the cluster as the server under test.
+  func relocated(to serverID: ServerID) -> Self {
     var path = self
-    path.start.serverID = me
+    path.start.serverID = serverID
     return path
   }
 }
 
-/// A path that a server has gone, the model or the learner's, and the situation at its end.
+/// A path that the model or the learner's server has run, and the resulting state.
 package struct ExecutionPrefix: Sendable {
   package private(set) var path: EventPath
   package private(set) var history: ClusterHistory
-  /// What the server had on its disk when it started.
+  /// The persistent state that the server started with.
   let saved: PersistentState
-  /// Where the last call left the server.
+  /// The server's state after the last call.
   package var report: ServerReport
   private(set) var transitions: [AnyTransition] = []
 
@@ -214,13 +211,14 @@ package struct ExecutionPrefix: Sendable {
     saved = report.persistent
   }
 
-  /// The call that `event` would come to; nil where no cluster could lead to it.
+  /// Returns the call that `event` would produce, or nil if the event is impossible.
   package func call(for event: HandlerEvent) -> (any HandlerCall)? {
     var history = history
     return history.call(for: event, at: report)
   }
 
-  /// Lets `event` happen, if it can. The caller makes the call, and notes what came of it.
+  /// Adds `event` to the path if it's possible. The caller must make the call and `record` the
+  /// result.
   mutating func begin(_ event: HandlerEvent) -> (any HandlerCall)? {
     var next = history
     guard let call = next.call(for: event, at: report) else { return nil }
@@ -229,19 +227,18 @@ package struct ExecutionPrefix: Sendable {
     return call
   }
 
-  mutating func record<Server, Got>(
-    _ got: Got, of part: Specification<Server>.Handler<Got>, output: Got.Output,
-    after has: ServerReport,
-    election: RecordedTimer.Effect?, heartbeat: RecordedTimer.Effect?
+  mutating func record<Server, Call>(
+    _ call: Call, of handler: Specification<Server>.Handler<Call>, output: Call.Output,
+    after: ServerReport, election: RecordedTimer.Effect?, heartbeat: RecordedTimer.Effect?
   ) {
-    let turn = Transition(
-      before: report, call: got, output: output, after: has, electionTimer: election,
+    let transition = Transition(
+      before: report, call: call, output: output, after: after, electionTimer: election,
       heartbeatTimer: heartbeat, history: history)
-    transitions.append(AnyTransition(turn, of: part))
-    report = has
-    history.cluster[turn.serverID].report = has
-    got.record(output, of: has, in: &history)
-    if has.role == .leader { history.termsLed.insert(has.currentTerm) }
-    history.isElectionTimerRunning = turn.isElectionTimerRunning
+    transitions.append(AnyTransition(transition, of: handler))
+    report = after
+    history.cluster[transition.serverID].report = after
+    call.record(output, of: after, in: &history)
+    if after.role == .leader { history.termsLed.insert(after.currentTerm) }
+    history.isElectionTimerRunning = transition.isElectionTimerRunning
   }
 }

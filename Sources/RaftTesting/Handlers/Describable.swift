@@ -1,12 +1,12 @@
 package import Contracts
 package import Raft
 
-/// Something that a verdict can show in a few words.
+/// A value that can be shown concisely in a failure message.
 package protocol Describable {
   var shortDescription: String { get }
-  /// With the details that `told` leaves out.
+  /// A description that includes the details `shortDescription` omits.
   var fullDescription: String { get }
-  /// The words for a value that is missing.
+  /// The description of a nil value of this type.
   static var nilDescription: String { get }
 }
 
@@ -54,7 +54,7 @@ extension ClosedRange: Describable where Bound: Describable {
 
 extension RecordedTimer.Effect: Describable {
   package var shortDescription: String { rawValue }
-  package static var nilDescription: String { "left alone" }
+  package static var nilDescription: String { "unchanged" }
 }
 
 // MARK: - Servers and logs
@@ -62,16 +62,18 @@ extension RecordedTimer.Effect: Describable {
 extension ServerReport: Describable {
   package var shortDescription: String { parts.joined(separator: ", ") }
 
-  /// What is not as it was.
+  /// Returns a description of only the fields that changed.
   func describeChanges(since before: ServerReport) -> String {
     parts.filter { !before.parts.contains($0) }.joined(separator: ", ")
   }
 
-  /// The parts that matter to a follower, a candidate or a leader.
+  /// The fields that are relevant to the server's role.
   private var parts: [String] {
-    var parts = ["term \(currentTerm)", votedFor.map { "votedFor \($0)" } ?? "no vote given"]
-    parts.append(role.rawValue + (role == .candidate ? " with the votes of " + votes.listed : ""))
-    // Chapter 3's servers have no log, so their verdicts do not mention one.
+    var parts = [
+      role.rawValue + (role == .candidate ? " with votes from " + votes.listed : ""),
+      "term \(currentTerm)", "votedFor \(votedFor.shortDescription)",
+    ]
+    // Servers in chapter 3 have no log, so don't mention it.
     guard !log.isEmpty || commitIndex > 0 else { return parts }
     parts += ["log \(log.shortDescription)", "commitIndex \(commitIndex)"]
     if lastApplied != commitIndex { parts.append("lastApplied \(lastApplied)") }
@@ -83,24 +85,26 @@ extension ServerReport: Describable {
 }
 
 extension Log: Describable {
-  /// The terms of the entries in a row, as the paper's figures show a log.
+  /// The term of each entry, as in the paper's figures.
   package var shortDescription: String { entries.shortDescription }
   package var fullDescription: String { entries.fullDescription }
 }
 
-/// Values of which any will do.
+/// An array describes a list of acceptable alternatives.
 extension Array: Describable where Element: Describable {
   package var shortDescription: String {
-    let words = map(\.shortDescription)
-    return words.indices.filter { words.firstIndex(of: words[$0]) == $0 }.map { words[$0] }
-      .joined(separator: " or ")
+    let descriptions = map(\.shortDescription)
+    return descriptions.indices.filter { descriptions.firstIndex(of: descriptions[$0]) == $0 }.map {
+      descriptions[$0]
+    }
+    .joined(separator: " or ")
   }
 }
 
 extension [LogEntry] {
-  /// All of them where a screen can show them: the logs of Figure 7, and somewhat longer ones.
+  /// The terms. The limit is high enough to show the logs of Figure 7 in full.
   var shortDescription: String { describe(maxCount: 24) { "\($0.term)" } }
-  /// With their commands: `[1:a 2:b]`.
+  /// The terms and commands, as in `[1:a 2:b]`.
   var fullDescription: String {
     describe(maxCount: 6) { "\($0.term):\($0.command.text.abbreviated)" }
   }
@@ -110,14 +114,14 @@ extension [LogEntry] {
       return "[" + map(entry).joined(separator: " ") + "]"
     }
     let first = prefix(3).map(entry).joined(separator: " ")
-    return "[\(first) … \(entry(last))] (\(count) of them)"
+    return "[\(first) … \(entry(last))] (\(count) entries)"
   }
 }
 
 // MARK: - Messages
 
 extension AnyMessage {
-  /// With the commands of its entries, if it has any.
+  /// A description that includes the command of each entry.
   package var shortDescription: String { (base as? any Describable)?.fullDescription ?? "\(base)" }
 }
 
@@ -147,7 +151,6 @@ extension PreVote.Reply: Describable {
 
 extension AppendEntries: Describable {
   package var shortDescription: String { describe(with: entries.shortDescription) }
-  /// With the commands of its entries.
   package var fullDescription: String { describe(with: entries.fullDescription) }
 
   private func describe(with entries: String) -> String {
@@ -186,10 +189,10 @@ extension Proposal: Describable {
 }
 
 extension Collection<ServerID> {
-  /// "S1", "S1 and S2", "S1, S2 and S3".
+  /// The servers as a list in prose, such as "S1, S2 and S3".
   package var listed: String {
     var names = sorted().map(\.description)
-    // Nine are more than a cluster of this book has: beyond them, a count says as much.
+    // No cluster in the workbook is this large, so a count is enough.
     if names.count > 9 { names[8...] = ["\(names.count - 8) more"] }
     guard let last = names.last, names.count > 1 else { return names.first ?? "no server" }
     return names.dropLast().joined(separator: ", ") + " and " + last

@@ -1,30 +1,30 @@
 package import Contracts
 package import Raft
 
-/// A call of one of a server's rules, with what it is given.
+/// A call to one of a server's handlers, with its arguments.
 ///
-/// A chapter that has a new rule adds a type for it, and an `HandlerEvent` that leads to it.
+/// To test a new handler, add a conforming type and a `HandlerEvent` that produces it.
 package protocol HandlerCall: Hashable, Sendable, Describable {
-  /// What the rule returns.
+  /// The handler's return type.
   associatedtype Output: Sendable
 
-  /// Makes the call on a right server.
+  /// Makes the call on the model.
   func perform(on server: inout ModelServer) -> Output
 
-  /// Notes what is known of the cluster once `server` has said this.
-  func record(_ said: Output, of server: ServerReport, in history: inout ClusterHistory)
+  /// Updates the history with what the call and its result reveal about the cluster.
+  func record(_ output: Output, of server: ServerReport, in history: inout ClusterHistory)
 
-  /// What happened, as the beginning of a sentence: "S2 asked for S1's vote in term 2".
+  /// Returns the first half of a failure summary, such as "S2 asked for S1's vote in term 2".
   func narration(for server: ServerID) -> String
 }
 
 extension HandlerCall {
-  package func record(_ said: Output, of server: ServerReport, in history: inout ClusterHistory) {}
+  package func record(_ output: Output, of server: ServerReport, in history: inout ClusterHistory) {
+  }
 }
 
-// MARK: - Chapter 3's rules
+// MARK: - Elections
 
-/// A term is seen.
 package struct ObserveCall: HandlerCall {
   package let term: Term
 
@@ -33,17 +33,16 @@ package struct ObserveCall: HandlerCall {
   package var shortDescription: String { "observe(\(term))" }
 }
 
-/// The election timer has elapsed.
 package struct BecomeCandidateCall: HandlerCall {
   package func perform(on server: inout ModelServer) -> RequestVote { server.becomeCandidate() }
 
   package func record(
-    _ said: RequestVote, of server: ServerReport, in history: inout ClusterHistory
+    _ output: RequestVote, of server: ServerReport, in history: inout ClusterHistory
   ) {
-    history.elections[said.term] = ClusterHistory.Election(request: said)
+    history.elections[output.term] = ClusterHistory.Election(request: output)
   }
 
-  package func narration(for server: ServerID) -> String { "\(server) stood for election" }
+  package func narration(for server: ServerID) -> String { "\(server) started an election" }
   package var shortDescription: String { "becomeCandidate()" }
 }
 
@@ -55,7 +54,7 @@ extension RequestVote: HandlerCall {
   }
 }
 
-/// A peer's reply to a request for its vote arrives.
+/// The arrival of a RequestVote reply.
 package struct VoteReplyCall: HandlerCall {
   package let reply: RequestVote.Reply
   package let peer: ServerID
@@ -66,7 +65,8 @@ package struct VoteReplyCall: HandlerCall {
   }
 
   package func narration(for server: ServerID) -> String {
-    "\(peer) \(reply.voteGranted ? "gave" : "refused") \(server) its vote in term \(request.term)"
+    "\(peer) \(reply.voteGranted ? "granted" : "rejected") \(server)'s RequestVote for term "
+      + "\(request.term)"
   }
 
   package var shortDescription: String {
@@ -77,21 +77,21 @@ package struct VoteReplyCall: HandlerCall {
 extension AppendEntries: HandlerCall {
   package func perform(on server: inout ModelServer) -> Reply { server.receive(self) }
 
-  package func record(_ said: Reply, of server: ServerReport, in history: inout ClusterHistory) {
+  package func record(_ output: Reply, of server: ServerReport, in history: inout ClusterHistory) {
     history.highestLeaderCommit = max(history.highestLeaderCommit, leaderCommit)
     guard term == server.currentTerm else { return }
     history.leaders[term] = leaderID
-    guard said.success else { return }
+    guard output.success else { return }
     history.matchedIndices[term] = max(history.matchedIndices[term] ?? 0, lastIndex)
     history.cluster.acknowledge(term, lastIndex)
   }
 
   package func narration(for server: ServerID) -> String {
-    "\(server) heard from \(leaderID), leader of term \(term)"
+    "\(server) received AppendEntries from \(leaderID), the leader of term \(term)"
   }
 }
 
-/// A peer's reply to a leader's message arrives.
+/// The arrival of an AppendEntries reply.
 package struct AppendReplyCall: HandlerCall {
   package let reply: AppendEntries.Reply
   package let peer: ServerID
@@ -102,7 +102,8 @@ package struct AppendReplyCall: HandlerCall {
   }
 
   package func narration(for server: ServerID) -> String {
-    "\(peer) \(reply.success ? "took" : "refused") what \(server) sent in term \(request.term)"
+    "\(peer) \(reply.success ? "acknowledged" : "rejected") \(server)'s AppendEntries from term "
+      + "\(request.term)"
   }
 
   package var shortDescription: String {
@@ -110,9 +111,9 @@ package struct AppendReplyCall: HandlerCall {
   }
 }
 
-// MARK: - Chapter 4's rules
+// MARK: - Replication
 
-/// A candidate's log is compared with the server's own.
+/// A comparison of a candidate's log with the server's own.
 package struct IsUpToDateCall: HandlerCall {
   package let request: RequestVote
 
@@ -125,41 +126,45 @@ package struct IsUpToDateCall: HandlerCall {
   package var shortDescription: String { "isUpToDate(\(request.shortDescription))" }
 }
 
-/// A client's command arrives.
+/// A call to `propose`.
 extension Command: HandlerCall {
   package func perform(on server: inout ModelServer) -> Proposal { server.propose(self) }
 
-  package func record(_ said: Proposal, of server: ServerReport, in history: inout ClusterHistory) {
+  package func record(_ output: Proposal, of server: ServerReport, in history: inout ClusterHistory)
+  {
     history.commandCount += 1
   }
 
-  package func narration(for server: ServerID) -> String { "A client's command reached \(server)" }
+  package func narration(for server: ServerID) -> String { "A client sent a command to \(server)" }
   package var shortDescription: String { "propose(\"\(self)\")" }
 }
 
-/// The message for a peer is written.
+/// A call to `entries(for:)`, which builds the AppendEntries request for a peer.
 package struct EntriesCall: HandlerCall {
   package let peer: ServerID
-  /// Whether the peer gets it at once, or perhaps later.
+  /// Whether the peer receives the request immediately. Otherwise it's delayed or lost.
   let isDelivered: Bool
 
   package func perform(on server: inout ModelServer) -> AppendEntries { server.entries(for: peer) }
 
   package func record(
-    _ said: AppendEntries, of server: ServerReport, in history: inout ClusterHistory
+    _ output: AppendEntries, of server: ServerReport, in history: inout ClusterHistory
   ) {
     history.sent[peer, default: []].append(
       ClusterHistory.Exchange(
-        request: said, reply: isDelivered ? history.cluster[peer].receive(said) : nil))
+        request: output, reply: isDelivered ? history.cluster[peer].receive(output) : nil))
   }
 
-  package func narration(for server: ServerID) -> String { "\(server) wrote a message for \(peer)" }
+  package func narration(for server: ServerID) -> String {
+    "\(server) built an AppendEntries request for \(peer)"
+  }
   package var shortDescription: String { "entries(for: \(peer))" }
 }
 
-/// The leader is asked to commit what it can.
 package struct AdvanceCommitCall: HandlerCall {
   package func perform(on server: inout ModelServer) { server.advanceCommitIndex() }
-  package func narration(for server: ServerID) -> String { "\(server) knows what its peers hold" }
+  package func narration(for server: ServerID) -> String {
+    "\(server) checked which entries it could commit"
+  }
   package var shortDescription: String { "advanceCommitIndex()" }
 }

@@ -3,88 +3,87 @@ internal import Raft
 internal import Simulator
 internal import Synchronization
 
-/// The learner's server, one turn at a time.
+/// Calls the learner's handlers one at a time and checks each transition.
 ///
-/// Each turn is judged from the situation that the server itself reports. So where Raft permits a
-/// difference in one call, the next call is judged from there, and whole histories are never
-/// compared.
+/// A transition is checked against the state that the server itself reported, never against a
+/// reference history. A server that makes a different but legal choice therefore still passes.
 struct HandlerRunner<Server: RaftServer>: Sendable {
   let specification: Specification<Server>
-  /// The step that is judged: where only the rules of later steps demand something, it is no
-  /// mistake yet.
+  /// The step being graded. The rules of later steps aren't enforced yet.
   let step: Int
 
-  /// Goes `path`, and returns the first divergence, if there is one.
+  /// Runs `path` and returns its first divergence, if any.
   func run(_ path: EventPath) async -> Divergence? { await confirmedDivergence(execute(path)) }
 
-  /// What comes of `event` after a path that is known to be right: many events are tried after one
-  /// path.
-  func run(_ event: HandlerEvent, after way: ExecutionPrefix) async -> Divergence? {
-    var begun = way
-    guard let call = begun.begin(event) else { return nil }
+  /// Checks one event after a prefix that's already been validated, so that many cases can share
+  /// it.
+  func run(_ event: HandlerEvent, after prefix: ExecutionPrefix) async -> Divergence? {
+    var extended = prefix
+    guard let call = extended.begin(event) else { return nil }
     let timers = RecordedTimers()
-    let played: ExecutionPrefix? = await server(for: way, timers).visit { [begun] server in
-      for turn in way.transitions { replay(turn.call, on: server) }
-      var played = begun
-      return server.report == way.report && perform(call, on: server, timers, in: &played)
-        ? played : nil
+    let execution: ExecutionPrefix? = await server(for: prefix, timers).visit { [extended] server in
+      for transition in prefix.transitions { replay(transition.call, on: server) }
+      var execution = extended
+      return server.report == prefix.report && perform(call, on: server, timers, in: &execution)
+        ? execution : nil
     }
-    guard let played else { return nil }
-    return await confirmedDivergence(played, after: way.transitions.count)
+    guard let execution else { return nil }
+    return await confirmedDivergence(execution, after: prefix.transitions.count)
   }
 
-  /// Goes `path`. Nil where the learner's server rightly does not get to its end, or breaks a rule
-  /// on the way: then a case with a shorter path reports that.
+  /// Runs `path`, and returns nil if the server legitimately can't follow it or violates a rule
+  /// along the way. A shorter test case reports such a violation.
   func validPrefix(for path: EventPath) async -> ExecutionPrefix? {
-    let played = await execute(path)
-    // What this step adds to earlier rules is judged by its own checks, and not demanded on the
-    // way.
-    let onTheWay = Self(specification: specification, step: step - 1)
-    guard played.transitions.count == path.events.count else { return nil }
-    return await onTheWay.confirmedDivergence(played) == nil ? played : nil
+    let execution = await execute(path)
+    // This step's own rules have their own checks, so don't enforce them on the prefix.
+    let previousStep = Self(specification: specification, step: step - 1)
+    guard execution.transitions.count == path.events.count else { return nil }
+    return await previousStep.confirmedDivergence(execution) == nil ? execution : nil
   }
 
-  /// Goes `path`, and judges nothing.
+  /// Runs `path` without checking it.
   ///
-  /// It ends early where one of its events cannot happen to the learner's server, which may rightly
+  /// Stops early at an event that's impossible for the learner's server, which may legitimately
   /// differ from the model.
   func execute(_ path: EventPath) async -> ExecutionPrefix {
     await execute(path.start) { path.events.dropFirst($0.transitions.count).first }
   }
 
-  /// Makes one call after the other on a fresh server, all in one visit.
+  /// Runs the events that `next` supplies on a new server, in a single hop to its actor.
   func execute(_ start: InitialState, _ next: @Sendable (ExecutionPrefix) -> HandlerEvent?) async
     -> ExecutionPrefix
   {
-    let (beginning, timers) = (ExecutionPrefix(start), RecordedTimers())
-    return await server(for: beginning, timers).visit { server in
-      var played = beginning
-      played.report = server.report
-      while let event = next(played), let call = played.begin(event),
-        perform(call, on: server, timers, in: &played)
+    let (initial, timers) = (ExecutionPrefix(start), RecordedTimers())
+    return await server(for: initial, timers).visit { server in
+      var execution = initial
+      execution.report = server.report
+      while let event = next(execution), let call = execution.begin(event),
+        perform(call, on: server, timers, in: &execution)
       {}
-      return played
+      return execution
     }
   }
 
-  /// A fresh server, as it was where `played` begins.
+  /// Returns a new server in the prefix's initial state.
   private func server(
-    for played: ExecutionPrefix, _ timers: RecordedTimers, _ network: any Network = NoNetwork()
+    for execution: ExecutionPrefix, _ timers: RecordedTimers, _ network: any Network = NoNetwork()
   ) -> Server {
     Server(
-      timers.setup(played.history.serverID, played.history.peers, network, saved: played.saved))
+      timers.setup(
+        execution.history.serverID, execution.history.peers, network, saved: execution.saved))
   }
 
-  /// Makes a call, and notes what came of it; false where the chapter has no rule for it.
+  /// Makes a call and records the transition. Returns false if the chapter has no such handler.
   private func perform(
     _ call: some HandlerCall, on server: isolated Server, _ timers: RecordedTimers,
-    in played: inout ExecutionPrefix
+    in execution: inout ExecutionPrefix
   ) -> Bool {
-    guard let part = specification.handler(for: call) else { return false }
+    guard let handler = specification.handler(for: call) else { return false }
     timers.clearEffects()
-    let said = part.invoke(call, server)
-    played.record(
-      call, of: part, output: said, after: server.report, election: timers.election.takeEffect(),
+    let output = handler.invoke(call, server)
+    execution.record(
+      call, of: handler, output: output, after: server.report,
+      election: timers.election.takeEffect(),
       heartbeat: timers.heartbeat.takeEffect())
     return true
   }
@@ -93,86 +92,88 @@ struct HandlerRunner<Server: RaftServer>: Sendable {
     _ = specification.handler(for: call)?.invoke(call, server)
   }
 
-  private func firstDivergence(in played: ExecutionPrefix, after count: Int) -> Divergence? {
-    for index in played.transitions.indices.dropFirst(count) {
-      guard let breach = played.transitions[index].breach(step) else { continue }
-      let path = EventPath(start: played.path.start, events: Array(played.path.events[...index]))
+  private func firstDivergence(in execution: ExecutionPrefix, after count: Int) -> Divergence? {
+    for index in execution.transitions.indices.dropFirst(count) {
+      guard let breach = execution.transitions[index].breach(step) else { continue }
+      let path = EventPath(
+        start: execution.path.start, events: Array(execution.path.events[...index]))
       return Divergence(
-        path: path, transitions: Array(played.transitions[...index]), breach: breach)
+        path: path, transitions: Array(execution.transitions[...index]), breach: breach)
     }
     return nil
   }
 
-  /// The same divergence, without the events that it does not need.
-  func shrink(_ found: Divergence) async -> Divergence {
-    var shortest = found
-    var index = found.path.events.count - 2
+  /// Returns the divergence with any unnecessary events removed.
+  func shrink(_ divergence: Divergence) async -> Divergence {
+    var shortest = divergence
+    var index = divergence.path.events.count - 2
     while index >= 0 {
       var path = shortest.path
       path.events.remove(at: index)
-      if let again = await run(path), again.breach.rule == found.breach.rule { shortest = again }
+      if let rerun = await run(path), rerun.breach.rule == divergence.breach.rule {
+        shortest = rerun
+      }
       index = min(index, shortest.path.events.count - 1) - 1
     }
     return shortest
   }
 }
 
-/// A rule may leave a part of its work to a task: that part belongs to its turn.
+// A handler may start a task to finish its work, which counts as part of the same transition.
 extension HandlerRunner {
-  /// The first turn that no right server takes, if it still is one when the tasks have run that the
-  /// rules started.
+  /// Returns the first divergence, provided that it persists after the handlers' tasks have run.
   ///
-  /// A server may apply what is committed in a task, or send its first heartbeats in one. To wait
-  /// for that costs time, so it is done only where something seems to be wrong.
-  func confirmedDivergence(_ played: ExecutionPrefix, after count: Int = 0) async -> Divergence? {
-    guard let found = firstDivergence(in: played, after: count) else { return nil }
+  /// A server may use a task to apply committed entries or send its first heartbeats. Waiting for
+  /// tasks is slow, so the path is rerun that way only if it appears to fail.
+  func confirmedDivergence(_ execution: ExecutionPrefix, after count: Int = 0) async -> Divergence?
+  {
+    guard let divergence = firstDivergence(in: execution, after: count) else { return nil }
     let (timers, network) = (RecordedTimers(), SilentNetwork())
-    var again = ExecutionPrefix(found.path.start)
-    let server = server(for: again, timers, network)
-    again.report = await server.report
-    for event in found.path.events {
-      guard let call = again.begin(event) else { break }
-      await perform(call, on: server, timers, network, in: &again)
+    var rerun = ExecutionPrefix(divergence.path.start)
+    let server = server(for: rerun, timers, network)
+    rerun.report = await server.report
+    for event in divergence.path.events {
+      guard let call = rerun.begin(event) else { break }
+      await perform(call, on: server, timers, network, in: &rerun)
     }
-    return firstDivergence(in: again, after: found.transitions.count - 1)
+    return firstDivergence(in: rerun, after: divergence.transitions.count - 1)
   }
 
-  /// Makes one call, and waits for the tasks that it starts.
+  /// Makes one call and waits for the tasks that it starts.
   private func perform(
     _ call: some HandlerCall, on server: Server, _ timers: RecordedTimers, _ network: SilentNetwork,
-    in played: inout ExecutionPrefix
+    in execution: inout ExecutionPrefix
   ) async {
-    guard let part = specification.handler(for: call) else { return }
+    guard let handler = specification.handler(for: call) else { return }
     timers.clearEffects()
-    let said = await server.visit { part.invoke(call, $0) }
-    // A task may start another, and wait for it.
+    let output = await server.visit { handler.invoke(call, $0) }
+    // A task may start another task and wait for it.
     for _ in 1...10 { await Task.yield() }
-    // One that applies what is committed may suspend after each entry.
+    // A task that applies committed entries may suspend after each one.
     for _ in 1...50 {
       let report = await server.report
       if report.lastApplied == report.commitIndex { break }
       await Task.yield()
     }
     var heartbeat = timers.heartbeat.takeEffect()
-    // Sending heartbeats at once is as good as firing their timer.
-    let peers = played.history.peers
+    // Sending heartbeats directly is equivalent to firing the heartbeat timer.
+    let peers = execution.history.peers
     if !peers.isEmpty, network.take() == Set(peers) { heartbeat = .fired }
-    played.record(
-      call, of: part, output: said, after: await server.report,
-      election: timers.election.takeEffect(),
-      heartbeat: heartbeat)
+    execution.record(
+      call, of: handler, output: output, after: await server.report,
+      election: timers.election.takeEffect(), heartbeat: heartbeat)
   }
 }
 
-/// A network whose peers never answer. It notes which of them were sent a leader's message.
+/// A network that never replies, and records which peers were sent AppendEntries.
 private final class SilentNetwork: Network {
   private let recipients = Mutex<Set<ServerID>>([])
 
-  /// The peers that were sent one since `take` was called before.
+  /// Returns the recipients so far and clears them.
   func take() -> Set<ServerID> {
-    recipients.withLock { told in
-      defer { told = [] }
-      return told
+    recipients.withLock { recipients in
+      defer { recipients = [] }
+      return recipients
     }
   }
 

@@ -3,7 +3,7 @@ internal import Grading
 /// A test case for a handler: the events that lead to a situation, and then the event under test.
 struct HandlerTestCase: Hashable, Sendable {
   var path: EventPath
-  /// For each event, the step in which its handler is written.
+  /// For each event, the step that implements its handler.
   let steps: [Int]
 }
 
@@ -20,7 +20,8 @@ struct HandlerTestCaseTable: Codable {
   private var events: [HandlerEvent] = []
   private var groups: [Group] = []
 
-  /// - Parameter cases: the cases by rule, and by the latest step whose handler they need.
+  /// - Parameter cases: The cases, grouped by rule and then by the latest step whose handler they
+  ///   need.
   init(_ cases: [Rule: [Int: [HandlerTestCase]]]) {
     var startIndices: [InitialState: Int] = [:]
     var eventIndices: [HandlerEvent: Int] = [:]
@@ -34,9 +35,9 @@ struct HandlerTestCaseTable: Codable {
     }
     for (rule, byStep) in cases {
       for (neededStep, cases) in byStep {
-        let rows = cases.map { one in
-          [index(of: one.path.start, &startIndices, &starts)]
-            + one.path.events.map { index(of: $0, &eventIndices, &events) } + one.steps
+        let rows = cases.map { testCase in
+          [index(of: testCase.path.start, &startIndices, &starts)]
+            + testCase.path.events.map { index(of: $0, &eventIndices, &events) } + testCase.steps
         }
         groups.append(Group(rule: rule, neededStep: neededStep, rows: rows))
       }

@@ -2,25 +2,25 @@ public import Contracts
 internal import Raft
 internal import Synchronization
 
-/// A timer that elapses only where a check says so, and that remembers its last call.
+/// A timer that records its last call, and expires only when a check tells it to.
 public final class RecordedTimer: RestartableTimer {
-  /// What a rule did to a timer: the last of its calls.
+  /// The last call that a handler made on a timer.
   public enum Effect: String, Sendable {
     case restarted, stopped, fired
   }
 
   private let lastEffect = Mutex<Effect?>(nil)
-  /// The host starts a server's election timer together with the server.
+  /// Initially true, because the host starts the election timer when it starts the server.
   private let running = Mutex(true)
 
   public init() {}
 
   public var isRunning: Bool { running.withLock { $0 } }
 
-  /// The last call since `take` was called before.
+  /// Returns the last call and clears it.
   public func takeEffect() -> Effect? { lastEffect.withLock { $0.take() } }
 
-  /// Goes off, as a one-shot timer does: it runs no longer.
+  /// Marks the timer as no longer running, like a one-shot timer that has fired.
   public func expire() { running.withLock { $0 = false } }
 
   public func restart() { record(.restarted) }

@@ -3,120 +3,120 @@ internal import Grading
 internal import Raft
 internal import Simulator
 
-/// What a chapter's servers are asked to do: how each of their rules is called, and what must come
-/// of it.
+/// A chapter's handlers: how to call each one, and the rules that it must satisfy.
 package struct Specification<Server: RaftServer>: Sendable {
-  /// One rule of a server.
-  struct Handler<Got: HandlerCall>: Sendable {
-    let transitionRules: [TransitionRule<Got>]
-    /// The step in which a learner writes it; 0 for what is written before the chapter begins.
-    let step: @Sendable (Transition<Got>) -> Int
-    /// The learner's functions that decide what comes of it, where that is not the step's first.
+  struct Handler<Call: HandlerCall>: Sendable {
+    let transitionRules: [TransitionRule<Call>]
+    /// The step that implements the handler, or 0 if it's written before the chapter starts.
+    let step: @Sendable (Transition<Call>) -> Int
+    /// The functions to point to on failure. If empty, the step's first function is used.
     let functions: [String]
-    let invoke: @Sendable (Got, isolated Server) -> Got.Output
+    let invoke: @Sendable (Call, isolated Server) -> Call.Output
   }
 
   let chapter: Int
   private var handlers: [ObjectIdentifier: any Sendable] = [:]
-  /// What the clauses of each step demand, in the order in which they are checked.
+  /// Each step's rules, in the order they're checked.
   private(set) var rules: [Int: [Rule]] = [:]
 
   package init(of chapter: Int) { self.chapter = chapter }
 
-  /// The same specification with one rule of the server more, or with another in its place.
+  /// Returns this specification with a handler added or replaced.
   ///
   /// - Parameters:
-  ///   - step: the step in which a learner writes it, by its place in the chapter.
-  ///   - functions: those to which a verdict points, where that is not the step's first; each step
-  ///     takes its own of them.
-  package func with<Got: HandlerCall>(
-    _ clauses: [TransitionRule<Got>], step: @escaping @Sendable (Transition<Got>) -> Int,
+  ///   - step: The step of this chapter that implements the handler.
+  ///   - functions: The functions to point to on failure, instead of the step's first function.
+  ///     Each step uses only those that belong to it.
+  package func with<Call: HandlerCall>(
+    _ transitionRules: [TransitionRule<Call>], step: @escaping @Sendable (Transition<Call>) -> Int,
     in functions: [String] = [],
-    _ make: @escaping @Sendable (Got, isolated Server) -> Got.Output
+    _ invoke: @escaping @Sendable (Call, isolated Server) -> Call.Output
   ) -> Self {
-    let clauses = clauses.map { $0.scoped(toChapter: chapter) }
-    var whole = self
-    whole.handlers[ObjectIdentifier(Got.self)] = Handler(
-      transitionRules: clauses, step: step, functions: functions, invoke: make)
-    for clause in clauses
-    where !rules[clause.step, default: []].contains(where: { $0.id == clause.rule.id }) {
-      whole.rules[clause.step, default: []].append(clause.rule)
+    let transitionRules = transitionRules.map { $0.scoped(toChapter: chapter) }
+    var copy = self
+    copy.handlers[ObjectIdentifier(Call.self)] = Handler(
+      transitionRules: transitionRules, step: step, functions: functions, invoke: invoke)
+    for transitionRule in transitionRules
+    where !rules[transitionRule.step, default: []].contains(where: {
+      $0.id == transitionRule.rule.id
+    }) {
+      copy.rules[transitionRule.step, default: []].append(transitionRule.rule)
     }
-    return whole
+    return copy
   }
 
-  package func with<Got: HandlerCall>(
-    _ clauses: [TransitionRule<Got>], step: Int, in functions: [String] = [],
-    _ make: @escaping @Sendable (Got, isolated Server) -> Got.Output
+  package func with<Call: HandlerCall>(
+    _ transitionRules: [TransitionRule<Call>], step: Int, in functions: [String] = [],
+    _ invoke: @escaping @Sendable (Call, isolated Server) -> Call.Output
   ) -> Self {
-    with(clauses, step: { _ in step }, in: functions, make)
+    with(transitionRules, step: { _ in step }, in: functions, invoke)
   }
 
-  /// The rule that such a call is of; nil where this chapter's servers have none.
-  func handler<Got: HandlerCall>(for _: Got) -> Handler<Got>? {
-    handlers[ObjectIdentifier(Got.self)] as? Handler<Got>
+  /// Returns the handler for a call, or nil if this chapter's servers don't have one.
+  func handler<Call: HandlerCall>(for _: Call) -> Handler<Call>? {
+    handlers[ObjectIdentifier(Call.self)] as? Handler<Call>
   }
 }
 
-/// A turn of any rule, with what its clauses say of it. It is an object, since many paths share it.
+/// A type-erased transition and its rules. It's a class because many paths share each one.
 final class AnyTransition: Sendable {
   let call: any HandlerCall
   let before, after: ServerReport
   private let output: any Sendable
-  /// The step in which a learner writes the rule.
+  /// The step that implements the handler.
   let step: Int
-  /// Where in the learner's file a verdict points; nothing for the step's first function.
   let functions: [String]
-  /// The first rule that is broken, of that step or an earlier one.
+  /// Returns the first failure among the rules up to and including `step`.
   let breach: @Sendable (_ step: Int) -> RuleBreach?
-  /// The rules of that step that apply.
+  /// Returns the rules of `step` that apply to this transition.
   let rules: @Sendable (_ step: Int) -> [Rule]
 
-  init<Server, Got>(_ turn: Transition<Got>, of part: Specification<Server>.Handler<Got>) {
-    let own = part.step(turn)
-    (call, before, after, output) = (turn.call, turn.before, turn.after, turn.output)
-    (step, functions) = (own, part.functions)
+  init<Server, Call>(
+    _ transition: Transition<Call>, of handler: Specification<Server>.Handler<Call>
+  ) {
+    let handlerStep = handler.step(transition)
+    (call, before, after, output) = (
+      transition.call, transition.before, transition.after, transition.output
+    )
+    (step, functions) = (handlerStep, handler.functions)
     breach = { step in
-      // A rule that is called has been written, even if it belongs to a later step than the judged
-      // one.
-      var breach = part.transitionRules.breach(by: turn, upTo: max(step, own))
-      // A clause of an earlier chapter is laid to the step that wrote this rule last.
-      if breach?.step == 0 { breach?.step = own }
+      // If the handler could be called, it's implemented, so its own step's rules apply as well.
+      var breach = handler.transitionRules.breach(by: transition, upTo: max(step, handlerStep))
+      // Attribute an earlier chapter's rule to the step that last changed the handler.
+      if breach?.step == 0 { breach?.step = handlerStep }
       return breach
     }
-    rules = { [clauses = part.transitionRules] step in
-      clauses.indices.filter { clauses[$0].step == step && clauses[$0].applies(turn) }
-        .map { clauses[$0].rule }
+    rules = { [all = handler.transitionRules] step in
+      all.indices.filter { all[$0].step == step && all[$0].applies(transition) }.map {
+        all[$0].rule
+      }
     }
   }
 
-  /// What the rule returned, in words.
-  var outputDescription: String { (output as? any Describable)?.shortDescription ?? "nothing" }
+  /// The handler's return value, or nil if it has none.
+  var outputDescription: String? { (output as? any Describable)?.shortDescription }
 }
 
-/// What can happen to a server, found with a model: so mistakes in a learner's code cannot disturb
-/// the search.
+/// Generates test cases by running the model, so that bugs in the learner's code can't affect them.
 package struct TestCaseGenerator<Server: RaftServer>: Sendable {
   let specification: Specification<Server>
-  /// The step whose rules the cases are for.
+  /// The step whose rules are being tested.
   package let step: Int
   /// Each case, with the rules that apply to its last event.
   var candidates: [(case: HandlerTestCase, rules: [Rule])] = []
 
-  /// What comes of `event`, or nil where no cluster could lead to it.
-  package func apply(_ event: HandlerEvent, after place: ExecutionPrefix) -> ExecutionPrefix? {
-    var next = place
+  /// Returns the prefix extended by `event`, or nil if the event is impossible in a real cluster.
+  package func apply(_ event: HandlerEvent, after prefix: ExecutionPrefix) -> ExecutionPrefix? {
+    var next = prefix
     return next.begin(event).flatMap { perform($0, after: next) }
   }
 
-  /// Notes `event` as a case, if a rule of this step speaks of it.
-  ///
-  /// - Returns: what comes of it.
+  /// Applies `event`, and keeps it as a test case if one of this step's rules covers it.
   @discardableResult
-  package mutating func addCase(_ event: HandlerEvent, after place: ExecutionPrefix)
+  package mutating func addCase(_ event: HandlerEvent, after prefix: ExecutionPrefix)
     -> ExecutionPrefix?
   {
-    guard let next = apply(event, after: place) else { return nil }
+    guard let next = apply(event, after: prefix) else { return nil }
     if let rules = next.transitions.last?.rules(step), !rules.isEmpty {
       candidates.append(
         (HandlerTestCase(path: next.path, steps: next.transitions.map { $0.step }), rules))
@@ -124,26 +124,29 @@ package struct TestCaseGenerator<Server: RaftServer>: Sendable {
     return next
   }
 
-  private func perform(_ call: some HandlerCall, after place: ExecutionPrefix) -> ExecutionPrefix? {
-    guard let part = specification.handler(for: call) else { return nil }
-    var next = place
-    var server = ModelServer(place.history.serverID, peers: place.history.peers)
-    server.report = place.report
-    let said = call.perform(on: &server)
+  private func perform(_ call: some HandlerCall, after prefix: ExecutionPrefix) -> ExecutionPrefix?
+  {
+    guard let handler = specification.handler(for: call) else { return nil }
+    var next = prefix
+    var server = ModelServer(prefix.history.serverID, peers: prefix.history.peers)
+    server.report = prefix.report
+    let output = call.perform(on: &server)
     next.record(
-      call, of: part, output: said, after: server.report, election: server.electionTimer,
+      call, of: handler, output: output, after: server.report, election: server.electionTimer,
       heartbeat: server.heartbeatTimer)
     return next
   }
 
-  /// The cases that were found, shortest paths first. Each is tried for one of the rules that
-  /// apply: the one that fewest cases are about.
+  /// The test cases, shortest first. Each is assigned to whichever of its rules has the fewest
+  /// cases.
   var cases: [Rule: [HandlerTestCase]] {
     var counts: [String: Int] = [:]
-    for one in candidates { for id in Set(one.rules.map(\.id)) { counts[id, default: 0] += 1 } }
-    return Dictionary(grouping: candidates.sorted { $0.case.steps.count < $1.case.steps.count }) {
-      one in
-      one.rules.min { counts[$0.id] ?? 0 < counts[$1.id] ?? 0 } ?? one.rules[0]
+    for candidate in candidates {
+      for id in Set(candidate.rules.map(\.id)) { counts[id, default: 0] += 1 }
+    }
+    let sorted = candidates.sorted { $0.case.steps.count < $1.case.steps.count }
+    return Dictionary(grouping: sorted) { candidate in
+      candidate.rules.min { counts[$0.id] ?? 0 < counts[$1.id] ?? 0 } ?? candidate.rules[0]
     }.mapValues { $0.map { $0.case } }
   }
 }

@@ -1,25 +1,25 @@
 package import Raft
 
-/// One call of a server's rule: what the server had, what it got, what it said, what it has now.
+/// One handler call, with its result and the server's state before and after.
 package struct Transition<Call: HandlerCall>: Sendable {
   package let before: ServerReport
   package let call: Call
   package let output: Call.Output
   package let after: ServerReport
-  /// What the rule did to the timers; nil where it left them alone.
+  /// What the handler did to each timer, or nil if it didn't touch the timer.
   package let electionTimer, heartbeatTimer: RecordedTimer.Effect?
-  /// What was known of the cluster before.
+  /// What was known about the cluster before the call.
   package let history: ClusterHistory
 }
 
 extension Transition {
   package var serverID: ServerID { history.serverID }
   package var peers: [ServerID] { history.peers }
-  /// How many servers there are, this one included.
+  /// The size of the cluster.
   package var servers: Int { history.servers }
   package var isSingleServer: Bool { servers == 1 }
 
-  /// Whether its election timer runs after the call.
+  /// Whether the election timer is running after the call.
   var isElectionTimerRunning: Bool {
     switch electionTimer {
     case .restarted, .fired: true
@@ -28,27 +28,27 @@ extension Transition {
     }
   }
 
-  /// Its election timer is left alone. A leader's election timer does not matter, unless it
-  /// elapses.
+  /// Whether the election timer keeps running without a restart. On a leader, it only must not
+  /// fire.
   var leavesElectionTimerAlone: Bool {
     after.role == .leader ? electionTimer != .fired : electionTimer == nil && isElectionTimerRunning
   }
 
-  /// It leads, or its election timer runs.
+  /// Whether the server is the leader or has a running election timer.
   package var keepsElectionTimerRunning: Bool {
     leavesElectionTimerAlone || after.role != .leader && electionTimer == .restarted
   }
 
-  /// No heartbeat is sent because of this, and none is put off.
+  /// Whether the handler neither triggered nor postponed a heartbeat.
   package var leavesHeartbeatTimerAlone: Bool {
     after.role == .leader ? heartbeatTimer == nil : heartbeatTimer != .fired
   }
 
-  /// The servers that it may name as the leader of the term that it had: it may know more than it
+  /// The leaders that the server may report for its previous term. It may know more than it
   /// reports.
   var acceptableLeaders: [ServerID?] { [before.leader, history.leaders[before.currentTerm], nil] }
 
-  /// What Figure 2 lists is as it was.
+  /// Whether the state listed in Figure 2 is unchanged.
   package var keepsState: Bool { after.firstChange(since: before) == nil }
 
   package var changesNothing: Bool {
@@ -58,16 +58,16 @@ extension Transition {
 }
 
 extension ServerReport {
-  /// What it has that differs from an earlier report and means something, by its name: only a
-  /// candidate's votes mean anything, say.
+  /// Returns the first field that differs from an earlier report, ignoring fields that don't apply
+  /// to the current role.
   func firstChange(since earlier: Self) -> (
-    name: String, was: any Describable, is: any Describable
+    name: String, old: any Describable, new: any Describable
   )? {
     func change<Value: Equatable & Describable>(
-      _ name: String, _ part: (Self) -> Value, if counts: Bool = true
-    ) -> (name: String, was: any Describable, is: any Describable)? {
-      let (was, now) = (part(earlier), part(self))
-      return counts && was != now ? (name, was, now) : nil
+      _ name: String, _ field: (Self) -> Value, if isRelevant: Bool = true
+    ) -> (name: String, old: any Describable, new: any Describable)? {
+      let (old, new) = (field(earlier), field(self))
+      return isRelevant && old != new ? (name, old, new) : nil
     }
     return change("currentTerm", \.currentTerm) ?? change("votedFor", \.votedFor)
       ?? change("role", \.role) ?? change("votes", \.votes, if: role == .candidate)
@@ -77,22 +77,20 @@ extension ServerReport {
   }
 }
 
-/// A part of what came of a call, by the name that Figure 2 gives it.
-///
-/// A clause says what is right for a field, so that a verdict can say which value is wrong.
+/// A value that a transition produces, with the name to show if it's wrong.
 package struct TransitionField<Call: HandlerCall, Value: Sendable>: Sendable {
   let name: String
   let source: RuleBreach.Source
   let value: @Sendable (Transition<Call>) -> Value
-  /// What it was before; nil for a part of the answer.
+  /// The value before the call. Only state fields have one.
   var previousValue: (@Sendable (Transition<Call>) -> Value)?
 
-  /// A part of the server's report.
-  package init(_ name: String, _ part: @escaping @Sendable (ServerReport) -> Value) {
-    self.init(name) { report, _ in part(report) }
+  /// Creates a field of the server's state.
+  package init(_ name: String, _ field: @escaping @Sendable (ServerReport) -> Value) {
+    self.init(name) { report, _ in field(report) }
   }
 
-  /// Something that follows from the server's report.
+  /// Creates a field that's derived from the server's state.
   package init(
     _ name: String, of report: @escaping @Sendable (ServerReport, Transition<Call>) -> Value
   ) {
@@ -102,7 +100,7 @@ package struct TransitionField<Call: HandlerCall, Value: Sendable>: Sendable {
     previousValue = { report($0.before, $0) }
   }
 
-  /// A part of what the rule returned.
+  /// Creates a field of the handler's return value.
   package init(output name: String, _ value: @escaping @Sendable (Call.Output) -> Value) {
     self.name = name
     source = .output
@@ -131,7 +129,7 @@ extension TransitionField {
   package static var lastApplied: TransitionField<Call, LogIndex> {
     .init("lastApplied", \.lastApplied)
   }
-  /// All that it said.
+  /// The entire return value.
   package static var output: TransitionField<Call, Call.Output> { .init(output: "") { $0 } }
 }
 

@@ -2,263 +2,277 @@ package import Grading
 package import Raft
 internal import Simulator
 
-/// A rule of Raft that can be asked about one turn of a server.
+/// A Raft rule that can be checked against a single handler call.
 ///
-/// A specification is an array of clauses. The first that applies and does not hold is the verdict.
-/// Where Raft leaves something open, no clause speaks of it, or an allowance (`may`) grants it.
+/// Rules are checked in order, and the first one that applies and fails is reported. Behavior that
+/// Raft leaves open either has no rule or is explicitly permitted with `allow`.
 package struct TransitionRule<Call: HandlerCall>: Sendable {
   package typealias Condition = @Sendable (Transition<Call>) -> Bool
 
   package let rule: Rule
-  /// The step that asks for it, by its place in the chapter: 10 for "4.10.safe", and 0 for one of
-  /// an earlier chapter.
+  /// The step that introduces the rule: 10 for "4.10.safe", or 0 if it's from an earlier chapter.
   private(set) var step: Int
-  /// Whether the clause speaks of the situation, whatever comes of it.
+  /// Whether the rule covers a transition, regardless of its outcome.
   private(set) var applies: Condition = { _ in true }
   fileprivate var outcomeFilter: Condition?
   fileprivate var requirements: [@Sendable (Transition<Call>) -> RuleBreach?] = []
-  /// What happened, in a sentence of the clause's own.
   fileprivate var makeSummary: (@Sendable (Transition<Call>) -> String)?
 
-  package init(_ id: String, _ section: String, _ sentence: String) {
-    rule = Rule(id, sentence, section: section)
+  package init(_ id: String, _ section: String, _ statement: String) {
+    rule = Rule(id, statement, section: section)
     step = id.split(separator: ".").dropFirst().first.flatMap { Int($0) } ?? 0
   }
 
-  /// What a server may do, although a clause after this one says otherwise.
-  package static func allow(_ section: String, _ sentence: String) -> Self {
-    Self("", section, sentence)
+  /// Returns an exception that permits a behavior even though a later rule would reject it.
+  package static func allow(_ section: String, _ statement: String) -> Self {
+    Self("", section, statement)
   }
 
-  /// The same clause, as a chapter sees it.
+  /// Returns this rule with its step numbered relative to the given chapter.
   func scoped(toChapter chapter: Int) -> Self {
-    var clause = self
-    if !rule.id.hasPrefix("\(chapter).") { clause.step = 0 }
-    return clause
+    var copy = self
+    if !rule.id.hasPrefix("\(chapter).") { copy.step = 0 }
+    return copy
   }
 
-  /// The clause speaks of such situations alone.
-  package func when(_ situation: @escaping Condition) -> Self {
-    var clause = self
-    clause.applies = { [applies] in applies($0) && situation($0) }
-    return clause
+  /// Restricts the rule to the situations that satisfy `condition`.
+  package func when(_ condition: @escaping Condition) -> Self {
+    var copy = self
+    copy.applies = { [applies] in applies($0) && condition($0) }
+    return copy
   }
 
-  /// Of those situations, the clause speaks of such outcomes alone: it names one mistake, and a
-  /// clause after it may demand the whole.
+  /// Restricts the rule to certain outcomes, so that it can name one specific bug before a later
+  /// rule checks the general case.
   package func whenOutcome(_ outcome: @escaping Condition) -> Self {
-    var clause = self
-    clause.outcomeFilter = outcome
-    return clause
+    var copy = self
+    copy.outcomeFilter = outcome
+    return copy
   }
 
-  /// Says what happened in its own words, where that is clearer than the value that is wrong.
-  package func summary(_ story: @escaping @Sendable (Transition<Call>) -> String) -> Self {
-    var clause = self
-    clause.makeSummary = story
-    return clause
+  /// Replaces the default failure summary, which only states the incorrect value.
+  package func summary(_ makeSummary: @escaping @Sendable (Transition<Call>) -> String) -> Self {
+    var copy = self
+    copy.makeSummary = makeSummary
+    return copy
   }
 
-  /// Demands more of some of the situations that the clause speaks of.
-  package func then(where situation: @escaping Condition, _ more: (Self) -> Self) -> Self {
+  /// Adds requirements that apply only when `condition` is true.
+  package func then(where condition: @escaping Condition, _ more: (Self) -> Self) -> Self {
     var rest = self
     rest.requirements = []
-    return more(rest).requirements.reduce(self) { clause, demand in
-      clause.adding { situation($0) ? demand($0) : nil }
+    return more(rest).requirements.reduce(self) { copy, requirement in
+      copy.adding { condition($0) ? requirement($0) : nil }
     }
   }
 
-  private func adding(_ demand: @escaping @Sendable (Transition<Call>) -> RuleBreach?) -> Self {
-    var clause = self
-    clause.requirements.append(demand)
-    return clause
+  private func adding(_ requirement: @escaping @Sendable (Transition<Call>) -> RuleBreach?) -> Self
+  {
+    var copy = self
+    copy.requirements.append(requirement)
+    return copy
   }
 
-  fileprivate func breach(by turn: Transition<Call>) -> RuleBreach? {
-    for demand in requirements {
-      guard var breach = demand(turn) else { continue }
+  fileprivate func breach(by transition: Transition<Call>) -> RuleBreach? {
+    for requirement in requirements {
+      guard var breach = requirement(transition) else { continue }
       (breach.rule, breach.step) = (rule, step)
-      breach.summary = makeSummary?(turn) ?? breach.summary
+      breach.summary = makeSummary?(transition) ?? breach.summary
       return breach
     }
     return nil
   }
 }
 
-// MARK: - What a clause demands
+// MARK: - Requirements
 
 extension TransitionRule {
-  /// Demands a value.
+  /// Requires the field to have the expected value.
   package func then<Value: Equatable & Describable>(
-    _ field: TransitionField<Call, Value>, is right: @escaping @Sendable (Transition<Call>) -> Value
+    _ field: TransitionField<Call, Value>,
+    is expected: @escaping @Sendable (Transition<Call>) -> Value
   ) -> Self {
-    adding { turn in
-      let (value, right) = (field.value(turn), right(turn))
-      return value == right ? nil : RuleBreach(of: field, in: turn, right: right)
+    adding { transition in
+      let (value, expected) = (field.value(transition), expected(transition))
+      return value == expected ? nil : RuleBreach(of: field, in: transition, expected: expected)
     }
   }
 
   package func then<Value: Equatable & Describable>(
-    _ field: TransitionField<Call, Value>, is right: Value
-  )
-    -> Self
-  {
-    then(field) { _ in right }
+    _ field: TransitionField<Call, Value>, is expected: Value
+  ) -> Self {
+    then(field) { _ in expected }
   }
 
-  /// Demands one of several values: which one is open.
+  /// Requires the field to be within a range.
   package func then<Value: Comparable & Describable>(
     _ field: TransitionField<Call, Value>,
     in range: @escaping @Sendable (Transition<Call>) -> ClosedRange<Value>
   ) -> Self {
-    adding { turn in
-      let range = range(turn)
-      return range.contains(field.value(turn)) ? nil : RuleBreach(of: field, in: turn, right: range)
+    adding { transition in
+      let range = range(transition)
+      return range.contains(field.value(transition))
+        ? nil : RuleBreach(of: field, in: transition, expected: range)
     }
   }
 
-  /// Demands that the field is as it was.
+  /// Requires the field to be unchanged.
   package func keeps<Value: Equatable & Describable>(_ field: TransitionField<Call, Value>) -> Self
   {
-    adding { turn in
-      guard let before = field.previousValue?(turn) else { return nil }
-      return field.value(turn) == before ? nil : RuleBreach(of: field, in: turn, right: before)
+    adding { transition in
+      guard let before = field.previousValue?(transition) else { return nil }
+      return field.value(transition) == before
+        ? nil : RuleBreach(of: field, in: transition, expected: before)
     }
   }
 
-  /// Demands something that is not one value.
-  package func then(_ holds: @escaping Condition) -> Self {
-    adding { holds($0) ? nil : RuleBreach() }
+  /// Requires a condition that isn't about a single field.
+  ///
+  /// A failure shows `description` as expected. As actual, it shows the handler's return value, or
+  /// the server's state if there is none.
+  package func then(expecting description: String, _ condition: @escaping Condition) -> Self {
+    adding { transition in
+      if condition(transition) { return nil }
+      let actual = transition.output as? any Describable ?? transition.after
+      return RuleBreach(source: nil, name: "", expected: description, actual: actual)
+    }
   }
 
-  /// Demands one of a few values: which one is open.
+  /// Requires the field to have one of several values.
   package func then<Value: Equatable & Describable>(
     _ field: TransitionField<Call, Value>,
     isOneOf values: @escaping @Sendable (Transition<Call>) -> [Value]
   ) -> Self {
-    adding { turn in
-      let values = values(turn)
-      return values.contains(field.value(turn))
-        ? nil : RuleBreach(of: field, in: turn, right: values)
+    adding { transition in
+      let values = values(transition)
+      return values.contains(field.value(transition))
+        ? nil : RuleBreach(of: field, in: transition, expected: values)
     }
   }
 
-  /// Demands all that another specification says.
-  package func then(_ clauses: [TransitionRule], where applies: @escaping Condition = { _ in true })
+  /// Requires the transition to satisfy another set of rules as well.
+  package func then(_ rules: [TransitionRule], where applies: @escaping Condition = { _ in true })
     -> Self
   {
-    adding { applies($0) ? clauses.breach(by: $0, upTo: .max) : nil }
+    adding { applies($0) ? rules.breach(by: $0, upTo: .max) : nil }
   }
 
-  /// Demands that nothing of Figure 2 changes.
+  /// Requires the state listed in Figure 2 to be unchanged.
   package func keepsState() -> Self {
-    adding { turn in
-      turn.after.firstChange(since: turn.before).map {
-        RuleBreach(place: .state, name: $0.name, was: $0.is, right: $0.was)
+    adding { transition in
+      transition.after.firstChange(since: transition.before).map {
+        RuleBreach(source: .state, name: $0.name, expected: $0.old, actual: $0.new)
       }
     }
   }
 
-  /// Demands that the server names the same leader, or the one that it has heard of.
+  /// Requires the server not to report a leader that it hasn't heard from.
   package func keepsLeader() -> Self { then(.leader, isOneOf: \.acceptableLeaders) }
 
-  /// Demands that the server has its election timer running, unless it leads.
+  /// Requires the election timer to be running, unless the server is the leader.
   package func keepsElectionTimerRunning() -> Self {
     adding {
-      $0.keepsElectionTimerRunning ? nil : RuleBreach(of: .electionTimer, in: $0, right: "running")
+      $0.keepsElectionTimerRunning ? nil : RuleBreach(electionTimerIn: $0, expected: "running")
     }
   }
 
-  /// Demands that the election timer is left alone.
+  /// Requires the election timer to keep running without a restart.
   package func leavesElectionTimerAlone() -> Self {
     adding {
-      $0.leavesElectionTimerAlone
-        ? nil : RuleBreach(of: .electionTimer, in: $0, right: "left alone")
+      $0.leavesElectionTimerAlone ? nil : RuleBreach(electionTimerIn: $0, expected: "unchanged")
     }
   }
 
-  /// Demands that the heartbeat timer is left alone.
+  /// Requires the handler neither to trigger nor to postpone a heartbeat.
   package func leavesHeartbeatTimerAlone() -> Self {
     adding {
       $0.leavesHeartbeatTimerAlone
-        ? nil : RuleBreach(of: .heartbeatTimer, in: $0, right: "left alone")
+        ? nil : RuleBreach(of: .heartbeatTimer, in: $0, expected: "unchanged")
     }
   }
 
-  /// Demands that the server follows in a later term: without a vote given, and waiting.
+  /// Requires the server to become a follower in a higher term, with no vote cast.
   package func becomesFollower(in term: @escaping @Sendable (Transition<Call>) -> Term) -> Self {
     then(.currentTerm, is: term).then(.role, is: .follower).then(.votedFor, is: nil)
-      .keepsElectionTimerRunning()
-      .leavesHeartbeatTimerAlone()
+      .keepsElectionTimerRunning().leavesHeartbeatTimerAlone()
   }
 
-  /// Demands that nothing happens.
+  /// Requires the state and both timers to be unchanged.
   package func changesNothing() -> Self {
     keepsState().keepsLeader().leavesElectionTimerAlone().leavesHeartbeatTimerAlone()
   }
 }
 
-/// A rule that is broken, and by what, where the clause can say it.
+/// A failed requirement of a transition rule.
 struct RuleBreach: Sendable {
-  /// Whether it is something that the server has, said, or did to a timer.
+  /// Where the incorrect value was found.
   enum Source: Sendable { case state, output, timer }
 
   fileprivate(set) var rule = Rule("", "", section: "")
-  /// The step to which it is laid.
+  /// The step that the failure is attributed to.
   var step = 0
-  /// Nil where no single value is wrong.
-  private(set) var source: Source?
-  /// The name of what is wrong; empty for all that was said.
-  private(set) var name = ""
-  private(set) var actual = ""
-  private(set) var expected: String?
+  /// Nil if the requirement isn't about a single field.
+  let source: Source?
+  /// The field's name, or an empty string for the entire return value.
+  let name: String
+  let expected, actual: String
   fileprivate(set) var summary: String?
 
-  fileprivate init() {}
-
-  fileprivate init(place: Source, name: String, was: any Describable, right: (any Describable)?) {
-    (self.source, self.name) = (place, name)
-    // Two logs may look the same until their commands are shown as well.
-    let isAlike = was.shortDescription == right?.shortDescription
-    self.actual = isAlike ? was.fullDescription : was.shortDescription
-    self.expected = isAlike ? right?.fullDescription : right?.shortDescription
+  fileprivate init(
+    source: Source?, name: String, expected: any Describable, actual: any Describable
+  ) {
+    (self.source, self.name) = (source, name)
+    // Two logs with the same terms look identical until their commands are shown too.
+    let looksEqual = expected.shortDescription == actual.shortDescription
+    self.expected = looksEqual ? expected.fullDescription : expected.shortDescription
+    self.actual = looksEqual ? actual.fullDescription : actual.shortDescription
   }
 
-  fileprivate init<Got, Value: Describable>(
-    of field: TransitionField<Got, Value>, in turn: Transition<Got>, right: (any Describable)?
+  fileprivate init<Call, Value: Describable>(
+    of field: TransitionField<Call, Value>, in transition: Transition<Call>,
+    expected: any Describable
   ) {
-    self.init(place: field.source, name: field.name, was: field.value(turn), right: right)
+    self.init(
+      source: field.source, name: field.name, expected: expected, actual: field.value(transition))
+  }
+
+  fileprivate init<Call>(electionTimerIn transition: Transition<Call>, expected: String) {
+    // If the handler didn't touch the timer, the problem is that it had already stopped.
+    let effect = transition.electionTimer
+    self.init(
+      source: .timer, name: "election timer", expected: effect == nil ? "running" : expected,
+      actual: effect?.rawValue ?? "not running")
   }
 }
 
-// MARK: - Specifications
+// MARK: - Rule lists
 
 extension Array {
-  /// The first clause up to that step that applies and does not hold.
-  func breach<Got>(by turn: Transition<Got>, upTo step: Int) -> RuleBreach?
-  where Element == TransitionRule<Got> {
-    // Most clauses don't apply, so copy one out of the array only if it does.
-    for index in indices where self[index].step <= step && self[index].applies(turn) {
-      let clause = self[index]
-      if let speaks = clause.outcomeFilter, !speaks(turn) { continue }
-      // An allowance has no name.
-      if clause.rule.id.isEmpty { return nil }
-      if let breach = clause.breach(by: turn) { return breach }
+  /// Returns the first failure among the rules up to and including `step`.
+  func breach<Call>(by transition: Transition<Call>, upTo step: Int) -> RuleBreach?
+  where Element == TransitionRule<Call> {
+    // Most rules don't apply, so copy one out of the array only if it does.
+    for index in indices where self[index].step <= step && self[index].applies(transition) {
+      let candidate = self[index]
+      if let filter = candidate.outcomeFilter, !filter(transition) { continue }
+      // Only an `allow` has an empty ID.
+      if candidate.rule.id.isEmpty { return nil }
+      if let breach = candidate.breach(by: transition) { return breach }
     }
     return nil
   }
 }
 
-package func transitionRules<Got>(
-  @ListBuilder<TransitionRule<Got>> _ clauses: () -> [TransitionRule<Got>]
-) -> [TransitionRule<Got>] {
-  clauses()
+package func transitionRules<Call>(
+  @ListBuilder<TransitionRule<Call>> _ rules: () -> [TransitionRule<Call>]
+) -> [TransitionRule<Call>] {
+  rules()
 }
 
-/// Clauses that speak of such situations alone.
-package func given<Got>(
-  _ situation: @escaping TransitionRule<Got>.Condition,
-  @ListBuilder<TransitionRule<Got>> _ clauses: () -> [TransitionRule<Got>]
-) -> [TransitionRule<Got>] {
-  clauses().map { $0.when(situation) }
+/// Returns the rules, each restricted to the situations that satisfy `condition`.
+package func given<Call>(
+  _ condition: @escaping TransitionRule<Call>.Condition,
+  @ListBuilder<TransitionRule<Call>> _ rules: () -> [TransitionRule<Call>]
+) -> [TransitionRule<Call>] {
+  rules().map { $0.when(condition) }
 }

@@ -3,7 +3,7 @@ package import Raft
 
 extension AppendEntries.Conflict {
   package var shortDescription: String {
-    term.map { "term \($0), from \(firstIndex) on" } ?? "no entry, from \(firstIndex) on"
+    term.map { "term \($0), firstIndex \(firstIndex)" } ?? "no entry, firstIndex \(firstIndex)"
   }
 }
 
@@ -15,7 +15,7 @@ extension Contracts.Outcome {
   package var shortDescription: String {
     switch self {
     case .applied(let answer): "applied: \(answer.shortDescription)"
-    case .refused(let leader): "refused, leader \(leader.map { "\($0)" } ?? "not known")"
+    case .refused(let leader): "refused, leader \(leader.map { "\($0)" } ?? "unknown")"
     case .unknown: "unknown"
     }
   }
@@ -48,11 +48,11 @@ extension KeyValue.Operation {
 }
 
 extension String {
-  /// The text between quotes, the beginning of it where it is long.
+  /// The abbreviated string in quotation marks.
   var quoted: String { "\"\(abbreviated)\"" }
 
-  /// The text as it fits into a line: its beginning, and how much more there is. Control characters
-  /// are written as in Swift, since a terminal would not show them, or would obey them.
+  /// The string shortened to fit on a line. Control characters are escaped, because a terminal
+  /// would hide or interpret them.
   package var abbreviated: String {
     let size = utf8.count
     let start = String(size > 32 ? prefix(12) : self[...])
@@ -62,11 +62,11 @@ extension String {
 }
 
 extension Array {
-  /// The elements in one line: the first and the last where they are many.
-  package func abbreviated(as told: (Element) -> String) -> String {
-    guard count > 6 else { return map(told).joined(separator: " ") }
-    let first = prefix(3).map(told).joined(separator: " ")
-    return "\(first) … \(told(self[count - 1])) (\(count) of them)"
+  /// Returns the elements on one line, omitting the middle if there are many.
+  package func abbreviated(as describe: (Element) -> String) -> String {
+    guard count > 6 else { return map(describe).joined(separator: " ") }
+    let first = prefix(3).map(describe).joined(separator: " ")
+    return "\(first) … \(describe(self[count - 1])) (\(count) in all)"
   }
 }
 

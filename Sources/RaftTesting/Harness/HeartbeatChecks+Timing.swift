@@ -3,29 +3,29 @@ package import Grading
 internal import Raft
 internal import Simulator
 
-/// What reaches each peer over time, whatever the others do; and that replies are waited for.
+// Checks on the timing of heartbeats and the handling of their replies.
 extension HeartbeatChecks {
-  /// Kills: an interval that begins with the last reply, or does not begin, or takes no time.
+  /// Catches a timer that's restarted only after the last reply, never restarted, or fired at once.
   package var restartsTimer: Check {
     makeCheck(
-      "goes-on", "A leader starts its heartbeat timer again at once, whatever its peers do."
-    ) { runs in
+      "goes-on", "A leader restarts its heartbeat timer right away, without waiting for its peers."
+    ) { check in
       for servers in [2, 3] {
-        try runs.runOnce { simulation in
-          let scene = ServerHarness<State>(simulation, servers: servers) { _, _ in
+        try check.runOnce { simulation in
+          let harness = ServerHarness<State>(simulation, servers: servers) { _, _ in
             reply.delayed(by: .milliseconds(30))
           }
-          await scene.makeLeader()
-          await scene.run(until: .milliseconds(500))
-          for peer in scene.peers {
-            let count = scene.heartbeats(for: peer).count
-            // Entries that a peer lacks may be sent in messages of their own.
+          await harness.makeLeader()
+          await harness.run(until: .milliseconds(500))
+          for peer in harness.peers {
+            let count = harness.heartbeats(for: peer).count
+            // A leader may send missing entries in additional messages.
             if (8...40).contains(count) { continue }
-            if await scene.steppedDownWithoutQuorum { return }
-            throw runs.violation(
-              "S1 led for ten intervals, and did not send \(peer) ten heartbeats.",
-              [Fact("each reply took", "30 ms"), Fact("\(peer) was sent", "\(count)")],
-              reference: "10")
+            if await harness.steppedDownWithoutQuorum { return }
+            throw check.violation(
+              "S1 led for 10 heartbeat intervals, but sent \(peer) too "
+                + "\(count < 8 ? "few" : "many") heartbeats.", [Fact("reply time", "30 ms")],
+              expected: "about 10 heartbeats", actual: "\(count) heartbeat\(count == 1 ? "" : "s")")
           }
         }
       }
@@ -33,138 +33,133 @@ extension HeartbeatChecks {
   }
 
   package var unreachablePeer: Check {
-    makeCheck("unreachable", "A peer that cannot be reached delays no other heartbeat.") { runs in
-      for lost in 2...5 {
-        let others = (2...5).filter { $0 != lost }.map { ServerID($0) }
+    makeCheck("unreachable", "An unreachable peer doesn't delay the others' heartbeats.") { check in
+      for unreachable in 2...5 {
+        let others = (2...5).filter { $0 != unreachable }.map { ServerID($0) }
         try expectSteadyHeartbeats(
-          others, of: 5, "S\(lost) was out of reach.", until: .milliseconds(700), runs
-        ) {
-          $0.number == lost ? .unreachable() : reply
-        }
+          others, of: 5, "while S\(unreachable) was unreachable", until: .milliseconds(700), check
+        ) { $0.number == unreachable ? .unreachable() : reply }
       }
     }
   }
 
-  /// Kills: a round that waits for the one before it; a peer that gets nothing before it replies.
+  /// Catches a leader that waits for the previous round, or for a peer's reply, before sending
+  /// again.
   package var slowPeer: Check {
     makeCheck(
-      "slow-peer", "One slow peer delays no heartbeat: every peer hears at every interval."
-    ) { runs in
-      // S2 may have missed what it did not answer: it needs the next heartbeat as the others do.
+      "slow-peer", "A slow peer doesn't delay heartbeats: every peer gets one in every interval."
+    ) { check in
+      // S2 may have missed the unanswered heartbeat, so it needs the next one too.
       try expectSteadyHeartbeats(
-        [2, 3], "S2 did not reply for 300 ms.", until: .milliseconds(300), runs
-      ) {
-        $0 == 2 ? .unreachable(after: .seconds(30)) : reply
-      }
+        [2, 3], "while S2 was slow to reply", until: .milliseconds(300), check
+      ) { $0 == 2 ? .unreachable(after: .seconds(30)) : reply }
     }
   }
 
-  /// Kills: a peer that is given up, or gets a message less and less often; one message more for
-  /// each that was not answered.
+  /// Catches a leader that gives up on a peer, backs off, or piles up retries.
   package var silentPeer: Check {
     makeCheck(
       "silent-peer",
-      "A peer that has long been silent gets heartbeats like the others: it may be back."
-    ) { runs in
+      "A peer that's been silent for a long time still gets heartbeats, because it may come back."
+    ) { check in
       try expectSteadyHeartbeats(
-        [2, 3], "S2 was out of reach for 100 intervals.", until: .seconds(5), runs
-      ) {
-        $0 == 2 ? .unreachable(after: .milliseconds(20)) : reply
-      }
+        [2, 3], "while S2 was unreachable for 100 intervals", until: .seconds(5), check
+      ) { $0 == 2 ? .unreachable(after: .milliseconds(20)) : reply }
     }
   }
 
-  /// Kills: a leader that sends nothing to a peer that has every entry.
+  /// Catches a leader that sends nothing to a peer that has every entry.
   package var upToDatePeer: Check {
-    makeCheck("up-to-date", "A peer that has everything still gets heartbeats.") { runs in
+    makeCheck("up-to-date", "A peer that is up to date still gets heartbeats.") { check in
       let saved = PersistentState(currentTerm: 1, log: [LogEntry(term: 1, command: "a")])
       try expectSteadyHeartbeats(
-        [2, 3], "All peers have all of S1's log.", until: .milliseconds(500), saved: saved, runs
+        [2, 3], "while every peer was up to date", until: .milliseconds(500), saved: saved, check
       ) { _ in reply.delayed(by: .milliseconds(5)) }
     }
   }
 
-  /// S1 leads until `end`, and these peers hear from it all the time.
+  /// Runs S1 as leader until `end`, and expects `peers` to get heartbeats throughout.
+  ///
+  /// - Parameter circumstance: A clause that ends the failure summary.
   private func expectSteadyHeartbeats(
-    _ peers: [ServerID], of servers: Int = 3, _ happened: String, until end: Duration,
-    saved: PersistentState = PersistentState(), _ runs: CheckContext,
-    answering answer: @escaping @Sendable (ServerID) -> ScriptedPeers.Reply
+    _ peers: [ServerID], of servers: Int = 3, _ circumstance: String, until end: Duration,
+    saved: PersistentState = PersistentState(), _ check: CheckContext,
+    answering makeReply: @escaping @Sendable (ServerID) -> ScriptedPeers.Reply
   ) throws {
-    try runs.runOnce { simulation in
-      let scene = ServerHarness<State>(
+    try check.runOnce { simulation in
+      let harness = ServerHarness<State>(
         simulation, servers: servers, saved: saved
-      ) { _, peer in answer(peer) }
-      await scene.makeLeader()
-      await scene.run(until: end)
-      try await checkHeartbeatGaps(peers, happened, scene, runs)
+      ) { _, peer in makeReply(peer) }
+      await harness.makeLeader()
+      await harness.run(until: end)
+      try await checkHeartbeatGaps(peers, circumstance, harness, check)
     }
   }
 
-  /// Judges that no peer has waited for a heartbeat for longer than two intervals: after that it
-  /// might stand for election; and that it does not get more and more of them.
+  /// Checks that no peer is flooded, or waits more than two intervals and risks an election
+  /// timeout.
   private func checkHeartbeatGaps(
-    _ peers: [ServerID], _ happened: String, _ scene: ServerHarness<State>, _ runs: CheckContext
+    _ peers: [ServerID], _ circumstance: String, _ harness: ServerHarness<State>,
+    _ check: CheckContext
   ) async throws {
-    let end = scene.simulation.now
+    let end = harness.simulation.now
     for peer in peers {
-      let heard = scene.heartbeats(for: peer)
-      let (count, intervals) = (heard.count, Int(end / .milliseconds(50)))
-      // What a peer lacks may be sent in messages of their own, and again where it is lost.
+      let sendTimes = harness.heartbeats(for: peer)
+      let (count, intervals) = (sendTimes.count, Int(end / .milliseconds(50)))
+      // A leader may send missing entries in additional messages, and retry them.
       if count > 4 * intervals + 10 {
-        throw runs.violation(
-          "S1 led for \(intervals) intervals. " + happened,
-          [Fact("\(peer) was sent", "\(count) messages")], reference: "\(intervals)")
+        throw check.violation(
+          "S1 sent \(peer) too many messages \(circumstance).",
+          expected: "about \(intervals), one per heartbeat interval", actual: "\(count) messages")
       }
-      let times = [.zero] + heard + [end]
-      let pauses = zip(times, times.dropFirst())
-      guard let pause = pauses.first(where: { $1 - $0 > .milliseconds(110) }) else { continue }
-      if await scene.steppedDownWithoutQuorum { return }
-      throw runs.violation(
-        "S1 led for \(ResultFormatter.describe(end)). " + happened,
-        [
-          Fact(
-            "\(peer) heard nothing",
-            "from \(ResultFormatter.describe(pause.0)) to \(ResultFormatter.describe(pause.1))")
-        ], reference: "a heartbeat every 50 ms")
+      let times = [.zero] + sendTimes + [end]
+      let gaps = zip(times, times.dropFirst())
+      guard let gap = gaps.first(where: { $1 - $0 > .milliseconds(110) }) else { continue }
+      if await harness.steppedDownWithoutQuorum { return }
+      let (from, to) = (ResultFormatter.describe(gap.0), ResultFormatter.describe(gap.1))
+      throw check.violation(
+        "S1 left \(peer) without a heartbeat for too long \(circumstance).",
+        expected: "a heartbeat every 50 ms", actual: "none from \(from) to \(to)")
     }
   }
 
-  /// Kills: a round that cancels the one before it, so that no slow reply is ever heard.
+  /// Catches a round that cancels the previous one, so that slow replies never arrive.
   package var slowReplies: Check {
     makeCheck(
-      "slow-replies", "A reply may take longer than an interval: it is waited for all the same.",
+      "slow-replies", "A leader waits for a reply even if it takes longer than one interval.",
       section: "chapter 3, Sending heartbeats"
-    ) { runs in
-      try runs.runOnce { simulation in
-        let scene = ServerHarness<State>(simulation, servers: 3) { _, _ in
+    ) { check in
+      try check.runOnce { simulation in
+        let harness = ServerHarness<State>(simulation, servers: 3) { _, _ in
           reply.delayed(by: .milliseconds(120))
         }
-        await scene.makeLeader()
-        await scene.run(until: .milliseconds(500))
-        for peer in scene.peers {
-          let sendings = scene.network.sentRPCs.filter { $0.peer == peer }
-          guard let first = sendings.first(where: { $0.cancellationTime != nil }),
-            sendings.allSatisfy({ $0.cancellationTime != nil || $0.time > .milliseconds(350) })
+        await harness.makeLeader()
+        await harness.run(until: .milliseconds(500))
+        for peer in harness.peers {
+          let rpcs = harness.network.sentRPCs.filter { $0.peer == peer }
+          guard let first = rpcs.first(where: { $0.cancellationTime != nil }),
+            rpcs.allSatisfy({ $0.cancellationTime != nil || $0.time > .milliseconds(350) })
           else { continue }
           let waited = ResultFormatter.describe((first.cancellationTime ?? .zero) - first.time)
-          throw runs.violation(
-            "Every reply of \(peer) took 120 ms, and heartbeats went out every 50 ms.",
-            [Fact("S1 waited for each", waited)], reference: "until it came")
+          throw check.violation(
+            "S1 canceled every RPC to \(peer) before the reply arrived.",
+            [Fact("reply time", "120 ms"), Fact("interval", "50 ms")],
+            expected: "waits 120 ms for the reply", actual: "canceled after \(waited)")
         }
       }
     }
   }
 
-  /// Kills: replies that are handled only once all are there, or not at all, or judged by the
-  /// conversation instead of a rule.
+  /// Catches replies that are ignored, handled only after all have arrived, or filtered before they
+  /// reach the handler.
   package var everyReply: Check {
     makeCheck(
-      "every-reply", "Every reply is handed to its rule: it may carry a later term.",
+      "every-reply", "Every reply is passed to its handler, because it may carry a higher term.",
       section: "§5.1"
-    ) { runs in
-      // From which server and when a reply of term 7 comes; what the other peer does; S1's term by
+    ) { check in
+      // The peer that replies with term 7, its delay, the other peer's reply, and S1's term by
       // then.
-      for (late, delay, other, opened) in [
+      for (sender, delay, other, priorTerm) in [
         (ServerID(2), 20, ScriptedPeers.Reply.unreachable(after: .milliseconds(250)), Term(1)),
         (3, 20, .unreachable(after: .milliseconds(250)), 1),
         (3, 20, .unreachable(after: .milliseconds(5)), 1),
@@ -173,21 +168,21 @@ extension HeartbeatChecks {
         (2, 20, .heartbeat(success: true, after: .milliseconds(20)), 1),
         (3, 20, .heartbeat(success: true, after: .milliseconds(20)), 1),
       ] {
-        try runs.runSeeds(10) { simulation in
-          let scene = ServerHarness<State>(simulation, servers: 3) { _, peer in
-            peer == late
+        try check.runSeeds(10) { simulation in
+          let harness = ServerHarness<State>(simulation, servers: 3) { _, peer in
+            peer == sender
               ? .heartbeat(success: false, term: 7, after: .milliseconds(delay)) : other
           }
-          await scene.makeLeader()
-          await scene.run(until: .milliseconds(10))
-          if opened > 1 { await scene.deliver(RequestVote(term: opened, candidateID: 3)) }
-          await scene.run(until: .milliseconds(delay + 10))
-          let report = await scene.server.report
-          try runs.expect(
-            report.currentTerm == max(7, opened) && report.role == .follower,
-            "S1 had term \(opened). \(late) replied after \(delay) ms, from term 7.",
-            [Fact("10 ms later", report.shortDescription)],
-            reference: "term \(max(7, opened)), follower")
+          await harness.makeLeader()
+          await harness.run(until: .milliseconds(10))
+          if priorTerm > 1 { await harness.deliver(RequestVote(term: priorTerm, candidateID: 3)) }
+          await harness.run(until: .milliseconds(delay + 10))
+          let report = await harness.server.report
+          try check.expect(
+            "\(sender) replied with term 7 after \(delay) ms, but 10 ms later S1 wasn't a follower "
+              + "in term \(max(7, priorTerm)).", [Fact("S1 before", "term \(priorTerm)")],
+            equal: ComparedValue("term", expected: max(7, priorTerm), actual: report.currentTerm),
+            ComparedValue("role", expected: .follower, actual: report.role))
         }
       }
     }
@@ -195,19 +190,18 @@ extension HeartbeatChecks {
 }
 
 extension ServerHarness {
-  /// When the server told `peer` that it leads: with entries or none, or with a snapshot.
+  /// Returns the times at which the server sent AppendEntries or InstallSnapshot to `peer`.
   fileprivate func heartbeats(for peer: ServerID) -> [Duration] {
     network.sentRPCs.filter {
       $0.peer == peer && ($0.message.base is AppendEntries || $0.message.base is InstallSnapshot)
     }.map(\.time)
   }
 
-  /// Whether the server no longer leads, and no majority answered it: then it was right to step
-  /// down.
+  /// Whether the server stepped down because no quorum replied, which is allowed (CheckQuorum).
   fileprivate var steppedDownWithoutQuorum: Bool {
     get async {
-      let answering = Set(network.sentRPCs.filter { $0.replyTime != nil }.map(\.peer))
-      if Quorum(of: peers.count + 1).isReached(by: answering.count + 1) { return false }
+      let responders = Set(network.sentRPCs.filter { $0.replyTime != nil }.map(\.peer))
+      if Quorum(of: peers.count + 1).isReached(by: responders.count + 1) { return false }
       return await server.report.role != .leader
     }
   }

@@ -3,13 +3,13 @@ package import Grading
 internal import Raft
 internal import Simulator
 
-/// The rules of heartbeats, which are the same in every chapter: who sends them, to whom, and when.
+/// The heartbeat checks that chapters share: who sends heartbeats, to whom, and when.
 ///
-/// Each check is judged at its own step: from chapter 4 on, heartbeats carry entries.
+/// Each chapter runs them in its own step, because heartbeats carry entries from chapter 4 on.
 package struct HeartbeatChecks<State: RaftServer> {
-  /// The step whose rules these are.
+  /// The step that the rule IDs belong to.
   package let step: String
-  /// What peers reply where the reply does not matter.
+  /// The peers' reply in checks where its content doesn't matter.
   package let reply: ScriptedPeers.Reply
 
   package init(step: String, reply: ScriptedPeers.Reply) {
@@ -17,40 +17,38 @@ package struct HeartbeatChecks<State: RaftServer> {
     self.reply = reply
   }
 
-  /// - Parameter section: where the text says what the paper does not.
+  /// - Parameter section: The source of the rule, in the paper or the workbook.
   func makeCheck(
-    _ name: String, _ sentence: String, section: String = "§5.2",
+    _ name: String, _ statement: String, section: String = "§5.2",
     _ body: @escaping @Sendable (CheckContext) throws -> Void
   ) -> Check {
     Check(
-      "\(step).\(name)", sentence, section: section, calling: "heartbeatIntervalElapsed()", body)
+      "\(step).\(name)", statement, section: section, calling: "heartbeatIntervalElapsed()", body)
   }
 
   package var leaderOnly: Check {
     makeCheck(
-      "leader-only", "Only a leader sends heartbeats: a server that gets one follows its sender."
-    ) { runs in
-      for role in ["a follower", "a candidate", "a leader until a moment ago"] {
-        try runs.runOnce { simulation in
-          let scene = ServerHarness<State>(simulation, servers: 2) { _, _ in .unreachable() }
-          if role == "a candidate" { _ = await scene.server.becomeCandidate() }
-          if role == "a leader until a moment ago" {
-            await scene.makeLeader()
-            await scene.run(until: .milliseconds(60))
-            await scene.deliver(RequestVote(term: 5, candidateID: 2))
+      "leader-only", "Only a leader sends heartbeats, because the recipient follows the sender."
+    ) { check in
+      for role in ["a follower", "a candidate", "a former leader"] {
+        try check.runOnce { simulation in
+          let harness = ServerHarness<State>(simulation, servers: 2) { _, _ in .unreachable() }
+          if role == "a candidate" { _ = await harness.server.becomeCandidate() }
+          if role == "a former leader" {
+            await harness.makeLeader()
+            await harness.run(until: .milliseconds(60))
+            await harness.deliver(RequestVote(term: 5, candidateID: 2))
           }
           let start = simulation.now
-          scene.fireHeartbeatTimer()
-          await scene.wait(until: .seconds(2))
-          if let sent = scene.network.sentRPCs.first(where: { $0.time >= start }) {
-            throw runs.violation(
-              "S1 is \(role), and sent something when a heartbeat interval elapsed.",
+          harness.fireHeartbeatTimer()
+          await harness.wait(until: .seconds(2))
+          if let sent = harness.network.sentRPCs.first(where: { $0.time >= start }) {
+            throw check.violation(
+              "S1 was \(role), but it sent a message when its heartbeat timer fired.",
               [
-                Fact("S1 had", await scene.server.report.shortDescription),
-                Fact(
-                  "\(ResultFormatter.describe(sent.time - start)) later it sent",
-                  "\(sent.peer) \(sent.message.shortDescription)"),
-              ], reference: "nothing")
+                Fact("S1", await harness.server.report.shortDescription),
+                Fact("sent after", ResultFormatter.describe(sent.time - start)),
+              ], expected: "no message", actual: "\(sent.message.shortDescription) to \(sent.peer)")
           }
         }
       }
@@ -59,21 +57,22 @@ package struct HeartbeatChecks<State: RaftServer> {
 
   package var sendsToPeersOnly: Check {
     makeCheck(
-      "peers-only", "A server sends to its peers alone: never to itself, never to strangers.",
+      "peers-only", "A server sends only to its peers, never to itself or to an unknown server.",
       section: "chapter 3, Sending heartbeats"
-    ) { runs in
+    ) { check in
       try forEachServer(inClustersOf: 1...5) { servers, id in
-        try runs.runOnce { simulation in
-          let scene = ServerHarness<State>(simulation, servers: servers, id: id) { _, _ in reply }
-          _ = await scene.server.receive(RequestVote(term: 3, candidateID: 9))
-          await scene.makeLeader()
-          await scene.run(until: .milliseconds(60))
-          if let stranger = scene.nonPeerRecipient {
-            throw runs.violation(
-              stranger == id
+        try check.runOnce { simulation in
+          let harness = ServerHarness<State>(simulation, servers: servers, id: id) { _, _ in reply }
+          _ = await harness.server.receive(RequestVote(term: 3, candidateID: 9))
+          await harness.makeLeader()
+          await harness.run(until: .milliseconds(60))
+          if let recipient = harness.nonPeerRecipient {
+            throw check.violation(
+              recipient == id
                 ? "\(id) sent a heartbeat to itself."
-                : "\(id) sent to \(stranger), which is no peer.",
-              [Fact("sent to", scene.recipients.listed)], reference: scene.peers.listed)
+                : "\(id) sent a heartbeat to \(recipient), which isn't a peer.",
+              expected: "sent to \(harness.peers.listed)",
+              actual: "sent to \(Set(harness.recipients).listed)")
           }
         }
       }
@@ -81,25 +80,25 @@ package struct HeartbeatChecks<State: RaftServer> {
   }
 
   package var sendsToEveryPeer: Check {
-    makeCheck("every-peer", "Every interval, a leader sends one heartbeat to every peer.") { runs in
+    makeCheck("every-peer", "A leader sends every peer one heartbeat per interval.") { check in
       try forEachServer(inClustersOf: 2...5) { servers, id in
-        try runs.runOnce { simulation in
-          let scene = ServerHarness<State>(
+        try check.runOnce { simulation in
+          let harness = ServerHarness<State>(
             simulation, servers: servers, id: id, saved: PersistentState(currentTerm: 3)
           ) { _, _ in reply }
-          await scene.makeLeader()
-          await scene.run(until: .milliseconds(1_200))
-          try runs.expect(
-            Set(scene.recipients) == Set(scene.peers),
-            "\(id) led a cluster of \(servers) for a second, and did not send to every peer.",
-            [Fact("it sent to", scene.recipientsDescription)],
-            reference: scene.peers.map(\.description).joined(separator: ", "))
-          for sent in scene.sentAppendEntries
-          where sent.message.term != 4 || sent.message.leaderID != id {
-            throw runs.violation(
-              "\(id) leads in term 4 and sent \(sent.peer) something else.",
-              [Fact("it sent", sent.message.fullDescription)],
-              reference: AppendEntries(term: 4, leaderID: id).shortDescription)
+          await harness.makeLeader()
+          await harness.run(until: .milliseconds(1_200))
+          try check.expect(
+            Set(harness.recipients) == Set(harness.peers),
+            "\(id) led a cluster of \(servers) for over a second without sending to every peer.",
+            expected: "sent to \(harness.peers.listed)",
+            actual: "sent to \(Set(harness.recipients).listed)")
+          for sent in harness.sentAppendEntries {
+            try check.expect(
+              "\(id) is the leader in term 4, but its heartbeat to \(sent.peer) didn't say so.",
+              [Fact("sent", sent.message.fullDescription)],
+              equal: ComparedValue("term", expected: 4, actual: sent.message.term),
+              ComparedValue("leaderID", expected: id, actual: sent.message.leaderID))
           }
         }
       }
@@ -107,58 +106,60 @@ package struct HeartbeatChecks<State: RaftServer> {
   }
 
   package var sendsConcurrently: Check {
-    makeCheck("at-once", "All peers hear at once: none waits for another's reply.") { runs in
+    makeCheck("at-once", "Heartbeats go out concurrently, without waiting for replies.") { check in
       for servers in 3...5 {
-        try runs.runOnce { simulation in
-          let scene = ServerHarness<State>(simulation, servers: servers) { _, peer in
+        try check.runOnce { simulation in
+          let harness = ServerHarness<State>(simulation, servers: servers) { _, peer in
             .unreachable(after: .seconds(peer.number))
           }
-          await scene.makeLeader()
-          await scene.run(until: .milliseconds(2))
-          try runs.expect(
-            Set(scene.recipients) == Set(scene.peers),
-            "No peer had replied yet, and S1 had not told all of them.",
-            [Fact("it had told", scene.recipients.listed)], reference: scene.peers.listed)
+          await harness.makeLeader()
+          await harness.run(until: .milliseconds(2))
+          try check.expect(
+            Set(harness.recipients) == Set(harness.peers),
+            "S1 didn't send all of its heartbeats before waiting for a reply.",
+            expected: "sent to \(harness.peers.listed)",
+            actual: "sent to \(Set(harness.recipients).listed)")
         }
       }
     }
   }
 
-  /// Kills: a message made in the task that sends it, without asking whether S1 still leads.
+  /// Catches a request that's built inside the sending task, after S1 may have stepped down.
   package var ownTerm: Check {
     makeCheck(
-      "own-term", "What a leader sends is of a term that it leads, and of its log in that term.",
+      "own-term",
+      "A leader's request carries a term that it led, and matches its log in that term.",
       section: "§5.1"
-    ) { runs in
+    ) { check in
       let saved = PersistentState(currentTerm: 2, log: [LogEntry(term: 2, command: "a")])
-      try runs.everySchedule(of: 3, andSeedsOf: 5) { simulation, servers in
-        let scene = ServerHarness<State>(simulation, servers: servers, saved: saved) { _, _ in
+      try check.everySchedule(of: 3, andSeedsOf: 5) { simulation, servers in
+        let harness = ServerHarness<State>(simulation, servers: servers, saved: saved) { _, _ in
           reply.delayed(by: .milliseconds(1))
         }
-        await scene.makeLeader()
-        scene.fireHeartbeatTimer()
-        simulation.spawn { await scene.deliverTerm5VoteRequest() }
-        await scene.wait(until: .milliseconds(10))
+        await harness.makeLeader()
+        harness.fireHeartbeatTimer()
+        simulation.spawn { await harness.deliverTerm5VoteRequest() }
+        await harness.wait(until: .milliseconds(10))
         try checkMessages(
-          scene.sentAppendEntries, of: 3, await scene.log,
-          "S1 led in term 3, and S3 opened term 5 while the heartbeats went out.", runs)
-        let report = await scene.server.report
-        if report.currentTerm != 5 || report.role != .follower {
-          throw runs.violation(
-            "S3 opened term 5 while S1's heartbeats went out.",
-            [Fact("S1 has", report.shortDescription)], reference: "term 5, follower")
-        }
+          harness.sentAppendEntries, of: 3, await harness.log,
+          "S3 started term 5 while S1 was sending its heartbeats for term 3.", check)
+        let report = await harness.server.report
+        try check.expect(
+          "S3 started term 5 while S1 was sending heartbeats, but S1 didn't become a follower in "
+            + "that term.",
+          equal: ComparedValue("term", expected: 5, actual: report.currentTerm),
+          ComparedValue("role", expected: .follower, actual: report.role))
       }
-      try runs.runOnce { simulation in
-        let scene = ServerHarness<State>(simulation, servers: 3, saved: saved) { _, _ in reply }
+      try check.runOnce { simulation in
+        let harness = ServerHarness<State>(simulation, servers: 3, saved: saved) { _, _ in reply }
         for term in [Term(3), 6] {
-          await scene.makeLeader()
+          await harness.makeLeader()
           let start = simulation.now
-          await scene.run(until: start + .milliseconds(60))
+          await harness.run(until: start + .milliseconds(60))
           try checkMessages(
-            scene.sentAppendEntries.filter { $0.time >= start }, of: term, await scene.log,
-            "S1 led in term 3, and leads in term 6.", runs)
-          await scene.deliverTerm5VoteRequest()
+            harness.sentAppendEntries.filter { $0.time >= start }, of: term, await harness.log,
+            "S1 was elected in term \(term).", check)
+          await harness.deliverTerm5VoteRequest()
         }
       }
     }
@@ -166,13 +167,15 @@ package struct HeartbeatChecks<State: RaftServer> {
 
   private func checkMessages(
     _ messages: [SentRPC<AppendEntries>], of term: Term, _ log: Log,
-    _ happened: String, _ runs: CheckContext
+    _ context: String, _ check: CheckContext
   ) throws {
     for sent in messages
     where sent.message.term != term || sent.message.leaderID != 1 || !sent.isSlice(of: log) {
-      throw runs.violation(
-        happened, [Fact("S1 sent", "\(sent.peer) \(sent.message.fullDescription)")],
-        reference: "a message of term \(term), or nothing")
+      throw check.violation(
+        "\(context) S1 then sent \(sent.peer) a request that doesn't match its state as leader.",
+        [Fact("S1's log", log.fullDescription)],
+        expected: "term \(term), leader S1 and a slice of its log, or no request",
+        actual: sent.message.fullDescription)
     }
   }
 }

@@ -1,11 +1,11 @@
 package import Raft
 internal import Synchronization
 
-/// The peers of a scene's server, played by right servers: they keep what it sends them.
+/// Correct followers for a `ServerHarness`, which store the entries that they're sent.
 package final class ModelFollowers: Sendable {
   private let servers: Mutex<[ServerID: ModelServer]>
 
-  /// - Parameter saved: what the host of each has on its disk.
+  /// - Parameter saved: Each follower's initial persistent state.
   package init(_ peers: [ServerID], saved: [ServerID: PersistentState] = [:]) {
     servers = Mutex(
       Dictionary(
@@ -15,7 +15,7 @@ package final class ModelFollowers: Sendable {
         }))
   }
 
-  /// What `peer` answers.
+  /// Delivers a request to `peer`, and returns its reply.
   package func reply(
     _ message: AnyMessage, _ peer: ServerID, after delay: Duration = .zero,
     withHints: Bool = false
@@ -39,15 +39,14 @@ package final class ModelFollowers: Sendable {
     }
   }
 
-  /// The log of `peer`.
   package func log(of peer: ServerID) -> Log { servers.withLock { $0[peer]?.log ?? Log() } }
 
-  /// Those whose log is not this one. It may be cut at another index.
+  /// Returns the followers whose log differs from `log`, ignoring where each was compacted.
   package func peers(differingFrom log: Log) -> [ServerID] {
     servers.withLock { $0.keys.sorted() }.filter {
-      let own = self.log(of: $0)
-      return (own.lastIndex, own.lastTerm) != (log.lastIndex, log.lastTerm)
-        || own.lastCommonIndex(with: log) < log.lastIndex
+      let peerLog = self.log(of: $0)
+      return (peerLog.lastIndex, peerLog.lastTerm) != (log.lastIndex, log.lastTerm)
+        || peerLog.lastCommonIndex(with: log) < log.lastIndex
     }
   }
 }

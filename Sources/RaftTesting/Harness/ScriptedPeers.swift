@@ -5,28 +5,28 @@ internal import Simulator
 internal import Synchronization
 internal import Tracing
 
-/// A message that a scene's server sent, and what became of it.
+/// An RPC that the server under test sent, and its outcome.
 package struct SentRPC<Message: Sendable>: Sendable {
   package let message: Message
   package let peer: ServerID
   package let time: Duration
-  /// When its answer had come; nil while it is under way, or lost.
+  /// When the reply arrived, or nil if it's in flight or lost.
   package internal(set) var replyTime: Duration?
-  /// Where the entries or the snapshot in it end, if the peer has said yes to them.
+  /// The last index in the request's entries or snapshot, if the peer acknowledged it.
   package internal(set) var acknowledgedIndex: LogIndex?
-  /// When the server cancelled the task that waited for the answer.
+  /// When the server canceled the task that was waiting for the reply.
   var cancellationTime: Duration?
 }
 
-/// A server's peers, whose answers are settled beforehand, and a record of what it sent them.
+/// A network whose peers reply according to a script, and that records every RPC.
 package final class ScriptedPeers: Network {
-  /// What comes back for a message, and when.
+  /// A scripted reply and its delay.
   package struct Reply: Sendable {
     fileprivate let delay: Duration
-    /// Nil where the message or its reply is lost.
+    /// Returns nil if the request or its reply is lost.
     fileprivate let makeReply: @Sendable (AnyMessage) -> AnyMessage?
 
-    /// - Parameter reply: what comes back for a request of this type. None does for another type.
+    /// - Parameter reply: Builds the reply to a request of this type. Other types get no reply.
     package init<R: RaftRequest>(
       to type: R.Type = R.self, after delay: Duration, reply: @escaping @Sendable (R) -> R.Reply?
     ) {
@@ -42,21 +42,23 @@ package final class ScriptedPeers: Network {
       }
     }
 
-    /// The reply to a leader's entries. A snapshot in their place is always taken.
+    /// Returns a reply to AppendEntries. An InstallSnapshot sent instead is always accepted.
     package static func heartbeat(
       success: Bool, term: Term? = nil, conflict: AppendEntries.Conflict? = nil,
       after delay: Duration = .zero
     ) -> Reply {
       Reply(delay: delay) { message in
-        let own = term ?? message.term
-        if message.base is InstallSnapshot { return AnyMessage(InstallSnapshot.Reply(term: own)) }
-        // No peer refuses its leader a message that begins before the first entry: there all logs
-        // agree. Such a reply is lost, so that a leader that goes back at each refusal comes to an
-        // end.
+        let replyTerm = term ?? message.term
+        if message.base is InstallSnapshot {
+          return AnyMessage(InstallSnapshot.Reply(term: replyTerm))
+        }
+        // A real follower never rejects its leader at prevLogIndex 0, where all logs match. Drop
+        // that reply, or a leader that retries after each rejection would loop forever.
         guard let request = message.base as? AppendEntries,
           success || term != nil || request.prevLogIndex > 0
         else { return nil }
-        return AnyMessage(AppendEntries.Reply(term: own, success: success, conflict: conflict))
+        return AnyMessage(
+          AppendEntries.Reply(term: replyTerm, success: success, conflict: conflict))
       }
     }
 
@@ -64,7 +66,7 @@ package final class ScriptedPeers: Network {
       Reply(to: RequestVote.self, after: delay) { _ in nil }
     }
 
-    /// The same answer, after another time.
+    /// Returns the same reply with a different delay.
     func delayed(by delay: Duration) -> Reply { Reply(delay: delay, reply: makeReply) }
 
     private init(delay: Duration, reply: @escaping @Sendable (AnyMessage) -> AnyMessage?) {
@@ -87,75 +89,73 @@ package final class ScriptedPeers: Network {
     self.script = script
   }
 
-  /// What the server sent, in order.
+  /// The server's RPCs, in the order they were sent.
   package var sentRPCs: [SentRPC<AnyMessage>] { log.withLock { $0 } }
 
   package func send<R: Request>(_ request: R, to peer: ServerID) async throws -> R.Reply {
     guard let request = request as? any RaftRequest else { throw Unreachable(peer) }
     let message = AnyMessage(request)
-    let place = log.withLock {
+    let index = log.withLock {
       $0.append(SentRPC(message: message, peer: peer, time: simulation.now))
       return $0.count - 1
     }
     simulation.record("\(sender)", "sends \(peer) \(message.shortDescription)")
     let number = recordSent(message, by: sender, to: peer)
-    let answer = await script(message, peer)
-    guard let reply = answer.makeReply(message) else {
+    let scripted = await script(message, peer)
+    guard let reply = scripted.makeReply(message) else {
       simulation.recordEvent(.lost(number, from: sender, to: peer, .cut))
-      // As the contract says, `send` throws once a deadline has passed, and not at once: a server
-      // that asks again and again is no endless loop.
-      try await wait(max(answer.delay, .milliseconds(10)), for: place)
+      // By contract, `send` throws only after a timeout, so an immediate retry isn't a busy loop.
+      try await wait(max(scripted.delay, .milliseconds(10)), for: index)
       simulation.recordEvent(Trace.Event(.unreachable, sender, peer: peer, number: number))
-      simulation.record("\(peer)", "is out of reach")
+      simulation.record("\(peer)", "is unreachable")
       throw Unreachable(peer)
     }
     simulation.recordEvent(Trace.Event(.delivered, peer, peer: sender, number: number))
-    let back = recordSent(reply, by: peer, to: sender, answering: number)
-    try await wait(answer.delay, for: place)
+    let replyNumber = recordSent(reply, by: peer, to: sender, answering: number)
+    try await wait(scripted.delay, for: index)
     log.withLock {
-      $0[place].replyTime = simulation.now
+      $0[index].replyTime = simulation.now
       if (reply.base as? AppendEntries.Reply)?.success == true {
-        $0[place].acknowledgedIndex = (request as? AppendEntries)?.lastIndex
+        $0[index].acknowledgedIndex = (request as? AppendEntries)?.lastIndex
       } else if reply.term == request.term {
-        $0[place].acknowledgedIndex = (request as? InstallSnapshot)?.lastIncludedIndex
+        $0[index].acknowledgedIndex = (request as? InstallSnapshot)?.lastIncludedIndex
       }
     }
-    let age = ResultFormatter.describe(simulation.now - log.withLock { $0[place].time })
+    let age = ResultFormatter.describe(simulation.now - log.withLock { $0[index].time })
     simulation.record(
-      "\(sender)", "gets \(reply.shortDescription) from \(peer), for a message \(age) old")
-    simulation.recordEvent(Trace.Event(.delivered, sender, peer: peer, number: back))
+      "\(sender)", "receives \(reply.shortDescription) from \(peer), \(age) after the request")
+    simulation.recordEvent(Trace.Event(.delivered, sender, peer: peer, number: replyNumber))
     guard let value = reply.base as? R.Reply else { throw Unreachable(peer) }
     return value
   }
 
-  /// Waits for the answer to the message at this place of the log.
-  private func wait(_ delay: Duration, for place: Int) async throws {
+  /// Waits for the reply to the RPC at `index`.
+  private func wait(_ delay: Duration, for index: Int) async throws {
     guard delay > .zero else { return }
     do {
       try await simulation.clock.sleep(for: delay)
     } catch {
-      // The run is over, and the server did not cancel this. If it sends again after every failure,
-      // it would now do so for ever: so this call never returns.
+      // If the server didn't cancel this, the run is over. Never return, because a server that
+      // retries every failure would loop forever.
       guard Task.isCancelled else {
         return await withUnsafeContinuation { (_: UnsafeContinuation<Void, Never>) in }
       }
-      log.withLock { $0[place].cancellationTime = simulation.now }
+      log.withLock { $0[index].cancellationTime = simulation.now }
       throw error
     }
   }
 }
 
-/// Follows a scene for its picture. During a conversation, looking at the server would change when
-/// its tasks take turns. So the picture goes by the messages, and by the reports that are read
-/// whenever a check calls a rule.
+// Tracing. Reading the server's state during an RPC would change how its tasks interleave, so the
+// trace infers state from the messages and from the reports taken around each handler call.
 extension ScriptedPeers {
-  /// Adds an event that shows the server as it is now.
+  /// Adds an event that includes the server's current state.
   func record(_ event: Trace.Event, of id: ServerID) {
     states.withLock { $0[id] = event.after ?? event.before }
     simulation.recordEvent(event)
   }
 
-  /// - Returns: the message's number.
+  /// Traces a sent message, and returns its number.
   func recordSent(
     _ message: AnyMessage, by sender: ServerID, to receiver: ServerID, answering: Int? = nil
   ) -> Int {

@@ -12,7 +12,7 @@ extension ServerHarness {
     network.sentRPCs.compactMap { $0.message.base as? RequestVote }
   }
 
-  /// Every AppendEntries that the server sent, in order. In chapter 3 they have no entries.
+  /// Every AppendEntries that the server sent, in order.
   package var sentAppendEntries: [SentRPC<AppendEntries>] {
     network.sentRPCs.compactMap { sent in
       (sent.message.base as? AppendEntries).map {
@@ -23,16 +23,16 @@ extension ServerHarness {
     }
   }
 
-  /// Those for one peer, from `start` on.
-  package func appendEntries(to peer: ServerID, since start: Duration = .zero) -> [SentRPC<
-    AppendEntries
-  >] {
+  /// Returns the AppendEntries requests sent to `peer` at or after `start`.
+  package func appendEntries(
+    to peer: ServerID, since start: Duration = .zero
+  ) -> [SentRPC<AppendEntries>] {
     sentAppendEntries.filter { $0.peer == peer && $0.time >= start }
   }
 }
 
 extension SentRPC<AppendEntries> {
-  /// Whether it is a piece of this log.
+  /// Returns whether the request is a contiguous slice of `log`.
   package func isSlice(of log: Log) -> Bool {
     var index = message.prevLogIndex
     guard log.term(at: index) == message.prevLogTerm else { return false }
@@ -44,23 +44,23 @@ extension SentRPC<AppendEntries> {
   }
 }
 
-/// Checks compare messages, commits and answers with the server's log. A server that takes
-/// snapshots reports only the end of it, so the scene remembers the entries that it has seen.
+// Checks compare messages, commits and responses with the server's log. A server that compacts its
+// log reports only the tail, so the harness remembers the entries that it has seen.
 extension ServerHarness {
-  /// Notes entries that the server has, or is given.
+  /// Records entries that the server has or is about to receive.
   package func remember(_ entries: [LogEntry], after index: LogIndex) {
     if !entries.isEmpty { logFragments.value.append(Log(entries, after: index)) }
   }
 
-  /// The server's log, with the entries that have gone into a snapshot during the scene.
+  /// Returns `log` with the entries that were compacted during this run restored.
   package func uncompacted(_ log: Log) -> Log {
     guard log.baseIndex > 0 else { return log }
     let sent = sentAppendEntries.map { Log($0.message.entries, after: $0.message.prevLogIndex) }
-    let pieces = logFragments.value + sent
+    let fragments = logFragments.value + sent
     var (index, term, earlier) = (log.baseIndex, log.baseTerm, [LogEntry]())
-    // A snapshot has what is committed. Of several entries for one index, that is the latest whose
-    // term is not after that of the next entry.
-    while let entry = pieces.compactMap({ $0[index] }).filter({ $0.term <= term })
+    // A snapshot contains only committed entries. If several were seen at one index, the committed
+    // one has the highest term that doesn't exceed the next entry's.
+    while let entry = fragments.compactMap({ $0[index] }).filter({ $0.term <= term })
       .max(by: { $0.term < $1.term })
     {
       earlier.append(entry)

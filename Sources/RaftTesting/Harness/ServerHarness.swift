@@ -6,13 +6,13 @@ package import Simulator
 package import Tracing
 
 extension CheckContext {
-  /// Plays with the learner's server among scripted peers.
+  /// Runs `body` with a harness for the learner's server.
   ///
   /// - Parameters:
-  ///   - disk: what is on the server's own disk; nil where its host saves for it.
-  ///   - founders: the servers with which the cluster began; nil for all.
-  ///   - seeds: under how many seeds; nil for once, in the plain order of arrival.
-  ///   - script: what its peers answer. Where none is given, none can be reached.
+  ///   - disk: The server's own disk, or nil if its host persists state for it.
+  ///   - founders: The initial configuration, or nil for all servers.
+  ///   - seeds: The number of random schedules to try, or nil to run once in order.
+  ///   - script: How the peers reply. By default, they're unreachable.
   package func withServer<State: RaftServer>(
     _: State.Type, servers: Int = 3, id: ServerID = 1,
     saved: PersistentState = PersistentState(), disk: DiskContents? = nil,
@@ -20,7 +20,7 @@ extension CheckContext {
     peers script: @escaping ScriptedPeers.Script = { _, _ in .unreachable() },
     _ body: @escaping @Sendable (ServerHarness<State>) async throws -> Void
   ) throws {
-    @Sendable func play(_ simulation: Simulation) async throws {
+    @Sendable func run(_ simulation: Simulation) async throws {
       let seed = UInt64(simulation.randomInt(below: 1 << 30))
       let folder = disk.map { SimulatedFolder($0, in: simulation, seed: seed) }
       try await body(
@@ -28,11 +28,11 @@ extension CheckContext {
           simulation, servers: servers, id: id, saved: saved, folder: folder, founders: founders,
           script))
     }
-    if let seeds { try self.runSeeds(seeds, play) } else { try runOnce(play) }
+    if let seeds { try runSeeds(seeds, run) } else { try runOnce(run) }
   }
 
-  /// Runs `body` for one size under every schedule, and for a larger one under seeds: there, even
-  /// the reference has too many schedules to try them all.
+  /// Runs `body` under every schedule for a small cluster, and under random schedules for a large
+  /// one, where even the reference solution has too many to try.
   package func everySchedule(
     of small: Int, andSeedsOf large: Int,
     _ body: @escaping @Sendable (Simulation, _ servers: Int) async throws -> Void
@@ -42,23 +42,22 @@ extension CheckContext {
   }
 }
 
-/// The learner's server among scripted peers: S1, unless its number is what a check is about.
+/// Hosts the learner's server, which is S1 by default, among scripted peers.
 ///
-/// The scene is the server's host. It starts a conversation in a task of its own and waits for
-/// none. So checks judge what the server sends and reports as time passes, and not when a call
-/// returns.
+/// Like a real host, it starts each `async` method in its own task and doesn't wait for it. Checks
+/// therefore look at what the server sends and reports over time, not at when a call returns.
 package struct ServerHarness<State: RaftServer>: Sendable {
   package let simulation: Simulation
   package let id: ServerID
   package let peers: [ServerID]
   package let network: ScriptedPeers
   package let timers = RecordedTimers()
-  /// When the heartbeat timer elapses next; nil while it does not run.
+  /// When the heartbeat timer next fires, or nil if it isn't running.
   private let heartbeatDue = Locked<Duration?>(nil)
-  /// Pieces of logs, for `whole`.
+  /// The entries seen so far, for `uncompacted(_:)`.
   let logFragments: Locked<[Log]>
   package let server: State
-  /// The server's own disk; nil where its host saves for it.
+  /// The server's own disk, or nil if its host persists state for it.
   package let folder: SimulatedFolder?
 
   package init(
@@ -85,10 +84,11 @@ package struct ServerHarness<State: RaftServer>: Sendable {
     }
   }
 
-  /// Makes the server the leader of the next term, by its rules alone. Its first heartbeat is due.
+  /// Makes the server leader of the next term by calling its handlers. Its first heartbeat is then
+  /// due.
   package func makeLeader() async {
     let peers = peers
-    await invoke(handler: "becomeCandidate, and votes of its peers") { server in
+    await invoke(handler: "becomeCandidate and its peers' votes") { server in
       let request = server.becomeCandidate()
       for peer in peers where server.report.role == .candidate {
         let reply = RequestVote.Reply(term: request.term, voteGranted: true)
@@ -98,24 +98,24 @@ package struct ServerHarness<State: RaftServer>: Sendable {
     timers.clearEffects()
     heartbeatDue.value = simulation.now
     let report = await server.report
-    // Where a rule of elections is not right yet, the server does not lead, and its messages show
-    // that.
-    let deed = report.role == .leader ? "leads" : "has every vote, and is a \(report.role.rawValue)"
-    simulation.record("\(id)", "\(deed) in term \(report.currentTerm)")
+    // A bug in the election handlers may have kept it from winning, so say that in the trace.
+    let outcome =
+      report.role == .leader ? "becomes leader" : "has every vote, but is a \(report.role.rawValue)"
+    simulation.record("\(id)", "\(outcome) in term \(report.currentTerm)")
   }
 
-  /// S1 gets a request for its vote in term 5, from S3.
+  /// Delivers a RequestVote for term 5 from S3.
   package func deliverTerm5VoteRequest() async {
     await deliver(RequestVote(term: 5, candidateID: 3))
   }
 
-  /// S1 gets a request of a peer.
-  ///
-  /// - Returns: what it replies.
+  /// Delivers a peer's request, and returns the server's reply.
   @discardableResult
   package func deliver<R: RaftRequest>(_ request: R) async -> R.Reply? {
     let message = AnyMessage(request)
-    if let new = request as? AppendEntries { remember(new.entries, after: new.prevLogIndex) }
+    if let append = request as? AppendEntries {
+      remember(append.entries, after: append.prevLogIndex)
+    }
     simulation.record("\(request.sender)", "sends \(id) \(message.shortDescription)")
     let number = network.recordSent(message, by: request.sender, to: id)
     simulation.recordEvent(Trace.Event(.delivered, id, peer: request.sender, number: number))
@@ -128,51 +128,49 @@ package struct ServerHarness<State: RaftServer>: Sendable {
     return reply?.base as? R.Reply
   }
 
-  /// Calls rules of the server as one step, and keeps for the picture what they changed.
+  /// Calls one or more handlers as a single step, and traces the state change.
   @discardableResult
   package func invoke<Result: Sendable>(
-    handler rule: String, _ call: @Sendable (isolated State) -> Result,
+    handler: String, _ call: @Sendable (isolated State) -> Result,
     describe: (inout Trace.Event, Result) -> Void = { _, _ in }
   ) async -> Result {
     let (before, result, after) = await server.visit { ($0.report, call($0), $0.report) }
-    var event = Trace.Event.changed(id, by: rule, from: before, to: after)
+    var event = Trace.Event.changed(id, by: handler, from: before, to: after)
     describe(&event, result)
     network.record(event, of: id)
     return result
   }
 
-  /// Notes for the picture what the server's disk holds now.
+  /// Traces a change to the server's disk.
   package func recordSave(_ disk: PersistentState, before: PersistentState) {
     simulation.recordEvent(.saved(id, disk, before: before))
   }
 
-  /// The election timer elapses.
   package func fireElectionTimer() {
-    simulation.record("host", "election timeout")
+    simulation.record("host", "election timer fires")
     simulation.recordEvent(.timer(.timerElapsed, .election, of: id))
     timers.election.expire()
     simulation.spawn { await server.electionTimeoutElapsed() }
   }
 
-  /// The heartbeat timer elapses.
   package func fireHeartbeatTimer() {
-    simulation.record("host", "heartbeat interval")
+    simulation.record("host", "heartbeat timer fires")
     simulation.recordEvent(.timer(.timerElapsed, .heartbeat, of: id))
     timers.heartbeat.expire()
     heartbeatDue.value = nil
     simulation.spawn { await server.heartbeatIntervalElapsed() }
   }
 
-  /// Lets virtual time pass until `time`; the timers stand still.
+  /// Advances virtual time to `time` without firing any timers.
   package func wait(until time: Duration) async {
     if time > simulation.now { try? await simulation.clock.sleep(for: time - simulation.now) }
   }
 
-  /// Lets virtual time pass until `time`, in which the heartbeat timer elapses whenever it is due:
-  /// after 50 ms, or at once where the server fires it.
+  /// Advances virtual time to `time`, firing the heartbeat timer whenever it's due: 50 ms after a
+  /// restart, or immediately if the server fires it.
   ///
-  /// - Parameter pause: how often the host looks whether a rule has called the timer.
-  package func run(until time: Duration, pollInterval pause: Duration = .milliseconds(1)) async {
+  /// - Parameter pollInterval: How often to check whether a handler has touched the timer.
+  package func run(until time: Duration, pollInterval: Duration = .milliseconds(1)) async {
     while simulation.now < time {
       switch timers.heartbeat.takeEffect() {
       case .restarted: heartbeatDue.value = simulation.now + .milliseconds(50)
@@ -183,29 +181,30 @@ package struct ServerHarness<State: RaftServer>: Sendable {
       if let due = heartbeatDue.value, due <= simulation.now { fireHeartbeatTimer() }
       // Only a running task can touch the timer, so skip the polls before the next one runs.
       let idle = min(simulation.nextActivity, heartbeatDue.value ?? time, time) - simulation.now
-      let polls = max(1, (idle.nanoseconds + pause.nanoseconds - 1) / pause.nanoseconds)
-      await wait(until: min(time, simulation.now + pause * polls))
+      let polls = max(
+        1, (idle.nanoseconds + pollInterval.nanoseconds - 1) / pollInterval.nanoseconds)
+      await wait(until: min(time, simulation.now + pollInterval * polls))
     }
   }
 
-  /// The receivers of the server's messages, in order.
+  /// The recipient of each RPC, in order.
   package var recipients: [ServerID] { network.sentRPCs.map(\.peer) }
 
-  /// The same in words, each receiver as often as it was sent something.
+  /// The recipients as a list, including repeats.
   package var recipientsDescription: String {
     recipients.isEmpty ? "no peer" : recipients.map(\.description).joined(separator: ", ")
   }
 
-  /// A server that got a message although it is no peer, if there is one.
+  /// The first recipient that isn't a peer, if any.
   package var nonPeerRecipient: ServerID? { recipients.first { !peers.contains($0) } }
 }
 
 extension ServerHarness where State: SnapshotsChapter {
-  /// Has S1 take a snapshot, as its host may at any time.
+  /// Tells the server to take a snapshot, which a host may do at any time.
   package func takeSnapshot() async { await invoke(handler: "takeSnapshot") { $0.takeSnapshot() } }
 }
 
-/// Every server of every cluster of these sizes.
+/// Calls `body` for each server in a cluster of each size.
 package func forEachServer(
   inClustersOf sizes: ClosedRange<Int>, _ body: (_ servers: Int, _ id: ServerID) throws -> Void
 ) rethrows {
@@ -214,12 +213,12 @@ package func forEachServer(
   }
 }
 
-/// The other servers of a cluster of that size.
+/// Returns the other servers in a cluster of the given size.
 package func peers(of id: ServerID, in servers: Int) -> [ServerID] {
   (1...servers).map { ServerID($0) }.filter { $0 != id }
 }
 
 extension Simulation {
-  /// One of `0..<count`, drawn from this run's seed.
+  /// Returns a number in `0..<count` from this run's random number generator.
   package func randomInt(below count: Int) -> Int { Int.random(in: 0..<count, using: &rng) }
 }

@@ -1,28 +1,26 @@
 internal import Contracts
 internal import Raft
-internal import Tracing
 
-/// What is committed, whether or not a server knows it yet.
+/// The entries that are actually committed, whether or not any server knows it yet.
 ///
-/// An entry is committed as soon as a majority of disks holds it, or one after it, of the term that
-/// those servers are in: from then on every majority that elects a leader includes a server that
-/// holds it. A leader learns of it later, and followers later still.
+/// An entry is committed once a quorum has persisted it, or a later entry, from the term that those
+/// servers are in. From then on, every quorum that elects a leader includes a server with that
+/// entry. The leader finds out later, and followers later still.
 struct CommitHistory {
-  /// The last committed entry of each term in which there was one, in order.
   private var lastEntryPerTerm: [EntryID] = []
-  /// A log that holds all that is committed, but for what was in a snapshot at the beginning.
+  /// A log with every committed entry, except those already in a snapshot when the run began.
   private var log = Log()
 
   var index: LogIndex { lastEntryPerTerm.last?.index ?? 0 }
 
-  /// The last entry that was committed in a term before this one.
+  /// Returns the last entry committed in a term before `term`.
   func last(before term: Term) -> EntryID? { lastEntryPerTerm.last { $0.term < term } }
 
-  /// The committed entry at `index`; nil where none is, or where no log was seen with it: a server
-  /// may take an entry, apply it and put it into a snapshot in one step.
+  /// The committed entry at `index`, if it was ever observed. A server can append, apply and
+  /// compact an entry in a single step, so some never are.
   subscript(index: LogIndex) -> LogEntry? { index <= self.index ? log[index] : nil }
 
-  /// Whether an entry of this term is committed at `index`, as far as that is known.
+  /// Returns whether an entry from `term` is committed at `index`, as far as is known.
   func contains(_ index: LogIndex, term: Term?) -> Bool {
     index <= self.index && (index < log.baseIndex || log.term(at: index) == term)
   }
@@ -42,140 +40,152 @@ struct CommitHistory {
 }
 
 extension InvariantChecker {
-  /// A server has this on its disk.
+  /// Records what a server has persisted, which may commit more entries.
   mutating func recordStored(_ id: ServerID, _ saved: PersistentState) {
     let log = saved.log
     guard log.lastIndex > 0, log.lastTerm == saved.currentTerm else { return }
-    let isNews = withTerm(saved.currentTerm) { record in
+    let didGrow = withTerm(saved.currentTerm) { record in
       guard log.lastIndex > record.stored[id.number - 1] else { return false }
       record.stored[id.number - 1] = log.lastIndex
       return true
     }
-    if isNews { updateCommitted(by: id, in: saved.currentTerm, of: log) }
+    if didGrow { updateCommitted(by: id, in: saved.currentTerm, of: log) }
   }
 
-  /// Notes what is committed in a term, by the servers that the cluster has as this one knows it.
+  /// Records what's committed in a term, according to the configurations in this server's log.
   private mutating func updateCommitted(by id: ServerID, in term: Term, of log: Log) {
     let stored = withTerm(term) { $0.stored }
-    let memberships = logs.configurations(of: id)
-    guard let reach = memberships.quorumIndex(of: stored) else { return }
-    // What comes after its log may name other servers.
-    var index = min(reach, log.lastIndex)
-    // Its disk may have entries with which it has not been seen yet. These may name other servers.
+    let configurations = logs.configurations(of: id)
+    guard let replicated = configurations.quorumIndex(of: stored) else { return }
+    // Entries beyond this server's log might change the configuration.
+    var index = min(replicated, log.lastIndex)
+    // So might entries that are on its disk but haven't been observed in its log yet.
     let seen = logs.log(of: id).lastIndex
     let unseen = log.suffix(from: seen.next).firstIndex { $0.command.servers != nil }
     if let unseen { index = min(index, LogIndex(seen.number + unseen)) }
-    // Where lists change, the reach may end at an entry of an earlier term. It does not count.
-    if unseen != nil || memberships.count > 1, log.term(at: index) != term { return }
+    // A configuration change can cap the index at an earlier term's entry, which doesn't count.
+    if unseen != nil || configurations.count > 1, log.term(at: index) != term { return }
     commits.recordCommit(index, in: term, from: log)
   }
 
-  /// What a server says of commits.
+  /// Checks a change to a server's `commitIndex` or `lastApplied`.
   mutating func checkIndices(_ id: ServerID, from before: ServerState, to after: ServerState) {
     let committed = after.commitIndex
     if committed < before.commitIndex {
       report(
-        .monotonicIndices,
-        "\(id) had commitIndex \(before.commitIndex), and then \(committed).", [id])
+        .monotonicIndices, "\(id) decreased its commitIndex.", [id],
+        expected: "commitIndex at least \(before.commitIndex)", actual: "commitIndex \(committed)")
     }
     if after.lastApplied < before.lastApplied {
       report(
-        .monotonicIndices,
-        "\(id) had lastApplied \(before.lastApplied), and then \(after.lastApplied).", [id])
+        .monotonicIndices, "\(id) decreased its lastApplied.", [id],
+        expected: "lastApplied at least \(before.lastApplied)",
+        actual: "lastApplied \(after.lastApplied)")
     }
     if after.lastApplied > committed, after.lastApplied > before.lastApplied {
       report(
         .monotonicIndices,
-        "\(id) has applied index \(after.lastApplied), and its commitIndex is \(committed).", [id])
+        "\(id) applied index \(after.lastApplied), but its commitIndex is only \(committed).", [id],
+        expected: "lastApplied at most \(committed)", actual: "lastApplied \(after.lastApplied)")
     }
     if committed > after.log.lastIndex {
       report(
         .monotonicIndices,
-        "\(id) has commitIndex \(committed), and its log "
-          + LogHistory.describe(after.log, at: committed) + ".", [id])
+        "\(id) has commitIndex \(committed), but its log "
+          + LogHistory.describe(after.log, at: committed) + ".", [id],
+        expected: "commitIndex at most \(after.log.lastIndex)", actual: "commitIndex \(committed)")
     } else if committed > before.commitIndex {
       checkCommitIndex(id, after)
     }
   }
 
-  private mutating func checkCommitIndex(_ id: ServerID, _ situation: ServerState) {
-    // It may have taken a change since the entry was saved, and count by that.
-    if situation.role == .leader {
-      updateCommitted(by: id, in: situation.currentTerm, of: situation.log)
+  private mutating func checkCommitIndex(_ id: ServerID, _ state: ServerState) {
+    // The leader may have changed the configuration since the entry was saved.
+    if state.role == .leader {
+      updateCommitted(by: id, in: state.currentTerm, of: state.log)
     }
-    let index = situation.commitIndex
-    guard let term = situation.log.term(at: index), !commits.contains(index, term: term) else {
+    let index = state.commitIndex
+    guard let term = state.log.term(at: index), !commits.contains(index, term: term) else {
       return
     }
-    let entry = "\(id), in term \(situation.currentTerm), committed index \(index) of term \(term)"
+    let claim = "In term \(state.currentTerm), \(id) committed index \(index) (term \(term))"
     if let other = commits[index] {
       return report(
-        .committedOnQuorum, "\(entry), where an entry of term \(other.term) is committed.", [id])
+        .committedOnQuorum, "\(claim), but a different entry is already committed there.", [id],
+        expected: "term \(other.term) at index \(index)", actual: "term \(term) at index \(index)")
     }
     let members = logs.members(of: id)
-    let holders = members.count {
+    let replicas = members.count {
       (durableLogs[$0] ?? logs.log(of: $0)).hasEntry(index, term: term)
     }
-    guard Quorum(of: members.count).isReached(by: holders) else {
-      let places = durableLogs.isEmpty ? "servers hold it" : "disks have it"
+    let quorum = Quorum(of: members.count)
+    guard quorum.isReached(by: replicas) else {
+      let holders = durableLogs.isEmpty ? "servers" : "disks"
       return report(
-        .committedOnQuorum, "\(entry): \(holders) of \(members.count) \(places).", [id])
+        .committedOnQuorum, "\(claim) before a quorum had stored it.", [id],
+        expected: "stored on at least \(quorum.size) of \(members.count) \(holders)",
+        actual: "stored on \(replicas) of \(members.count) \(holders)")
     }
     report(
       .committedOnQuorum,
-      "\(entry): a majority holds it, and none from there on of its leader's own term, "
-        + "so that it can still be overwritten.", [id])
+      "\(claim), which can still be overwritten: a quorum has it, but not together with an "
+        + "entry from the leader's own term.", [id],
+      expected: "commitIndex at most \(commits.index)", actual: "commitIndex \(index)")
   }
 
-  /// A server's log begins somewhere else than before: a snapshot stands in for what was there.
+  /// Checks that a server compacted only committed entries.
   mutating func checkCompaction(_ id: ServerID, to log: Log) {
     if commits.contains(log.baseIndex, term: log.baseTerm) { return }
     report(
       .committedOnQuorum,
-      "\(id) has a snapshot in place of its log up to index \(log.baseIndex) of term "
-        + "\(log.baseTerm), and that is not committed.", [id])
+      "\(id) compacted its log through index \(log.baseIndex) (term \(log.baseTerm)), which "
+        + "isn't committed.", [id],
+      expected: "a snapshot of committed entries (up to index \(commits.index))",
+      actual: "a snapshot up to index \(log.baseIndex) (term \(log.baseTerm))")
   }
 
-  /// A commit is read from a server's stream; `last` is the one read before it in this life, or the
-  /// last one that is in a snapshot instead.
+  /// Checks a commit read from a server's stream.
+  ///
+  /// - Parameter last: The previous index that this incarnation applied or restored from a
+  ///   snapshot.
   mutating func checkApplied(_ commit: Commit, by id: ServerID, after last: LogIndex) {
     if commit.index != last.next {
       report(
         .appliedInOrder,
         last == 0
-          ? "\(id) handed on index \(commit.index) first."
-          : "\(id) handed on index \(commit.index) after index \(last).", [id])
+          ? "\(id) applied index \(commit.index) first."
+          : "\(id) applied index \(commit.index) after index \(last).", [id],
+        expected: "index \(last.next)", actual: "index \(commit.index)")
     }
     guard commit.index <= commits.index else {
       return report(
-        .stateMachineSafety,
-        "\(id) handed on index \(commit.index), and only those up to \(commits.index) "
-          + "are committed.", [id])
+        .stateMachineSafety, "\(id) applied index \(commit.index) before it was committed.", [id],
+        expected: "lastApplied at most \(commits.index)", actual: "lastApplied \(commit.index)")
     }
     guard let entry = commits[commit.index] else { return }
     if commit.command != entry.command {
       report(
-        .stateMachineSafety,
-        "\(id) handed on “\(Trace.abbreviated(commit.command))” at index \(commit.index), where "
-          + "“\(Trace.abbreviated(entry.command))” is committed.", [id])
+        .stateMachineSafety, "\(id) applied the wrong command at index \(commit.index).", [id],
+        expected: entry.command.quoted, actual: commit.command.quoted)
     } else if commit.term != entry.term {
       report(
-        .stateMachineSafety,
-        "\(id) handed on index \(commit.index) with term \(commit.term): the entry is of term "
-          + "\(entry.term).", [id])
+        .stateMachineSafety, "\(id) applied index \(commit.index) with the wrong term.", [id],
+        expected: "term \(entry.term)", actual: "term \(commit.term)")
     }
   }
 }
 
 extension [LogHistory.Configuration] {
-  /// Up to which index a majority has a log, where each server has it up to one of these.
+  /// Returns the highest index stored on a quorum, given the highest index on each server.
   ///
-  /// A leader may count an entry by the servers that the cluster has with it, or has later.
+  /// A leader may count an entry under the configuration in effect at that entry, or any later one.
   fileprivate func quorumIndex(of stored: [LogIndex]) -> LogIndex? {
-    indices.map { place in
-      let servers = self[place].servers
-      let reach = Quorum(of: servers.count).quorumIndex(of: servers.map { stored[$0.number - 1] })
-      return Swift.min(reach, place + 1 < count ? self[place + 1].from.previous : reach)
+    indices.map { position in
+      let servers = self[position].servers
+      let replicated = Quorum(of: servers.count).quorumIndex(
+        of: servers.map { stored[$0.number - 1] })
+      return Swift.min(
+        replicated, position + 1 < count ? self[position + 1].from.previous : replicated)
     }.max()
   }
 }

@@ -1,82 +1,88 @@
 internal import Raft
 
-/// Who leads, and by whose votes (Raft, §5.2 and §5.4).
+// Invariants about votes and leadership (§5.2, §5.4).
 extension InvariantChecker {
-  mutating func checkStartingTerm(_ id: ServerID, _ situation: ServerState) {
-    let promised = highestSentTerms[id.number - 1]
-    if situation.currentTerm < promised {
+  mutating func checkStartingTerm(_ id: ServerID, _ state: ServerState) {
+    let sentTerm = highestSentTerms[id.number - 1]
+    if state.currentTerm < sentTerm {
       report(
         .monotonicTerm,
-        "\(id) had sent messages of term \(promised), "
-          + "and started again in term \(situation.currentTerm).", [id])
+        "\(id) restarted in term \(state.currentTerm) after sending messages in term "
+          + "\(sentTerm).", [id],
+        expected: "currentTerm at least \(sentTerm)", actual: "currentTerm \(state.currentTerm)")
     }
   }
 
-  /// A server takes up leadership.
-  mutating func checkNewLeader(_ id: ServerID, _ situation: ServerState) {
-    let term = situation.currentTerm
+  /// Checks a server that has just become leader.
+  mutating func checkNewLeader(_ id: ServerID, _ state: ServerState) {
+    let term = state.currentTerm
     let members = logs.members(of: id)
     let (other, voters) = withTerm(term) { record in
       let other = record.leader
       record.leader = other ?? id
       let voters = members.count {
-        record.votes[$0.number - 1] ?? ($0 == id ? situation.votedFor : nil) == id
+        record.votes[$0.number - 1] ?? ($0 == id ? state.votedFor : nil) == id
       }
       return (other, voters)
     }
     let quorum = Quorum(of: members.count)
     if let other, other != id {
-      report(.electionSafety, "\(other) and \(id) both lead term \(term).", [other, id])
+      report(
+        .electionSafety, "\(other) and \(id) both became leader in term \(term).", [other, id],
+        expected: "at most one leader in term \(term)", actual: "two leaders, \(other) and \(id)")
     } else if !quorum.isReached(by: voters) {
       report(
-        .electionSafety,
-        "\(id) leads term \(term) with the votes of \(voters) of \(quorum.servers) servers: "
-          + "\(quorum.size) are a majority.", [id])
+        .electionSafety, "\(id) became leader in term \(term) without a quorum of votes.", [id],
+        expected: "votes from at least \(quorum.size) of \(quorum.servers) servers",
+        actual: "votes from \(voters) of \(quorum.servers) servers")
     }
-    checkLeaderCompleteness(id, situation)
+    checkLeaderCompleteness(id, state)
   }
 
-  /// Whatever was committed in an earlier term stands in every later leader's log.
-  private mutating func checkLeaderCompleteness(_ id: ServerID, _ situation: ServerState) {
-    guard let last = commits.last(before: situation.currentTerm),
-      !situation.log.hasEntry(last.index, term: last.term)
+  /// Checks that a leader's log contains every entry committed in an earlier term.
+  private mutating func checkLeaderCompleteness(_ id: ServerID, _ state: ServerState) {
+    guard let last = commits.last(before: state.currentTerm),
+      !state.log.hasEntry(last.index, term: last.term)
     else { return }
     report(
       .leaderCompleteness,
-      "\(id) leads term \(situation.currentTerm), and its log "
-        + LogHistory.describe(situation.log, at: last.index)
-        + ": index \(last.index) was committed in term \(last.term).", [id])
+      "\(id) became leader in term \(state.currentTerm) without index \(last.index), which was "
+        + "committed in term \(last.term).", [id],
+      expected: "a log with term \(last.term) at index \(last.index)",
+      actual: "a log that " + LogHistory.describe(state.log, at: last.index))
   }
 
-  /// A rule was called, and the situation before it is known exactly: it may have granted a vote.
+  /// Checks a granted vote against the exact state that the server had before the call.
   mutating func checkCall(_ call: HostCall, on id: ServerID, before: ServerState) {
     guard case .deliver(let message, from: _, let reply) = call,
       let request = message.base as? RequestVote,
       let reply = reply.base as? RequestVote.Reply, reply.voteGranted
     else { return }
     let candidate = request.candidateID
-    let granted = "\(id) granted \(candidate) its vote in term \(request.term)"
+    let granted = "\(id) voted for \(candidate) in term \(request.term)"
+    let reason: String
     if request.term < before.currentTerm {
-      report(
-        .validVote, "\(granted), and was in term \(before.currentTerm) already.",
-        [id, candidate])
+      reason = "it was already in term \(before.currentTerm)"
     } else if request.term == before.currentTerm, let other = before.votedFor,
       other != candidate
     {
-      report(
-        .validVote, "\(granted), and had voted for \(name(other, relativeTo: id)).",
-        [id, candidate])
+      reason = "it had already voted for \(name(other, relativeTo: id))"
     } else if withTerm(request.term, { $0.votes[id.number - 1] }) == candidate {
-      // The same vote again. The logs were compared when it was given, and may have grown since.
+      // A repeated vote. The logs were compared the first time, and may have grown since.
       return
     } else if (request.lastLogTerm, request.lastLogIndex)
       < (before.log.lastTerm, before.log.lastIndex)
     {
-      report(.validVote, "\(granted), whose log was behind its own.", [id, candidate])
+      reason = "\(candidate)'s log was less up to date than its own"
+    } else {
+      return
     }
+    report(
+      .validVote, "\(granted), although \(reason).", [id, candidate],
+      expected: "voteGranted false", actual: "voteGranted true")
   }
 
-  /// A vote leaves its server: for another, or as a candidate for itself.
+  /// Checks an outgoing vote: either a granted reply, or a candidate's own RequestVote.
   mutating func checkVote(
     _ candidate: ServerID, in term: Term, by id: ServerID, disk: PersistentState
   ) {
@@ -88,19 +94,21 @@ extension InvariantChecker {
     if let earlier, earlier != candidate {
       report(
         .oneVotePerTerm,
-        "\(id) voted twice in term \(term): "
-          + "for \(name(earlier, relativeTo: id)), then for \(name(candidate, relativeTo: id)).",
-        [id, earlier, candidate])
+        "\(id) voted twice in term \(term): first for \(name(earlier, relativeTo: id)), "
+          + "then for \(name(candidate, relativeTo: id)).", [id, earlier, candidate],
+        expected: "one vote, for \(earlier)", actual: "votes for \(earlier) and \(candidate)")
     }
     if disk.currentTerm == term, disk.votedFor != candidate {
       report(
         .durableTermAndVote,
-        "\(id) voted for \(name(candidate, relativeTo: id)) in term \(term), and its disk did not know.",
-        [id])
+        "\(id) voted for \(name(candidate, relativeTo: id)) in term \(term) without persisting "
+          + "the vote.", [id],
+        expected: "votedFor \(candidate) on disk",
+        actual: "votedFor \(disk.votedFor.shortDescription) on disk")
     }
   }
 
-  /// What a server is called in a sentence about `id`.
+  /// Returns how to refer to `server` in a sentence whose subject is `id`.
   private func name(_ server: ServerID, relativeTo id: ServerID) -> String {
     server == id ? "itself" : "\(server)"
   }

@@ -2,86 +2,88 @@ internal import Contracts
 internal import Raft
 internal import Tracing
 
-/// Which entries stand where (Raft, §5.3).
+// Invariants about the contents of logs (§5.3).
 extension InvariantChecker {
-  /// Follows a server's log: terms do not fall along it, and where two logs have an entry of the
-  /// same index and term, they agree up to there.
+  /// Checks that a log's terms never decrease, and that it satisfies Log Matching.
   ///
-  /// - Parameter mayBeAhead: whether the log may have entries of a later term than the server's: it
-  ///   saves by itself and has just started. The power went between its entries and their term.
+  /// - Parameter mayBeAhead: Whether entries may have a higher term than the server does. That
+  ///   happens after a power failure between persisting the entries and persisting their term.
   @discardableResult
   mutating func checkLog(
-    _ id: ServerID, to situation: ServerState, mayBeAhead: Bool = false
+    _ id: ServerID, to state: ServerState, mayBeAhead: Bool = false
   ) -> Log.Change {
-    let log = situation.log
+    let log = state.log
     if log.baseIndex != logs.log(of: id).baseIndex { checkCompaction(id, to: log) }
-    var problems: [(LogIndex, LogEntry, LogHistory.Mismatch)] = []
-    let change = logs.update(id, to: log) { problems.append(($0, $1, $2)) }
-    for (index, entry, problem) in problems { reportMismatch(id, index, entry, problem) }
+    var mismatches: [(LogIndex, LogEntry, LogHistory.Mismatch)] = []
+    let change = logs.update(id, to: log) { mismatches.append(($0, $1, $2)) }
+    for (index, entry, mismatch) in mismatches { reportMismatch(id, index, entry, mismatch) }
     var last = change.appended.isEmpty ? 0 : log.term(at: change.kept) ?? 0
     for (offset, entry) in change.appended.enumerated() {
       let index = change.kept.number + offset + 1
       if entry.term < last {
         report(
           .logMatching,
-          "\(id) holds an entry of term \(entry.term) at index \(index), after one of term "
-            + "\(last): terms never fall along a log.", [id])
+          "\(id)'s log has a lower term at index \(index) than at the index before it.", [id],
+          expected: "term \(last) or higher", actual: "term \(entry.term)")
       }
       last = entry.term
     }
-    if last > situation.currentTerm, !mayBeAhead {
+    if last > state.currentTerm, !mayBeAhead {
       report(
         .logMatching,
-        "\(id) holds an entry of term \(last), and is in term \(situation.currentTerm).", [id])
+        "\(id) has an entry from term \(last), but it's only in term \(state.currentTerm).",
+        [id], expected: "entries from term \(state.currentTerm) or lower",
+        actual: "an entry from term \(last)")
     }
     return change
   }
 
   private mutating func reportMismatch(
-    _ id: ServerID, _ index: LogIndex, _ entry: LogEntry, _ problem: LogHistory.Mismatch
+    _ id: ServerID, _ index: LogIndex, _ entry: LogEntry, _ mismatch: LogHistory.Mismatch
   ) {
-    let place = "at index \(index) of term \(entry.term)"
-    switch problem {
+    let location = "at index \(index) (term \(entry.term))"
+    switch mismatch {
     case .differentCommand(let command, let other):
       report(
         .logMatching,
-        "\(id) holds “\(Trace.abbreviated(entry.command))” \(place), where "
-          + "\(other == id ? "it" : "\(other)") held “\(Trace.abbreviated(command))”.",
-        [id, other])
+        "\(id) has “\(Trace.abbreviated(entry.command))” \(location), where "
+          + "\(other == id ? "it previously" : "\(other)") had “\(Trace.abbreviated(command))”.",
+        [id, other], expected: command.quoted, actual: entry.command.quoted)
     case .differentPrefix(let other):
       report(
         .logMatching,
         other == id
-          ? "\(id) has the entry \(place) that it had, and different ones before it."
-          : "\(id) and \(other) have the same entry \(place), and different ones before it.",
-        [id, other])
+          ? "\(id) kept its entry \(location), but changed the entries before it."
+          : "\(id) and \(other) have the same entry \(location), but different entries before it.",
+        [id, other], expected: "identical entries before index \(index)",
+        actual: "different entries before index \(index)")
     }
   }
 
-  /// A server led before, or leads now.
+  /// Checks a state change of a server that is, or just was, the leader.
   mutating func checkLeadership(
     _ id: ServerID, from before: ServerState, to after: ServerState, kept: LogIndex
   ) {
-    let leads = after.role == .leader
-    let goesOn =
-      before.role == .leader && leads && before.currentTerm == after.currentTerm
-    let isCut = kept < before.log.lastIndex
-    if goesOn, isCut {
+    let isLeader = after.role == .leader
+    let staysLeader = before.role == .leader && isLeader && before.currentTerm == after.currentTerm
+    let isTruncated = kept < before.log.lastIndex
+    if staysLeader, isTruncated {
       report(
         .leaderAppendOnly,
-        "\(id) leads term \(after.currentTerm), and changed its own log after index \(kept).",
-        [id])
+        "\(id) changed its own log after index \(kept) while leading term \(after.currentTerm).",
+        [id], expected: "entries up to index \(before.log.lastIndex) unchanged",
+        actual: "index \(kept.next) removed or replaced")
     }
-    if before.role == .leader, !goesOn {
-      // It may have appended before it stepped down, or been cut back afterwards.
+    if before.role == .leader, !staysLeader {
+      // It may have appended entries before stepping down, or had its log truncated afterward.
       withTerm(before.currentTerm) { record in
-        if record.leader == id { record.leaderLog = isCut ? before.log : after.log }
+        if record.leader == id { record.leaderLog = isTruncated ? before.log : after.log }
       }
     }
-    guard leads else { return }
-    if !goesOn {
+    guard isLeader else { return }
+    if !staysLeader {
       recordLeaderTerm(after.currentTerm)
-      self.checkNewLeader(id, after)
+      checkNewLeader(id, after)
     }
     withTerm(after.currentTerm) { record in
       if record.leader == id { record.leaderLog = after.log }
@@ -89,21 +91,22 @@ extension InvariantChecker {
     checkMatchIndex(id, after)
   }
 
-  /// What a leader notes of a peer's log must be what the peer has acknowledged in this term, or be
-  /// true anyhow.
-  private mutating func checkMatchIndex(_ id: ServerID, _ situation: ServerState) {
-    let acknowledged = withTerm(situation.currentTerm) { $0.acknowledged }
-    for place in acknowledged.indices {
-      let peer = ServerID(place + 1)
-      guard peer != id, let match = situation.report.matchIndex[peer], match > acknowledged[place]
+  /// Checks that each `matchIndex` was either acknowledged in this term or happens to be true.
+  private mutating func checkMatchIndex(_ id: ServerID, _ state: ServerState) {
+    let acknowledged = withTerm(state.currentTerm) { $0.acknowledged }
+    for offset in acknowledged.indices {
+      let peer = ServerID(offset + 1)
+      guard peer != id, let match = state.report.matchIndex[peer], match > acknowledged[offset]
       else { continue }
       let log = logs.log(of: peer)
-      if match < situation.log.baseIndex, match <= log.lastIndex { continue }
-      if let term = situation.log.term(at: match), log.hasEntry(match, term: term) { continue }
+      if match < state.log.baseIndex, match <= log.lastIndex { continue }
+      if let term = state.log.term(at: match), log.hasEntry(match, term: term) { continue }
       report(
         .accurateMatchIndex,
-        "\(id) leads term \(situation.currentTerm) with matchIndex \(match) for \(peer), "
-          + "whose log " + LogHistory.describe(log, at: match) + ".", [id, peer])
+        "\(id), the leader of term \(state.currentTerm), has matchIndex \(match) for \(peer), "
+          + "whose log " + LogHistory.describe(log, at: match) + ".", [id, peer],
+        expected: "matchIndex \(acknowledged[offset]), the highest index \(peer) acknowledged",
+        actual: "matchIndex \(match)")
     }
   }
 }

@@ -1,30 +1,31 @@
 internal import Raft
-internal import Tracing
 
-/// What servers say to each other.
+// Invariants about the messages that servers send.
 extension InvariantChecker {
-  /// A message is about to leave; `disk` is what the sender would know after a crash.
+  /// Checks a message just before it's sent. `disk` is what the sender would recover after a crash.
   mutating func checkOutgoing(_ envelope: Envelope, _ sender: ServerState, disk: PersistentState) {
     let id = envelope.from
     let term = envelope.message.term
     if term > sender.currentTerm {
       report(
         .messageMatchesSender,
-        "\(id) sent a message of term \(term), and was in term \(sender.currentTerm).", [id])
+        "\(id) sent a message with term \(term) while it was in term \(sender.currentTerm).", [id],
+        expected: "term \(sender.currentTerm)", actual: "term \(term)")
     }
-    let mayAskFirst = durableLogs[id] != nil && envelope.message.base is RequestVote
-    if term > highestSentTerms[id.number - 1], !mayAskFirst || disk.currentTerm >= term {
+    let maySendBeforeSaving = durableLogs[id] != nil && envelope.message.base is RequestVote
+    if term > highestSentTerms[id.number - 1], !maySendBeforeSaving || disk.currentTerm >= term {
       highestSentTerms[id.number - 1] = term
     }
-    if disk.currentTerm < term, !mayAskFirst {
+    if disk.currentTerm < term, !maySendBeforeSaving {
       report(
-        .durableTermAndVote,
-        "\(id) sent a message of term \(term), and its disk knew term \(disk.currentTerm).", [id])
+        .durableTermAndVote, "\(id) sent a message with term \(term) before persisting that term.",
+        [id], expected: "currentTerm \(term) on disk",
+        actual: "currentTerm \(disk.currentTerm) on disk")
     }
     switch (envelope.message.base, envelope.request?.base) {
     case (let request as RequestVote, _):
       checkCandidateID(request, id)
-      if !mayAskFirst || disk.currentTerm == term && disk.votedFor == id {
+      if !maySendBeforeSaving || disk.currentTerm == term && disk.votedFor == id {
         checkVote(request.candidateID, in: request.term, by: id, disk: disk)
       }
     case (let reply as RequestVote.Reply, let request as RequestVote):
@@ -52,15 +53,19 @@ extension InvariantChecker {
   private mutating func checkCandidateID(_ request: RequestVote, _ id: ServerID) {
     guard request.candidateID != id else { return }
     report(
-      .messageMatchesSender, "\(id) asked for votes in the name of \(request.candidateID).", [id])
+      .messageMatchesSender, "\(id) sent RequestVote with another server's ID.", [id],
+      expected: "candidateID \(id)", actual: "candidateID \(request.candidateID)")
   }
 
-  /// Only a leader may send entries or a snapshot. A server with a majority's votes is one, even if
-  /// it was deposed before its host could see it lead.
+  /// Checks that entries or a snapshot come from a leader.
+  ///
+  /// A server with a quorum of votes counts, even if it stepped down before its host saw it lead.
   private mutating func checkSenderIsLeader(_ request: any RaftRequest, from id: ServerID) -> Bool {
     let (name, term) = (AnyMessage(request).kind, request.term)
     if request.sender != id {
-      report(.messageMatchesSender, "\(id) sent \(name) in the name of \(request.sender).", [id])
+      report(
+        .messageMatchesSender, "\(id) sent \(name) with another server's ID.", [id],
+        expected: "leaderID \(id)", actual: "leaderID \(request.sender)")
     }
     let members = logs.members(of: id)
     let isLeader = withTerm(term) { record in
@@ -71,7 +76,8 @@ extension InvariantChecker {
     }
     if !isLeader {
       report(
-        .messageMatchesSender, "\(id) sent \(name) of term \(term), which it did not lead.", [id])
+        .messageMatchesSender, "\(id) sent \(name) in term \(term), but wasn't that term's leader.",
+        [id], expected: "no \(name) from \(id)", actual: "\(name) with term \(term)")
     }
     return isLeader
   }
@@ -82,9 +88,9 @@ extension InvariantChecker {
       return
     }
     report(
-      .committedOnQuorum,
-      "\(id) sent a snapshot up to index \(index) of term \(term), and that is not committed.",
-      [id])
+      .committedOnQuorum, "\(id) sent a snapshot that includes uncommitted entries.", [id],
+      expected: "a snapshot of committed entries (up to index \(commits.index))",
+      actual: "a snapshot up to index \(index) (term \(term))")
   }
 
   private mutating func checkAppendEntries(
@@ -94,37 +100,40 @@ extension InvariantChecker {
     if durableLogs[id] != nil, disk.currentTerm == request.term, disk.votedFor != id {
       report(
         .durableTermAndVote,
-        "\(id) leads term \(request.term), and its disk does not know that it voted for itself.",
-        [id])
+        "\(id) acted as leader in term \(request.term) before persisting its vote for itself.",
+        [id], expected: "votedFor \(id) on disk",
+        actual: "votedFor \(disk.votedFor.shortDescription) on disk")
     }
-    let leads = sender.role == .leader && sender.currentTerm == request.term
-    if let log = leads ? sender.log : withTerm(request.term, { $0.leaderLog }) {
+    let isLeader = sender.role == .leader && sender.currentTerm == request.term
+    if let log = isLeader ? sender.log : withTerm(request.term, { $0.leaderLog }) {
       checkEntries(request, id, against: log)
     }
-    if leads, durableLogs[id] == nil, let last = request.entries.last,
+    if isLeader, durableLogs[id] == nil, let last = request.entries.last,
       !disk.log.hasEntry(request.lastIndex, term: last.term)
     {
       report(
         .durableEntries,
-        "\(id) sent its entries up to index \(request.lastIndex), and its disk "
-          + LogHistory.describe(disk.log, at: request.lastIndex) + ".", [id])
+        "\(id) sent entries up to index \(request.lastIndex) before persisting them.", [id],
+        expected: "a log on disk with term \(last.term) at index \(request.lastIndex)",
+        actual: "a log on disk that " + LogHistory.describe(disk.log, at: request.lastIndex))
     }
     if request.leaderCommit > commits.index {
       report(
-        .committedOnQuorum,
-        "\(id) told that the entries up to index \(request.leaderCommit) are committed: "
-          + "those up to \(commits.index) are.", [id])
+        .committedOnQuorum, "\(id) sent a leaderCommit that covers uncommitted entries.", [id],
+        expected: "leaderCommit at most \(commits.index)",
+        actual: "leaderCommit \(request.leaderCommit)")
     }
   }
 
-  /// What a leader sends is a piece of its log, in its place.
+  /// Checks that a request is a contiguous slice of the leader's log.
   private mutating func checkEntries(_ request: AppendEntries, _ id: ServerID, against log: Log) {
     let previous = request.prevLogIndex
     guard log.hasEntry(previous, term: request.prevLogTerm) else {
       return report(
         .messageMatchesSender,
-        "\(id) sent AppendEntries after index \(previous) of term \(request.prevLogTerm), "
-          + "and its log " + LogHistory.describe(log, at: previous) + ".", [id])
+        "\(id) sent AppendEntries with a prevLogIndex and prevLogTerm that don't match its log.",
+        [id], expected: "a log with term \(request.prevLogTerm) at index \(previous)",
+        actual: "a log that " + LogHistory.describe(log, at: previous))
     }
     var index = previous
     for entry in request.entries {
@@ -132,13 +141,13 @@ extension InvariantChecker {
       guard index > log.baseIndex, log[index] != entry else { continue }
       return report(
         .messageMatchesSender,
-        "\(id) sent AppendEntries with “\(Trace.abbreviated(entry.command))” of term \(entry.term) "
-          + "for index \(index), and its log " + LogHistory.describe(log, at: index) + ".", [id])
+        "\(id) sent an entry for index \(index) that doesn't match its own log.", [id],
+        expected: log[index].map { "\($0.command.quoted) (term \($0.term))" } ?? "no entry",
+        actual: "\(entry.command.quoted) (term \(entry.term))")
     }
   }
 
-  /// A success says that the log agrees with the leader's as far as the message reached, and it
-  /// must still say so after a crash.
+  /// Checks that an acknowledgment would still be true after a crash.
   private mutating func checkAcknowledgment(
     _ match: LogIndex, of term: Term, _ id: ServerID, to request: any RaftRequest,
     disk: PersistentState
@@ -146,23 +155,27 @@ extension InvariantChecker {
     if !disk.log.hasEntry(match, term: term) {
       return report(
         .durableEntries,
-        "\(id) told \(request.sender) that it holds index \(match) of term \(term), "
-          + "and its disk " + LogHistory.describe(disk.log, at: match) + ".", [id])
+        "\(id) acknowledged index \(match) to \(request.sender) without having persisted it.", [id],
+        expected: "a log on disk with term \(term) at index \(match)",
+        actual: "a log on disk that " + LogHistory.describe(disk.log, at: match))
     }
     withTerm(request.term) { record in
       record.acknowledged[id.number - 1] = max(record.acknowledged[id.number - 1], match)
     }
   }
 
-  /// A rule may apply later than it commits: so the second delivery may still apply entries.
+  /// Checks that a duplicate changes nothing except `lastApplied`, which may lag behind commits.
   mutating func checkDuplicateDelivery(_ envelope: Envelope, after: ServerState, again: ServerState)
   {
     var (once, twice) = (after.report, again.report)
     once.lastApplied = twice.lastApplied
     guard once != twice else { return }
+    let change = twice.firstChange(since: once)
     report(
       .idempotentDelivery,
-      "\(envelope.to) received the same message of \(envelope.from) twice in a row, "
-        + "and the second time it changed again.", [envelope.to])
+      "\(envelope.to) received the same message from \(envelope.from) twice in a row, "
+        + "and the duplicate changed its state.", [envelope.to],
+      expected: change.map { "\($0.name) \($0.old.shortDescription)" } ?? "no change",
+      actual: change.map { "\($0.name) \($0.new.shortDescription)" } ?? twice.shortDescription)
   }
 }

@@ -1,13 +1,11 @@
 internal import Contracts
 internal import Raft
 
-/// The invariants whose breach no correct cluster can show, checked as things happen.
+/// Checks Raft's safety invariants as a run unfolds.
 ///
-/// Each looks at what a step has changed and at a history of what was before, never at whole
-/// states. `changed` sees every difference between two reports, `saved` every disk, `leaving` every
-/// message with its sender's disk, and `applied` every commit that was read. What concerns
-/// elections stands in Invariants+Elections, what concerns logs in Invariants+Logs, what concerns
-/// commits in Invariants+Commits, and what concerns messages in Invariants+Messages.
+/// The checks are incremental: each compares what one step changed against the recorded history.
+/// `checkChange` sees every state change, `recordSave` every write to disk, `checkOutgoing` every
+/// message, and `checkApplied` every applied entry.
 struct InvariantChecker {
   enum Kind {
     case electionSafety, leaderAppendOnly, logMatching, leaderCompleteness, stateMachineSafety
@@ -15,7 +13,7 @@ struct InvariantChecker {
     case durableTermAndVote, durableEntries, recoverableDisk
     case validVote, messageMatchesSender, idempotentDelivery, appliedInOrder
 
-    /// The numbers are those of the list that the graders share.
+    /// The number by which graders and tests refer to the invariant.
     var number: Int {
       switch self {
       case .electionSafety: 1
@@ -43,33 +41,32 @@ struct InvariantChecker {
       case .logMatching: "Log Matching"
       case .leaderCompleteness: "Leader Completeness"
       case .stateMachineSafety: "State Machine Safety"
-      case .monotonicTerm: "a server's term never falls"
-      case .monotonicIndices: "commitIndex and lastApplied never fall"
-      case .oneVotePerTerm: "one vote per server and term"
-      case .committedOnQuorum: "what is committed, a majority holds"
-      case .accurateMatchIndex: "matchIndex is never ahead of the truth"
-      case .durableTermAndVote: "the disk covers every promise sent"
-      case .durableEntries: "the disk covers every entry sent or acknowledged"
-      case .validVote: "a vote granted was a vote to grant"
-      case .messageMatchesSender: "a message fits its sender"
-      case .idempotentDelivery: "a message delivered again changes nothing"
-      case .appliedInOrder: "every commit in order, each once"
-      case .recoverableDisk: "a server can start from what it has synced"
+      case .monotonicTerm: "terms never decrease"
+      case .monotonicIndices: "commitIndex and lastApplied never decrease"
+      case .oneVotePerTerm: "one vote per term"
+      case .committedOnQuorum: "committed entries are on a quorum"
+      case .accurateMatchIndex: "matchIndex never overestimates"
+      case .durableTermAndVote: "terms and votes are persisted before sending"
+      case .durableEntries: "entries are persisted before they're sent or acknowledged"
+      case .validVote: "only valid votes are granted"
+      case .messageMatchesSender: "messages match their sender's state"
+      case .idempotentDelivery: "duplicate messages change nothing"
+      case .appliedInOrder: "entries are applied once, in order"
+      case .recoverableDisk: "a server can recover from its disk"
       }
     }
   }
 
-  /// What is known of a term.
+  /// What has been observed about one term.
   struct TermRecord {
     var leader: ServerID?
-    /// The leader's log, as last seen while it led.
+    /// The leader's log when it was last observed as leader.
     var leaderLog: Log?
-    /// Whom each server has promised its vote, by messages that have left it.
+    /// The vote that each server has sent in a message.
     var votes: [ServerID?]
-    /// How far each server's disk held the log of this term's leader, with an entry of this term at
-    /// the end, while the server was in this term.
+    /// For each server, the last entry from this term that it persisted while in this term.
     var stored: [LogIndex]
-    /// How far each server has acknowledged that log, truly.
+    /// For each server, the highest index that it has truthfully acknowledged.
     var acknowledged: [LogIndex]
 
     init(servers: Int) {
@@ -82,32 +79,35 @@ struct InvariantChecker {
   private(set) var violations: [InvariantViolation] = []
   var time = Duration.zero
   private var terms: [Term: TermRecord] = [:]
-  /// The last terms whose leader's log is kept. Messages of earlier terms no longer leave a server.
+  /// The terms for which the leader's log is retained. Older terms no longer produce messages.
   private var recentTerms: [Term] = []
   /// The highest term in which each server has sent a message.
   var highestSentTerms: [Term]
   var logs: LogHistory
   var commits = CommitHistory()
-  /// The logs on the disks of servers that save by themselves.
+  /// The log on disk of each server that manages its own persistence.
   var durableLogs: [ServerID: Log] = [:]
 
-  /// No more breaches of one kind than these are kept: a broken server makes many, and they say
-  /// nothing new.
+  /// A buggy server violates the same invariant repeatedly, and the repeats add nothing.
   private static let maxViolationsPerKind = 5
 
-  /// - Parameter founders: the servers that begin the cluster; nil for all.
+  /// - Parameter initialMembers: The initial configuration, or nil for all servers.
   init(servers: Int, initialMembers: [ServerID]? = nil) {
     highestSentTerms = Array(repeating: 0, count: servers)
     let all = (1...servers).map { ServerID($0) }
     logs = LogHistory(servers: servers, initialMembers: initialMembers ?? all)
   }
 
-  mutating func report(_ kind: Kind, _ sentence: String, _ servers: [ServerID]) {
-    let known = violations.count { $0.name == kind.name }
-    guard known < Self.maxViolationsPerKind else { return }
+  mutating func report(
+    _ kind: Kind, _ summary: String, _ servers: [ServerID], expected: String, actual: String
+  ) {
+    guard violations.count(where: { $0.name == kind.name }) < Self.maxViolationsPerKind else {
+      return
+    }
     violations.append(
       InvariantViolation(
-        number: kind.number, name: kind.name, summary: sentence, servers: servers, time: time))
+        number: kind.number, name: kind.name, summary: summary, expected: expected, actual: actual,
+        servers: servers, time: time))
   }
 
   mutating func withTerm<Result>(
@@ -116,7 +116,7 @@ struct InvariantChecker {
     body(&terms[term, default: TermRecord(servers: highestSentTerms.count)])
   }
 
-  /// Notes that a term has a leader, and lets go of the log of a leader of long ago.
+  /// Records that a term has a leader, and releases the oldest retained leader log.
   mutating func recordLeaderTerm(_ term: Term) {
     recentTerms.append(term)
     if recentTerms.count > 2 * highestSentTerms.count {
@@ -125,32 +125,31 @@ struct InvariantChecker {
   }
 }
 
-// MARK: - What a server is
+// MARK: - Server state
 
 extension InvariantChecker {
-  /// A server begins a life, with what was on its disk.
+  /// Checks the state that a server recovered when it started.
   ///
-  /// - Parameter savesItself: whether it has files of its own. Such a server may ask for votes, and
-  ///   a leader may send entries, before its own disk knows of them, as long as it does not count
-  ///   itself.
-  mutating func checkStart(_ id: ServerID, _ situation: ServerState, savesItself: Bool = false) {
-    if savesItself { durableLogs[id] = situation.log }
-    // A server alone tells no other server of its entries. One that it had not saved never was.
-    if savesItself, highestSentTerms.count == 1 {
+  /// - Parameter ownsDisk: Whether the server manages its own persistence. If so, it may send
+  ///   RequestVote or entries before they're durable, as long as it doesn't count itself yet.
+  mutating func checkStart(_ id: ServerID, _ state: ServerState, ownsDisk: Bool = false) {
+    if ownsDisk { durableLogs[id] = state.log }
+    // A single server never shares its entries, so any that it hadn't persisted are simply gone.
+    if ownsDisk, highestSentTerms.count == 1 {
       logs = LogHistory(servers: 1, initialMembers: [id])
     }
-    let log = situation.log
-    // With the first look at a server, the run begins: a snapshot is from the time before it.
+    let log = state.log
+    // A snapshot that's present the first time a server starts was committed before the run.
     if log.baseIndex > 0, logs.log(of: id).lastIndex == 0 {
       commits.recordCommit(log.baseIndex, in: log.baseTerm, from: log)
     }
-    if let snapshot = situation.persistent.snapshot { logs.restore(id, from: snapshot) }
-    checkStartingTerm(id, situation)
-    checkLog(id, to: situation, mayBeAhead: savesItself)
-    recordStored(id, situation.persistent)
+    if let snapshot = state.persistent.snapshot { logs.restore(id, from: snapshot) }
+    checkStartingTerm(id, state)
+    checkLog(id, to: state, mayBeAhead: ownsDisk)
+    recordStored(id, state.persistent)
   }
 
-  /// A server is seen to be different from the last time in this life.
+  /// Checks a state change within one incarnation of a server.
   mutating func checkChange(_ id: ServerID, from before: ServerState, to after: ServerState) {
     if let snapshot = after.persistent.snapshot, snapshot != before.persistent.snapshot {
       logs.restore(id, from: snapshot)
@@ -159,7 +158,9 @@ extension InvariantChecker {
     if after.currentTerm < before.currentTerm {
       report(
         .monotonicTerm,
-        "\(id) went from term \(before.currentTerm) back to term \(after.currentTerm).", [id])
+        "\(id) went from term \(before.currentTerm) back to term \(after.currentTerm).", [id],
+        expected: "currentTerm at least \(before.currentTerm)",
+        actual: "currentTerm \(after.currentTerm)")
     }
     if before.role == .leader || after.role == .leader {
       checkLeadership(id, from: before, to: after, kept: change.kept)
@@ -167,14 +168,16 @@ extension InvariantChecker {
     checkIndices(id, from: before, to: after)
   }
 
-  /// What a server's disk holds is another than before.
+  /// Records a change to a server's durable state.
   mutating func recordSave(_ id: ServerID, _ disk: PersistentState) {
     if durableLogs[id] != nil { durableLogs[id] = disk.log }
     recordStored(id, disk)
   }
 
-  /// A server that saves by itself would not start from what it has synced.
+  /// Reports that a server couldn't recover from the data it had synced.
   mutating func reportOpenFailure(_ id: ServerID, because error: any Error) {
-    report(.recoverableDisk, "\(id) cannot start from what it has synced: \(error).", [id])
+    report(
+      .recoverableDisk, "\(id) can't restart from the data it synced to disk.", [id],
+      expected: "open() succeeds", actual: "open() throws: \(error)")
   }
 }

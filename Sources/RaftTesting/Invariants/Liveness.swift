@@ -1,36 +1,34 @@
 public import Raft
 internal import Tracing
 
-/// A time during which one leader was known to every server that it could reach, a quorum of all.
+/// A period during which a quorum, including every reachable server, recognized the same leader.
 public struct LeaderAgreement: Hashable, Sendable {
   public let leader: ServerID
   public let term: Term
   public let from: Duration
-  /// Nil while it lasts.
+  /// Nil if the period hasn't ended.
   public internal(set) var until: Duration?
 }
 
-/// What a cluster's liveness is judged by.
+/// The measurements used to grade a cluster's liveness.
 public struct Liveness: Hashable, Sendable {
-  /// Every agreement on a leader, in order.
   public internal(set) var agreements: [LeaderAgreement] = []
-  /// When a term was seen for the first time that is higher than all before.
+  /// Each time at which the cluster's highest term increased.
   public internal(set) var termIncreaseTimes: [Duration] = []
   public internal(set) var highestTerm: Term = 0
-  /// How many messages were sent in each virtual second, from the first on.
+  /// The number of messages sent in each second of virtual time.
   public internal(set) var messagesPerSecond: [Int] = []
 
-  /// The agreement that lasts now.
+  /// The current agreement, if there is one.
   public var agreement: LeaderAgreement? {
     agreements.last.flatMap { $0.until == nil ? $0 : nil }
   }
 
-  /// How often the highest term has risen since `time`.
+  /// Returns how many times the highest term has increased since `time`.
   public func termChanges(since time: Duration) -> Int {
     termIncreaseTimes.reversed().prefix { $0 >= time }.count
   }
 
-  /// All messages sent so far.
   public var messageCount: Int { messagesPerSecond.reduce(0, +) }
 
   mutating func recordMessage(at nanoseconds: Int64) {
@@ -46,9 +44,9 @@ public struct Liveness: Hashable, Sendable {
   }
 
   mutating func recordAgreement(_ agreed: (leader: ServerID, term: Term)?, at time: Duration) {
-    let present = agreement
-    if present?.leader == agreed?.leader, present?.term == agreed?.term { return }
-    if present != nil { agreements[agreements.count - 1].until = time }
+    let current = agreement
+    if current?.leader == agreed?.leader, current?.term == agreed?.term { return }
+    if current != nil { agreements[agreements.count - 1].until = time }
     if let agreed {
       agreements.append(LeaderAgreement(leader: agreed.leader, term: agreed.term, from: time))
     }
@@ -56,15 +54,16 @@ public struct Liveness: Hashable, Sendable {
 }
 
 extension Cluster {
-  /// A server is seen to be different from the last time.
+  /// Traces and checks an observed change in a server's state.
   func stateDidChange(
-    of life: Incarnation, from before: ServerState, to after: ServerState, recordsChange: Bool
+    of incarnation: Incarnation, from before: ServerState, to after: ServerState,
+    recordsChange: Bool
   ) {
-    if recordsChange { record(.changed(life.id, from: before.report, to: after.report)) }
-    record(.role(life.id, from: before.report, to: after.report))
+    if recordsChange { record(.changed(incarnation.id, from: before.report, to: after.report)) }
+    record(.role(incarnation.id, from: before.report, to: after.report))
     liveness.recordTerm(after.currentTerm, at: now)
-    life.consumer.recordSnapshot(after.persistent.snapshot, since: before.lastApplied)
-    checkInvariants { $0.checkChange(life.id, from: before, to: after) }
+    incarnation.consumer.recordSnapshot(after.persistent.snapshot, since: before.lastApplied)
+    checkInvariants { $0.checkChange(incarnation.id, from: before, to: after) }
     if before.role != after.role || before.currentTerm != after.currentTerm {
       updateAgreement()
     } else if before.commitIndex != after.commitIndex {
@@ -72,25 +71,25 @@ extension Cluster {
     }
   }
 
-  /// A rule was called by the host.
+  /// Traces and checks a handler call that the host made.
   ///
-  /// - Parameter told: what the events have told of the server so far; nil where that is `before`.
+  /// - Parameter lastRecorded: The server's latest state in the trace, if that isn't `before`.
   func recordCall(
-    _ call: HostCall, of life: Incarnation, before: ServerState, after: ServerState,
+    _ call: HostCall, of incarnation: Incarnation, before: ServerState, after: ServerState,
     lastRecorded: ServerState? = nil
   ) {
-    record(.called(life.id, call, before: lastRecorded ?? before, after: after))
-    checkInvariants { $0.checkCall(call, on: life.id, before: before) }
+    record(.called(incarnation.id, call, before: lastRecorded ?? before, after: after))
+    checkInvariants { $0.checkCall(call, on: incarnation.id, before: before) }
     guard case .deliver(let request, from: _, let reply) = call,
       request.base is AppendEntries || request.base is InstallSnapshot, reply.term == request.term
     else { return }
-    life.leaseExpiration = now + options.minElectionTimeout
-    guard life.lastLeaderTerm != request.term else { return }
-    life.lastLeaderTerm = request.term
+    incarnation.leaseExpiration = now + options.minElectionTimeout
+    guard incarnation.lastLeaderTerm != request.term else { return }
+    incarnation.lastLeaderTerm = request.term
     updateAgreement()
   }
 
-  /// Looks whether the servers agree on a leader, after something that bears on it.
+  /// Reevaluates whether the servers agree on a leader.
   func updateAgreement() {
     liveness.recordAgreement(agreedLeader(), at: now)
     wakeWaiters()
@@ -99,29 +98,29 @@ extension Cluster {
   private func agreedLeader() -> (leader: ServerID, term: Term)? {
     var best: (leader: ServerID, term: Term)?
     for machine in machines where machine.isRunning {
-      guard let situation = machine.incarnation?.state, situation.role == .leader,
-        best.map({ situation.currentTerm > $0.term }) ?? true,
-        isRecognized(machine, in: situation.currentTerm)
+      guard let state = machine.incarnation?.state, state.role == .leader,
+        best.map({ state.currentTerm > $0.term }) ?? true,
+        isRecognized(machine, in: state.currentTerm)
       else { continue }
-      best = (machine.id, situation.currentTerm)
+      best = (machine.id, state.currentTerm)
     }
     return best
   }
 
-  /// Whether every server within this leader's reach has heard of it, and they are a quorum.
+  /// Returns whether every server that the leader can reach recognizes it, and they form a quorum.
   private func isRecognized(_ leader: SimulatedMachine, in term: Term) -> Bool {
     let members = invariants.logs.members(of: leader.id)
-    var reached = members.contains(leader.id) ? 1 : 0
+    var supporterCount = members.contains(leader.id) ? 1 : 0
     for machine in machines
     where machine !== leader && machine.isRunning && members.contains(machine.id) {
       guard network.isOpen(from: leader.id, to: machine.id),
         network.isOpen(from: machine.id, to: leader.id)
       else { continue }
-      guard let life = machine.incarnation, life.lastLeaderTerm == term,
-        life.state?.currentTerm == term
+      guard let incarnation = machine.incarnation, incarnation.lastLeaderTerm == term,
+        incarnation.state?.currentTerm == term
       else { return false }
-      reached += 1
+      supporterCount += 1
     }
-    return Quorum(of: members.count).isReached(by: reached)
+    return Quorum(of: members.count).isReached(by: supporterCount)
   }
 }

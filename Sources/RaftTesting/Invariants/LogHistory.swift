@@ -1,42 +1,43 @@
 internal import Raft
 
-/// What tells an entry from all others (§5.3).
+/// The index and term that uniquely identify a log entry (§5.3).
 struct EntryID: Hashable {
   let index: LogIndex
   let term: Term
 }
 
-/// Every entry that was ever seen in a log, and what stood before it: what Log Matching is about.
+/// Every entry ever observed in any log, along with its predecessor, for checking Log Matching.
 ///
-/// Each entry has a number that stands for itself and all before it. So whether two logs agree up
-/// to an index is one comparison, and a server that appends costs what it appends.
+/// Each entry gets a number that identifies the entire prefix ending with it. Comparing two
+/// prefixes therefore takes constant time, and the cost of an update is proportional to the new
+/// entries.
 struct LogHistory {
   private struct KnownEntry {
     let number: Int
     let server: ServerID
-    /// What stood before it, and its command. Both are nil of an entry that was only seen as the
-    /// last one of a snapshot.
+    /// The previous entry's number and this entry's command. Nil if the entry has only been
+    /// observed as the last one in a snapshot.
     var entry: (previous: Int, command: Command)?
   }
 
-  /// What is wrong with an entry that a server has taken into its log.
+  /// A way in which a newly appended entry violates Log Matching.
   enum Mismatch {
-    /// Another entry was seen of this index and term, in another server's log.
+    /// The given server had a different command with the same index and term.
     case differentCommand(Command, ServerID)
-    /// The same entry was seen, and another one before it.
+    /// The given server had the same entry after a different prefix.
     case differentPrefix(ServerID)
   }
 
-  /// The servers that the cluster has, from an entry on.
+  /// A configuration and the index at which it takes effect.
   typealias Configuration = (from: LogIndex, servers: [ServerID])
 
-  /// A server's log as last seen, across its lives.
+  /// A server's most recently observed log, which survives restarts.
   private struct ObservedLog {
     var log = Log()
-    /// The number of the log's base, and those of its entries.
+    /// The prefix number of the log's base. `numbers` has one for each entry after it.
     var base = 0
     var numbers: [Int] = []
-    /// As this log tells it.
+    /// The configurations in this log.
     var members: [Configuration]
   }
 
@@ -52,7 +53,7 @@ struct LogHistory {
 
   func log(of id: ServerID) -> Log { observedLogs[id.number - 1].log }
 
-  /// All memberships that a server's log tells, in order. It goes by the last one.
+  /// Returns the configurations in a server's log, in order. The server uses the last one.
   func configurations(of id: ServerID) -> [Configuration] {
     observedLogs[id.number - 1].members
   }
@@ -61,14 +62,14 @@ struct LogHistory {
     observedLogs[id.number - 1].members.last?.servers ?? []
   }
 
-  /// A server goes on from a snapshot, and from what that says of the cluster.
+  /// Replaces the configurations that a snapshot covers with the snapshot's own.
   mutating func restore(_ id: ServerID, from snapshot: Snapshot) {
     let last = snapshot.lastIncludedIndex
     observedLogs[id.number - 1].members.removeAll { $0.from <= last }
     observedLogs[id.number - 1].members.insert((last, snapshot.servers), at: 0)
   }
 
-  /// Follows a server's log to where it is now, and says what changed.
+  /// Records a server's current log, and returns what changed.
   mutating func update(
     _ id: ServerID, to log: Log, onMismatch: (LogIndex, LogEntry, Mismatch) -> Void
   ) -> Log.Change {
@@ -81,25 +82,23 @@ struct LogHistory {
     while let last = observedLogs[offset].members.last, last.from > numbered {
       observedLogs[offset].members.removeLast()
     }
-    // The server crashed before its first snapshot was saved, and has its whole log again.
+    // The server crashed before persisting its first snapshot, so it has its whole log again.
     if observedLogs[offset].members.isEmpty { observedLogs[offset].members = [(0, initialMembers)] }
     var index = numbered
     for entry in numbered == change.kept ? change.appended : log.suffix(from: numbered.next) {
       index = index.next
       let previous = observedLogs[offset].numbers.last ?? observedLogs[offset].base
-      let (number, problem) = register(entry, at: index, after: previous, by: id)
+      let (number, mismatch) = register(entry, at: index, after: previous, by: id)
       observedLogs[offset].numbers.append(number)
       if let servers = entry.command.servers {
         observedLogs[offset].members.append((index, servers))
       }
-      if let problem { onMismatch(index, entry, problem) }
+      if let mismatch { onMismatch(index, entry, mismatch) }
     }
     return change
   }
 
-  /// Lets the numbers of a log begin where it begins now.
-  ///
-  /// - Returns: the last index that has a number.
+  /// Realigns a log's prefix numbers with its new base, and returns the last index that has one.
   private mutating func rebase(_ offset: Int, to log: Log) -> LogIndex {
     let old = observedLogs[offset]
     if log.baseIndex > 0 || old.log.baseIndex > 0 {
@@ -125,7 +124,8 @@ struct LogHistory {
     return count
   }
 
-  /// The entry's number: a new one, too, where it does not fit what was seen before.
+  /// Returns the entry's prefix number. An entry that conflicts with an earlier one gets a new
+  /// number.
   private mutating func register(
     _ entry: LogEntry, at index: LogIndex, after previous: Int, by id: ServerID
   ) -> (Int, Mismatch?) {
@@ -147,19 +147,19 @@ struct LogHistory {
 }
 
 extension LogHistory {
-  /// What a log has at an index, in words: "has term 3 there", "ends at index 4".
+  /// Describes a log at an index, as in "has term 3 at index 5" or "ends at index 4".
   static func describe(_ log: Log, at index: LogIndex) -> String {
-    if index < log.baseIndex { return "begins after index \(log.baseIndex)" }
+    if index < log.baseIndex { return "starts after index \(log.baseIndex)" }
     guard let term = log.term(at: index) else {
       return log.isEmpty ? "is empty" : "ends at index \(log.lastIndex)"
     }
-    return "has an entry of term \(term) there"
+    return "has term \(term) at index \(index)"
   }
 }
 
 extension Log {
-  /// Whether this log has an entry, or had it. What is in a snapshot was committed, so it was the
-  /// same in all logs.
+  /// Returns whether the log contains the entry or has compacted it. Compacted entries were
+  /// committed, so they're the same in every log.
   func hasEntry(_ index: LogIndex, term: Term) -> Bool {
     index < baseIndex || self.term(at: index) == term
   }

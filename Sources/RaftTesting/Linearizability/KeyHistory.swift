@@ -1,6 +1,6 @@
 internal import Contracts
 
-/// The operations on one key, as the search wants them.
+/// The operations on a single key.
 struct KeyHistory {
   let all: [ClientOperation]
 
@@ -11,25 +11,26 @@ struct KeyHistory {
       Subhistory(certain: Set(all.indices.filter { all[$0].hasResponse })), budget: budget)
   }
 
-  /// A part of the operations. It never assumes more than is known: if the part has no order, the
-  /// whole history has none either.
+  /// A weaker version of the history: if it isn't linearizable, neither is the whole.
   private struct Subhistory {
-    /// The operations whose answers count. A write among the others may take effect after its call,
-    /// or never.
+    /// The operations whose responses must be explained. Any other write may take effect at any
+    /// time after its call, or never.
     var certain: Set<Int>
-    /// Operations that returned before `start` are left out; the key may have any value then.
+    /// Operations that returned before this time are omitted, and the key may start with any value.
     var start = Int64.min
     var end = Int64.max
   }
 
-  private func searchResult(_ part: Subhistory, budget: Int) -> LinearizationSearch.Result {
-    let numbers = all.indices.filter { all[$0].called <= part.end && !hasReturned($0, part.start) }
+  private func searchResult(_ subhistory: Subhistory, budget: Int) -> LinearizationSearch.Result {
+    let numbers = all.indices.filter {
+      all[$0].called <= subhistory.end && !hasReturned($0, subhistory.start)
+    }
     let values = ValueTable(numbers.map { all[$0] })
     var searched: [Int] = []
     var operations: [LinearizationSearch.Operation] = []
     for number in numbers {
       let operation = all[number]
-      let isCertain = part.certain.contains(number) && operation.called >= part.start
+      let isCertain = subhistory.certain.contains(number) && operation.called >= subhistory.start
       if isCertain, operation.hasMismatchedResponse { return .stuck(number) }
       guard let effect = values.effect(of: operation, isCertain: isCertain) else { continue }
       searched.append(number)
@@ -38,11 +39,11 @@ struct KeyHistory {
           effect: effect, called: operation.called,
           returned: isCertain ? operation.returned : nil))
     }
-    let isWhole = all.allSatisfy { $0.called >= part.start }
+    let isWhole = all.allSatisfy { $0.called >= subhistory.start }
     var search = LinearizationSearch(
       operations, from: isWhole ? [LinearizationSearch.noValue] : values.all, budget: budget)
-    let finding = search.run()
-    return if case .stuck(let index) = finding { .stuck(searched[index]) } else { finding }
+    let result = search.run()
+    return if case .stuck(let index) = result { .stuck(searched[index]) } else { result }
   }
 
   private func hasReturned(_ number: Int, _ time: Int64) -> Bool {
@@ -50,33 +51,36 @@ struct KeyHistory {
   }
 }
 
-// MARK: - A few operations that say it all
+// MARK: - Minimal counterexamples
 
 extension KeyHistory {
-  /// How many searches, and how long each, finding a small set of operations may cost.
+  /// Limits on minimization: the number of searches, and the steps in each.
   private static let maxSearchCount = 300
   private static let budget = 10_000
 
-  /// A small set of operations that has no order whatever the others did; the last of them is the
-  /// one whose answer can't be.
+  /// Returns a small set of operations that isn't linearizable regardless of the others. The last
+  /// one has the impossible response.
   ///
-  /// Writes explain more than reads do, so reads are taken in only where writes are not enough. It
-  /// looks at the last few operations first, then at twice as many, and so on. Then it takes away
-  /// every operation without which there is still no order.
+  /// Writes make a clearer explanation, so reads are included only if writes aren't enough. The
+  /// window of recent operations doubles until it contains a violation, and is then minimized.
   func core(endingWith last: Int) -> [ClientOperation] {
     let before = all.indices.filter {
       all[$0].hasResponse && all[$0].returned <= all[last].returned
     }
     .sorted { (all[$0].called, $0) < (all[$1].called, $1) }
     let writes = before.filter { $0 == last || all[$0].isWrite }
-    var searches = Self.maxSearchCount
+    var searchesLeft = Self.maxSearchCount
     for candidates in [writes, before] {
       var size = 2
       while true {
         let kept = Array(candidates.suffix(size))
-        var part = Subhistory(certain: Set(kept), end: all[last].returned)
-        if kept.count < before.count, let first = kept.first { part.start = all[first].called }
-        if isStuck(part, &searches) { return counterexample(minimize(part, &searches), last) }
+        var subhistory = Subhistory(certain: Set(kept), end: all[last].returned)
+        if kept.count < before.count, let first = kept.first {
+          subhistory.start = all[first].called
+        }
+        if isStuck(subhistory, &searchesLeft) {
+          return counterexample(minimize(subhistory, &searchesLeft), last)
+        }
         if size >= candidates.count { break }
         size *= 2
       }
@@ -84,24 +88,24 @@ extension KeyHistory {
     return counterexample(Set(before), last)
   }
 
-  private func isStuck(_ part: Subhistory, _ searches: inout Int) -> Bool {
-    guard searches > 0 else { return false }
-    searches -= 1
-    return if case .stuck = searchResult(part, budget: Self.budget) { true } else { false }
+  private func isStuck(_ subhistory: Subhistory, _ searchesLeft: inout Int) -> Bool {
+    guard searchesLeft > 0 else { return false }
+    searchesLeft -= 1
+    return if case .stuck = searchResult(subhistory, budget: Self.budget) { true } else { false }
   }
 
-  /// Takes away as much as can be, in larger pieces first.
-  private func minimize(_ part: Subhistory, _ searches: inout Int) -> Set<Int> {
-    var part = part
-    var core = part.certain.sorted { (all[$0].called, $0) < (all[$1].called, $1) }
+  /// Removes as many operations as possible while preserving the violation, large chunks first.
+  private func minimize(_ subhistory: Subhistory, _ searchesLeft: inout Int) -> Set<Int> {
+    var subhistory = subhistory
+    var core = subhistory.certain.sorted { (all[$0].called, $0) < (all[$1].called, $1) }
     var size = max(core.count / 2, 1)
-    while searches > 0 {
+    while searchesLeft > 0 {
       var start = 0
       var isSmaller = false
       while start < core.count, core.count > 1 {
         let rest = Array(core[..<start] + core[min(start + size, core.count)...])
-        part.certain = Set(rest)
-        if !rest.isEmpty, isStuck(part, &searches) {
+        subhistory.certain = Set(rest)
+        if !rest.isEmpty, isStuck(subhistory, &searchesLeft) {
           core = rest
           isSmaller = true
         } else {
@@ -114,29 +118,30 @@ extension KeyHistory {
     return Set(core)
   }
 
-  /// The operations in order, the last one last; with them, the write of the value that it found.
+  /// Returns the operations in order, with the impossible one last and the write it observed
+  /// included.
   private func counterexample(_ core: Set<Int>, _ last: Int) -> [ClientOperation] {
     let sorted = core.sorted { (all[$0].called, $0) < (all[$1].called, $1) }
     let end = core.contains(last) ? last : sorted.max { all[$0].returned < all[$1].returned }
-    var told = sorted.filter { $0 != end }.map { all[$0] }
-    guard let end else { return told }
-    let start = told.first?.called ?? all[end].called
-    if let value = all[end].observedValue, !told.contains(where: { $0.mayHaveWritten(value) }),
+    var operations = sorted.filter { $0 != end }.map { all[$0] }
+    guard let end else { return operations }
+    let start = operations.first?.called ?? all[end].called
+    if let value = all[end].observedValue,
+      !operations.contains(where: { $0.mayHaveWritten(value) }),
       let source = all.last(where: {
         $0.mayHaveWritten(value) && $0.hasResponse && $0.returned < start
       })
     {
-      told.insert(source, at: 0)
+      operations.insert(source, at: 0)
     }
-    return told + [all[end]]
+    return operations + [all[end]]
   }
 }
 
 extension ClientOperation {
-  /// Whether the client got an answer.
   fileprivate var hasResponse: Bool { if case .ok = ending { true } else { false } }
 
-  /// Whether it may have changed something.
+  /// Whether the operation may have changed the key.
   fileprivate var isWrite: Bool {
     switch operation {
     case .get: false
@@ -146,7 +151,7 @@ extension ClientOperation {
     }
   }
 
-  /// The value that it found at its key.
+  /// The value that the operation saw at its key.
   var observedValue: String? {
     switch (operation, ending) {
     case (.get, .ok(.value(let value))): value
@@ -155,7 +160,6 @@ extension ClientOperation {
     }
   }
 
-  /// Whether it may have put `value` there.
   func mayHaveWritten(_ value: String) -> Bool {
     guard ending != .failed else { return false }
     return switch operation {
@@ -165,7 +169,7 @@ extension ClientOperation {
     }
   }
 
-  /// Whether the answer does not fit this kind of operation at all.
+  /// Whether the response is the wrong kind for the operation.
   var hasMismatchedResponse: Bool {
     guard case .ok(let answer) = ending else { return false }
     return switch (operation, answer) {
@@ -175,7 +179,7 @@ extension ClientOperation {
   }
 }
 
-/// The values on a key as numbers. All values that no operation looks for share one number.
+/// Maps a key's values to numbers. Values that no operation observes all share one number.
 private struct ValueTable {
   private var numbers: [String: Int] = [:]
   private static let other = 1
@@ -187,7 +191,7 @@ private struct ValueTable {
     }
   }
 
-  /// Every value there may be.
+  /// Every possible value's number.
   var all: [Int] { Array(0..<numbers.count + 2) }
 
   private mutating func register(_ value: String) {
@@ -198,7 +202,7 @@ private struct ValueTable {
     value.map { numbers[$0] ?? Self.other } ?? LinearizationSearch.noValue
   }
 
-  /// What an operation does; nil where it does nothing that matters.
+  /// Returns the operation's effect, or nil if it's irrelevant to the search.
   func effect(of operation: ClientOperation, isCertain: Bool) -> LinearizationSearch.Effect? {
     if operation.ending == .failed { return nil }
     switch operation.operation {
@@ -207,8 +211,8 @@ private struct ValueTable {
       if case .ok(.deleted(false)) = operation.ending {
         return isCertain ? .read(LinearizationSearch.noValue) : nil
       }
-      // Whether there was a value is not asked here: any would do, so that there would be far more
-      // orders to try. The checks of the store ask it.
+      // Requiring that some value existed would greatly enlarge the search. The checks of the
+      // key-value store cover that.
       return .write(LinearizationSearch.noValue)
     case .get:
       guard isCertain, case .ok(.value(let value)) = operation.ending else { return nil }

@@ -3,34 +3,37 @@ internal import Raft
 internal import Tracing
 
 extension LinearizabilityChecker {
-  /// What can't be, in one sentence: the last answer, and what was before it.
+  /// Returns one sentence about the impossible response and the operations that preceded it.
   static func summary(_ core: [ClientOperation], among all: [ClientOperation]) -> String {
-    guard let last = core.last else { return "No order explains the answers." }
-    if last.hasMismatchedResponse { return "\(describe(last)). That is no answer to it." }
-    let end = "\(describe(last)) at \(quoted(last.operation.key))"
+    guard let last = core.last else { return "No ordering of the operations explains the results." }
+    if last.hasMismatchedResponse { return "\(describe(last)), which is the wrong kind of result." }
+    let claim = "\(describe(last)) at key \(quoted(last.operation.key))"
     if let value = last.observedValue,
       !all.contains(where: { $0.mayHaveWritten(value) && $0.called <= last.returned })
     {
-      return "\(end), and no client had put that there."
+      return "\(claim), but no client had written that value."
     }
     let others = core.dropLast().sorted { ($0.returned, $0.called) < ($1.returned, $1.called) }
-    guard !others.isEmpty else { return "\(end), and that can't be." }
+    guard !others.isEmpty else { return "\(claim), which is impossible." }
     let shown = others.suffix(maxListedOperations)
-    var clauses = shown.count < others.count ? ["after \(others.count - shown.count) others"] : []
-    var before: ClientOperation?
+    let omitted = others.count - shown.count
+    var clauses = omitted > 0 ? ["after \(omitted) other operation\(omitted == 1 ? "" : "s")"] : []
+    var previous: ClientOperation?
     for other in shown {
-      let link = before.map { $0.returned < other.called ? "and then " : "and meanwhile " } ?? ""
-      clauses.append(link + describe(other, isEarlier: true))
-      before = other
+      let connector =
+        previous.map { $0.returned < other.called ? "and then " : "and meanwhile " } ?? ""
+      clauses.append(connector + describe(other, isEarlier: true))
+      previous = other
     }
-    let isConcurrent = before.map { $0.returned >= last.called } ?? false
-    return "\(end), though \(isConcurrent ? "until then " : "")\(clauses.joined(separator: ", "))."
+    let isConcurrent = previous.map { $0.returned >= last.called } ?? false
+    let reason = (isConcurrent ? "by the time it returned " : "") + clauses.joined(separator: ", ")
+    return "\(claim), even though \(reason)."
   }
 
-  /// How many operations a sentence holds, beside the last.
+  /// The most operations that a summary lists besides the impossible one.
   private static let maxListedOperations = 5
 
-  /// "Client 2 put "x"", or with `isEarlier` "client 2 had put "x"".
+  /// Returns `Client 2 put "x"`, or `client 2 had put "x"` if `isEarlier` is true.
   private static func describe(_ operation: ClientOperation, isEarlier: Bool = false) -> String {
     let (simple, perfect) = verbPhrase(operation)
     return isEarlier
@@ -38,7 +41,7 @@ extension LinearizabilityChecker {
       : "Client \(operation.client) \(simple)"
   }
 
-  /// What an operation did, and how one says that it had done so, if not with "had" alone.
+  /// Returns what an operation did in the past tense, and in the past perfect if that's irregular.
   private static func verbPhrase(_ operation: ClientOperation) -> (String, String?) {
     switch (operation.operation, operation.ending) {
     case (.put(_, let value), .ok(.done)): ("put \(quoted(value))", nil)
@@ -47,20 +50,20 @@ extension LinearizabilityChecker {
     case (.get, .ok(.value(nil))): ("found nothing", nil)
     case (.get, .ok(.value(let value))): ("read \(quoted(value))", nil)
     case (.compareAndSet(_, let expected, let value), .ok(.swapped(true))):
-      ("put \(quoted(value)) in place of \(quoted(expected))", nil)
+      ("replaced \(quoted(expected)) with \(quoted(value))", nil)
     case (.compareAndSet(_, nil, _), .ok(.swapped(false))): ("found a value", nil)
     case (.compareAndSet(_, let expected, _), .ok(.swapped(false))):
-      ("did not find \(quoted(expected))", "had not found \(quoted(expected))")
+      ("didn't find \(quoted(expected))", "had not found \(quoted(expected))")
     case (let operation, .ok(let answer)):
-      ("asked for \(quoted(operation.command.text)) and was told: \(Trace.describe(answer))", nil)
-    case (_, .failed), (_, .unknown): ("asked", nil)
+      ("sent \(quoted(operation.command.text)) and received “\(Trace.describe(answer))”", nil)
+    case (_, .failed), (_, .unknown): ("sent a request", nil)
     }
   }
 
-  /// A value or a key in quotation marks, cut where it is long.
-  private static func quoted(_ text: String?) -> String {
-    guard let text else { return "nothing" }
-    let isLong = text.dropFirst(24).isEmpty == false
-    return String(reflecting: isLong ? text.prefix(20) + "…" : text)
+  /// Returns a key or value in quotation marks, truncated if it's long.
+  private static func quoted(_ string: String?) -> String {
+    guard let string else { return "nothing" }
+    let isLong = string.dropFirst(24).isEmpty == false
+    return String(reflecting: isLong ? string.prefix(20) + "…" : string)
   }
 }

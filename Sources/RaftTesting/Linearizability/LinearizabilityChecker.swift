@@ -1,30 +1,30 @@
 public import Contracts
 
-/// Whether clients could have been talking to a single store that does one thing at a time, each
-/// operation at some moment between its call and its return (Herlihy and Wing, 1990; Raft, §8).
+/// Checks whether a history is linearizable: whether every operation could have taken effect
+/// atomically at some point between its call and its return (Herlihy and Wing, 1990; Raft §8).
 public enum LinearizabilityChecker {
   public enum Result: Hashable, Sendable {
     case linearizable
     case violated(Violation)
-    /// There were too many possible orders on this key to look at all of them.
+    /// The key had too many possible orderings to check them all.
     case undecided(key: String)
   }
 
-  /// Operations on one key that no order explains.
+  /// Operations on one key that have no valid ordering.
   public struct Violation: Hashable, Sendable {
     public let key: String
-    /// As few as were found: whatever was answered to others that were under way meanwhile, there
-    /// is no order. The last of them is the one whose answer can't be.
+    /// A small set of operations that can't be ordered, whatever any concurrent operations
+    /// returned. The last one has the impossible response.
     public let operations: [ClientOperation]
     public let summary: String
 
-    /// When the answer came that can't be.
+    /// The time of the impossible response.
     public var time: Duration { .nanoseconds(operations.last?.returned ?? 0) }
   }
 
-  /// Judges a history. Each key is a store of its own, so each is judged alone.
+  /// Checks a history. Keys are independent, so each is checked separately.
   ///
-  /// - Parameter budget: the steps that the search may take on one key.
+  /// - Parameter budget: The maximum number of search steps per key.
   public static func result(for history: ClientHistory, budget: Int = 1_000_000) -> Result {
     var keys: [String: [ClientOperation]] = [:]
     for operation in history.operations {

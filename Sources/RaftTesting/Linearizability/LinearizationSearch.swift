@@ -1,41 +1,37 @@
-/// Looks for an order of the operations on one key that explains every answer, each operation
-/// between its call and its return (Herlihy and Wing; the search is Wing and Gong's, with Lowe's
-/// memory of what has been tried).
+/// Searches for a linearization of one key's operations (Wing and Gong, with Lowe's memoization).
 ///
-/// It goes through calls and returns in order of time, with all the ways in mind in which the
-/// operations so far may have taken effect, and lets one take effect at the last moment only: when
-/// it returns, or when another that returns can't be explained without it. Four observations keep
-/// the number of ways small, however many clients there are:
+/// The search processes calls and returns in time order, and tracks the set of possible states. It
+/// linearizes an operation as late as possible: when it returns, or when another operation's
+/// response depends on it. Four reductions keep the set small, even with many clients:
 ///
-/// - An operation that only reads can take effect as soon as it fits. That never costs anything.
-/// - A write that no operation sees before the next one may be put just before that one, whenever
-///   there has been one since its call; so it need not be tried at every place.
-/// - Values that no operation ever looks for are all alike.
-/// - Of two ways that are otherwise the same, the one that has used up fewer operations makes the
-///   other needless.
+/// - A read is linearized as soon as it matches the value, which never rules out a solution.
+/// - An unobserved write can go just before any write since its call, so it needs no state of its
+///   own.
+/// - Values that no operation observes are interchangeable.
+/// - A state dominates an otherwise equal one that has used more operations.
 struct LinearizationSearch {
-  /// What an operation does to the value, or demands of it. Values are numbers here.
+  /// What an operation does to the value, or requires of it. Values are represented as numbers.
   enum Effect: Hashable {
     case write(Int)
     case read(Int)
-    /// Found the expected value, and put another in its place.
+    /// A successful compare-and-set.
     case swap(from: Int, to: Int)
-    /// Did not find this value.
+    /// A failed compare-and-set, which requires any value except this one.
     case mismatch(Int)
   }
 
   struct Operation {
     let effect: Effect
     let called: Int64
-    /// Nil where the end is unknown: it may take effect at any later time, or never.
+    /// Nil if the operation is indeterminate: it may take effect at any later time, or never.
     let returned: Int64?
   }
 
   enum Result: Equatable {
     case linearizable
-    /// Up to the return of this operation, no order explains the answers.
+    /// No ordering explains the history up to this operation's return.
     case stuck(Int)
-    /// Too many ways to look at all of them.
+    /// There were too many states to explore.
     case undecided
   }
 
@@ -45,30 +41,30 @@ struct LinearizationSearch {
     let operation: Int
   }
 
-  /// The value of a key that has none.
+  /// The value of an absent key.
   static let noValue = 0
 
   private let operations: [Operation]
   private var budget: Int
   private var states: [LinearizationState]
-  /// The operations between call and return, by slot.
+  /// The pending operations, each in a slot that corresponds to a bit in a state's mask.
   private var slots: [Int?] = []
   private var slotOf: [Int: Int] = [:]
   private var callEvent: [Int: Int] = [:]
-  /// Operations without a known end: their kinds, and how many of each have been called.
+  /// The distinct effects of indeterminate operations. `callCounts` has the number of each.
   private var kinds: [Effect] = []
   private var kindOf: [Effect: Int] = [:]
   private var callCounts: [Int] = []
   private var swapKinds: [Int] = []
 
-  /// `values` are those that the key may have at the beginning.
+  /// - Parameter values: The key's possible initial values.
   init(_ operations: [Operation], from values: [Int] = [noValue], budget: Int) {
     self.operations = operations
     states = values.map { LinearizationState(value: $0) }
     self.budget = budget
   }
 
-  /// How many operations may be between call and return at once, on one key.
+  /// The limit on concurrent operations, which is the width of a state's mask.
   private static let maxPendingCount = 128
 
   mutating func run() -> Result {
@@ -85,8 +81,7 @@ struct LinearizationSearch {
     return .linearizable
   }
 
-  /// Calls and returns in order of time. At the same moment, calls come first: then the operations
-  /// overlap, and either may have taken effect first.
+  /// Returns the calls and returns in time order. Calls win ties, so that the operations overlap.
   private func events() -> [Event] {
     var events: [Event] = []
     for (number, operation) in operations.enumerated() {
@@ -104,7 +99,7 @@ struct LinearizationSearch {
 // MARK: - Calls
 
 extension LinearizationSearch {
-  /// False where too much is pending.
+  /// Processes a call. Returns false if too many operations are pending.
   private mutating func call(_ number: Int, at event: Int) -> Bool {
     let operation = operations[number]
     guard operation.returned != nil else {
@@ -120,7 +115,6 @@ extension LinearizationSearch {
     return true
   }
 
-  /// Notes an operation that may take effect from now on, or never.
   private mutating func addIndeterminate(_ effect: Effect) {
     let kind = kindOf[effect] ?? kinds.count
     if kind == kinds.count {
@@ -132,17 +126,17 @@ extension LinearizationSearch {
     callCounts[kind] += 1
   }
 
-  /// Lets every operation take effect that only reads, and whose answer fits the value.
-  private func linearizeReads(_ way: inout LinearizationState) {
+  /// Linearizes every pending read whose response matches the state's value.
+  private func linearizeReads(_ state: inout LinearizationState) {
     for (slot, number) in slots.enumerated() {
-      guard let number, way.linearized & (1 << UInt128(slot)) == 0 else { continue }
-      let fits =
+      guard let number, state.linearized & (1 << UInt128(slot)) == 0 else { continue }
+      let matches =
         switch operations[number].effect {
-        case .read(let value): way.value == value
-        case .mismatch(let value): way.value != value
+        case .read(let value): state.value == value
+        case .mismatch(let value): state.value != value
         case .write, .swap: false
         }
-      if fits { way.linearized |= 1 << UInt128(slot) }
+      if matches { state.linearized |= 1 << UInt128(slot) }
     }
   }
 }
@@ -150,7 +144,8 @@ extension LinearizationSearch {
 // MARK: - Returns
 
 extension LinearizationSearch {
-  /// The ways in which `number` has taken effect by its return; nil when the budget is spent.
+  /// Returns the states in which the operation is linearized by its return, or nil if the budget
+  /// runs out.
   private mutating func finish(_ number: Int, at event: Int) -> [LinearizationState]? {
     guard let slot = slotOf[number] else { return states }
     defer {
@@ -160,81 +155,81 @@ extension LinearizationSearch {
     let bit: UInt128 = 1 << UInt128(slot)
     let isWrite = if case .write = operations[number].effect { true } else { false }
     var seen = Set(states)
-    var open = states
+    var stack = states
     var finished: Set<LinearizationState> = []
-    while let way = open.popLast() {
+    while let state = stack.popLast() {
       budget -= 1
       if budget < 0 { return nil }
-      if way.linearized & bit != 0 {
-        var after = way
+      if state.linearized & bit != 0 {
+        var after = state
         after.linearized &= ~bit
         finished.insert(after)
         continue
       }
-      if isWrite, way.lastWrite > callEvent[number] ?? event { finished.insert(way) }
-      for next in successors(from: way, for: number, at: event) where seen.insert(next).inserted {
-        open.append(next)
+      if isWrite, state.lastWrite > callEvent[number] ?? event { finished.insert(state) }
+      for next in successors(from: state, for: number, at: event) where seen.insert(next).inserted {
+        stack.append(next)
       }
     }
     return LinearizationState.removingDominated(
       Set(finished.map { normalized($0, without: number) }))
   }
 
-  /// The way, with its last write at the earliest event that makes no difference: what counts is
-  /// only which of the writes under way were called before.
-  private func normalized(_ way: LinearizationState, without number: Int) -> LinearizationState {
-    var way = way
-    let called = pendingWrites(in: way).filter { $0 != number }.compactMap { callEvent[$0] }
-    way.lastWrite = called.filter { $0 < way.lastWrite }.max().map { $0 + 1 } ?? -1
-    return way
+  /// Returns the state with `lastWrite` lowered to the earliest equivalent event. All that matters
+  /// is which pending writes were called before it.
+  private func normalized(_ state: LinearizationState, without number: Int) -> LinearizationState {
+    var state = state
+    let called = pendingWrites(in: state).filter { $0 != number }.compactMap { callEvent[$0] }
+    state.lastWrite = called.filter { $0 < state.lastWrite }.max().map { $0 + 1 } ?? -1
+    return state
   }
 
-  /// The writes between call and return that have not taken effect.
-  private func pendingWrites(in way: LinearizationState) -> [Int] {
+  /// Returns the pending writes that haven't been linearized.
+  private func pendingWrites(in state: LinearizationState) -> [Int] {
     slots.enumerated().compactMap { slot, number in
-      guard let number, way.linearized & (1 << UInt128(slot)) == 0,
+      guard let number, state.linearized & (1 << UInt128(slot)) == 0,
         case .write = operations[number].effect
       else { return nil }
       return number
     }
   }
 
-  /// The operations that may take effect next, where that can help to explain an answer.
-  private func successors(from way: LinearizationState, for goal: Int, at event: Int)
-    -> [LinearizationState]
-  {
-    let wanted = neededValues(in: way)
+  /// Returns the states reached by linearizing one more operation that could explain a response.
+  private func successors(
+    from state: LinearizationState, for goal: Int, at event: Int
+  ) -> [LinearizationState] {
+    let needed = neededValues(in: state)
     var next: [LinearizationState] = []
     var written: [Int: Int] = [:]
     for (slot, number) in slots.enumerated() {
-      guard let number, way.linearized & (1 << UInt128(slot)) == 0 else { continue }
+      guard let number, state.linearized & (1 << UInt128(slot)) == 0 else { continue }
       switch operations[number].effect {
       case .write(let value):
-        guard number == goal || wanted.includes(value, replacing: way.value) else { continue }
-        // Of two that write the same, the one that must be over sooner.
+        guard number == goal || needed.includes(value, replacing: state.value) else { continue }
+        // Among writes of the same value, prefer the one that returns first.
         if let other = written[value], returnTime(other) <= returnTime(number) { continue }
         written[value] = number
-      case .swap(let from, let to) where from == way.value:
-        next.append(after(way, value: to, slot: slot, event: nil))
+      case .swap(let from, let to) where from == state.value:
+        next.append(after(state, value: to, slot: slot, event: nil))
       case .swap, .read, .mismatch: continue
       }
     }
     for (value, number) in written.sorted(by: { $0.key < $1.key }) {
-      next.append(after(way, value: value, slot: slotOf[number], event: event))
+      next.append(after(state, value: value, slot: slotOf[number], event: event))
     }
-    for kind in candidateKinds(wanted, way) {
+    for kind in candidateKinds(needed, state) {
       switch kinds[kind] {
       case .write(let value) where written[value] == nil:
-        // The value that is there already is written for one reason: another write under way may
-        // then have come just before, and a swap still finds what it expects.
-        let isOfUse =
-          value != way.value
-          || wanted.values.contains(value)
-            && pendingWrites(in: way).contains { callEvent[$0] ?? event >= way.lastWrite }
-        if isOfUse { next.append(after(way, value: value, kind: kind, event: event)) }
-      case .swap(way.value, let to) where to != way.value:
-        if wanted.includes(to, replacing: way.value) {
-          next.append(after(way, value: to, kind: kind, event: nil))
+        // Rewriting the current value helps in only one case: a pending write can go just before
+        // it, and a swap still finds the value that it expects.
+        let isUseful =
+          value != state.value
+          || needed.values.contains(value)
+            && pendingWrites(in: state).contains { callEvent[$0] ?? event >= state.lastWrite }
+        if isUseful { next.append(after(state, value: value, kind: kind, event: event)) }
+      case .swap(state.value, let to) where to != state.value:
+        if needed.includes(to, replacing: state.value) {
+          next.append(after(state, value: to, kind: kind, event: nil))
         }
       default: continue
       }
@@ -244,11 +239,12 @@ extension LinearizationSearch {
 
   private func returnTime(_ number: Int) -> Int64 { operations[number].returned ?? .max }
 
-  /// The value has changed: by the operation in `slot`, or by one of `kind`.
+  /// Returns the state after linearizing the operation in `slot`, or an indeterminate one of
+  /// `kind`.
   private func after(
-    _ way: LinearizationState, value: Int, slot: Int? = nil, kind: Int? = nil, event: Int?
+    _ state: LinearizationState, value: Int, slot: Int? = nil, kind: Int? = nil, event: Int?
   ) -> LinearizationState {
-    var after = way
+    var after = state
     after.value = value
     if let slot { after.linearized |= 1 << UInt128(slot) }
     if let kind {
@@ -259,44 +255,43 @@ extension LinearizationSearch {
     return after
   }
 
-  /// What the operations that have yet to take effect look for.
+  /// The values that the remaining operations need to observe.
   private struct NeededValues {
     var values: Set<Int> = []
-    /// An operation waits for any value but the present one.
+    /// Whether some operation needs any value except the current one.
     var needsAnyOther = false
 
-    func includes(_ value: Int, replacing present: Int) -> Bool {
-      values.contains(value) || (needsAnyOther && value != present)
+    func includes(_ value: Int, replacing current: Int) -> Bool {
+      values.contains(value) || (needsAnyOther && value != current)
     }
   }
 
-  private func neededValues(in way: LinearizationState) -> NeededValues {
-    var wants = NeededValues()
+  private func neededValues(in state: LinearizationState) -> NeededValues {
+    var needed = NeededValues()
     for (slot, number) in slots.enumerated() {
-      guard let number, way.linearized & (1 << UInt128(slot)) == 0 else { continue }
+      guard let number, state.linearized & (1 << UInt128(slot)) == 0 else { continue }
       switch operations[number].effect {
-      case .read(let value), .swap(let value, _): wants.values.insert(value)
-      case .mismatch: wants.needsAnyOther = true
+      case .read(let value), .swap(let value, _): needed.values.insert(value)
+      case .mismatch: needed.needsAnyOther = true
       case .write: break
       }
     }
-    for kind in swapKinds where isAvailable(kind, in: way) {
-      if case .swap(let from, _) = kinds[kind] { wants.values.insert(from) }
+    for kind in swapKinds where isAvailable(kind, in: state) {
+      if case .swap(let from, _) = kinds[kind] { needed.values.insert(from) }
     }
-    return wants
+    return needed
   }
 
-  /// Whether one of a kind is left that has not taken effect in this way.
-  private func isAvailable(_ kind: Int, in way: LinearizationState) -> Bool {
-    way.used.count { $0 == kind } < callCounts[kind]
+  /// Returns whether the state has an unused indeterminate operation of this kind.
+  private func isAvailable(_ kind: Int, in state: LinearizationState) -> Bool {
+    state.used.count { $0 == kind } < callCounts[kind]
   }
 
-  /// Which operations without a known end may be of use.
-  private func candidateKinds(_ wanted: NeededValues, _ way: LinearizationState) -> [Int] {
-    let kinds =
-      wanted.needsAnyOther
-      ? Array(kinds.indices)
-      : wanted.values.sorted().compactMap { kindOf[.write($0)] } + swapKinds
-    return kinds.filter { isAvailable($0, in: way) }
+  /// Returns the kinds of indeterminate operations that could be useful.
+  private func candidateKinds(_ needed: NeededValues, _ state: LinearizationState) -> [Int] {
+    let relevant =
+      needed.needsAnyOther
+      ? Array(kinds.indices) : needed.values.sorted().compactMap { kindOf[.write($0)] } + swapKinds
+    return relevant.filter { isAvailable($0, in: state) }
   }
 }

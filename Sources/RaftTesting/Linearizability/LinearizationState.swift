@@ -1,25 +1,24 @@
-/// One way in which the operations on a key so far may have taken effect.
+/// One possible result of linearizing a key's operations so far.
 struct LinearizationState: Hashable {
-  /// The key's value.
   var value = LinearizationSearch.noValue
   /// The event at which the last unconditional write took effect.
   var lastWrite = -1
-  /// Which of the pending operations, by their slots, have taken effect.
+  /// A mask of the slots whose pending operations have been linearized.
   var linearized: UInt128 = 0
-  /// Operations without a known end that have taken effect, by kind, in order.
+  /// The sorted kinds of the indeterminate operations that have been linearized.
   var used: [Int] = []
 
-  /// The ways without those that another makes needless: at the same value, with more left.
-  static func removingDominated(_ ways: Set<Self>) -> [Self] {
-    let sorted = ways.sorted { $0.precedes($1) }
-    // Each is compared with each. That is too slow for very many, so then all of them stay.
+  /// Returns the states that no other state dominates.
+  static func removingDominated(_ states: Set<Self>) -> [Self] {
+    let sorted = states.sorted { $0.precedes($1) }
+    // Pruning is quadratic, so skip it for large sets.
     guard sorted.count > 1, sorted.count <= 200 else { return sorted }
     var kept: [Self] = []
-    for way in sorted where !kept.contains(where: { $0.dominates(way) }) { kept.append(way) }
+    for state in sorted where !kept.contains(where: { $0.dominates(state) }) { kept.append(state) }
     return kept
   }
 
-  /// Orders the ways, so that a search takes the same course every time.
+  /// A total order, which keeps the search deterministic.
   private func precedes(_ other: Self) -> Bool {
     if used.count != other.used.count { return used.count < other.used.count }
     if lastWrite != other.lastWrite { return lastWrite > other.lastWrite }
@@ -35,7 +34,7 @@ struct LinearizationState: Hashable {
     return Self.intersection(used, other.used).count == used.count
   }
 
-  /// What stands in both, each as often as in both: the two are in order.
+  /// Returns the multiset intersection of two sorted arrays.
   private static func intersection(_ left: [Int], _ right: [Int]) -> [Int] {
     var rest = right[...]
     return left.filter { kind in
@@ -46,13 +45,17 @@ struct LinearizationState: Hashable {
     }
   }
 
-  /// Takes out what has taken effect in every way, and says what that is.
-  static func removeCommonKinds(in ways: inout [Self]) -> [Int] {
-    guard var shared = ways.first?.used else { return [] }
-    for way in ways.dropFirst() where !shared.isEmpty { shared = intersection(shared, way.used) }
+  /// Removes and returns the indeterminate operations that every state has used.
+  static func removeCommonKinds(in states: inout [Self]) -> [Int] {
+    guard var shared = states.first?.used else { return [] }
+    for state in states.dropFirst() where !shared.isEmpty {
+      shared = intersection(shared, state.used)
+    }
     for kind in shared {
-      for index in ways.indices {
-        if let first = ways[index].used.firstIndex(of: kind) { ways[index].used.remove(at: first) }
+      for index in states.indices {
+        if let first = states[index].used.firstIndex(of: kind) {
+          states[index].used.remove(at: first)
+        }
       }
     }
     return shared

@@ -2,25 +2,31 @@ public import Contracts
 public import Tracing
 
 extension Timeline {
-  /// What clients asked and were answered.
-  ///
-  /// - Parameter impossible: is marked as the operation whose answer can't be.
+  /// Creates a timeline of client operations, optionally marking one as impossible.
   public init(_ operations: some Sequence<ClientOperation>, impossible: ClientOperation? = nil) {
     self.init(
       operations.map {
         Operation(
           client: "client \($0.client)",
-          $0.summary + ($0 == impossible ? "   ← no order explains this" : ""),
+          $0.summary + ($0 == impossible ? "   ← not linearizable" : ""),
           called: $0.called, returned: $0.ending == .unknown ? nil : $0.returned)
       })
   }
 }
 
 extension LinearizabilityChecker.Violation {
-  /// How many operations a picture has: the sentence tells as many.
+  /// The most operations to draw, which matches the number that the summary mentions.
   private static let maxOperationCount = 6
 
-  /// The operations, the last of them marked.
+  /// A description of what linearizability requires of the last operation.
+  public var expected: String { "a result that some sequential order of the operations explains" }
+
+  /// A description of the impossible operation.
+  public var actual: String {
+    operations.last.map { "client \($0.client): \($0.summary)" } ?? "no such order"
+  }
+
+  /// The operations, with the impossible one marked.
   public var timeline: Timeline {
     Timeline(operations.suffix(Self.maxOperationCount), impossible: operations.last)
   }

@@ -2,7 +2,7 @@ public import Grading
 public import Tracing
 
 extension Timeline {
-  /// The operations as bars, one below the other.
+  /// One fact per operation, drawn as a bar.
   public var facts: [Fact] {
     zip(operations, bars).map { Fact($0.client, "\($1)   \($0.text)") }
   }

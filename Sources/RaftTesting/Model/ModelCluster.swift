@@ -1,37 +1,35 @@
 package import Raft
 
-/// A cluster of model servers around the learner's: who led, what logs they hold, what may still be
-/// under way.
+/// A cluster of model servers that produces the messages for handler checks.
 ///
-/// Everything that reaches the learner's server in a check of its rules is sent by these servers.
-/// So every situation is one that a cluster can get into: at most one leader a term, elected by a
-/// majority with logs no better than its own; one log from which all messages of a leader are
-/// taken; no acknowledged entry that is not held. A right server need not cope with calls that no
-/// cluster could lead to.
+/// Because every message comes from these servers, the learner's server sees only situations that a
+/// real cluster can reach. Each term has at most one leader, elected by a quorum whose logs are no
+/// more up to date than its own. All of that leader's messages come from one log, and every
+/// acknowledged entry is really stored.
 package struct ModelCluster: Hashable, Sendable {
-  /// A term with a leader: its log, of which every message is a part.
+  /// A term's leader, and the log that all of its messages come from.
   package struct LeaderTerm: Hashable, Sendable {
     package let leader: ServerID
     package var log: Log
-    /// What the leader took for committed in the course of its term; after a restart, nothing.
+    /// The commit indexes that the leader has had in this term, including 0 for after a restart.
     package var commitIndexes: [LogIndex]
-    /// How much of that log each server is known to hold, the leader included.
+    /// How much of the log each server is known to have, including the leader.
     package var matchIndex: [ServerID: LogIndex] = [:]
   }
 
-  /// The learner's server, and the others in order.
+  /// The server under test.
   package let serverID: ServerID
   package let peers: [ServerID]
-  /// In the order of their numbers.
+  /// Every server, ordered by ID.
   private var members: [ModelServer]
   package private(set) var leaderTerms: [Term: LeaderTerm] = [:]
-  /// What each server asked in each term in which it stood.
+  /// The request from every election that has started.
   package private(set) var voteRequests: [RequestVote] = []
 
-  package init(size: Int, around me: ServerID = 1) {
+  package init(size: Int, around serverID: ServerID = 1) {
     let ids = (1...size).map { ServerID($0) }
-    self.serverID = me
-    peers = ids.filter { $0 != me }
+    self.serverID = serverID
+    peers = ids.filter { $0 != serverID }
     members = ids.map { id in ModelServer(id, peers: ids.filter { $0 != id }) }
   }
 
@@ -40,7 +38,7 @@ package struct ModelCluster: Hashable, Sendable {
     set { members[id.number - 1] = newValue }
   }
 
-  /// What is on every server's disk, and how much of it each takes for committed.
+  /// Each server's persistent state and commit index.
   package var disks: [ServerReport] {
     ([serverID] + peers).map {
       ServerReport(
@@ -54,7 +52,7 @@ package struct ModelCluster: Hashable, Sendable {
 // MARK: - Elections
 
 extension ModelCluster {
-  /// Lets `candidate` stand in `term`, unless it has; nil where it is past that term.
+  /// Starts the candidate's election in `term`, if it hasn't already. Returns nil if it's too late.
   mutating func startElection(_ candidate: ServerID, in term: Term) -> RequestVote? {
     for request in voteRequests where request.term == term && request.candidateID == candidate {
       return request
@@ -65,13 +63,14 @@ extension ModelCluster {
     return request
   }
 
-  /// Lets `candidate` win `term`, if it can, with no more voters than it needs; false if it can't.
+  /// Tries to elect `candidate` in `term` with as few votes as possible, and returns whether it
+  /// won.
   ///
-  /// Votes that it has already count; of the others, `voters` are asked, in that order.
+  /// Votes that it already has count. It asks `voters` for the rest, in order.
   package mutating func elect(
     _ candidate: ServerID, in term: Term, asking voters: [ServerID]
   ) -> Bool {
-    if let reign = leaderTerms[term] { return reign.leader == candidate }
+    if let leaderTerm = leaderTerms[term] { return leaderTerm.leader == candidate }
     var next = self
     guard let request = next.startElection(candidate, in: term), next[candidate].term == term else {
       return false
@@ -82,9 +81,9 @@ extension ModelCluster {
       if next[voter].receive(request).voteGranted { votes.insert(voter) }
     }
     guard quorum.isReached(by: votes) else { return false }
-    let (log, known) = (next[candidate].log, next[candidate].report.commitIndex)
+    let (log, commitIndex) = (next[candidate].log, next[candidate].report.commitIndex)
     next.leaderTerms[term] = LeaderTerm(
-      leader: candidate, log: log, commitIndexes: known == 0 ? [0] : [0, known],
+      leader: candidate, log: log, commitIndexes: commitIndex == 0 ? [0] : [0, commitIndex],
       matchIndex: [candidate: log.lastIndex])
     self = next
     return true
@@ -94,91 +93,95 @@ extension ModelCluster {
 // MARK: - Replication
 
 extension ModelCluster {
-  /// Lets the leader of `term` take `count` commands into its log; false if it leads no longer.
+  /// Appends `count` commands to the log of the leader of `term`. Returns false if it has stepped
+  /// down.
   package mutating func propose(_ count: Int, in term: Term) -> Bool {
     guard count > 0 else { return true }
-    guard var reign = leaderTerms[term], self[reign.leader].term == term else { return false }
-    for _ in 0..<count {
-      let index = reign.log.lastIndex.next
-      // The same command of another leader is another entry: the terms tell them apart.
-      reign.log.append(LogEntry(term: term, command: Command("x\(index)")))
+    guard var leaderTerm = leaderTerms[term], self[leaderTerm.leader].term == term else {
+      return false
     }
-    self[reign.leader].report.persistent.log = reign.log
-    reign.matchIndex[reign.leader] = reign.log.lastIndex
-    leaderTerms[term] = reign
+    for _ in 0..<count {
+      let index = leaderTerm.log.lastIndex.next
+      // Another leader may use the same command here, but the terms distinguish the entries.
+      leaderTerm.log.append(LogEntry(term: term, command: Command("x\(index)")))
+    }
+    self[leaderTerm.leader].report.persistent.log = leaderTerm.log
+    leaderTerm.matchIndex[leaderTerm.leader] = leaderTerm.log.lastIndex
+    leaderTerms[term] = leaderTerm
     return true
   }
 
-  /// Brings `follower` the log of `term`'s leader up to `index`; false if it is past that term.
+  /// Replicates the leader's log to `follower` up to `index`. Returns false if it has a higher
+  /// term.
   package mutating func replicate(
     _ term: Term, to follower: ServerID, upTo index: LogIndex
   ) -> Bool {
-    guard var reign = leaderTerms[term], follower != reign.leader, self[follower].term <= term
-    else {
-      return false
-    }
-    let entries = Array(reign.log.entries.prefix(index.number))
+    guard var leaderTerm = leaderTerms[term], follower != leaderTerm.leader,
+      self[follower].term <= term
+    else { return false }
+    let entries = Array(leaderTerm.log.entries.prefix(index.number))
     let request = AppendEntries(
-      term: term, leaderID: reign.leader, entries: entries,
-      leaderCommit: reign.commitIndexes.last ?? 0)
+      term: term, leaderID: leaderTerm.leader, entries: entries,
+      leaderCommit: leaderTerm.commitIndexes.last ?? 0)
     _ = self[follower].receive(request)
-    reign.matchIndex[follower] = max(reign.matchIndex[follower] ?? 0, request.lastIndex)
-    leaderTerms[term] = reign
+    leaderTerm.matchIndex[follower] = max(leaderTerm.matchIndex[follower] ?? 0, request.lastIndex)
+    leaderTerms[term] = leaderTerm
     commit(term)
     return true
   }
 
-  /// Notes that the learner's server acknowledged the log of `term`'s leader up to `index`.
+  /// Records that the server under test acknowledged the leader's log up to `index`.
   package mutating func acknowledge(_ term: Term, _ index: LogIndex) {
-    let held = leaderTerms[term]?.matchIndex[serverID] ?? 0
-    leaderTerms[term]?.matchIndex[serverID] = max(held, index)
+    let matchIndex = leaderTerms[term]?.matchIndex[serverID] ?? 0
+    leaderTerms[term]?.matchIndex[serverID] = max(matchIndex, index)
     commit(term)
   }
 
-  /// Lets the leader of `term` have its whole log committed, as far as others will hold it.
+  /// Replicates the leader's log until all of it is committed, if the other servers allow that.
   package mutating func commitAll(_ term: Term) {
-    guard let reign = leaderTerms[term], reign.log.lastTerm == term else { return }
+    guard let leaderTerm = leaderTerms[term], leaderTerm.log.lastTerm == term else { return }
     for follower in peers {
-      if leaderTerms[term]?.commitIndexes.last == reign.log.lastIndex { return }
-      _ = replicate(term, to: follower, upTo: reign.log.lastIndex)
+      if leaderTerms[term]?.commitIndexes.last == leaderTerm.log.lastIndex { return }
+      _ = replicate(term, to: follower, upTo: leaderTerm.log.lastIndex)
     }
   }
 
-  /// Commits what a majority has acknowledged, if it ends with an entry of the term (§5.4.2).
+  /// Commits the highest index on a quorum, if that entry is from the leader's term (§5.4.2).
   private mutating func commit(_ term: Term) {
-    guard let reign = leaderTerms[term] else { return }
-    let majority = quorum.quorumIndex(of: members.map { reign.matchIndex[$0.id] ?? 0 })
-    guard majority > reign.commitIndexes.last ?? 0, reign.log.term(at: majority) == term else {
+    guard let leaderTerm = leaderTerms[term] else { return }
+    let replicated = quorum.quorumIndex(of: members.map { leaderTerm.matchIndex[$0.id] ?? 0 })
+    guard replicated > leaderTerm.commitIndexes.last ?? 0,
+      leaderTerm.log.term(at: replicated) == term
+    else {
       return
     }
-    leaderTerms[term]?.commitIndexes.append(majority)
-    self[reign.leader].report.commitIndex = majority
+    leaderTerms[term]?.commitIndexes.append(replicated)
+    self[leaderTerm.leader].report.commitIndex = replicated
   }
 }
 
-// MARK: - The past
+// MARK: - Initial states
 
-/// What happened in a cluster before the learner's server was started, term by term.
+/// One term of a cluster's history before the server under test starts.
 ///
-/// A server has the number of its place: 1 is the learner's, and 2, 3, … are the others in order.
-/// So the same past serves every server of a cluster.
+/// Servers are identified by position: 1 is the server under test, and the others follow in order.
+/// The same history therefore works for any member of the cluster.
 package enum PastTerm: Hashable, Codable, Sendable {
-  /// The leader won the term, took that many commands, and brought its log to others, so far.
+  /// A leader won the term, accepted some commands, and replicated its log up to the given indexes.
   case led(Term, of: Int, commands: Int, reaching: [Int: LogIndex])
-  /// The learner's server voted for the candidate, maybe itself, and more is not known.
+  /// The server under test voted for the candidate, possibly itself. The outcome is unknown.
   case vote(Term, for: Int)
-  /// The learner's server saw the term, and gave no vote in it.
+  /// The server under test saw the term without voting.
   case seen(Term)
 }
 
-/// How a server is started, in which cluster.
+/// The cluster and history that the server under test starts with.
 package struct InitialState: Hashable, Codable, Sendable {
   package var servers: Int
-  /// What came to pass before. A server has the number of its place: 1 is the learner's.
   package var pastTerms: [PastTerm] = []
-  /// Which of the servers is the learner's.
+  /// The server under test.
   var serverID: ServerID = 1
-  /// What it is called in the paper, where it is a figure of it.
+  /// The figure in the paper that this state comes from, if any.
   package var name: String?
 
   package init(
@@ -193,33 +196,32 @@ package struct InitialState: Hashable, Codable, Sendable {
       ?? ModelCluster(size: servers, around: serverID)
   }
 
-  /// Whether a cluster can have such a past.
+  /// Whether a real cluster could have this history.
   package var isReachable: Bool {
     ModelCluster(size: servers, around: serverID, pastTerms: pastTerms) != nil
   }
 
-  /// The cluster as a story tells it.
   var shortDescription: String {
-    if servers == 1 { return "\(serverID) alone" }
-    return "\(servers) servers" + (serverID == 1 ? "" : ", yours is \(serverID)")
+    if servers == 1 { return "1 server" }
+    return "\(servers) servers" + (serverID == 1 ? "" : " (yours is \(serverID))")
       + (name.map { ", \($0)" } ?? "")
   }
 }
 
 extension ModelCluster {
-  /// A cluster with such a past; nil where none could have it.
-  package init?(size: Int, around me: ServerID = 1, pastTerms: [PastTerm]) {
-    self.init(size: size, around: me)
+  /// Creates a cluster with the given history, or returns nil if the history is impossible.
+  package init?(size: Int, around serverID: ServerID = 1, pastTerms: [PastTerm]) {
+    self.init(size: size, around: serverID)
     for term in pastTerms {
       guard replay(term) else { return nil }
     }
-    self[me].restart()
+    self[serverID].restart()
   }
 
   private func server(at number: Int) -> ServerID { ([serverID] + peers)[number - 1] }
 
-  private mutating func replay(_ past: PastTerm) -> Bool {
-    switch past {
+  private mutating func replay(_ pastTerm: PastTerm) -> Bool {
+    switch pastTerm {
     case .seen(let term):
       self[serverID].observe(term)
       return true
@@ -227,16 +229,16 @@ extension ModelCluster {
       let candidate = server(at: number)
       guard let request = startElection(candidate, in: term) else { return false }
       return candidate == serverID || self[serverID].receive(request).voteGranted
-    case .led(let term, let number, let commands, let reach):
-      // The servers that the leader reached voted for it, where they could; the learner's server
-      // only where it had to.
-      let places = Array(1...peers.count + 1)
+    case .led(let term, let number, let commands, let matchIndices):
+      // Ask the servers that the leader reached first, and the server under test only if necessary.
+      let positions = Array(1...peers.count + 1)
       let voters =
-        places.filter { reach[$0] != nil } + places.filter { reach[$0] == nil }.reversed()
+        positions.filter { matchIndices[$0] != nil }
+        + positions.filter { matchIndices[$0] == nil }.reversed()
       guard elect(server(at: number), in: term, asking: voters.map(server)),
         propose(commands, in: term)
       else { return false }
-      for (follower, index) in reach.sorted(by: { $0.key < $1.key }) {
+      for (follower, index) in matchIndices.sorted(by: { $0.key < $1.key }) {
         guard replicate(term, to: server(at: follower), upTo: index) else { return false }
       }
       return true

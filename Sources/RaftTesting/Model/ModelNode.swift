@@ -1,20 +1,20 @@
 public import Contracts
 public import Raft
 
-/// A right server for a cluster.
+/// A correct server that can run in a simulated cluster.
 ///
-/// It plays a learner's peers, and tests of hosts and simulators use it. The solutions would do as
-/// well, but they change with what is taught.
+/// It serves as the learner's peers, and in tests of hosts and simulators. The solutions would work
+/// too, but they change along with the chapters.
 public typealias ModelNode = VariantNode<StandardModel>
 
-/// A model that has its host's network, timers and clients, and maybe a habit.
-public actor VariantNode<Own: ModelVariant>: ElectionsChapter, ReplicationChapter {
-  private var variant = Own()
+/// Connects a `ModelServer` and a variant to a host's network, timers and clients.
+public actor VariantNode<Variant: ModelVariant>: ElectionsChapter, ReplicationChapter {
+  private var variant = Variant()
   private var model: ModelServer
   private let setup: ServerSetup
   private let committed: AsyncStream<Commit>.Continuation
   public nonisolated let commits: AsyncStream<Commit>
-  public private(set) var store = Own.Store()
+  public private(set) var store = Variant.Store()
   private var clients: [LogIndex: CheckedContinuation<Outcome, Never>] = [:]
 
   public init(_ setup: ServerSetup) {
@@ -24,23 +24,24 @@ public actor VariantNode<Own: ModelVariant>: ElectionsChapter, ReplicationChapte
     if let snapshot = setup.saved.snapshot { store = Self.restored(from: snapshot) }
   }
 
-  /// A snapshot comes from a server with the same kind of store.
-  private static func restored(from snapshot: Snapshot) -> Own.Store {
-    let machine = Own.Store.self as? any SnapshotMachine.Type
-    return (try? machine?.init(contents: snapshot.contents)) as? Own.Store ?? Own.Store()
+  /// Restores a store from a snapshot, which always comes from the same type of store.
+  private static func restored(from snapshot: Snapshot) -> Variant.Store {
+    let machine = Variant.Store.self as? any SnapshotMachine.Type
+    return (try? machine?.init(contents: snapshot.contents)) as? Variant.Store ?? Variant.Store()
   }
 
   public var report: ServerReport { model.report }
 
-  /// Calls a rule of the model, then sets timers, hands on commits and answers clients accordingly.
-  private func runHandler<Result>(_ rule: (inout Own, inout ModelServer) -> Result) -> Result {
+  /// Calls a handler on the model, and then updates timers, publishes commits and answers clients.
+  private func runHandler<Result>(_ handler: (inout Variant, inout ModelServer) -> Result) -> Result
+  {
     let before = model.report
     model.clearTimerEffects()
-    let result = rule(&variant, &model)
+    let result = handler(&variant, &model)
     variant.afterHandler(on: &model, since: before)
     update(setup.electionTimer, model.electionTimer)
     update(setup.heartbeatTimer, model.heartbeatTimer)
-    // This comes before anything is applied: another leader's entry may stand where a client's was.
+    // Do this before applying, because a new leader's entry may have replaced a client's.
     if before.role == .leader, report.role != .leader {
       let waiting = clients.sorted { $0.key < $1.key }
       clients = [:]
@@ -68,21 +69,21 @@ public actor VariantNode<Own: ModelVariant>: ElectionsChapter, ReplicationChapte
     let applied = model.commits(after: before.lastApplied, upTo: report.lastApplied)
     for commit in variant.publish(applied, of: model, since: before) {
       committed.yield(commit)
-      let answer = store.apply(commit.command)
-      clients.removeValue(forKey: commit.index)?.resume(returning: .applied(answer))
+      let result = store.apply(commit.command)
+      clients.removeValue(forKey: commit.index)?.resume(returning: .applied(result))
     }
     if !applied.isEmpty, variant.takesSnapshot(model), let store = store as? any SnapshotMachine {
       model.takeSnapshot(of: store.contents)
     }
   }
 
-  // MARK: Rules
+  // MARK: Handlers
 
   public func observe(_ term: Term) { runHandler { $0.observe(term, on: &$1) } }
   public func receive(_ request: RequestVote) -> RequestVote.Reply {
     runHandler { $0.receive(request, on: &$1) }
   }
-  /// It gives no hints: a server may leave them out.
+  /// Omits the optional conflict hint.
   public func receive(_ request: AppendEntries) -> AppendEntries.Reply {
     let reply = runHandler { $0.receive(request, on: &$1) }
     return AppendEntries.Reply(term: reply.term, success: reply.success)
@@ -101,10 +102,10 @@ public actor VariantNode<Own: ModelVariant>: ElectionsChapter, ReplicationChapte
     return AnyMessage(runHandler { $0.receive(request, on: &$1) })
   }
   public func deliver(_ reply: AnyMessage, from peer: ServerID, to request: AnyMessage) {
-    guard let answer = reply.base as? InstallSnapshot.Reply,
+    guard let result = reply.base as? InstallSnapshot.Reply,
       let snapshot = request.base as? InstallSnapshot
     else { return deliverOfFigure2(reply, from: peer, to: request) }
-    runHandler { $1.receive(answer, from: peer, to: snapshot) }
+    runHandler { $1.receive(result, from: peer, to: snapshot) }
   }
   public func isUpToDate(_ request: RequestVote) -> Bool { model.isUpToDate(request) }
   public func propose(_ command: Command) -> Proposal {
@@ -113,10 +114,10 @@ public actor VariantNode<Own: ModelVariant>: ElectionsChapter, ReplicationChapte
   public func entries(for peer: ServerID) -> AppendEntries { variant.entries(for: peer, of: model) }
   public func advanceCommitIndex() { runHandler { $1.advanceCommitIndex() } }
 
-  // MARK: Conversations
+  // MARK: Outgoing RPCs
 
   public func electionTimeoutElapsed() async {
-    // A server that is to join a cluster knows of none yet.
+    // A server that's waiting to join doesn't have a configuration yet.
     guard report.role != .leader, model.isMember || !report.log.isEmpty else { return }
     let request = becomeCandidate()
     await withDiscardingTaskGroup { group in

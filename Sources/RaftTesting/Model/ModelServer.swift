@@ -1,18 +1,17 @@
 public import Contracts
 public import Raft
 
-/// A server that keeps Raft's rules, as a value: what Figure 2 says, and nothing else.
+/// A value-type implementation of Figure 2 of the Raft paper.
 ///
-/// It can be copied, compared and put into any situation. So graders find with it what can happen
-/// to a learner's server, and let it play that server's peers. It judges nothing.
+/// Because it can be copied, compared and put into any state, graders use it to generate test cases
+/// and to play the learner's peers. Results are never graded by comparison with it.
 public struct ModelServer: Hashable, Sendable {
   public let id: ServerID
-  /// The other servers of the cluster.
   public var peers: [ServerID]
-  /// Whether this server is one of the cluster's: it may be there to join it, or have left it.
+  /// Whether the server is in the configuration. It may be waiting to join, or have been removed.
   public var isMember = true
   public var report: ServerReport
-  /// What a rule did to the timers since `forgetTimers()`.
+  /// What handlers have done to each timer since `clearTimerEffects()`.
   public var electionTimer: RecordedTimer.Effect?
   public var heartbeatTimer: RecordedTimer.Effect?
 
@@ -35,17 +34,17 @@ public struct ModelServer: Hashable, Sendable {
 
   public mutating func clearTimerEffects() { (electionTimer, heartbeatTimer) = (nil, nil) }
 
-  /// Begins again from what is on its disk.
+  /// Discards all volatile state.
   public mutating func restart() { self = Self(id, peers: peers, saved: report.persistent) }
 }
 
 // MARK: - Elections
 
 extension ModelServer {
-  /// Follows a later term the moment it is seen (§5.1).
+  /// Steps down and adopts `term` if it's higher than the current term (§5.1).
   public mutating func observe(_ term: Term) {
     guard term > self.term else { return }
-    // A leader's election timer does not run. As a follower it needs it again.
+    // A leader's election timer is stopped, but a follower needs it.
     if report.role == .leader { electionTimer = .restarted }
     report.persistent.currentTerm = term
     report.persistent.votedFor = nil
@@ -53,15 +52,15 @@ extension ModelServer {
     report.leader = nil
   }
 
-  /// Whether the candidate's log is at least as up to date as this server's own (§5.4.1).
+  /// Returns whether the candidate's log is at least as up to date as this server's (§5.4.1).
   public func isUpToDate(_ request: RequestVote) -> Bool {
     (request.lastLogTerm, request.lastLogIndex) >= (log.lastTerm, log.lastIndex)
   }
 
   public mutating func receive(_ request: RequestVote) -> RequestVote.Reply {
     observe(request.term)
-    let isFree = [nil, request.candidateID].contains(report.votedFor)
-    let isGranted = request.term == term && isFree && isUpToDate(request)
+    let canVote = [nil, request.candidateID].contains(report.votedFor)
+    let isGranted = request.term == term && canVote && isUpToDate(request)
     if isGranted {
       report.persistent.votedFor = request.candidateID
       electionTimer = .restarted
@@ -69,9 +68,9 @@ extension ModelServer {
     return RequestVote.Reply(term: term, voteGranted: isGranted)
   }
 
-  /// Stands for election in the next term, or in a later one that it has not seen yet.
-  public mutating func becomeCandidate(in later: Term? = nil) -> RequestVote {
-    report.persistent.currentTerm = max(term.next, later ?? 0)
+  /// Starts an election in the next term, or in `minTerm` if that's higher.
+  public mutating func becomeCandidate(in minTerm: Term? = nil) -> RequestVote {
+    report.persistent.currentTerm = max(term.next, minTerm ?? 0)
     report.persistent.votedFor = id
     report.role = .candidate
     report.leader = nil
@@ -91,7 +90,7 @@ extension ModelServer {
     if quorum.isReached(by: report.votes) { becomeLeader() }
   }
 
-  /// Begins to lead its term (§5.2, Figure 2).
+  /// Becomes leader of the current term (§5.2, Figure 2).
   public mutating func becomeLeader() {
     report.role = .leader
     report.leader = id
@@ -122,7 +121,7 @@ extension ModelServer {
       leaderCommit: report.commitIndex)
   }
 
-  /// Its refusals carry the hint of §5.3, which a caller may leave out.
+  /// Handles AppendEntries. A rejection includes the optional conflict hint from §5.3.
   public mutating func receive(_ request: AppendEntries) -> AppendEntries.Reply {
     observe(request.term)
     guard request.term == term else { return AppendEntries.Reply(term: term, success: false) }
@@ -150,7 +149,7 @@ extension ModelServer {
     }
   }
 
-  /// What the peer gets instead of entries that are in a snapshot; nil where it needs none of them.
+  /// Returns the snapshot to send if the peer needs compacted entries, or nil if it doesn't.
   public func snapshot(for peer: ServerID) -> InstallSnapshot? {
     guard let snapshot = report.persistent.snapshot,
       report.nextIndex[peer] ?? 1 <= snapshot.lastIncludedIndex, log.baseIndex > 0
@@ -158,7 +157,7 @@ extension ModelServer {
     return InstallSnapshot(term: term, leaderID: id, snapshot: snapshot)
   }
 
-  /// Takes what the leader's log has no longer. Entries that follow it in the own log stay (§7).
+  /// Installs the leader's snapshot, keeping any entries that follow it in this log (§7).
   public mutating func receive(_ request: InstallSnapshot) -> InstallSnapshot.Reply {
     observe(request.term)
     guard request.term == term else { return InstallSnapshot.Reply(term: term) }
@@ -168,9 +167,9 @@ extension ModelServer {
     let snapshot = request.snapshot
     if snapshot.lastIncludedIndex > report.commitIndex {
       let (index, term) = (snapshot.lastIncludedIndex, snapshot.lastIncludedTerm)
-      let isPart = log.term(at: index) == term
+      let isPrefix = log.term(at: index) == term
       report.persistent.snapshot = snapshot
-      log = Log(isPart ? log.suffix(from: index.next) : [], after: index, of: term)
+      log = Log(isPrefix ? log.suffix(from: index.next) : [], after: index, of: term)
       commit(index)
     }
     return InstallSnapshot.Reply(term: term)
@@ -184,7 +183,7 @@ extension ModelServer {
     recordMatch(request.snapshot.lastIncludedIndex, for: peer)
   }
 
-  /// Puts what is applied into a snapshot, and takes it out of the log.
+  /// Compacts the applied entries into a snapshot.
   public mutating func takeSnapshot(of contents: [UInt8]) {
     let index = report.lastApplied
     guard index > log.baseIndex, let term = log.term(at: index) else { return }
@@ -194,7 +193,7 @@ extension ModelServer {
     log = Log(log.suffix(from: index.next), after: index, of: term)
   }
 
-  /// Notes that a peer is known to hold this leader's log up to an index.
+  /// Records that a peer's log matches the leader's up to `index`.
   private mutating func recordMatch(_ index: LogIndex, for peer: ServerID) {
     let match = max(report.matchIndex[peer] ?? 0, index)
     report.matchIndex[peer] = match
@@ -202,17 +201,17 @@ extension ModelServer {
     advanceCommitIndex()
   }
 
-  /// Commits what a majority holds, if it ends with an entry of this term (§5.3, §5.4.2).
+  /// Commits the highest index on a quorum, if that entry is from the current term (§5.3, §5.4.2).
   public mutating func advanceCommitIndex() {
     guard report.role == .leader else { return }
-    let majority = highestIndex(replicatedOn: quorum.size)
-    if log.term(at: majority) == term { commit(majority) }
+    let replicated = highestIndex(replicatedOn: quorum.size)
+    if log.term(at: replicated) == term { commit(replicated) }
   }
 
-  /// Up to which index so many servers are known to hold this leader's log, the leader included.
+  /// Returns the highest index known to be on `count` servers, including the leader.
   public func highestIndex(replicatedOn count: Int) -> LogIndex {
-    let ends = peers.map { report.matchIndex[$0] ?? 0 } + (isMember ? [log.lastIndex] : [])
-    return ends.sorted(by: >)[count - 1]
+    let lastIndices = peers.map { report.matchIndex[$0] ?? 0 } + (isMember ? [log.lastIndex] : [])
+    return lastIndices.sorted(by: >)[count - 1]
   }
 
   public mutating func commit(_ index: LogIndex) {
@@ -220,7 +219,7 @@ extension ModelServer {
     report.lastApplied = report.commitIndex
   }
 
-  /// The entries after `first`, up to `last`.
+  /// Returns the entries after `first`, through `last`.
   public func commits(after first: LogIndex, upTo last: LogIndex) -> [Commit] {
     stride(from: first.number + 1, through: last.number, by: 1).compactMap { number in
       let index = LogIndex(number)
@@ -230,18 +229,17 @@ extension ModelServer {
 }
 
 extension Quorum {
-  /// Up to which index a majority holds a log, where each server holds it up to one of these.
+  /// Returns the highest index stored on a quorum, given the highest index on each server.
   func quorumIndex(of indices: [LogIndex]) -> LogIndex { indices.sorted(by: >)[size - 1] }
 }
 
 extension AppendEntries {
-  /// The index of the last entry that the message speaks of.
+  /// The index of the request's last entry, or `prevLogIndex` if it has none.
   public var lastIndex: LogIndex { LogIndex(prevLogIndex.number + entries.count) }
 }
 
 extension Log {
-  /// Appends what is missing of `entries`; from the first that differs on, they replace what is
-  /// here (§5.3).
+  /// Appends the missing entries, truncating the log at the first conflict (§5.3).
   public mutating func merge(_ entries: [LogEntry], after index: LogIndex) {
     var last = index
     for entry in entries {
@@ -252,7 +250,7 @@ extension Log {
     }
   }
 
-  /// The hint of a follower that has no entry like the leader's at `index` (end of §5.3).
+  /// Returns the conflict hint for a mismatch at `index` (end of §5.3).
   fileprivate func conflict(at index: LogIndex) -> AppendEntries.Conflict {
     guard let term = term(at: index) else {
       return AppendEntries.Conflict(term: nil, firstIndex: lastIndex.next)

@@ -1,19 +1,20 @@
 public import Contracts
 public import Raft
 
-/// What a server does in its own way, rightly or wrongly: `VariantNode<VotesTwice>` is a right server
-/// but for that.
+/// A deviation from the model server, either correct or buggy.
 ///
-/// A habit writes only the rules in which it differs. The others are the model's.
+/// A variant implements only the handlers that it changes. For example, `VariantNode<VotesTwice>`
+/// is correct except that it votes twice.
 public protocol ModelVariant: Sendable {
-  /// What the commands are for.
+  /// The state machine that commands are applied to.
   associatedtype Store: StateMachine = KeyValue.Store
 
   init()
 
   func start(_ setup: ServerSetup) -> ModelServer
 
-  // Rules.
+  // MARK: Handlers
+
   func observe(_ term: Term, on server: inout ModelServer)
   func receive(_ request: RequestVote, on server: inout ModelServer) -> RequestVote.Reply
   func receive(_ request: AppendEntries, on server: inout ModelServer) -> AppendEntries.Reply
@@ -21,7 +22,7 @@ public protocol ModelVariant: Sendable {
     _ request: InstallSnapshot, on server: inout ModelServer
   ) -> InstallSnapshot.Reply
   func becomeCandidate(on server: inout ModelServer) -> RequestVote
-  /// It may count votes in its own way, and so remember something.
+  /// This is `mutating` so that a variant can keep its own count of votes.
   mutating func receive(
     _ reply: RequestVote.Reply, from peer: ServerID, to request: RequestVote,
     on server: inout ModelServer)
@@ -31,19 +32,20 @@ public protocol ModelVariant: Sendable {
   func propose(_ command: Command, on server: inout ModelServer) -> Proposal
   func entries(for peer: ServerID, of server: ModelServer) -> AppendEntries
 
-  // What goes with them.
+  // MARK: Hooks
 
-  /// Comes after every rule, whichever it was; `before` is the server before that rule.
+  /// Runs after every handler. `before` is the server's state before that handler.
   func afterHandler(on server: inout ModelServer, since before: ServerReport)
-  /// What a server tells its consumer when it has applied these.
+  /// Returns the commits to publish for newly applied entries.
   func publish(
     _ commits: [Commit], of server: ModelServer, since before: ServerReport
   ) -> [Commit]
   func sendsHeartbeats(_ server: ModelServer) -> Bool
-  /// Whether the server, which has just applied something, takes a snapshot of it.
+  /// Returns whether to take a snapshot after applying entries.
   func takesSnapshot(_ server: ModelServer) -> Bool
 }
 
+/// The model with no deviations.
 public struct StandardModel: ModelVariant {
   public init() {}
 }

@@ -2,17 +2,16 @@ package import Contracts
 internal import Raft
 internal import Simulator
 
-/// One step of a cluster that is searched: a call of one rule with what a host does around it, or a
-/// crash.
+/// One step that the model checker can take: a handler call or a crash.
 enum SearchMove: Hashable, Sendable {
-  /// The election timer elapses, and the server asks all for their votes.
+  /// The election timer fires, and the server requests votes from its peers.
   case timeout(ServerID)
-  /// The heartbeat timer elapses, and the leader sends to all.
+  /// The heartbeat timer fires, and the leader sends AppendEntries to its peers.
   case heartbeat(ServerID)
   case propose(ServerID, Command)
-  /// The message of this number arrives, a reply with the conversation that waits for it.
+  /// The message with this number arrives. A reply is delivered together with its request.
   case receive(ServerID, Int)
-  /// The server crashes, and starts again from its disk.
+  /// The server crashes and restarts from its disk.
   case restart(ServerID)
 
   var server: ServerID {
@@ -23,16 +22,17 @@ enum SearchMove: Hashable, Sendable {
   }
 }
 
-/// How a search calls what only a server of one chapter has.
+/// The chapter-specific handlers that the model checker calls.
 package struct SearchHandlers<Server: RaftServer>: Sendable {
-  /// What the leader of that id sends to a peer when the heartbeat timer elapses.
+  /// Builds the request that a leader sends to a peer when its heartbeat timer fires.
   let entries: @Sendable (isolated Server, _ id: ServerID, _ peer: ServerID) -> AppendEntries
-  /// Nil where servers take no commands.
+  /// Nil if the chapter's servers don't accept commands.
   let propose: (@Sendable (isolated Server, Command) -> Proposal)?
 }
 
 extension SearchHandlers where Server: ElectionsChapter {
-  /// Heartbeats have no rule of their own in chapter 3: there is but one way to write them.
+  /// Chapter 3 has no handler that builds a heartbeat, because there's only one correct way to do
+  /// it.
   package static var elections: Self {
     Self(
       entries: { server, id, _ in
@@ -47,27 +47,26 @@ extension SearchHandlers where Server: ReplicationChapter {
   }
 }
 
-/// A server from its start up to one of its calls. One thread alone touches it: the simulation's.
+/// One server's state after a particular sequence of calls. Confined to the simulation's thread.
 final class ExecutionNode: @unchecked Sendable {
   let server: ServerID
-  /// What it started from.
+  /// The persistent state that this incarnation started with.
   let disk: PersistentState
-  /// How often this server has started again.
   let restarts: Int
   let state: ServerState
   let isElectionTimerRunning: Bool
-  /// What the server shows: whatever differs in it may go on differently.
+  /// A hash of everything observable that can affect what happens next.
   let stateHash: Int
-  /// The calls so far, whatever their order: a server may remember what it does not report.
+  /// An order-independent hash of the calls so far, since a server may have unreported state.
   fileprivate(set) var callsHash = 0
-  /// The messages that the call sent, by number.
+  /// The numbers of the messages that the last call sent.
   fileprivate(set) var sent: [Int] = []
-  /// What the call said, as stories tell it.
+  /// The last call and its result, for traces and invariants.
   fileprivate(set) var hostCall: HostCall?
-  /// The call, and the life before it; nil where the life begins.
+  /// The move that led here from `parent`. Both are nil at a root.
   fileprivate var move: SearchMove?
   fileprivate unowned var parent: ExecutionNode?
-  /// How it goes on, as far as that has been tried.
+  /// The continuations that have been explored.
   fileprivate var children: [SearchMove: ExecutionNode] = [:]
 
   fileprivate init(
@@ -84,87 +83,87 @@ final class ExecutionNode: @unchecked Sendable {
   }
 }
 
-/// What servers have gone through in a search, and what they reported after each call.
+/// A cache of each server's state after every sequence of calls tried so far.
 ///
-/// A server is an actor: it cannot be copied, and only its own calls change it. So each sequence of
-/// calls is made once, and all runs with the same sequence share its result. That makes a search
-/// fast: most steps of most runs are known already.
+/// A server is an actor, so it can't be copied or rewound. Instead, each sequence is run once and
+/// shared by all the runs that contain it. Most steps are cache hits, which makes the search fast.
+/// Confined to the simulation's thread.
 final class ExecutionTree<Server: RaftServer>: @unchecked Sendable {
-  /// A message that some run has sent.
+  /// A message sent in some run.
   ///
-  /// A search does not lose, repeat or reorder messages. It keeps all that were sent, and
-  /// delivers any of them at any time, as often as it likes, or never: a network can do no more.
+  /// A sent message can be delivered at any later time, any number of times, or never. That models
+  /// loss, duplication and reordering without separate moves.
   struct SentMessage: Hashable {
     let from: ServerID
     let to: ServerID
     let message: AnyMessage
-    /// How often the asking server had started again when it began the conversation. A reply to a
-    /// conversation of an earlier life is dropped.
+    /// The requester's restart count when it sent the request. Replies to an earlier incarnation
+    /// are dropped.
     let restarts: Int
-    /// The number of the request that this answers; nil for a request.
+    /// For a reply, the number of the request that it answers. Otherwise nil.
     let requestNumber: Int?
   }
 
   private let servers: Int
   private let handlers: SearchHandlers<Server>
-  /// The lives without a call yet, by their disks.
+  /// Newly started servers, grouped by their disks.
   private var roots: [PersistentState: [ExecutionNode]] = [:]
   private(set) var messages: [SentMessage] = []
   private var numbers: [SentMessage: Int] = [:]
 
-  init(servers: Int, rules: SearchHandlers<Server>) {
-    (self.servers, self.handlers) = (servers, rules)
+  init(servers: Int, handlers: SearchHandlers<Server>) {
+    (self.servers, self.handlers) = (servers, handlers)
   }
 
   var acceptsCommands: Bool { handlers.propose != nil }
 
-  /// The beginning of a life from what is on the disk.
+  /// Returns the node for a server that has just started from `disk`.
   func root(_ id: ServerID, from disk: PersistentState, restarts: Int) async -> ExecutionNode {
-    let known = roots[disk]?.first { $0.server == id && $0.restarts == restarts }
-    if let known { return known }
+    let cached = roots[disk]?.first { $0.server == id && $0.restarts == restarts }
+    if let cached { return cached }
     let report = await server(id, from: disk, RecordedTimers()).visit { $0.report }
-    let life = ExecutionNode(
+    let node = ExecutionNode(
       id, from: disk, restarts: restarts, report, isElectionTimerRunning: true)
-    roots[disk, default: []].append(life)
-    return life
+    roots[disk, default: []].append(node)
+    return node
   }
 
-  /// The life that goes on from `past` with `move`.
-  func child(of past: ExecutionNode, _ move: SearchMove) async -> ExecutionNode {
+  /// Returns the node that follows `parent` after `move`.
+  func child(of parent: ExecutionNode, _ move: SearchMove) async -> ExecutionNode {
     if case .restart(let id) = move {
-      return await root(id, from: past.state.persistent, restarts: past.restarts + 1)
+      return await root(id, from: parent.state.persistent, restarts: parent.restarts + 1)
     }
-    if let known = past.children[move] { return known }
-    let way = sequence(first: past) { $0.parent }.compactMap { $0.move }.reversed()
+    if let cached = parent.children[move] { return cached }
+    let earlierMoves = sequence(first: parent) { $0.parent }.compactMap { $0.move }.reversed()
     let timers = RecordedTimers()
-    let life = await server(past.server, from: past.disk, timers).visit { server in
-      for move in way { _ = perform(move, on: server, timers, restarts: past.restarts) }
-      let (sent, said) = perform(move, on: server, timers, restarts: past.restarts)
-      let life = ExecutionNode(
-        past.server, from: past.disk, restarts: past.restarts, server.report,
+    let node = await server(parent.server, from: parent.disk, timers).visit { server in
+      for move in earlierMoves { _ = perform(move, on: server, timers, restarts: parent.restarts) }
+      let (sent, hostCall) = perform(move, on: server, timers, restarts: parent.restarts)
+      let node = ExecutionNode(
+        parent.server, from: parent.disk, restarts: parent.restarts, server.report,
         isElectionTimerRunning: timers.election.isRunning)
-      (life.sent, life.hostCall) = (sent.map(number), said)
-      return life
+      (node.sent, node.hostCall) = (sent.map(number), hostCall)
+      return node
     }
-    (life.parent, life.move) = (past, move)
-    life.callsHash = past.callsHash &+ move.hashValue
-    past.children[move] = life
-    return life
+    (node.parent, node.move) = (parent, move)
+    node.callsHash = parent.callsHash &+ move.hashValue
+    parent.children[move] = node
+    return node
   }
 
   func envelope(_ number: Int) -> Envelope {
-    let parcel = messages[number]
+    let sentMessage = messages[number]
     return Envelope(
-      number: number, from: parcel.from, to: parcel.to, message: parcel.message,
-      requestNumber: parcel.requestNumber,
-      request: parcel.requestNumber.map { messages[$0].message })
+      number: number, from: sentMessage.from, to: sentMessage.to, message: sentMessage.message,
+      requestNumber: sentMessage.requestNumber,
+      request: sentMessage.requestNumber.map { messages[$0].message })
   }
 
-  /// The number of a parcel. Equal parcels have the same number, also if one is sent again.
-  private func number(of parcel: SentMessage) -> Int {
-    if let number = numbers[parcel] { return number }
-    numbers[parcel] = messages.count
-    messages.append(parcel)
+  /// Returns a message's number. A resent message keeps the same number.
+  private func number(of sentMessage: SentMessage) -> Int {
+    if let number = numbers[sentMessage] { return number }
+    numbers[sentMessage] = messages.count
+    messages.append(sentMessage)
     return messages.count - 1
   }
 
@@ -174,7 +173,7 @@ final class ExecutionTree<Server: RaftServer>: @unchecked Sendable {
     Server(timers.setup(id, peers(of: id, in: servers), NoNetwork(), saved: disk))
   }
 
-  /// Calls the rule, and says what leaves the server for it.
+  /// Calls the handler for a move, and returns the messages that the server sends as a result.
   private func perform(
     _ move: SearchMove, on server: isolated Server, _ timers: RecordedTimers, restarts: Int
   ) -> ([SentMessage], HostCall?) {
@@ -194,15 +193,16 @@ final class ExecutionTree<Server: RaftServer>: @unchecked Sendable {
       guard let propose = handlers.propose else { return ([], nil) }
       return ([], .propose(command, propose(server, command)))
     case .receive(_, let number):
-      let got = messages[number]
-      if let request = got.requestNumber {
-        server.deliver(got.message, from: got.from, to: messages[request].message)
+      let received = messages[number]
+      if let request = received.requestNumber {
+        server.deliver(received.message, from: received.from, to: messages[request].message)
         return ([], nil)
       }
-      guard let reply = server.deliver(got.message) else { return ([], nil) }
-      let parcel = SentMessage(
-        from: id, to: got.from, message: reply, restarts: got.restarts, requestNumber: number)
-      return ([parcel], .deliver(got.message, from: got.from, reply: reply))
+      guard let reply = server.deliver(received.message) else { return ([], nil) }
+      let sentMessage = SentMessage(
+        from: id, to: received.from, message: reply, restarts: received.restarts,
+        requestNumber: number)
+      return ([sentMessage], .deliver(received.message, from: received.from, reply: reply))
     case .restart: return ([], nil)
     }
   }

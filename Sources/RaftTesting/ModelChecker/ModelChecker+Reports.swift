@@ -4,90 +4,88 @@ internal import Platform
 internal import Simulator
 internal import Tracing
 
-// What a search found, for `check` and for `search`.
-
 extension ModelChecker {
-  /// The finding for a breach, with the shortest way to it.
-  func violation(_ breach: Counterexample, of promises: ClusterProperties) -> RuleViolation {
-    let rule = promises.rule(for: breach.violation)
-    var trace = trace(of: breach)
-    trace.fail(rule.id, breach.violation.summary, at: breach.violation.time)
-    var finding = RuleViolation(
-      rule, breach.violation.summary,
-      facts: [Fact("found by", "search, \(start.name): in \(breach.steps) steps, and not in fewer")]
-    )
-    finding.diagram = SequenceDiagram(trace).tail(10)
-    finding.recording = trace
-    finding.replayCommand = command
-    return finding
+  /// Returns the failure to report for a counterexample.
+  func violation(_ counterexample: Counterexample, of properties: ClusterProperties)
+    -> RuleViolation
+  {
+    let origin =
+      "model checking (\(start.name)); the shortest path has \(counterexample.steps) steps"
+    var violation = properties.violation(
+      for: counterexample.violation, facts: [Fact("found by", origin)])
+    var trace = trace(of: counterexample)
+    trace.fail(violation.rule.id, violation.summary, at: counterexample.violation.time)
+    violation.diagram = SequenceDiagram(trace).tail(10)
+    violation.recording = trace
+    violation.replayCommand = command
+    return violation
   }
 
   private var command: String { "swift run workbook search \(chapter)" }
 
-  /// Every step of the way, as a diagram.
-  func diagram(of breach: Counterexample, width: Int) -> [String] {
-    SequenceDiagram(trace(of: breach)).lines(width: width) + ["", SequenceDiagram.legend]
+  /// Returns a diagram of the entire counterexample.
+  func diagram(of counterexample: Counterexample, width: Int) -> [String] {
+    SequenceDiagram(trace(of: counterexample)).lines(width: width) + ["", SequenceDiagram.legend]
   }
 
-  private func trace(of breach: Counterexample) -> Trace {
+  private func trace(of counterexample: Counterexample) -> Trace {
     Trace(
       header: Trace.Header(
         chapter: chapter, servers: start.servers, seed: nil, scenario: start.name,
-        command: command), events: breach.events)
+        command: command), events: counterexample.events)
   }
 }
 
 extension ClusterGrader {
-  /// A slice of a search: the same every time, so bounded by situations and not by time.
+  /// Returns a model-checking check. It's bounded by states rather than time, so it's
+  /// deterministic.
   package static func modelCheck(
-    _ starts: [SearchSetup], handlers: SearchHandlers<Server>, maxStates: Int
+    _ setups: [SearchSetup], handlers: SearchHandlers<Server>, maxStates: Int
   ) -> Check {
-    Check(Scenario.properties.safety, calling: "The cluster (searched)") {
-      for start in starts {
-        let run = ModelChecker(chapter: Scenario.chapter, start: start, rules: handlers)
-        let result = try run.search(maxStates: maxStates)
-        if let breach = result.counterexample {
-          throw run.violation(breach, of: Scenario.properties)
+    Check(Scenario.properties.safety, calling: "The cluster (model checking)") {
+      for setup in setups {
+        let checker = ModelChecker(chapter: Scenario.chapter, start: setup, handlers: handlers)
+        let result = try checker.search(maxStates: maxStates)
+        if let counterexample = result.counterexample {
+          throw checker.violation(counterexample, of: Scenario.properties)
         }
       }
       return nil
     }
   }
 
-  /// Searches from all these starts, which share the time; false where something is wrong.
+  /// Runs the `search` command, splitting its time among the setups. Returns false on a violation.
   package static func search(
-    _ starts: [SearchSetup], rules: SearchHandlers<Server>, _ options: RunOptions,
-    clock: @escaping @Sendable () -> Int64, tell: (String) -> Void
+    _ setups: [SearchSetup], rules: SearchHandlers<Server>, _ options: RunOptions,
+    clock: @escaping @Sendable () -> Int64, tell emit: (String) -> Void
   ) throws -> Bool {
-    // More than this takes more memory than a child may have.
-    let mostSituations = 400_000
+    // More states would exceed the grading process's memory limit.
+    let maxStates = 400_000
     let (depth, width) = (options.number("depth", default: Int.max), options.width)
     let deadline = clock() + options.number("seconds", default: 20) * 1_000_000_000
     var total = 0
-    for (index, start) in starts.enumerated() {
-      let run = ModelChecker(chapter: Scenario.chapter, start: start, rules: rules)
+    for (index, setup) in setups.enumerated() {
+      let checker = ModelChecker(chapter: Scenario.chapter, start: setup, handlers: rules)
       let now = clock()
-      let end = now + (deadline - now) / Int64(starts.count - index)
-      let result = try run.search(maxStates: mostSituations, maxDepth: depth) {
-        clock() < end
-      }
+      let end = now + (deadline - now) / Int64(setups.count - index)
+      let result = try checker.search(maxStates: maxStates, maxDepth: depth) { clock() < end }
       total += result.stateCount
-      let count = "\(result.stateCount) situations".padded(to: 20)
-      let reach = result.isComplete ? "all there are" : "all within \(result.depth) steps"
-      tell("  \(start.name.padded(to: 38)) \(count) \(reach)")
-      guard let breach = result.counterexample else { continue }
+      let count = "\(result.stateCount) states".padded(to: 20)
+      let coverage = result.isComplete ? "exhaustive" : "complete to depth \(result.depth)"
+      emit("  \(setup.name.padded(to: 38)) \(count) \(coverage)")
+      guard let counterexample = result.counterexample else { continue }
       let style = TextStyle(width: width, usesColor: false)
-      for line in [""] + run.diagram(of: breach, width: width) + [""]
-        + style.wrapped(breach.violation.summary, indent: 0)
+      for line in [""] + checker.diagram(of: counterexample, width: width) + [""]
+        + style.wrapped(counterexample.violation.summary, indent: 0)
         + style.wrapped(
-          "This takes \(breach.steps) steps, and there is no way in fewer.", indent: 0)
+          "This is the shortest counterexample: \(counterexample.steps) steps.", indent: 0)
       {
-        tell(line)
+        emit(line)
       }
       return false
     }
-    tell("")
-    tell("\(total) situations, and nothing that must not happen.")
+    emit("")
+    emit("Explored \(total) states and found no safety violations.")
     return true
   }
 }

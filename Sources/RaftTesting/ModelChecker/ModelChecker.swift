@@ -2,53 +2,50 @@ internal import Contracts
 package import Raft
 internal import Tracing
 
-/// Where a search begins: all servers start at once, from these disks.
+/// The initial state and bounds for one run of the model checker.
 ///
-/// A run with many elections takes too many steps for a search. So searches also begin in the
-/// middle: with disks that a cluster may leave behind when all its servers crash.
+/// A history with many elections is too deep to reach from empty disks. A setup can skip ahead by
+/// starting from the disks that a cluster could leave behind if every server crashed.
 package struct SearchSetup: Sendable {
   let name: String
-  /// Two or more; a server alone waits for no message.
+  /// At least two, because a single server has no messages to reorder.
   let servers: Int
-  /// S1's first; empty where this has none.
+  /// The initial disks, starting with S1's. The remaining disks are empty.
   let disks: [PersistentState]
-  /// At most so many elections begun, commands taken, and crashes, in all.
+  /// Limits on the totals across the whole cluster.
   let maxElections, maxCommands, maxRestarts: Int
 
   package init(
     name: String, servers: Int, disks: [PersistentState] = [], maxElections: Int,
-    maxCommands: Int = 0,
-    maxRestarts: Int = 0
+    maxCommands: Int = 0, maxRestarts: Int = 0
   ) {
     (self.name, self.servers, self.disks) = (name, servers, disks)
-    (self.maxElections, self.maxCommands, self.maxRestarts) = (
-      maxElections, maxCommands, maxRestarts
-    )
+    self.maxElections = maxElections
+    (self.maxCommands, self.maxRestarts) = (maxCommands, maxRestarts)
   }
 }
 
-/// Tries everything that can happen to a small cluster, up to a depth: every order of messages,
-/// any of them lost or repeated, every timeout, every crash.
+/// Explores every behavior of a small cluster up to a given depth, including message reordering,
+/// loss and duplication, timeouts and crashes.
 ///
-/// Rules are called one at a time, as a host calls them between two messages. Conversations are not
-/// begun, since all that they do is to carry messages. The search goes on only once from situations
-/// that look the same, and by the shortest way: so a breach is reported in as few steps as
-/// possible. Two situations look the same if all servers report the same after the same calls, in
-/// whatever order, the same was sent, and the same may still happen. A call after which a server
-/// reports what it did before, and that sends nothing new, is taken for one that changes nothing.
+/// It calls handlers directly and skips the `async` methods, which only carry messages. The search
+/// is breadth-first, so a counterexample is as short as possible.
+///
+/// Two states are equivalent if every server reports the same state after the same calls in any
+/// order, the same messages were sent, and the same moves remain. A call that neither changes the
+/// report nor sends a new message is treated as a no-op.
 struct ModelChecker<Server: RaftServer>: Sendable {
-  /// What a search came to.
   struct Result: Sendable {
-    /// How many different situations were seen.
+    /// The number of distinct states visited.
     var stateCount = 0
-    /// Every situation so many steps away was seen.
+    /// The depth to which every state was visited.
     var depth = 0
-    /// Whether there was nothing left to try within the bounds.
+    /// Whether the search exhausted every state within the setup's bounds.
     var isComplete = false
     var counterexample: Counterexample?
   }
 
-  /// The shortest way to something that must not happen.
+  /// A shortest path to an invariant violation.
   struct Counterexample: Sendable {
     let violation: InvariantViolation
     let steps: Int
@@ -59,47 +56,44 @@ struct ModelChecker<Server: RaftServer>: Sendable {
   let start: SearchSetup
   private let tree: ExecutionTree<Server>
 
-  init(chapter: Int, start: SearchSetup, rules: SearchHandlers<Server>) {
+  init(chapter: Int, start: SearchSetup, handlers: SearchHandlers<Server>) {
     (self.chapter, self.start) = (chapter, start)
-    tree = ExecutionTree(servers: start.servers, rules: rules)
+    tree = ExecutionTree(servers: start.servers, handlers: handlers)
   }
 
-  /// Searches, nearest situations first, until something is wrong, a bound is reached, or `mayGoOn`
-  /// says no.
+  /// Searches until it finds a violation, reaches a bound, or `shouldContinue` returns false.
   ///
-  /// - Parameters:
-  ///   - situations: how many different ones; with the frontier, this bounds the memory.
-  ///   - depth: how many steps from the start.
+  /// - Parameter maxStates: The number of distinct states to visit, which also bounds memory use.
   func search(
-    maxStates: Int, maxDepth: Int = .max, while mayGoOn: @escaping @Sendable () -> Bool = { true }
+    maxStates: Int, maxDepth: Int = .max,
+    while shouldContinue: @escaping @Sendable () -> Bool = { true }
   ) throws -> Result {
     try runInOrder {
       let first = await initialState()
       var seen: Set<Int> = [first.fingerprint]
-      // Where the search has been, so that the way to each situation is known.
+      // Parent links, for reconstructing the path to a state.
       var steps: [(parent: Int, move: SearchMove)] = []
-      var frontier = [(place: -1, world: first)]
+      var frontier = [(index: -1, state: first)]
       var result = Result(stateCount: 1)
       while !frontier.isEmpty, result.depth < maxDepth {
-        var next: [(place: Int, world: GlobalState)] = []
-        for (place, world) in frontier {
-          for move in moves(in: world) {
-            guard let found = await apply(move, in: world), seen.insert(found.fingerprint).inserted
-            else {
-              continue
-            }
-            steps.append((place, move))
+        var next: [(index: Int, state: GlobalState)] = []
+        for (index, state) in frontier {
+          for move in moves(in: state) {
+            guard let successor = await apply(move, in: state),
+              seen.insert(successor.fingerprint).inserted
+            else { continue }
+            steps.append((index, move))
             result.stateCount += 1
-            if !found.invariants.violations.isEmpty {
-              let way = sequence(first: (parent: place, move: move)) {
+            if !successor.invariants.violations.isEmpty {
+              let path = sequence(first: (parent: index, move: move)) {
                 $0.parent < 0 ? nil : steps[$0.parent]
               }
-              result.counterexample = await replay(way.map(\.move).reversed())
+              result.counterexample = await replay(path.map(\.move).reversed())
               return result
             }
-            next.append((steps.count - 1, found))
+            next.append((steps.count - 1, successor))
           }
-          guard result.stateCount < maxStates, mayGoOn() else { return result }
+          guard result.stateCount < maxStates, shouldContinue() else { return result }
         }
         frontier = next
         result.depth += 1
@@ -109,75 +103,73 @@ struct ModelChecker<Server: RaftServer>: Sendable {
     }
   }
 
-  /// Plays the moves that lead to a breach once more, and keeps their events.
+  /// Replays the moves that lead to a violation, recording their events.
   private func replay(_ moves: [SearchMove]) async -> Counterexample? {
     let recorder = ClusterRecorder()
-    var world = await initialState(recorder)
+    var state = await initialState(recorder)
     for move in moves {
       recorder.time += 1_000_000
-      world = await apply(move, in: world, recorder) ?? world
+      state = await apply(move, in: state, recorder) ?? state
     }
-    guard let broken = world.invariants.violations.first else { return nil }
-    recorder.add(recorder.event(of: broken))
-    return Counterexample(violation: broken, steps: moves.count, events: recorder.events)
+    guard let violation = state.invariants.violations.first else { return nil }
+    recorder.add(recorder.event(of: violation))
+    return Counterexample(violation: violation, steps: moves.count, events: recorder.events)
   }
 
   /// Starts every server from its disk.
   private func initialState(_ recorder: ClusterRecorder? = nil) async -> GlobalState {
-    var world = GlobalState(invariants: InvariantChecker(servers: start.servers))
+    var state = GlobalState(invariants: InvariantChecker(servers: start.servers))
     for number in 1...start.servers {
       let disk = number <= start.disks.count ? start.disks[number - 1] : PersistentState()
-      let life = await tree.root(ServerID(number), from: disk, restarts: 0)
-      world.nodes.append(life)
-      recorder?.add(.started(life.server, life.state.report))
-      world.invariants.checkStart(life.server, life.state)
+      let node = await tree.root(ServerID(number), from: disk, restarts: 0)
+      state.nodes.append(node)
+      recorder?.add(.started(node.server, node.state.report))
+      state.invariants.checkStart(node.server, node.state)
     }
-    return world
+    return state
   }
 
-  /// All that can happen next, messages first.
-  private func moves(in world: GlobalState) -> [SearchMove] {
+  /// Returns every possible next move, with message deliveries first.
+  private func moves(in state: GlobalState) -> [SearchMove] {
     var moves: [SearchMove] = []
-    for number in world.sent.numbers {
-      let parcel = tree.messages[number]
-      // After a crash, no conversation waits for a reply to an earlier request.
-      if parcel.requestNumber == nil || parcel.restarts == world[parcel.to].restarts {
-        moves.append(.receive(parcel.to, number))
+    for number in state.sent.numbers {
+      let message = tree.messages[number]
+      // After a crash, nothing is waiting for the replies to earlier requests.
+      if message.requestNumber == nil || message.restarts == state[message.to].restarts {
+        moves.append(.receive(message.to, number))
       }
     }
-    let leaders = world.nodes.filter { $0.state.role == .leader }
+    let leaders = state.nodes.filter { $0.state.role == .leader }
     moves += leaders.map { .heartbeat($0.server) }
-    if tree.acceptsCommands, world.commandCount < start.maxCommands {
-      moves += leaders.map { .propose($0.server, Command("x \(world.commandCount + 1)")) }
+    if tree.acceptsCommands, state.commandCount < start.maxCommands {
+      moves += leaders.map { .propose($0.server, Command("x \(state.commandCount + 1)")) }
     }
-    if world.electionCount < start.maxElections {
-      moves += world.nodes.filter { $0.state.role != .leader && $0.isElectionTimerRunning }
+    if state.electionCount < start.maxElections {
+      moves += state.nodes.filter { $0.state.role != .leader && $0.isElectionTimerRunning }
         .map { .timeout($0.server) }
     }
-    if world.nodes.reduce(0, { $0 + $1.restarts }) < start.maxRestarts {
-      moves += world.nodes.map { .restart($0.server) }
+    if state.nodes.reduce(0, { $0 + $1.restarts }) < start.maxRestarts {
+      moves += state.nodes.map { .restart($0.server) }
     }
     return moves
   }
 
-  /// Lets something happen, and has the invariants look at it.
-  ///
-  /// - Returns: nil where it changes nothing.
+  /// Returns the state after a move, with its invariants checked, or nil if nothing changed.
   private func apply(
-    _ move: SearchMove, in world: GlobalState, _ recorder: ClusterRecorder? = nil
+    _ move: SearchMove, in state: GlobalState, _ recorder: ClusterRecorder? = nil
   ) async -> GlobalState? {
     let id = move.server
-    let before = world[id]
-    let life = await tree.child(of: before, move)
-    let isNews = life.sent.contains { !world.sent.contains($0) }
-    if !isNews, before.stateHash == life.stateHash { return nil }
-    var next = world
-    next[id] = life
+    let before = state[id]
+    let node = await tree.child(of: before, move)
+    let sendsNewMessage = node.sent.contains { !state.sent.contains($0) }
+    if !sendsNewMessage, before.stateHash == node.stateHash { return nil }
+    var next = state
+    next[id] = node
     switch move {
     case .restart:
       recorder?.add(Trace.Event(.crashed, id))
-      recorder?.add(.started(id, life.state.report))
-      next.invariants.checkStart(id, life.state)
+      recorder?.add(.started(id, node.state.report))
+      next.invariants.checkStart(id, node.state)
       return next
     case .timeout:
       next.electionCount += 1
@@ -186,41 +178,41 @@ struct ModelChecker<Server: RaftServer>: Sendable {
     case .receive(_, let number): recorder?.add(.delivered(tree.envelope(number)))
     case .propose: next.commandCount += 1
     }
-    if let recorder { record(from: before.state, to: life, in: recorder) }
-    checkInvariants(from: before.state, to: life, using: &next.invariants)
-    for number in life.sent { next.sent.insert(number) }
+    if let recorder { record(from: before.state, to: node, in: recorder) }
+    checkInvariants(from: before.state, to: node, using: &next.invariants)
+    for number in node.sent { next.sent.insert(number) }
     return next
   }
 
-  /// In the order of a host: it sees what has changed, it saves, and only then something leaves.
+  /// Checks a move in the same order as a host: observe the change, persist it, and then send.
   private func checkInvariants(
-    from before: ServerState, to life: ExecutionNode, using invariants: inout InvariantChecker
+    from before: ServerState, to node: ExecutionNode, using invariants: inout InvariantChecker
   ) {
-    let after = life.state
-    if before != after { invariants.checkChange(life.server, from: before, to: after) }
-    if let said = life.hostCall { invariants.checkCall(said, on: life.server, before: before) }
+    let after = node.state
+    if before != after { invariants.checkChange(node.server, from: before, to: after) }
+    if let call = node.hostCall { invariants.checkCall(call, on: node.server, before: before) }
     let disk = after.persistent
-    if before.persistent != disk { invariants.recordSave(life.server, disk) }
-    for number in life.sent { invariants.checkOutgoing(tree.envelope(number), after, disk: disk) }
+    if before.persistent != disk { invariants.recordSave(node.server, disk) }
+    for number in node.sent { invariants.checkOutgoing(tree.envelope(number), after, disk: disk) }
   }
 
   private func record(
-    from before: ServerState, to life: ExecutionNode, in recorder: ClusterRecorder
+    from before: ServerState, to node: ExecutionNode, in recorder: ClusterRecorder
   ) {
-    let (id, after) = (life.server, life.state)
+    let (id, after) = (node.server, node.state)
     recorder.add(.role(id, from: before.report, to: after.report))
-    if let said = life.hostCall {
-      recorder.add(.called(id, said, before: before, after: after))
+    if let call = node.hostCall {
+      recorder.add(.called(id, call, before: before, after: after))
     } else if before != after {
       recorder.add(.changed(id, from: before.report, to: after.report))
     }
-    for number in life.sent { recorder.add(.sent(tree.envelope(number))) }
+    for number in node.sent { recorder.add(.sent(tree.envelope(number))) }
   }
 }
 
-/// A cluster in a search: what each server has gone through, and what was sent.
+/// The state of every server, together with the messages sent so far.
 private struct GlobalState {
-  /// S1's first.
+  /// One node per server, starting with S1.
   var nodes: [ExecutionNode] = []
   var sent = BitSet()
   var invariants: InvariantChecker
@@ -232,12 +224,12 @@ private struct GlobalState {
     set { nodes[id.number - 1] = newValue }
   }
 
-  /// The same for situations that look the same.
+  /// A hash that's equal for equivalent states.
   var fingerprint: Int {
     var hasher = Hasher()
-    for life in nodes {
-      hasher.combine(life.stateHash)
-      hasher.combine(life.callsHash)
+    for node in nodes {
+      hasher.combine(node.stateHash)
+      hasher.combine(node.callsHash)
     }
     hasher.combine(sent)
     hasher.combine(electionCount)
@@ -246,11 +238,10 @@ private struct GlobalState {
   }
 }
 
-/// A set of small numbers.
+/// A set of small nonnegative integers.
 private struct BitSet: Hashable {
   private var words: [UInt64] = []
 
-  /// Adds a number; the set is the same as before if it is there.
   mutating func insert(_ number: Int) {
     while words.count <= number >> 6 { words.append(0) }
     words[number >> 6] |= 1 << UInt64(number & 63)
@@ -260,16 +251,16 @@ private struct BitSet: Hashable {
     words.count > number >> 6 && words[number >> 6] & (1 << UInt64(number & 63)) != 0
   }
 
-  /// The numbers, in order.
+  /// The members in ascending order.
   var numbers: [Int] {
-    var found: [Int] = []
+    var numbers: [Int] = []
     for (index, word) in words.enumerated() {
       var rest = word
       while rest != 0 {
-        found.append(index << 6 | rest.trailingZeroBitCount)
+        numbers.append(index << 6 | rest.trailingZeroBitCount)
         rest &= rest - 1
       }
     }
-    return found
+    return numbers
   }
 }

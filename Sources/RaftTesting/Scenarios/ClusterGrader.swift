@@ -2,17 +2,17 @@ package import Contracts
 package import Grading
 internal import Raft
 
-/// A chapter whose servers are judged in clusters, too, and shown in them.
+/// A grader that also runs the chapter's servers in simulated clusters.
 package protocol ClusterGrader: ChapterGrader, SendableMetatype {
   associatedtype Server: RaftServer
   associatedtype Scenario: ClusterScenario
 }
 
 extension ClusterGrader {
-  /// Scenarios with the numbers of servers that each is played with.
+  /// Scenarios, each with the cluster sizes to run it on.
   package typealias ScenarioMatrix = [(Scenario, servers: ClosedRange<Int>)]
 
-  /// Plays scenarios on clusters of these sizes. A run may also break another rule than this one.
+  /// Returns a check that runs each scenario at each size. A run may violate a different rule.
   package static func check(
     _ rule: Rule, _ scenarios: [Scenario], servers: ClosedRange<Int>, seeds: UInt64
   ) -> Check {
@@ -27,37 +27,38 @@ extension ClusterGrader {
     }
   }
 
-  /// A scenario whose seed says at which operation of a disk the power goes: at each server's
-  /// first, at each one's second, and so on, until no run comes that far.
+  /// Returns a check that fails the power at each disk operation of each server in turn.
   ///
-  /// - Parameter most: of each server. One that asks more of its disk is judged up to there.
+  /// The seed selects the server and the operation. The sweep ends when no run gets that far.
+  ///
+  /// - Parameter maxOperations: The number of operations to cover on each server.
   package static func powerFailureSweep(
     _ rule: Rule, _ scenario: Scenario, servers: [Int], maxOperations: UInt64 = 150
   ) -> Check {
     Check(rule, calling: "The cluster (faults: \(scenario.rawValue))") {
-      var cuts = 0
+      var failureCount = 0
       for count in servers {
         var misses = 0
         for seed in 0..<maxOperations * UInt64(count) where misses < count {
           let outcome = try gradeRun(scenario, servers: count, seed: seed)
           misses = outcome.powerFailureCount == 0 ? misses + 1 : 0
-          cuts += outcome.powerFailureCount
+          failureCount += outcome.powerFailureCount
         }
       }
-      return "with a power cut at each of \(cuts) operations of a disk"
+      return "with a power failure at each of \(failureCount) disk operations"
     }
   }
 
-  /// The learner's server among right ones, in every place of the cluster.
-  package static func mixedCluster(_ casts: ScenarioMatrix) -> Check {
-    Check(Scenario.properties.safety, calling: "One server among the reference's") {
-      for (scenario, servers) in casts {
+  /// Returns a check that runs the learner's server in each position of a cluster of model servers.
+  package static func mixedCluster(_ matrix: ScenarioMatrix) -> Check {
+    Check(Scenario.properties.safety, calling: "Your server in a cluster of reference servers") {
+      for (scenario, servers) in matrix {
         for count in servers {
-          for seat in 0..<count {
+          for position in 0..<count {
             var members: [any RaftServer.Type] = Array(repeating: ModelNode.self, count: count)
-            members[seat] = Server.self
-            try ScenarioRun(scenario, members: members, seed: UInt64(seat + 1))
-              .grade(learnerID: ServerID(seat + 1))
+            members[position] = Server.self
+            try ScenarioRun(scenario, members: members, seed: UInt64(position + 1))
+              .grade(learnerID: ServerID(position + 1))
           }
         }
       }
@@ -65,15 +66,15 @@ extension ClusterGrader {
     }
   }
 
-  /// Scenario after scenario and size after size, each with a seed of its own: more runs than the
-  /// step's own checks make, where a learner asks for them.
-  package static func extraRuns(_ runs: Int, of casts: ScenarioMatrix) -> [Check] {
+  /// Returns the additional runs that a learner requested, which cycle through the scenarios and
+  /// sizes with a new seed each time.
+  package static func extraRuns(_ runs: Int, of matrix: ScenarioMatrix) -> [Check] {
     guard runs > 0 else { return [] }
-    let casts = casts.flatMap { scenario, servers in servers.map { (scenario, $0) } }
+    let setups = matrix.flatMap { scenario, servers in servers.map { (scenario, $0) } }
     return [
       Check(Scenario.properties.safety, calling: "The cluster (\(runs) runs)") {
         for run in 1...runs {
-          let (scenario, count) = casts[run % casts.count]
+          let (scenario, count) = setups[run % setups.count]
           try gradeRun(scenario, servers: count, seed: UInt64(run))
         }
         return nil
@@ -89,7 +90,7 @@ extension ClusterGrader {
       .grade()
   }
 
-  /// Plays the scenario that the options name, to show it.
+  /// Runs the scenario named in `options`, and returns its output for display.
   package static func simulate(_ options: RunOptions) throws -> RunOutput? {
     let servers = options.number("servers", default: 3)
     guard let scenario = Scenario(rawValue: options["faults"] ?? "none"),

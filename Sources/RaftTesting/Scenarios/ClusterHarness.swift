@@ -3,20 +3,20 @@ package import Grading
 package import Raft
 internal import Simulator
 
-/// A cluster that a scenario plays with: what scenarios do, and demand, again and again.
+/// The actions and liveness assertions that cluster scenarios have in common.
 ///
-/// What is demanded in vain is thrown, as the rule that it breaks. A broken invariant counts for
-/// more, so that nothing here need ask for one.
+/// A failed assertion throws a `RuleViolation`. Invariant violations are detected separately and
+/// take precedence, so scenarios don't need to check for them.
 package struct ClusterHarness: Sendable {
   package let cluster: Cluster
-  private let properties: ClusterProperties
+  let properties: ClusterProperties
 
-  package init(_ cluster: Cluster, _ promises: ClusterProperties) {
+  package init(_ cluster: Cluster, _ properties: ClusterProperties) {
     self.cluster = cluster
-    self.properties = promises
+    self.properties = properties
   }
 
-  /// A command in a leader's log.
+  /// A command that a leader has appended to its log.
   package struct AcceptedCommand: Hashable, Sendable {
     package let command: Command
     package let leader: ServerID
@@ -30,100 +30,113 @@ package struct ClusterHarness: Sendable {
 
   package func others(than ids: ServerID...) -> [ServerID] { servers.filter { !ids.contains($0) } }
 
-  /// How long an election may take once nothing stands in its way: calibrated on the reference,
-  /// which needs a fifth of it.
-  private var electionTimeLimit: Duration { cluster.options.maxElectionTimeout * 10 }
+  /// The time allowed for an election in a healthy cluster: five times what the reference solution
+  /// needs.
+  var electionTimeLimit: Duration { cluster.options.maxElectionTimeout * 10 }
 
-  /// How long a command may take until every server has applied it: three heartbeats and four ways,
-  /// and for each further command a heartbeat more, since a server may send one entry at a time.
+  /// Returns the time allowed for every server to apply some commands.
+  ///
+  /// That's three heartbeats and four network delays, plus a heartbeat for each additional command,
+  /// because a leader may send one entry at a time.
   package func applyTimeLimit(commands: Int = 1) -> Duration {
     let options = cluster.options
     return options.heartbeatInterval * (2 + commands)
       + .milliseconds(options.conditions.delay.upperBound) * 4
   }
 
-  /// How long it may take until a server has caught up: a leader may step back one entry at a time,
-  /// and send one entry at a time, and each step may take a heartbeat. A message that was lost
-  /// before may be waited for until `send` gives up.
+  /// Returns the time allowed for a server to catch up.
+  ///
+  /// A leader may back up one entry per heartbeat and then send one entry per heartbeat. It may
+  /// also wait for an earlier, lost RPC to time out.
   package func catchUpTimeLimit(entries: Int) -> Duration {
     let options = cluster.options
     return applyTimeLimit() + options.rpcTimeout + options.heartbeatInterval * 5 / 4 * (2 * entries)
   }
 
-  /// How many entries the longest log has: no server can lack more.
-  private var maxLogLength: Int {
+  /// The length of the longest log, which bounds how far behind any server can be.
+  var maxLogLength: Int {
     servers.map { cluster.disk(of: $0)?.log.lastIndex.number ?? 0 }.max() ?? 0
   }
 
-  /// Each server's role and term, and the indices of those that have a log.
+  /// One fact per server, showing its role, term and log position.
   package var serverFacts: [Fact] {
     servers.map { id in
-      guard let situation = cluster.state(of: id) else { return Fact("\(id)", "down") }
-      let log = situation.log
+      guard let state = cluster.state(of: id) else { return Fact("\(id)", "down") }
+      let log = state.log
       return Fact(
         "\(id)",
-        "\(situation.role.rawValue) in term \(situation.currentTerm)"
+        "\(state.role.rawValue) in term \(state.currentTerm)"
           + (log.lastIndex == 0
             ? ""
-            : ", log to \(log.lastIndex) (term \(log.lastTerm)), committed to "
-              + "\(situation.commitIndex), applied to \(cluster.lastApplied(by: id) ?? 0)"))
+            : ", last entry \(log.lastIndex) (term \(log.lastTerm)), commitIndex "
+              + "\(state.commitIndex), lastApplied \(cluster.lastApplied(by: id) ?? 0)"))
     }
   }
 }
 
-// MARK: - A leader
+// MARK: - Elections
 
 extension ClusterHarness {
-  /// Waits for a leader that every server within its reach knows.
+  /// Waits for a leader that every reachable server recognizes.
+  ///
+  /// - Parameter when: A phrase that follows a duration in the failure, such as "after the crash".
   @discardableResult
   package func waitForLeader(
-    _ when: String, excluding old: ServerID? = nil, rule: Rule? = nil
+    _ when: String, excluding oldLeader: ServerID? = nil, rule: Rule? = nil
   ) async throws -> ServerID {
-    let isThere = await cluster.wait(atMost: electionTimeLimit) {
-      $0.liveness.agreement.map { $0.leader != old } ?? false
+    let isElected = await cluster.wait(atMost: electionTimeLimit) {
+      $0.liveness.agreement.map { $0.leader != oldLeader } ?? false
     }
-    if isThere, let agreement = cluster.liveness.agreement { return agreement.leader }
+    if isElected, let agreement = cluster.liveness.agreement { return agreement.leader }
     throw (rule ?? properties.election).violation(
-      "\(ResultFormatter.describe(electionTimeLimit)) \(when), the servers had not agreed on a "
-        + "leader.", serverFacts)
+      "The servers still hadn't agreed on a \(oldLeader == nil ? "leader" : "new leader") "
+        + "\(ResultFormatter.describe(electionTimeLimit)) \(when).", serverFacts,
+      expected: oldLeader.map { "an agreed leader other than \($0)" } ?? "an agreed leader",
+      actual: leadershipDescription)
   }
 
-  /// Cuts a leader off from its majority, but not from all of it: there must soon be a leader of a
-  /// later term, although nothing heals.
+  private var leadershipDescription: String {
+    cluster.liveness.agreement.map { "\($0.leader) still leads term \($0.term)" }
+      ?? "no agreed leader"
+  }
+
+  /// Separates a leader from all but one server, and expects a new leader while the partition
+  /// lasts.
   ///
-  /// One server still hears the old leader. It and just enough others for a majority can talk to
-  /// each other, and the rest can talk to that one server only. So it takes four servers or more:
-  /// among three, a leader with one follower has its majority.
+  /// The server that still hears the old leader is part of a connected quorum, and the remaining
+  /// servers can reach only that one. This needs at least four servers: with three, a leader and
+  /// one follower are a quorum.
   ///
-  /// - Parameter isStar: whether all others can talk to that one server only.
-  package func partitionPartially(_ old: ServerID, isStar: Bool = false) async throws {
-    var random = SeededGenerator(seed: seed)
-    let others = others(than: old).shuffled(using: &random)
-    let (between, term) = (others[0], cluster.liveness.highestTerm)
+  /// - Parameter isStar: Whether all the other servers can reach only that one server.
+  package func partitionPartially(_ oldLeader: ServerID, isStar: Bool = false) async throws {
+    var rng = SeededGenerator(seed: seed)
+    let others = others(than: oldLeader).shuffled(using: &rng)
+    let (bridge, term) = (others[0], cluster.liveness.highestTerm)
     let size = isStar ? 1 : cluster.quorum.size
-    let rest = others[size...].map { [between, $0] }
-    cluster.apply(.partition([[old, between], Array(others[..<size])] + rest))
-    let isThere = await cluster.wait(atMost: electionTimeLimit * 2) {
+    let rest = others[size...].map { [bridge, $0] }
+    cluster.apply(.partition([[oldLeader, bridge], Array(others[..<size])] + rest))
+    let isElected = await cluster.wait(atMost: electionTimeLimit * 2) {
       $0.liveness.agreement.map { $0.term > term } ?? false
     }
-    if isThere { return }
+    if isElected { return }
     throw properties.election.violation(
-      "\(old) could reach one server only, "
-        + (isStar ? "\(between) could reach all" : "a majority could reach each other")
-        + ", and there was no leader of a later term.", serverFacts)
+      "No new leader was elected, although \(oldLeader) could reach only one server and "
+        + (isStar ? "\(bridge) could reach all of them." : "a quorum was fully connected."),
+      serverFacts, expected: "a leader in a term higher than \(term)",
+      actual: leadershipDescription)
   }
 }
 
 // MARK: - Commands
 
 extension ClusterHarness {
-  /// Hands a command to the leader, who must take it.
+  /// Proposes a command, and expects the leader to accept it.
   package func propose(_ command: Command, at leader: ServerID) async throws -> AcceptedCommand {
     let proposal = await cluster.propose(command, at: leader)
     guard case .accepted(let index, let term)? = proposal else {
       throw properties.agreement.violation(
-        "\(leader) leads, and did not take \(command.quoted).",
-        serverFacts)
+        "\(leader) is the leader, but it didn't accept \(command.quoted).", serverFacts,
+        expected: "accepted", actual: proposal?.shortDescription ?? "no response")
     }
     return AcceptedCommand(command: command, leader: leader, index: index, term: term)
   }
@@ -135,7 +148,8 @@ extension ClusterHarness {
     return accepted
   }
 
-  /// Has the leader take commands, which are soon applied on `servers`, or on all that run.
+  /// Proposes commands and waits until they're applied on `servers` (by default, all running
+  /// servers).
   package func replicate(_ commands: Command..., on servers: [ServerID]? = nil) async throws {
     try await replicate(commands, on: servers)
   }
@@ -146,7 +160,7 @@ extension ClusterHarness {
     try await waitUntilApplied(accepted, on: servers ?? runningServers)
   }
 
-  /// Waits until commands are applied that a leader has taken.
+  /// Waits until `servers` have applied the accepted commands.
   package func waitUntilApplied(
     _ accepted: [AcceptedCommand], on servers: [ServerID], within limit: Duration? = nil
   ) async throws {
@@ -161,35 +175,51 @@ extension ClusterHarness {
       let missing = cluster.serversMissing(entry.index, term: entry.term, among: servers)
       guard !missing.isEmpty else { continue }
       throw properties.agreement.violation(
-        "\(entry.leader) took \(entry.command.quoted) at index \(entry.index) in term "
-          + "\(entry.term), and \(ResultFormatter.describe(limit)) later \(missing.listed) had not "
-          + "applied it.", serverFacts)
+        "\(entry.leader) accepted \(entry.command.quoted) at index \(entry.index) in term "
+          + "\(entry.term), but \(missing.listed) still hadn't applied it "
+          + "\(ResultFormatter.describe(limit)) later.", serverFacts,
+        expected: "applied on \(servers.listed)",
+        actual: "applied on \(servers.filter { !missing.contains($0) }.listed)")
     }
   }
 
-  /// How many entries the server with the shortest log lacks. A leader that commits without it may
-  /// get one entry further ahead with every command.
+  /// Returns how far the shortest log lags behind. A leader that can commit without that server may
+  /// pull one entry further ahead with each command.
   private func maxLag(on servers: [ServerID]) -> Int {
     let last = servers.compactMap { cluster.state(of: $0)?.log.lastIndex.number }
     return maxLogLength - (last.min() ?? maxLogLength)
   }
 
-  /// Has a leader carry out `put x …` for a client.
+  /// Submits `put x value` to the leader as a client, and returns the leader.
   @discardableResult
-  package func write(_ value: String, excluding old: ServerID? = nil) async throws -> ServerID {
-    let leader = try await waitForLeader("later", excluding: old)
+  package func write(_ value: String, excluding oldLeader: ServerID? = nil) async throws -> ServerID
+  {
+    let leader = try await waitForLeader("later", excluding: oldLeader)
     let put = KeyValue.Operation.put(key: "x", value: value)
-    let heard = await cluster.submit(put.command, at: leader, timeout: .milliseconds(1_200))
-    if heard == .answered(.applied(.done)) { return leader }
-    throw properties.agreement.violation("\(leader) leads, and did not carry out “put x \(value)”.")
+    let result = await cluster.submit(put.command, at: leader, timeout: .milliseconds(1_200))
+    if result == .answered(.applied(.done)) { return leader }
+    throw properties.agreement.violation(
+      "\(leader) is the leader, but it didn't execute “put x \(value)”.",
+      expected: "applied: done", actual: result.failureDescription)
+  }
+}
+
+extension SubmitResult {
+  fileprivate var failureDescription: String {
+    switch self {
+    case .answered(let outcome): outcome.shortDescription
+    case .unreachable: "the server was unreachable"
+    case .crashed: "the server crashed"
+    case .timedOut: "the request timed out"
+    }
   }
 }
 
 extension Cluster {
-  /// Those of the servers that have not applied an entry; all of them while it is not committed.
+  /// Returns the servers that haven't applied an entry, which is all of them until it's committed.
   ///
-  /// What is committed may stand in a snapshot, and in no log any more.
-  fileprivate func serversMissing(
+  /// This doesn't search the logs, because a committed entry may have been compacted.
+  func serversMissing(
     _ index: LogIndex, term: Term, among servers: [ServerID]
   ) -> [ServerID] {
     let isCommitted = hasCommitted(index, of: term)
@@ -198,92 +228,9 @@ extension Cluster {
 }
 
 extension Command {
-  /// The command in quotation marks, or how long it is.
+  /// The command in quotation marks, or its size if it's long.
   package var quoted: String {
     let size = text.utf8.count
     return size > 40 ? "a command of \(size) bytes" : String(reflecting: text)
-  }
-}
-
-// MARK: - In the end
-
-extension ClusterHarness {
-  /// Has every server run, and the network be whole and calm. Then all must agree.
-  package func recover(
-    _ when: String = "after all servers ran again", rule: Rule? = nil
-  ) async throws {
-    for id in servers {
-      cluster.apply(.restart(id))
-      cluster.apply(.resume(id))
-    }
-    cluster.apply(.heal)
-    cluster.apply(.conditions(.reliable))
-    try await expectConvergence(when, on: servers, rule: rule)
-  }
-
-  /// After the faults, these servers must apply a command, even if leaders still change.
-  package func expectConvergence(
-    _ when: String, on servers: [ServerID], rule: Rule? = nil
-  ) async throws {
-    let limit = electionTimeLimit + catchUpTimeLimit(entries: maxLogLength)
-    let end = cluster.now + limit
-    var tries = 0
-    while cluster.now < end, !cluster.hasFailures {
-      tries += 1
-      let leader = try await waitForLeader(when, rule: rule)
-      guard
-        case .accepted(let index, let term)? = await cluster.propose(
-          Command("in the end \(tries)"), at: leader)
-      else {
-        await cluster.run(for: .milliseconds(10))
-        continue
-      }
-      // A later term counts only if a running server is in it: the server that was alone in it may
-      // be down.
-      await cluster.wait(atMost: end - cluster.now) { cluster in
-        servers.contains { cluster.state(of: $0)?.currentTerm ?? 0 > term }
-          || cluster.serversMissing(index, term: term, among: servers).isEmpty
-      }
-      if cluster.serversMissing(index, term: term, among: servers).isEmpty { return }
-    }
-    throw (rule ?? properties.recovery).violation(
-      "\(ResultFormatter.describe(limit)) \(when), no command had been applied by every server.",
-      serverFacts)
-  }
-
-  /// Has clients ask while `body` goes on, and judges the answers that they got. When the clients
-  /// have stopped and the rest has ended, one client reads every key.
-  ///
-  /// - Returns: remarks about the clients.
-  package func withClients(
-    _ load: ClientWorkload = ClientWorkload(), rule: Rule? = nil,
-    _ body: () async throws -> Void, then rest: () async throws -> Void = {}
-  ) async throws -> [String] {
-    let start = cluster.now
-    let clients = ClientPool(of: cluster, load, seed: seed)
-    try await body()
-    await clients.stop()
-    let seconds = Double(max((cluster.now - start).nanoseconds, 1)) / 1e9
-    try await rest()
-    await clients.readAllKeys()
-    let counts = clients.history.counts
-    // Without any answer, there is nothing that could be wrong.
-    guard counts.ok > 0 else {
-      throw properties.agreement.violation("No client ever got an answer.", serverFacts)
-    }
-    let pace = (Double(counts.ok) / seconds * 10).rounded() / 10
-    let summary =
-      "\(load.clientCount) clients: \(counts.ok) commands answered, \(ResultFormatter.describe(pace)) per "
-      + "virtual second; \(counts.unknown) with unknown outcome, \(counts.failed) taken by no "
-      + "server."
-    switch LinearizabilityChecker.result(for: clients.history) {
-    case .linearizable: return [summary]
-    case .undecided(let key):
-      return [summary, "Whether that can be is undecided: \(key) has too many orders to try all."]
-    case .violated(let violation):
-      throw (rule ?? properties.linearizability).violation(
-        violation.summary, violation.facts,
-        at: violation.time)
-    }
   }
 }

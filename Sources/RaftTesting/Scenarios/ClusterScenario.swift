@@ -1,33 +1,32 @@
 package import Grading
 
-/// What happens to a cluster while it is watched, and what has to come of it, by name.
+/// A named script of faults to inject into a cluster, with the expected results.
 ///
-/// The names are those of `simulate N --faults`, so that whatever fails can be shown again.
+/// The raw values are the names that `simulate N --faults` accepts, so any failure can be replayed.
 package protocol ClusterScenario: RawRepresentable, CaseIterable, Hashable, Sendable
 where RawValue == String {
-  /// The chapter whose clusters these are.
   static var chapter: Int { get }
 
   static var properties: ClusterProperties { get }
 
-  /// How many servers it takes.
+  /// The cluster sizes that the scenario supports.
   var sizes: ClosedRange<Int> { get }
 
-  /// The scenario of that name in which nothing goes wrong.
+  /// The scenario with no faults.
   static var none: Self { get }
 
-  /// Changes hosts, network and disks, where the usual ones will not do.
+  /// Overrides the default options for hosts, network and disks.
   func configure(_ options: inout ClusterOptions, servers count: Int, seed: UInt64)
 
-  /// The faults that chance brings, where it does.
+  /// Returns the scenario's random faults, if it has any.
   func faultPlan(servers count: Int, seed: UInt64) -> FaultPlan
 
-  /// Plays the scenario on a cluster that was just started.
+  /// Runs the scenario on a cluster that has just started.
   ///
-  /// - Parameter plan: the faults that chance brings, or as many of them as are kept.
-  /// - Returns: what the story of the run says last.
-  /// - Throws: a `RuleViolation` where a rule is broken.
-  func run(in scene: ClusterHarness, _ plan: FaultPlan) async throws -> [String]
+  /// - Parameter plan: The random faults, or the subset that remains after shrinking.
+  /// - Returns: Lines to show at the end of the run's narration.
+  /// - Throws: A `RuleViolation` if an expectation fails.
+  func run(in harness: ClusterHarness, _ plan: FaultPlan) async throws -> [String]
 }
 
 extension ClusterScenario {
@@ -38,21 +37,20 @@ extension ClusterScenario {
   package func faultPlan(servers count: Int, seed: UInt64) -> FaultPlan { .none }
 }
 
-/// What every cluster has to keep, and the chapter's rule for each. One rule may stand for several.
+/// The chapter's rule for each property that a cluster must have. Properties may share a rule.
 package struct ClusterProperties: Sendable {
-  /// There is a leader before long.
+  /// A leader is elected promptly.
   let election: Rule
-  /// A leader takes commands, and every server soon applies them.
+  /// The leader accepts commands, and every server applies them promptly.
   let agreement: Rule
-  /// All servers agree again when nothing is wrong any more.
+  /// The servers converge once all faults are repaired.
   let recovery: Rule
-  /// Clients get true answers.
   let linearizability: Rule
-  /// No invariant is broken.
+  /// Every invariant holds.
   package let safety: Rule
-  /// No server leads without the votes of a majority; nil where that is a part of `safe`.
+  /// A leader has a quorum of votes. Nil if `safety` covers this.
   let quorum: Rule?
-  /// A server does not misuse its host.
+  /// Servers follow the contract with their host.
   let hostContract: Rule
 
   package init(
@@ -64,8 +62,11 @@ package struct ClusterProperties: Sendable {
     self.quorum = quorum
   }
 
-  func rule(for breach: InvariantViolation) -> Rule {
-    // Election Safety names two leaders of a term, or the one that was short of votes.
-    breach.number == 1 && breach.servers.count == 1 ? quorum ?? safety : safety
+  /// Returns a violation of the rule that covers the invariant.
+  func violation(for invariant: InvariantViolation, facts: [Fact] = []) -> RuleViolation {
+    // An Election Safety violation names either two leaders, or one that lacked a quorum.
+    let rule = invariant.number == 1 && invariant.servers.count == 1 ? quorum ?? safety : safety
+    return rule.violation(
+      invariant.summary, facts, expected: invariant.expected, actual: invariant.actual)
   }
 }

@@ -5,66 +5,67 @@ internal import Simulator
 internal import Synchronization
 internal import Tracing
 
-/// A scenario with its servers and its seed: the same run every time, traced or not.
+/// A scenario, its servers and a seed. The run is deterministic, whether or not it's traced.
 struct ScenarioRun<Scenario: ClusterScenario>: Sendable {
   struct Result: Sendable {
     let outcome: ClusterOutcome
-    /// What the story of the run says last.
+    /// Lines to show at the end of the narration.
     let remarks: [String]
-    /// What the scenario has found.
+    /// The scenario's own failed expectation, if any.
     let scenarioViolation: RuleViolation?
 
-    /// Whether it is wrong even if messages are lost: lost messages may only excuse a lack of
-    /// progress.
+    /// Whether the run violated safety. Unlike a liveness failure, message loss can't excuse that.
     var isUnsafe: Bool { !outcome.misuses.isEmpty || !outcome.violations.isEmpty }
 
-    /// What is wrong, if anything: misuse and broken invariants first, since they end a run.
+    /// The failure to report. Misuses and invariant violations come first, because they end the
+    /// run.
     var violation: RuleViolation? {
-      outcome.misuses.first.map { Scenario.properties.hostContract.violation($0.summary) }
-        ?? outcome.violations.first.map { Scenario.properties.rule(for: $0).violation($0.summary) }
-        ?? scenarioViolation
+      let properties = Scenario.properties
+      return outcome.misuses.first.map {
+        properties.hostContract.violation($0.summary, expected: $0.expected, actual: $0.actual)
+      } ?? outcome.violations.first.map { properties.violation(for: $0) } ?? scenarioViolation
     }
   }
 
-  /// How many rows of the diagram a verdict shows: the last ones, which led to the breach.
+  /// The number of rows to show from the end of the diagram.
   private static var diagramRowCount: Int { 10 }
 
   let scenario: Scenario
   let members: [any RaftServer.Type]
   var seed: UInt64
-  /// Which faults happen of those that chance brings; nil for all that it brings with this seed.
+  /// The subset of the random faults to inject, or nil for all of them.
   var selection: FaultSelection?
-  /// Which messages are lost that would have arrived.
+  /// Messages to drop that would otherwise be delivered.
   var dropped: DroppedMessages
-  /// The faults that a person adds by hand.
+  /// The faults given with `--by-hand`.
   var manualFaults: ManualFaults?
 
   init(
     _ scenario: Scenario, members: [any RaftServer.Type], seed: UInt64,
-    keeping kept: FaultSelection? = nil,
-    dropping lost: DroppedMessages? = nil, manualFaults: ManualFaults? = nil
+    keeping selection: FaultSelection? = nil, dropping dropped: DroppedMessages? = nil,
+    manualFaults: ManualFaults? = nil
   ) {
     self.scenario = scenario
     self.members = members
     self.seed = seed
-    self.selection = kept
-    self.dropped = lost ?? DroppedMessages()
+    self.selection = selection
+    self.dropped = dropped ?? DroppedMessages()
     self.manualFaults = manualFaults
   }
 
-  /// How many servers, and what goes wrong.
+  /// The cluster's size and faults.
   var setupDescription: String {
-    var text = members.count == 1 ? "1 server" : "\(members.count) servers"
-    text += ", faults: \(scenario.rawValue)"
+    var description = members.count == 1 ? "1 server" : "\(members.count) servers"
+    description += ", faults: \(scenario.rawValue)"
     if let selection {
-      text += ", \(selection.numbers.isEmpty ? "none" : "\(selection.numbers.count)") of them"
+      description += " (\(selection.numbers.isEmpty ? "none" : "\(selection.numbers.count)") kept)"
     }
-    if dropped.numbers.count == 1 { text += ", 1 message lost" }
-    if dropped.numbers.count > 1 { text += ", \(dropped.numbers.count) messages lost" }
-    return text
+    if dropped.numbers.count == 1 { description += ", 1 message dropped" }
+    if dropped.numbers.count > 1 { description += ", \(dropped.numbers.count) messages dropped" }
+    return description
   }
 
-  /// The command that shows this run.
+  /// The command that replays this run.
   var command: String {
     "swift run workbook simulate \(Scenario.chapter) --servers \(members.count) --seed \(seed)"
       + (scenario == .none ? "" : " --faults \(scenario.rawValue)")
@@ -73,7 +74,7 @@ struct ScenarioRun<Scenario: ClusterScenario>: Sendable {
       + (manualFaults.map { " --by-hand '\($0)'" } ?? "")
   }
 
-  /// The faults that chance brings, as far as they are kept.
+  /// The selected random faults.
   var plan: FaultPlan {
     let plan = scenario.faultPlan(servers: members.count, seed: selection?.seed ?? seed)
     return selection?.applied(to: plan) ?? plan
@@ -88,64 +89,62 @@ struct ScenarioRun<Scenario: ClusterScenario>: Sendable {
     let run = ClusterRun(
       members, seed: seed, plan: manualFaults?.plan ?? .none, duration: .zero, options: options,
       limits: limits)
-    let end = Mutex((remarks: [String](), found: RuleViolation?.none))
+    let ending = Mutex((remarks: [String](), violation: RuleViolation?.none))
     let outcome = try run.outcome { [scenario, plan, manualFaults] cluster in
       do {
         let remarks = try await scenario.run(in: ClusterHarness(cluster, Scenario.properties), plan)
-        end.withLock { $0.remarks = remarks }
-      } catch let problem as RuleViolation {
-        // With faults made by hand, the run need not keep the promises of its scenario.
-        if manualFaults == nil { end.withLock { $0.found = problem } }
+        ending.withLock { $0.remarks = remarks }
+      } catch let violation as RuleViolation {
+        // Manual faults can legitimately prevent the scenario from meeting its expectations.
+        if manualFaults == nil { ending.withLock { $0.violation = violation } }
       }
       guard let manualFaults else { return }
       await cluster.run(
         for: max(.zero, manualFaults.plan.end + ManualFaults.settlingTime - cluster.now))
     }
-    let (remarks, found) = end.withLock { $0 }
-    return Result(outcome: outcome, remarks: remarks, scenarioViolation: found)
+    let (remarks, violation) = ending.withLock { $0 }
+    return Result(outcome: outcome, remarks: remarks, scenarioViolation: violation)
   }
 
-  /// Plays, and throws what is wrong, if something is.
+  /// Runs the scenario and throws its failure, if any.
   ///
-  /// - Parameter seat: the learner's server, where the others are the reference's; nil where all
-  ///   are the learner's. A run among the reference's servers cannot be played again by a command.
+  /// - Parameter learnerID: The learner's server in a cluster of model servers, or nil if every
+  ///   server is the learner's. A mixed cluster has no replay command.
   @discardableResult
   func grade(learnerID: ServerID? = nil) throws -> ClusterOutcome {
     let result = try execute(tracing: false)
     if let leak = result.outcome.leaks.first { throw leak }
-    guard let problem = result.violation else { return result.outcome }
-    throw ShrinkableViolation(violation: try annotated(problem, learnerID: learnerID)) {
-      var shrinking = Shrinker(of: self, violating: problem.rule)
-      let smaller = shrinking.smallest()
-      guard let problem = try smaller.execute(tracing: false).violation else { return nil }
-      return try smaller.annotated(problem, learnerID: learnerID)
+    guard let violation = result.violation else { return result.outcome }
+    throw ShrinkableViolation(violation: try annotated(violation, learnerID: learnerID)) {
+      var shrinker = Shrinker(of: self, violating: violation.rule)
+      let smaller = shrinker.smallest()
+      guard let violation = try smaller.execute(tracing: false).violation else { return nil }
+      return try smaller.annotated(violation, learnerID: learnerID)
     }
   }
 
-  /// What is wrong in this run, with its story.
-  private func annotated(
-    _ problem: RuleViolation, learnerID: ServerID?
-  ) throws -> RuleViolation {
-    var finding = problem
-    finding.facts.insert(Fact("cluster", setupDescription), at: 0)
-    // The same run once more, this time with a trace: it is the same to the last event.
+  /// Returns the violation with this run's setup, diagram and replay command added.
+  private func annotated(_ violation: RuleViolation, learnerID: ServerID?) throws -> RuleViolation {
+    var annotated = violation
+    annotated.facts.insert(Fact("cluster", setupDescription), at: 0)
+    // The run is deterministic, so repeating it with tracing on produces the same events.
     let trace = trace(of: try execute(tracing: true), learnerID: learnerID)
-    finding.diagram = SequenceDiagram(problem.isAboutClients ? trace.clientEventsOnly : trace)
+    annotated.diagram = SequenceDiagram(violation.isAboutClients ? trace.clientEventsOnly : trace)
       .tail(Self.diagramRowCount)
-    finding.recording = trace
+    annotated.recording = trace
     if let learnerID {
-      finding.facts.append(Fact("yours is", "\(learnerID), the others are the reference's"))
+      annotated.facts.append(Fact("your server", "\(learnerID) (the others are reference servers)"))
     } else {
-      finding.replayCommand = command
+      annotated.replayCommand = command
     }
-    return finding
+    return annotated
   }
 }
 
-// MARK: - As a story
+// MARK: - Output
 
 extension ScenarioRun {
-  /// One line per thing worth telling, or a diagram. The last lines say how the run ended.
+  /// Returns the run as a narration or a diagram, followed by how it ended.
   func narration(of result: Result, asDiagram: Bool = false, width: Int) -> [String] {
     let outcome = result.outcome
     var lines = ["\(setupDescription), seed \(seed)", ""]
@@ -158,36 +157,35 @@ extension ScenarioRun {
     }
     let end =
       if result.isUnsafe {
-        "That must not happen, and the run ends here."
-      } else if let found = result.scenarioViolation {
-        found.summary
+        "The run stopped here because of a safety violation."
+      } else if let violation = result.scenarioViolation {
+        violation.summary
       } else if let agreement = outcome.liveness.agreement {
-        "In the end \(agreement.leader) leads term \(agreement.term)."
+        "At the end, \(agreement.leader) is the leader in term \(agreement.term)."
       } else {
-        "In the end no server leads."
+        "At the end, there is no leader."
       }
     return lines + result.remarks + [end]
   }
 
-  /// A run that was played tracing; what is wrong with it stands at its end.
+  /// Returns the trace of a traced run, ending with its failure if it has one.
   func trace(of result: Result, learnerID: ServerID? = nil) -> Trace {
     var trace = Trace(
       header: Trace.Header(
         chapter: Scenario.chapter, servers: members.count, seed: seed,
         scenario: scenario.rawValue, command: learnerID == nil ? command : nil, seat: learnerID),
       events: result.outcome.events)
-    if let problem = result.violation {
-      // What came after the mistake does not explain it.
-      if let time = problem.time { trace.events.removeAll { $0.time > time.nanoseconds } }
-      trace.fail(
-        problem.rule.id, problem.summary, at: problem.time ?? result.outcome.time)
+    if let violation = result.violation {
+      // Later events don't help to explain the failure.
+      if let time = violation.time { trace.events.removeAll { $0.time > time.nanoseconds } }
+      trace.fail(violation.rule.id, violation.summary, at: violation.time ?? result.outcome.time)
     }
     return trace
   }
 }
 
 extension Trace {
-  /// The run without what servers sent each other and changed by that.
+  /// The trace without the messages between servers and the state changes they caused.
   fileprivate var clientEventsOnly: Trace {
     var trace = self
     trace.events.removeAll {

@@ -2,31 +2,31 @@ internal import Grading
 internal import Raft
 internal import Tracing
 
-/// The search for a smaller run that breaks the same rule, with fewer faults and messages.
+/// Searches for a run that violates the same rule with fewer faults and messages.
 ///
-/// Checks begin with the fewest servers, so the number of servers is not reduced here. The search
-/// is bounded by work and not by time, so that the same code gets the same verdict.
+/// It doesn't reduce the cluster's size, because checks already try the smallest size first. The
+/// search is bounded by steps rather than time, so the same code always gets the same result.
 struct Shrinker<Scenario: ClusterScenario> {
   typealias Run = ScenarioRun<Scenario>
 
-  /// A run that breaks the rule, with the faults that happened before it did.
+  /// A run that violates the rule, with only the faults that precede the violation.
   private struct FailingRun {
     let run: Run
     let messageCount: Int
 
-    /// A lost message counts as a fault.
+    /// The number of faults, including dropped messages.
     var faultCount: Int { (run.selection?.numbers.count ?? 0) + run.dropped.numbers.count }
-    /// What a person has to read. A fault takes more thought than a message.
+    /// How hard the run is to read. A fault takes more thought than a message.
     var size: Int { 5 * faultCount + messageCount }
   }
 
-  /// The seeds that are looked at, and those that are tried each time a piece of the plan is left
-  /// out: with one fault less, messages take other times.
+  /// The seeds to try first.
   private static var seeds: ClosedRange<UInt64> { 1...30 }
+  /// The seeds to try after removing faults, since that changes the timing of later messages.
   private static var retrySeeds: ClosedRange<UInt64> { 1...6 }
-  /// How many messages in a row are lost at once: about as many as leave in one round.
+  /// How many consecutive messages to drop at once: up to about one round of RPCs.
   private static var dropBatchSizes: ClosedRange<Int> { 1...3 }
-  /// How many of the simulation's jobs may still be run: a second or two in all.
+  /// The remaining budget of simulation steps. The full budget takes a second or two.
   private var remainingSteps = 1_000_000
 
   private let rule: Rule
@@ -53,27 +53,27 @@ struct Shrinker<Scenario: ClusterScenario> {
     return other.size < one.size ? other : one
   }
 
-  /// Leaves out ever smaller pieces of the plan, as long as the rule still breaks.
-  private mutating func withFewerFaults(_ breach: FailingRun) -> FailingRun {
-    var best = breach
-    var piece = best.faultCount
-    while piece > 0 {
+  /// Removes progressively smaller chunks of the plan, as long as the run still fails.
+  private mutating func withFewerFaults(_ failing: FailingRun) -> FailingRun {
+    var best = failing
+    var chunkSize = best.faultCount
+    while chunkSize > 0 {
       var start = 0
-      while let kept = best.run.selection, start < kept.numbers.count {
+      while let selection = best.run.selection, start < selection.numbers.count {
         var run = best.run
-        run.selection = kept.removing(piece, from: start)
+        run.selection = selection.removing(chunkSize, from: start)
         if let fewer = reseeded(run, smallerThan: best.size) {
           best = fewer
         } else {
-          start += piece
+          start += chunkSize
         }
       }
-      piece /= 2
+      chunkSize /= 2
     }
     return best
   }
 
-  /// A smaller breach in this run, or in one that differs from it by chance alone.
+  /// Returns a smaller failure from this run, or from the same run with another seed.
   private mutating func reseeded(_ run: Run, smallerThan size: Int) -> FailingRun? {
     for seed in [run.seed] + Self.retrySeeds {
       var run = run
@@ -83,17 +83,16 @@ struct Shrinker<Scenario: ClusterScenario> {
     return nil
   }
 
-  /// Loses messages that were delivered, as long as each loss spares the reader several others. It
-  /// always picks the loss that leaves the least to read.
-  private mutating func withFewerMessages(_ breach: FailingRun) -> FailingRun {
-    var best = breach
+  /// Greedily drops delivered messages, as long as each drop makes the run easier to read.
+  private mutating func withFewerMessages(_ failing: FailingRun) -> FailingRun {
+    var best = failing
     while let delivered = deliveredMessages(in: best.run) {
       var next = best
       for count in Self.dropBatchSizes {
         for index in delivered.indices.dropLast(count - 1) {
           var run = best.run
           run.dropped.numbers.formUnion(delivered[index..<index + count])
-          next = smaller(of: next, self.failure(in: run)) ?? next
+          next = smaller(of: next, failure(in: run)) ?? next
         }
       }
       guard next.size < best.size else { break }
@@ -102,8 +101,8 @@ struct Shrinker<Scenario: ClusterScenario> {
     return best
   }
 
-  /// The messages that were delivered in a run; nil where losing messages would excuse what is
-  /// wrong.
+  /// Returns the numbers of the delivered messages, or nil if message loss would excuse the
+  /// failure.
   private mutating func deliveredMessages(in run: Run) -> [Int]? {
     guard remainingSteps > 0, let result = try? run.execute(tracing: true), result.isUnsafe else {
       return nil
@@ -112,11 +111,12 @@ struct Shrinker<Scenario: ClusterScenario> {
     return Set(result.outcome.events.filter { $0.kind == .delivered }.compactMap(\.number)).sorted()
   }
 
-  /// The breach in a run, if it breaks the rule, without the faults that come after it.
+  /// Returns the run without the faults that follow its violation, or nil if it doesn't violate the
+  /// rule.
   private mutating func failure(in run: Run) -> FailingRun? {
     guard remainingSteps > 0 else { return nil }
     guard let result = try? run.execute(tracing: false) else {
-      // The run did not end, or not as it should: the search stops.
+      // The run hung or ended abnormally, so stop searching.
       remainingSteps = 0
       return nil
     }
