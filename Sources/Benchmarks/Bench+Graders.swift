@@ -13,7 +13,7 @@ extension Bench {
 
   /// Measures the explorer on jobs that do no work, as the median of five runs.
   private func explorerThroughput() throws -> Metric {
-    let paces = try (0..<5).map { _ -> Double in
+    let rates = try (0..<5).map { _ -> Double in
       var jobs = 0
       let time = try ContinuousClock().measure {
         jobs = try SchedulerBenchmark.jobs(calls: 300_000)
@@ -22,27 +22,27 @@ extension Bench {
     }
     return Metric(
       "explorer throughput",
-      .init(number: paces.sorted()[2] / 1_000_000, unit: "M jobs/s", digits: 2))
+      .init(number: rates.sorted()[2] / 1_000_000, unit: "M jobs/s", digits: 2))
   }
 
   /// Finds the step whose grading process uses the most memory on the reference solution.
   private func gradingMemory() async throws -> Metric {
-    var most = (bytes: 0, step: "")
+    var peak = (bytes: 0, step: "")
     for chapter in Curriculum.chapters {
-      let examiner = StepRunner(
+      let stepRunner = StepRunner(
         program: ChapterProgram(executable: try await runner(of: chapter)), root: context.root)
       let progress = ProgressIndicator("grading chapter \(chapter.number) …", on: context.console)
       defer { progress.end() }
-      for verdict in try await examiner.grade(chapter, target: .solution)
-      where verdict.peakMemory ?? 0 > most.bytes {
-        most = (verdict.peakMemory ?? 0, verdict.step.number)
+      for result in try await stepRunner.grade(chapter, target: .solution)
+      where result.peakMemory ?? 0 > peak.bytes {
+        peak = (result.peakMemory ?? 0, result.step.number)
       }
     }
-    guard most.bytes > 0 else { throw WorkbookError("No grading process reported its memory use.") }
+    guard peak.bytes > 0 else { throw WorkbookError("No grading process reported its memory use.") }
     // The target is in whole megabytes, so a few extra pages shouldn't count as a miss.
-    let megabytes = Metric.Value.megabytes(most.bytes).number.rounded()
+    let megabytes = Metric.Value.megabytes(peak.bytes).number.rounded()
     return Metric(
-      "peak memory of a grading process (step \(most.step))", .init(number: megabytes, unit: "MB"),
+      "peak memory of a grading process (step \(peak.step))", .init(number: megabytes, unit: "MB"),
       target: .atMost(67))
   }
 

@@ -7,7 +7,7 @@ extension Bench {
   private typealias Cost = (microseconds: Double, memory: Int)
 
   func scaling() async throws -> [Metric] {
-    var figures = try [2, 3, 4].map { tasks in
+    var metrics = try [2, 3, 4].map { tasks in
       var coverage = Coverage(schedules: 0, isComplete: false)
       let time = try ContinuousClock().measure {
         coverage = try SchedulerBenchmark.schedules(tasks: tasks)
@@ -16,9 +16,9 @@ extension Bench {
     }
     for servers in [3, 7] {
       let cost = try await replicate(10_000, on: servers)
-      figures.append(metric(for: cost, commands: 10_000, servers: servers))
+      metrics.append(metric(for: cost, commands: 10_000, servers: servers))
     }
-    return figures + (try await logGrowth())
+    return metrics + (try await logGrowth())
   }
 
   /// Checks that a command doesn't get more expensive as the log grows.

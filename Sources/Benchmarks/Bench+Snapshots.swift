@@ -6,34 +6,35 @@ internal import Grading
 internal import Platform
 internal import Synchronization
 
-/// What snapshots save a server, and what they cost its clients (chapter 9).
+/// Measures the benefits and costs of snapshots (chapter 9).
 extension Bench {
   func snapshots() async throws -> [Metric] { try await longRunningServer() + [snapshotStall()] }
 
   /// Overwrites a small set of keys many times, then measures disk usage and restart time.
   private func longRunningServer() async throws -> [Metric] {
-    try await withCluster(of: 3, Curriculum.withSnapshots[0]) { fleet in
-      let line = Workload(clients: 100, pipelineDepth: 16, count: 200_000, keys: 1_000)
-      let writes = try await benchmark(line, on: fleet).perSecond
-      guard let server = fleet.statuses.first(where: { !$0.isLeader }), let store = server.snapshot
+    try await withCluster(of: 3, Curriculum.withSnapshots[0]) { cluster in
+      let workload = Workload(clients: 100, pipelineDepth: 16, count: 200_000, keys: 1_000)
+      let writes = try await benchmark(workload, on: cluster).perSecond
+      guard let server = cluster.statuses.first(where: { !$0.isLeader }),
+        let snapshot = server.snapshot
       else { throw WorkbookError("No server has taken a snapshot.") }
-      try await fleet.kill(server.server)
-      let disk = try size(of: fleet.plan.folder.appendingPathComponent("S\(server.server)"))
+      try await cluster.kill(server.server)
+      let disk = try size(of: cluster.plan.folder.appendingPathComponent("S\(server.server)"))
       let start = ContinuousClock.now
-      try await fleet.restart(server.server)
+      try await cluster.restart(server.server)
       let time = ContinuousClock.now - start
       return [
         Metric("200,000 writes to 1,000 keys", .rate(writes)),
         Metric(
           "a server's disk usage after those writes",
-          .ratio(Double(disk) / Double(store.bytes), to: "the snapshot"),
+          .ratio(Double(disk) / Double(snapshot.bytes), to: "the snapshot"),
           .init(number: Double(disk) / 1_000, unit: "kB"), target: .atMost(3)),
         Metric("restart until it accepts requests", .seconds(time)),
       ]
     }
   }
 
-  /// How many bytes the files in a folder have.
+  /// Returns the total size of a folder's files in bytes.
   private func size(of folder: URL) throws -> Int {
     let files = try FileManager.default.contentsOfDirectory(
       at: folder, includingPropertiesForKeys: [.fileSizeKey])
@@ -42,17 +43,17 @@ extension Bench {
     }
   }
 
-  /// Two of three servers take snapshots of 10 MB, and send one to the third, which starts late:
-  /// the longest that a client waits meanwhile.
+  /// Measures the slowest write while two servers take 10 MB snapshots and send one to a third.
   private func snapshotStall() async throws -> Metric {
-    try await withCluster(of: 3, Curriculum.withSnapshots[0], holdsBackLastServer: true) { fleet in
+    try await withCluster(of: 3, Curriculum.withSnapshots[0], holdsBackLastServer: true) {
+      cluster in
       let fill = Workload(
         clients: 10, pipelineDepth: 16, valueSize: 1_000, count: 60_000, keys: 10_000)
-      _ = try await benchmark(fill, on: fleet)
+      _ = try await benchmark(fill, on: cluster)
       let threads = ClientThreads()
       let longest = Mutex(Duration.zero)
       threads.start(1) { _ in
-        let client = StoreClient(ports: fleet.clientPorts)
+        let client = StoreClient(ports: cluster.clientPorts)
         while threads.shouldContinue {
           let start = ContinuousClock.now
           let write = KeyValue.Operation.put(key: "pause", value: "none")
@@ -62,11 +63,11 @@ extension Bench {
           longest.withLock { $0 = max($0, ContinuousClock.now - start) }
         }
       }
-      // Until the next snapshot is due.
+      // Write enough to trigger the next snapshot.
       _ = try await benchmark(
-        Workload(clients: 1, pipelineDepth: 16, valueSize: 1_000, count: 25_000), on: fleet)
-      try await fleet.restart(3)
-      while fleet.status(of: 3)?.snapshot == nil { try await Task.sleep(for: .milliseconds(20)) }
+        Workload(clients: 1, pipelineDepth: 16, valueSize: 1_000, count: 25_000), on: cluster)
+      try await cluster.restart(3)
+      while cluster.status(of: 3)?.snapshot == nil { try await Task.sleep(for: .milliseconds(20)) }
       try await threads.finish()
       return Metric(
         "slowest write while 10 MB snapshots are saved and sent",

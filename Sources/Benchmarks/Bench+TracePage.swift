@@ -3,9 +3,8 @@ internal import Foundation
 internal import Grading
 internal import Platform
 
-/// What the page of a long run costs.
 extension Bench {
-  /// The page of 50,000 events: how big it is, and how soon a browser shows it, where there is one.
+  /// Measures the size of a page with 50,000 events, and its load time if a browser is installed.
   func tracePage() async throws -> [Metric] {
     try await withTemporaryFolder { folder in
       let page = folder.appendingPathComponent("run.html")
@@ -18,14 +17,13 @@ extension Bench {
           "Chromium isn't installed, so the page's load time is skipped.")
         return [size]
       }
-      // `performance.now()` counts from the request for the page. This script is the last, so it
-      // runs after all others.
-      let last = """
+      // `performance.now()` counts from the page request, and this script runs after all others.
+      let script = """
         <script>
-        draw(); tell(); document.body.append("\\nopened: " + performance.now() + "\\n");
+        draw(); renderPanels(); document.body.append("\\nopened: " + performance.now() + "\\n");
         </script></body>
         """
-      try html.replacingOccurrences(of: "</body>", with: last)
+      try html.replacingOccurrences(of: "</body>", with: script)
         .write(to: page, atomically: true, encoding: .utf8)
       let lines = try await run(
         browser,

@@ -54,21 +54,21 @@ final class Bench: Sendable {
     return parts
   }
 
-  /// The compiler that builds here, such as "Swift 6.3.1".
+  /// Returns the compiler's version, such as "Swift 6.3.1".
   func toolchain() async throws -> String {
     let lines = try await run("swift", ["--version"])
     let version = lines.lazy.compactMap { $0.firstMatch(of: /Swift version (\S+)/) }.first
-    guard let version else { throw WorkbookError("swift does not say which version it is.") }
+    guard let version else { throw WorkbookError("swift didn't report its version.") }
     return "Swift \(version.1)"
   }
 
-  /// How long a child takes for so much work of the reference, its start included; what it says.
-  func timeRunner(chapter number: Int, _ work: [String]) async throws -> (Duration, [String]) {
+  /// Runs a workload on a reference solution, and returns the time (including startup) and output.
+  func timeRunner(chapter number: Int, _ workload: [String]) async throws -> (Duration, [String]) {
     guard let chapter = Curriculum.chapter(number) else { return (.zero, []) }
     let runner = try await runner(of: chapter)
     let start = ContinuousClock.now
     let lines = try await run(
-      runner.path, ["pace", "\(number)", "--subject", "solution"] + work)
+      runner.path, ["pace", "\(number)", "--subject", "solution"] + workload)
     return (ContinuousClock.now - start, lines)
   }
 
@@ -77,14 +77,15 @@ final class Bench: Sendable {
   /// - Throws: `WorkbookError` with the relevant lines of output if the program fails.
   @discardableResult
   func run(
-    _ program: String, _ words: [String], in folder: URL? = nil
+    _ program: String, _ arguments: [String], in folder: URL? = nil
   ) async throws -> [String] {
-    let command = ([URL(fileURLWithPath: program).lastPathComponent] + words).joined(separator: " ")
+    let command = ([URL(fileURLWithPath: program).lastPathComponent] + arguments).joined(
+      separator: " ")
     let progress = ProgressIndicator("\(command) …", on: context.console)
     defer { progress.end() }
-    let child = makeProcess(program, words, in: folder)
-    let (lines, end) = try await child.output()
-    guard end == .exited(0) else {
+    let child = makeProcess(program, arguments, in: folder)
+    let (lines, status) = try await child.output()
+    guard status == .exited(0) else {
       throw WorkbookError(
         "`\(command)` failed:\n" + Self.relevantLines(lines).joined(separator: "\n"))
     }
@@ -92,21 +93,21 @@ final class Bench: Sendable {
   }
 
   /// Prepares a program to run in the environment that a learner would have.
-  func makeProcess(_ program: String, _ words: [String], in folder: URL?) -> ChildProcess {
-    var child = context.program(program, words, in: folder)
+  func makeProcess(_ program: String, _ arguments: [String], in folder: URL?) -> ChildProcess {
+    var child = context.program(program, arguments, in: folder)
     // SwiftPM's build plan depends on the environment, so these would change what's measured.
     for name in ["CHAPTER", "OWN_TESTS", "NO_COLOR"] { child.environment[name] = nil }
     return child
   }
 
-  /// The lines of a program that failed which tell why: the errors and the tests that failed, or
-  /// the last lines where it names none. At most 20.
+  /// Returns up to 20 lines that explain a failure: errors and failed tests, or else the last
+  /// lines.
   static func relevantLines(_ lines: [String]) -> [String] {
     let errors = lines.filter { $0.contains("error:") || $0.contains("✘") }
     return errors.isEmpty ? lines.suffix(20) : Array(errors.prefix(20))
   }
 
-  /// Hands `body` an empty folder that is gone afterwards.
+  /// Calls `body` with an empty folder, and deletes the folder afterward.
   func withTemporaryFolder<Result>(_ body: (URL) async throws -> Result) async throws -> Result {
     let folder = FileManager.default.temporaryDirectory
       .appendingPathComponent("workbook-bench-\(UUID().uuidString)")
@@ -117,15 +118,15 @@ final class Bench: Sendable {
 }
 
 package enum BenchCommand {
-  package static func bench(
-    _ arguments: Arguments, _ surroundings: CommandContext
+  package static func run(
+    _ arguments: Arguments, _ context: CommandContext
   ) async throws -> Int32 {
     let selection = ["--cluster", "--feedback", "--all"].filter(arguments.has)
     guard selection.count <= 1 else {
       throw UsageError("Choose only one of --cluster, --feedback and --all.")
     }
     let isAll = arguments.has("--all")
-    let bench = Bench(context: surroundings)
+    let bench = Bench(context: context)
     var parts: [BenchReport.Part] = []
     if isAll || arguments.has("--feedback") {
       parts.append(.init(title: "feedback loop", figures: try await bench.feedbackLoop()))
@@ -137,15 +138,15 @@ package enum BenchCommand {
     let report = BenchReport(
       machine: .current, toolchain: try await bench.toolchain(), build: BenchReport.currentBuild,
       parts: parts)
-    let screen = surroundings.console
+    let console = context.console
     if arguments.has("--json") {
-      screen.write(try report.json)
+      console.write(try report.json)
     } else {
-      screen.write(report.lines(style: screen.style))
+      console.write(report.lines(style: console.style))
     }
     if arguments.has("--record") {
-      let old = try RecordedTable.figures.lines(in: surroundings)
-      try RecordedTable.figures.write(report.markdown(keeping: old), in: surroundings)
+      let old = try RecordedTable.figures.lines(in: context)
+      try RecordedTable.figures.write(report.markdown(keeping: old), in: context)
     }
     if arguments.has("--strict") { try report.requireTargets() }
     return 0

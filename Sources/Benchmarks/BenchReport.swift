@@ -2,9 +2,9 @@ internal import Grading
 internal import MutationTesting
 internal import Platform
 
-/// Figures, and the machine and the build that they are of.
+/// Benchmark results, with the machine and build that produced them.
 struct BenchReport: Encodable {
-  /// Figures that belong together.
+  /// A section of related metrics.
   struct Part: Encodable {
     let title: String
     let figures: [Metric]
@@ -17,7 +17,6 @@ struct BenchReport: Encodable {
   let build: String
   let parts: [Part]
 
-  /// How this program was built.
   static var currentBuild: String {
     #if DEBUG
       "debug"
@@ -28,13 +27,13 @@ struct BenchReport: Encodable {
 
   private var header: String { "\(machine). \(toolchain), \(build) build." }
 
-  /// Checks that no figure missed its target.
+  /// Checks that no metric missed its target.
   ///
-  /// - Throws: `WorkbookError` that lists the figures that did.
+  /// - Throws: `WorkbookError` that lists the missed targets.
   func requireTargets() throws(WorkbookError) {
-    let misses = parts.flatMap(\.figures).compactMap { figure -> String? in
-      guard figure.isMet == false, let target = figure.wanted else { return nil }
-      return "  \(figure.name): \(figure.formattedValues) (target: \(target))"
+    let misses = parts.flatMap(\.figures).compactMap { metric -> String? in
+      guard metric.isMet == false, let target = metric.wanted else { return nil }
+      return "  \(metric.name): \(metric.formattedValues) (target: \(target))"
     }
     guard !misses.isEmpty else { return }
     let summary =
@@ -42,16 +41,16 @@ struct BenchReport: Encodable {
     throw WorkbookError(([summary] + misses).joined(separator: "\n"))
   }
 
-  /// As a table for a terminal.
+  /// Formats the report as a table for the terminal.
   func lines(style: TextStyle) -> [String] {
-    let figures = parts.flatMap(\.figures)
-    let name = figures.map(\.name.count).max() ?? 0
-    let measured = figures.map(\.formattedValues.count).max() ?? 0
-    func line(_ figure: Metric) -> String {
-      let mark = figure.isMet.map { $0 ? style.success("✓") : style.failure("✗") } ?? "·"
-      return "  \(mark) \(figure.name.padded(to: name))   "
-        + figure.formattedValues.rightAligned(to: measured)
-        + (figure.wanted.map { "   target: \($0)" } ?? "")
+    let metrics = parts.flatMap(\.figures)
+    let nameWidth = metrics.map(\.name.count).max() ?? 0
+    let valueWidth = metrics.map(\.formattedValues.count).max() ?? 0
+    func line(_ metric: Metric) -> String {
+      let mark = metric.isMet.map { $0 ? style.success("✓") : style.failure("✗") } ?? "·"
+      return "  \(mark) \(metric.name.padded(to: nameWidth))   "
+        + metric.formattedValues.rightAligned(to: valueWidth)
+        + (metric.wanted.map { "   target: \($0)" } ?? "")
     }
     return style.wrapped(header, indent: 0)
       + parts.flatMap { part in ["", style.bold(part.title)] + part.figures.map(line) }
@@ -62,9 +61,9 @@ struct BenchReport: Encodable {
   /// - Parameter old: The table recorded earlier. Parts that weren't measured this time are kept,
   ///   unless that table comes from another machine or build, or has different columns.
   func markdown(keeping old: [String] = []) -> [String] {
-    let head = TextStyle(width: 100, usesColor: false).wrapped(header, indent: 0)
-    let columns = RecordedTable.row(["figure", "measured", "target"])
-    var blocks = old.starts(with: head) && old.contains(columns) ? Self.blocks(of: old) : []
+    let heading = TextStyle(width: 100, usesColor: false).wrapped(header, indent: 0)
+    let columns = RecordedTable.row(["metric", "measured", "target"])
+    var blocks = old.starts(with: heading) && old.contains(columns) ? Self.blocks(of: old) : []
     for part in parts {
       let rows =
         [RecordedTable.row(["**\(part.title)**", "", ""])]
@@ -77,10 +76,10 @@ struct BenchReport: Encodable {
         blocks.append(rows)
       }
     }
-    return head + ["", columns, RecordedTable.row(["---", "---:", "---"])] + blocks.joined()
+    return heading + ["", columns, RecordedTable.row(["---", "---:", "---"])] + blocks.joined()
   }
 
-  /// The rows of such a table, part by part: each begins with its title.
+  /// Splits a recorded table into its parts, each starting with its title row.
   private static func blocks(of table: [String]) -> [[String]] {
     table.reduce(into: []) { blocks, line in
       if line.hasPrefix("| **") {
@@ -91,8 +90,8 @@ struct BenchReport: Encodable {
     }
   }
 
-  private static func targetCell(_ figure: Metric) -> String {
-    guard let wanted = figure.wanted, let isMet = figure.isMet else { return "" }
-    return "\(isMet ? "✓" : "✗") \(wanted)"
+  private static func targetCell(_ metric: Metric) -> String {
+    guard let target = metric.wanted, let isMet = metric.isMet else { return "" }
+    return "\(isMet ? "✓" : "✗") \(target)"
   }
 }

@@ -8,14 +8,14 @@ internal import SwiftSource
 /// Measures how long learners and maintainers wait for a result after an edit.
 extension Bench {
   func feedbackLoop() async throws -> [Metric] {
-    try await withTemporaryFolder { try await FeedbackLoop(bench: self, folder: $0).figures() }
+    try await withTemporaryFolder { try await FeedbackLoop(bench: self, folder: $0).metrics() }
   }
 }
 
 /// Times the workbook's commands in a fresh clone and compares them with a baseline.
 struct FeedbackLoop {
   /// The grader that's edited before `certify 4.5` is timed.
-  static let graderPath = "Sources/Curriculum/04-Replication/Graders/AppendReplies.swift"
+  static let graderPath = "Sources/Curriculum/04-Replication/Graders/AppendReplyChecks.swift"
 
   private static let baselineCommand = "swiftc main.swift -o m && ./m"
   private static let baselineProgram = """
@@ -33,7 +33,7 @@ struct FeedbackLoop {
   private var clone: URL { folder.appendingPathComponent("workbook") }
   private var workbook: URL { clone.appendingPathComponent(".build/debug/workbook") }
 
-  func figures() async throws -> [Metric] {
+  func metrics() async throws -> [Metric] {
     try write(Self.baselineProgram, to: folder.appendingPathComponent("main.swift"))
     // The first compilation may have to fill the module cache.
     _ = try await timeBaseline()
@@ -93,10 +93,10 @@ struct FeedbackLoop {
     let child = bench.makeProcess(workbook.path, ["watch", step], in: clone)
     let watcher = Task {
       defer { continuation.finish() }
-      // Without a limit, a save that `watch` misses would hang the benchmark.
+      // Without a timeout, a save that `watch` misses would hang the benchmark.
       return try await child.run(timeout: .seconds(900)) { continuation.yield($0) }
     }
-    let figure = await Result {
+    let metric = await Result {
       var lines = output.makeAsyncIterator()
       try await Self.waitUntilPassed(step, in: &lines)
       return try await compare("`watch \(step)`", rounds: 5, target: target) {
@@ -109,13 +109,13 @@ struct FeedbackLoop {
     // If it were still running, it would also grade the next measurement's edits.
     watcher.cancel()
     _ = await watcher.result
-    return try figure.get()
+    return try metric.get()
   }
 
   /// Reads the output of `watch` up to the end of its next result.
   ///
-  /// - Throws: `WorkbookError` unless the step passed. A compile error arrives sooner than a grade, so it
-  ///   must not count as a fast result.
+  /// - Throws: `WorkbookError` unless the step passed. A compile error arrives sooner than a grade,
+  ///   so it must not count as a fast result.
   static func waitUntilPassed(
     _ step: String, in lines: inout AsyncStream<String>.Iterator
   ) async throws {
@@ -189,13 +189,15 @@ struct FeedbackLoop {
     try await time("sh", ["-c", Self.baselineCommand], in: folder)
   }
 
-  private func timeWorkbook(_ words: String...) async throws -> Duration {
-    try await time("swift", ["run", "workbook"] + words, in: clone)
+  private func timeWorkbook(_ arguments: String...) async throws -> Duration {
+    try await time("swift", ["run", "workbook"] + arguments, in: clone)
   }
 
-  private func time(_ program: String, _ words: [String], in folder: URL) async throws -> Duration {
+  private func time(_ program: String, _ arguments: [String], in folder: URL) async throws
+    -> Duration
+  {
     let start = ContinuousClock.now
-    try await bench.run(program, words, in: folder)
+    try await bench.run(program, arguments, in: folder)
     return ContinuousClock.now - start
   }
 

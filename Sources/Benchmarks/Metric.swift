@@ -2,13 +2,12 @@ internal import Foundation
 
 /// One row of the report: a measurement and its target, if it has one.
 struct Metric: Encodable {
-  /// A number, with its unit.
   struct Value: Encodable {
     let number: Double
     let unit: String
-    /// Which one it is, where a figure has several.
+    /// Distinguishes the values of a metric that has several.
     var label: String?
-    /// How many digits are shown behind the point.
+    /// The number of decimal places to show.
     var digits = 0
 
     private enum CodingKeys: String, CodingKey {
@@ -28,20 +27,20 @@ struct Metric: Encodable {
 
   let name: String
   let values: [Value]
-  /// The target in words, and whether it was met. Both are nil if there is no target.
+  /// The target's description, and whether it was met. Both are nil if there is no target.
   private(set) var wanted: String?
   private(set) var isMet: Bool?
 
-  init(_ name: String, _ values: Value..., target limit: Target? = nil) {
+  init(_ name: String, _ values: Value..., target: Target? = nil) {
     self.name = name
     self.values = values
-    guard let limit, let first = values.first else { return }
-    let (words, number, isMet) =
-      switch limit {
-      case .under(let most): ("under", most, first.number < most)
-      case .atMost(let most): ("at most", most, first.number <= most)
+    guard let target, let first = values.first else { return }
+    let (comparison, number, isMet) =
+      switch target {
+      case .under(let bound): ("under", bound, first.number < bound)
+      case .atMost(let bound): ("at most", bound, first.number <= bound)
       }
-    wanted = "\(words) \(Value(number: number, unit: first.unit, digits: first.digits))"
+    wanted = "\(comparison) \(Value(number: number, unit: first.unit, digits: first.digits))"
     self.isMet = isMet
   }
 

@@ -4,32 +4,32 @@ internal import Foundation
 internal import Grading
 internal import Platform
 
-/// A Dockerfile and a compose file for a cluster in containers, as text.
+/// The Dockerfile and Compose file for running a cluster in containers.
 struct ComposeProject {
   let servers: Int
   let chapter: Chapter
   let target: GradingTarget
-  /// The folder that the files go to, and the workbook's.
+  /// The output folder and the workbook's root.
   let folder, root: URL
 
-  /// The port of the first server's clients on this machine; the others follow.
+  /// The first server's client port on the host. The other servers use the ports after it.
   static let firstClientPort = 8101
   private static let peerPort = 7100
   private static let clientPort = 8100
 
-  /// All servers, including a spare for each founder in a chapter with membership changes.
+  /// All servers, including a spare for each initial member in a chapter with membership changes.
   var allServers: ClosedRange<Int> {
     1...servers * (Curriculum.withMembership.contains(chapter) ? 2 : 1)
   }
 
   private var isInsideWorkbook: Bool { folder.path.hasPrefix(root.path + "/") }
 
-  /// From the workbook's folder, the one that the files go to.
+  /// The output folder, relative to the workbook's root if it's inside it.
   private var path: String {
     isInsideWorkbook ? String(folder.path.dropFirst(root.path.count + 1)) : folder.path
   }
 
-  /// The way back.
+  /// The workbook's root, relative to the output folder if possible.
   private var buildContext: String {
     isInsideWorkbook
       ? path.split(separator: "/").map { _ in ".." }.joined(separator: "/") : root.path
@@ -37,12 +37,11 @@ struct ComposeProject {
 
   private var peers: String {
     allServers.map {
-      // Clients are sent to where this machine finds a server, and servers find each other by name.
+      // Servers reach each other by container name, but redirect clients to the host's ports.
       "\($0)=node\($0):\(Self.peerPort)/127.0.0.1:\(Self.firstClientPort + $0 - 1)"
     }.joined(separator: ",")
   }
 
-  /// What builds one image for all servers.
   var dockerfile: String {
     let runner = chapter.runnerName
     return """
@@ -50,7 +49,7 @@ struct ComposeProject {
       FROM swift:6.3 AS build
       WORKDIR /workbook
       COPY . .
-      # The build folder is kept, so that the next build compiles only what has changed.
+      # Cache the build folder, so that later builds are incremental.
       RUN --mount=type=cache,target=/workbook/.build \\
         swift build --product \(runner) && cp .build/debug/\(runner) /runner
 
@@ -64,7 +63,6 @@ struct ComposeProject {
       """
   }
 
-  /// What the build need not see.
   static let dockerignore = """
     .build
     .git
@@ -73,10 +71,9 @@ struct ComposeProject {
 
     """
 
-  /// The servers, their ports and their network.
   var composeFile: String {
     var lines = [
-      "# Written by `swift run workbook compose`: \(servers) servers of chapter "
+      "# Written by `swift run workbook compose`: \(servers) servers for chapter "
         + "\(chapter.number).",
       "name: raft",
       "",
@@ -95,10 +92,10 @@ struct ComposeProject {
         "node", "\(chapter.number)", "--subject", target.rawValue, "--id", "\(server)", "--data",
         "/data",
         "--peers", peers, "--client", "0.0.0.0:\(Self.clientPort)",
-        // In its container a server has to listen to the network; the ports below are published on
-        // this machine alone.
+        // A server must listen on its container's network. The ports are published on loopback
+        // only.
         "--open",
-        // So that `docker logs` shows the elections.
+        // Lets `docker logs` show the elections.
         "--tell",
       ] + (allServers.count > servers ? founders : [])
     let build =
@@ -110,7 +107,7 @@ struct ComposeProject {
     return [
       "  node\(server):",
       "    image: raft-workbook",
-      // It is built here. A stranger's image of this name is never taken.
+      // The image is built locally. Never pull someone else's image with the same name.
       "    pull_policy: never",
     ] + build + [
       "    container_name: node\(server)",
@@ -123,8 +120,10 @@ struct ComposeProject {
     ] + (server > servers ? ["    profiles: [spare]"] : [])
   }
 
-  /// Where a server's data is kept. Some chapters refuse that of others, so each has its own. The
-  /// first one with a store has the plain names, under which rooms have stored theirs.
+  /// Returns the name of a server's data volume.
+  ///
+  /// Each chapter has its own, because some reject another chapter's data. Chapter 4 uses the plain
+  /// names, so that existing volumes keep working.
   private func volume(of server: Int) -> String {
     chapter.number == 4 ? "data\(server)" : "chapter\(chapter.number)-data\(server)"
   }
@@ -141,16 +140,14 @@ struct ComposeProject {
       "  redis-cli -c -p \(Self.firstClientPort) servers" + members.map { " \($0)" }.joined()
     }
     return [
-      "", "To replace node1 with node\(spare), repeat each `servers` command until it answers OK:",
+      "", "To replace node1 with node\(spare), repeat each `servers` command until it returns OK:",
       "  docker compose -f \(file) up -d node\(spare)", change(to: 1...spare),
       change(to: 2...spare),
       "  docker compose -f \(file) stop node1", "",
     ]
   }
 
-  /// Writes the files to `folder`, and says which.
-  ///
-  /// - Throws: `WorkbookError`, where they cannot be written.
+  /// Writes the files to `folder`, and returns their paths.
   func write() throws -> [String] {
     let files = [
       ("Dockerfile", dockerfile), ("Dockerfile.dockerignore", Self.dockerignore),
@@ -163,7 +160,7 @@ struct ComposeProject {
       }
     } catch {
       throw WorkbookError(
-        "\(path) cannot be written: the folder may be read-only, or the disk full.")
+        "Can't write to \(path). The folder may be read-only, or the disk may be full.")
     }
     return files.map { "\(path)/\($0.0)" }
   }
@@ -171,40 +168,40 @@ struct ComposeProject {
 
 extension ClusterCommands {
   static func compose(
-    _ arguments: Arguments, _ surroundings: CommandContext
+    _ arguments: Arguments, _ context: CommandContext
   ) async throws -> Int32 {
-    guard let word = arguments.positionals.first else {
+    guard let argument = arguments.positionals.first else {
       throw UsageError("'compose' needs the number of servers, such as 5.")
     }
-    guard let servers = Int(word), (1...9).contains(servers) else {
-      throw UsageError("'\(word)' is no number of servers from 1 to 9.")
+    guard let servers = Int(argument), (1...9).contains(servers) else {
+      throw UsageError("The number of servers must be from 1 to 9, not '\(argument)'.")
     }
     let chapter = try arguments.chapter(among: Curriculum.withClusters)
-    let folder = try composeFolder(arguments.values["--output"], root: surroundings.root)
+    let folder = try composeFolder(arguments.values["--output"], root: context.root)
     let compose = ComposeProject(
       servers: servers, chapter: chapter, target: arguments.gradingTarget, folder: folder,
-      root: surroundings.root
+      root: context.root
     )
     let paths = try compose.write()
-    let screen = surroundings.console
-    screen.write(paths.map { "wrote \($0)" })
+    let console = context.console
+    console.write(paths.map { "wrote \($0)" })
     let file = paths.last ?? ""
-    let last = ComposeProject.firstClientPort + servers - 1
-    screen.write(
+    let firstPort = ComposeProject.firstClientPort
+    let profile = compose.allServers.count > servers ? " --profile spare" : ""
+    console.write(
       [
-        "", "Nothing was built or run. With Docker, in the workbook's folder:",
+        "", "Nothing has been built or started. To use Docker, run these in the workbook's folder:",
         "  docker compose -f \(file) up -d --build", "  docker logs node1 -f",
-        "  redis-cli -c -p \(ComposeProject.firstClientPort) set colour blue",
-        "  docker compose -f \(file)\(compose.allServers.count > servers ? " --profile spare" : "") down",
+        "  redis-cli -c -p \(firstPort) set color blue",
+        "  docker compose -f \(file)\(profile) down",
       ] + compose.replacementCommands(using: file))
-    screen.writeWrapped(
-      "Clients reach node1 to node\(servers) at the ports \(ComposeProject.firstClientPort) to \(last).",
+    console.writeWrapped(
+      "Clients reach node1 to node\(servers) on ports \(firstPort) to \(firstPort + servers - 1).",
       indent: 0)
     return 0
   }
 
-  /// The workbook's top level is as it is, so that nothing of this goes into it, nor among the
-  /// sources.
+  /// Returns the output folder, which must be outside the workbook or in one of its dot folders.
   private static func composeFolder(_ path: String?, root: URL) throws -> URL {
     guard let path else { return root.appendingPathComponent(".workbook/compose") }
     let folder = URL(fileURLWithPath: path).standardizedFileURL.realPath
@@ -212,8 +209,8 @@ extension ClusterCommands {
     let first = folder.path.dropFirst(root.path.count + 1).prefix { $0 != "/" }
     guard !isInside || first.hasPrefix(".") else {
       throw WorkbookError(
-        "\(path) is among the workbook's own files. Take a folder elsewhere, or one below "
-          + ".workbook.")
+        "\(path) is among the workbook's own files. Choose a folder outside the workbook, or one "
+          + "under .workbook.")
     }
     return folder
   }

@@ -2,44 +2,48 @@ internal import Foundation
 internal import Grading
 internal import Platform
 
-/// What came of grading one mutant.
+/// The outcome of grading one catalog entry.
 struct Certificate: Sendable {
   enum Status: Hashable, Sendable {
-    /// Refused at the mutant's own step, for its rule.
+    /// Rejected at the mutant's own step, by the expected rule.
     case killed
     case survived
-    /// Refused, for another step or rule than its own.
+    /// Rejected, but by another step or rule.
     case misattributed(step: String, rule: String)
     case doesNotCompile(String)
     /// A variant that passes every step.
     case accepted
+    /// A variant that fails a step.
     case rejected(step: String, rule: String, message: String)
   }
 
   let mutant: Mutant
   let status: Status
-  /// The steps that were judged, by number, and whether they passed.
+  /// Whether each graded step passed, by step number.
   let passedByStep: [String: Bool]
+  /// What's wrong with the failure message, if anything.
+  private(set) var messageFlaw: String?
   /// How one of its experiments failed.
   var experimentFailure: String?
 
   var isSuccess: Bool { problem == nil }
 
-  /// Judges the verdicts on the steps up to the mutant's own, or on all of them for a variant.
+  /// Interprets the results of the steps up to the mutant's own, or of all steps for a variant.
   init(of mutant: Mutant, graded grade: Certifier.Grade) {
     self.mutant = mutant
-    let verdicts: [StepResult]
+    let results: [StepResult]
     switch grade {
-    case .results(let all): verdicts = all
+    case .results(let all): results = all
     case .doesNotCompile(let error):
       (status, passedByStep) = (.doesNotCompile(error), [:])
       return
     }
-    // An extra step that is left out is not judged.
+    // An optional step that isn't implemented doesn't count.
     passedByStep = Dictionary(
-      uniqueKeysWithValues: verdicts.filter { $0.status == .passed || !$0.isComplete }
+      uniqueKeysWithValues: results.filter { $0.status == .passed || !$0.isComplete }
         .map { ($0.step.number, $0.status == .passed) })
-    let first = verdicts.first { !$0.isComplete }
+    let first = results.first { !$0.isComplete }
+    messageFlaw = first?.messageFlaw
     let rule = first?.violation?.rule.id ?? first?.status.rawValue ?? ""
     switch (first, mutant.brokenRule) {
     case (nil, nil): status = .accepted
@@ -47,29 +51,47 @@ struct Certificate: Sendable {
     case (let first?, nil):
       status = .rejected(
         step: first.step.number, rule: rule, message: first.violation?.summary ?? "")
-    case (let first?, let breaks?):
+    case (let first?, let brokenRule?):
       status =
-        first.step == mutant.step && rule == breaks
+        first.step == mutant.step && rule == brokenRule
         ? .killed : .misattributed(step: first.step.number, rule: rule)
     }
   }
 
-  /// What went wrong, in a sentence; nil if nothing did.
+  /// A description of the problem, worded to follow the entry's name.
   var problem: String? {
-    let own = "\(mutant.step.number), \(mutant.brokenRule ?? "")"
+    let expected = mutant.brokenRule ?? ""
     switch status {
-    case .killed, .accepted: return experimentFailure.map { "failed an experiment: \($0)" }
-    case .survived: return "survived: nothing found that it breaks \(mutant.brokenRule ?? "")."
-    case .misattributed(let step, let rule): return "blamed on \(step), \(rule); it is of \(own)."
-    case .doesNotCompile(let error): return "does not compile: \(error)"
+    case .killed, .accepted:
+      return messageFlaw.map { "was killed, but \($0)" }
+        ?? experimentFailure.map { "failed an experiment: \($0)" }
+    case .survived: return "survived: no check detected that it breaks \(expected)."
+    case .misattributed(let step, let rule):
+      return "failed \(step) (\(rule)) instead of \(mutant.step.number) (\(expected))."
+    case .doesNotCompile(let error): return "doesn't compile: \(error)"
     case .rejected(let step, let rule, let message):
-      return "is right and was refused by \(step), \(rule): \(message)"
+      return "is correct, but failed \(step) (\(rule)): \(message)"
     }
   }
 }
 
+extension StepResult {
+  /// A description of what's wrong with a failure's expected and actual values, if anything.
+  var messageFlaw: String? {
+    guard status == .failed else { return nil }
+    let subject = "the message for \(violation?.rule.id ?? step.number)"
+    guard let mismatch = violation?.mismatch else {
+      return "\(subject) has no expected and actual values."
+    }
+    if mismatch.expected.trimmed.isEmpty { return "\(subject) has an empty expected value." }
+    if mismatch.actual.trimmed.isEmpty { return "\(subject) has an empty actual value." }
+    guard mismatch.expected == mismatch.actual else { return nil }
+    return "\(subject) shows '\(mismatch.actual)' as both expected and actual."
+  }
+}
+
 extension [Certificate] {
-  /// The kill matrix of a chapter's certificates, and what went wrong.
+  /// Formats a chapter's kill matrix, followed by any problems.
   func matrix(of chapter: Chapter, style: TextStyle) -> [String] {
     var lines = [style.bold("\(chapter.folder.prefix(2)) \(chapter.title)")]
     for (title, isBug) in [("mutants", true), ("variants", false)] {
@@ -79,7 +101,7 @@ extension [Certificate] {
     return lines + problems(style: style)
   }
 
-  /// Returns a paragraph for each certificate that isn't good.
+  /// Returns a paragraph for each certificate that has a problem.
   func problems(style: TextStyle) -> [String] {
     flatMap { certificate -> [String] in
       guard let lines = certificate.problem?.components(separatedBy: "\n") else { return [] }
@@ -91,10 +113,10 @@ extension [Certificate] {
 
   private func table(_ title: String, of chapter: Chapter, style: TextStyle) -> [String] {
     let width = Swift.max(title.count, map(\.mutant.name.count).max() ?? 0)
-    let cells = chapter.steps.map { $0.number.count }
-    let fits = 2 + width + cells.reduce(0) { $0 + $1 + 2 } <= style.width
+    let widths = chapter.steps.map { $0.number.count }
+    let fits = 2 + width + widths.reduce(0) { $0 + $1 + 2 } <= style.width
     func row(_ name: String, _ marks: [String]) -> [String] {
-      let columns = zip(marks, cells).map { "  " + $0.rightAligned(to: $1) }.joined()
+      let columns = zip(marks, widths).map { "  " + $0.rightAligned(to: $1) }.joined()
       return fits ? ["  " + name.padded(to: width) + columns] : ["  " + name, columns]
     }
     return row(title, chapter.steps.map(\.number)).map(style.dim)
@@ -109,7 +131,7 @@ extension [Certificate] {
       } + [""]
   }
 
-  /// How many there are of each status.
+  /// The totals for each status.
   var summary: String {
     let (statuses, mutants) = (map(\.status), count { $0.mutant.brokenRule != nil })
     let variants = filter(\.mutant.isVariant)
@@ -119,13 +141,14 @@ extension [Certificate] {
       (statuses.count { $0 == .survived }, "survived"),
       (
         statuses.count { if case .misattributed = $0 { true } else { false } },
-        "blamed on another step or rule"
+        "failed the wrong step or rule"
       ),
-      (statuses.count { if case .doesNotCompile = $0 { true } else { false } }, "do not compile"),
-      (statuses.count { if case .rejected = $0 { true } else { false } }, "refused although right"),
+      (statuses.count { if case .doesNotCompile = $0 { true } else { false } }, "didn't compile"),
+      (statuses.count { if case .rejected = $0 { true } else { false } }, "wrongly rejected"),
+      (count { $0.messageFlaw != nil }, "had an unclear failure message"),
       (count { $0.experimentFailure != nil }, "failed an experiment"),
     ]
-    return "\(killed) of \(mutants) mutants killed at their step by their rule, "
+    return "\(killed) of \(mutants) mutants killed by the expected rule, "
       + "\(accepted) of \(variants.count) variants accepted"
       + parts.filter { $0.0 > 0 }.map { "; \($0.0) \($0.1)" }.joined() + "."
   }

@@ -21,22 +21,24 @@ final class Certifier {
   private var chapters: [Chapter: ChapterCertifier] = [:]
   private var experiments: ExperimentRunner?
 
+  /// Takes the workbook's `certify` lock.
+  ///
   /// - Throws: `WorkbookError` if another `certify` is running in this workbook.
-  init(_ surroundings: CommandContext, timeLimit: Duration? = nil) async throws {
-    self.context = surroundings
+  init(_ context: CommandContext, timeLimit: Duration? = nil) async throws {
+    self.context = context
     deadline = timeLimit.map { .now + $0 }
-    let folder = surroundings.url(Self.folder)
+    let folder = context.url(Self.folder)
     try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
     guard let lock = try FileLock(folder.appendingPathComponent("lock")) else {
       throw WorkbookError("Another 'certify' is running in this workbook. Wait for it, or stop it.")
     }
     self.lock = lock
-    toolchain = try await surroundings.program("swiftc", ["--version"]).output().lines.joined()
+    toolchain = try await context.program("swiftc", ["--version"]).output().lines.joined()
   }
 
   var isOutOfTime: Bool { deadline.map { $0 <= .now } ?? false }
 
-  /// Grades catalog entries and runs their experiments. Leaves out those that time didn't allow.
+  /// Grades catalog entries and runs their experiments, omitting any that miss the deadline.
   func certify(_ items: [(mutant: Mutant, entry: GradingJob)]) async throws -> [Certificate] {
     var certificates: [Certificate] = []
     for (item, grade) in zip(items, try await grade(items.map(\.entry))) {
@@ -55,16 +57,16 @@ final class Certifier {
     return certificates
   }
 
-  /// Returns the entries' grades in the same order, with nil for those that time didn't allow.
+  /// Returns the jobs' grades in the same order, with nil for those that missed the deadline.
   ///
-  /// - Parameter onGrade: called with each entry's index and grade as it arrives.
+  /// - Parameter onGrade: Called with each job's index and grade as it arrives.
   func grade(
-    _ entries: [GradingJob], onGrade: (Int, Grade) -> Void = { _, _ in }
+    _ jobs: [GradingJob], onGrade: (Int, Grade) -> Void = { _, _ in }
   ) async throws -> [Grade?] {
-    var grades = [Grade?](repeating: nil, count: entries.count)
+    var grades = [Grade?](repeating: nil, count: jobs.count)
     var count = 0
     defer { context.console.endProgress() }
-    let byChapter = Dictionary(grouping: entries.indices) { entries[$0].chapter }
+    let byChapter = Dictionary(grouping: jobs.indices) { jobs[$0].chapter }
     for (chapter, indices) in byChapter.sorted(by: { $0.key.number < $1.key.number }) {
       guard !isOutOfTime else { break }
       if chapters[chapter] == nil {
@@ -72,12 +74,12 @@ final class Certifier {
           chapter, toolchain: toolchain, in: context)
       }
       guard let certifier = chapters[chapter] else { continue }
-      try await grade(indices.map { entries[$0] }, with: certifier) { offset, grade in
+      try await grade(indices.map { jobs[$0] }, with: certifier) { offset, grade in
         grades[indices[offset]] = grade
         onGrade(indices[offset], grade)
         count += 1
         context.console.showProgress(
-          "certifying chapter \(chapter.number) … \(count) of \(entries.count)",
+          "certifying chapter \(chapter.number) … \(count) of \(jobs.count)",
           isMilestone: count == 1 || count % 100 == 0)
       }
     }
@@ -85,13 +87,13 @@ final class Certifier {
   }
 
   private func grade(
-    _ entries: [GradingJob], with certifier: ChapterCertifier, onGrade: (Int, Grade) -> Void
+    _ jobs: [GradingJob], with certifier: ChapterCertifier, onGrade: (Int, Grade) -> Void
   ) async throws {
-    let stubs = certifier.sharedStubs(of: entries)
-    // The few entries with extra cluster runs take minutes, so they mustn't start last.
+    let stubs = certifier.sharedStubs(of: jobs)
+    // The few jobs with extra cluster runs take minutes, so they mustn't start last.
     var waiting =
-      (entries.indices.filter { entries[$0].extraRuns > 0 }
-      + entries.indices.filter { entries[$0].extraRuns == 0 })[...]
+      (jobs.indices.filter { jobs[$0].extraRuns > 0 }
+      + jobs.indices.filter { jobs[$0].extraRuns == 0 })[...]
     // A nil result means that the time is up.
     try await withThrowingTaskGroup(of: (index: Int, grade: Grade)?.self) { group in
       defer { group.cancelAll() }
@@ -104,7 +106,7 @@ final class Certifier {
       var running = 0
       while running > 0 || !waiting.isEmpty {
         while running < certifier.maxConcurrency, let index = waiting.popFirst() {
-          group.addTask { (index, try await certifier.grade(entries[index], stub: stubs[index])) }
+          group.addTask { (index, try await certifier.grade(jobs[index], stub: stubs[index])) }
           running += 1
         }
         guard let result = try await group.next() ?? nil else { return }

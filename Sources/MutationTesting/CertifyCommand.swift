@@ -4,57 +4,60 @@ internal import Grading
 internal import Platform
 internal import Simulator
 
+/// The `certify` command, which tests the graders against known bugs and correct solutions.
 package enum CertifyCommand {
-  package static func certify(
-    _ arguments: Arguments, _ surroundings: CommandContext
+  package static func run(
+    _ arguments: Arguments, _ context: CommandContext
   ) async throws -> Int32 {
-    let target = arguments.positionals.isEmpty ? nil : try arguments.selection()
-    let chapters = target.map { [$0.chapter] } ?? Curriculum.chapters
-    try arguments.rejectConflictingCertifyOptions(isOneStep: target?.step != nil)
+    let selection = arguments.positionals.isEmpty ? nil : try arguments.selection()
+    let chapters = selection.map { [$0.chapter] } ?? Curriculum.chapters
+    try arguments.rejectConflictingCertifyOptions(isOneStep: selection?.step != nil)
     if arguments.has("--generate") {
-      return try await certifyGenerated(of: chapters, arguments, surroundings)
+      return try await certifyGenerated(of: chapters, arguments, context)
     }
     let (only, sample) = (arguments.values["--only"], try arguments.sample())
     let timeLimit = try arguments.integer("--seconds", in: 1...86_400).map(Duration.seconds)
     if arguments.has("--changed") {
       return try await certifyChanges(
-        in: chapters, sample: sample, timeLimit: timeLimit, surroundings)
+        in: chapters, sample: sample, timeLimit: timeLimit, context)
     }
     let items =
-      if let step = target?.step {
-        try Catalog.entries(for: step, of: chapters[0], in: surroundings)
+      if let step = selection?.step {
+        try Catalog.entries(for: step, of: chapters[0], in: context)
       } else {
-        try Catalog.entries(of: chapters, only: only, sample: sample, in: surroundings)
+        try Catalog.entries(of: chapters, only: only, sample: sample, in: context)
       }
     // Read before the run, because the results say nothing about edits made during it.
-    let isFullRun = arguments.has("--record") && target == nil
-    let revision = isFullRun ? try await MutationReport.Revision(of: surroundings) : nil
-    let certificates = try await Certifier(surroundings).certify(items)
-    let screen = surroundings.console
+    let isFullRun = arguments.has("--record") && selection == nil
+    let revision = isFullRun ? try await MutationReport.Revision(of: context) : nil
+    let certificates = try await Certifier(context).certify(items)
+    let console = context.console
     for chapter in chapters {
-      let own = certificates.filter { chapter.steps.contains($0.mutant.step) }
-      if !own.isEmpty { screen.write(own.matrix(of: chapter, style: screen.style)) }
-    }
-    screen.writeWrapped(certificates.summary, indent: 0)
-    if arguments.has("--record"), sample != nil {
-      screen.writeError("A sample isn't recorded.")
-    } else if arguments.has("--record") {
-      try MutationReport.update(in: surroundings) { published in
-        published.record(certificates, of: chapters)
-        if let revision, certificates.allSatisfy(\.isSuccess) { published.lastFullRun = revision }
+      let chapterCertificates = certificates.filter { chapter.steps.contains($0.mutant.step) }
+      if !chapterCertificates.isEmpty {
+        console.write(chapterCertificates.matrix(of: chapter, style: console.style))
       }
     }
-    return conclude(certificates.map(\.isSuccess), on: screen)
+    console.writeWrapped(certificates.summary, indent: 0)
+    if arguments.has("--record"), sample != nil {
+      console.writeError("A sample isn't recorded.")
+    } else if arguments.has("--record") {
+      try MutationReport.update(in: context) { report in
+        report.record(certificates, of: chapters)
+        if let revision, certificates.allSatisfy(\.isSuccess) { report.lastFullRun = revision }
+      }
+    }
+    return conclude(certificates.map(\.isSuccess), on: console)
   }
 
   /// Certifies a sample, then the steps that have changed since the last full run.
   private static func certifyChanges(
     in chapters: [Chapter], sample: EntrySample?, timeLimit: Duration?,
-    _ surroundings: CommandContext
+    _ context: CommandContext
   ) async throws -> Int32 {
-    let screen = surroundings.console
-    let steps = try await changedSteps(in: chapters, seed: sample?.seed ?? 1, surroundings)
-    let certifier = try await Certifier(surroundings, timeLimit: timeLimit)
+    let console = context.console
+    let steps = try await changedSteps(in: chapters, seed: sample?.seed ?? 1, context)
+    let certifier = try await Certifier(context, timeLimit: timeLimit)
     var certificates: [Certificate] = []
     /// Returns whether there was time for all entries.
     func certify(_ title: String, _ items: [(mutant: Mutant, entry: GradingJob)]) async throws
@@ -62,52 +65,53 @@ package enum CertifyCommand {
     {
       let results = try await certifier.certify(items)
       certificates += results
-      screen.writeWrapped("\(title): \(results.summary)", indent: 0)
-      screen.write(results.problems(style: screen.style))
+      console.writeWrapped("\(title): \(results.summary)", indent: 0)
+      console.write(results.problems(style: console.style))
       return results.count == items.count
     }
     if let sample {
       _ = try await certify(
-        "Sample", Catalog.entries(of: chapters, sample: sample, in: surroundings))
+        "Sample", Catalog.entries(of: chapters, sample: sample, in: context))
     }
     var unfinished = steps[...]
     while let (chapter, step) = unfinished.first, !certifier.isOutOfTime,
-      try await certify(step.number, Catalog.entries(for: step, of: chapter, in: surroundings))
+      try await certify(step.number, Catalog.entries(for: step, of: chapter, in: context))
     {
       unfinished.removeFirst()
     }
     if !unfinished.isEmpty {
       let numbers = unfinished.map(\.step.number).joined(separator: ", ")
-      screen.writeWrapped("Time ran out before these steps were certified: \(numbers).", indent: 0)
+      console.writeWrapped("Time ran out before these steps were certified: \(numbers).", indent: 0)
     }
     guard !certificates.isEmpty || !certifier.isOutOfTime else {
       throw WorkbookError("Time ran out before anything was certified.")
     }
-    return conclude(certificates.map(\.isSuccess), on: screen)
+    return conclude(certificates.map(\.isSuccess), on: console)
   }
 
-  /// Returns the changed steps, those with a change of their own first. The seed orders the rest,
-  /// so that runs with a time limit reach different ones.
+  /// Returns the changed steps, directly changed ones first.
+  ///
+  /// The seed shuffles each group, so that runs with a time limit reach different steps.
   private static func changedSteps(
-    in chapters: [Chapter], seed: UInt64, _ surroundings: CommandContext
+    in chapters: [Chapter], seed: UInt64, _ context: CommandContext
   ) async throws -> [(chapter: Chapter, step: Step)] {
-    var generator = SeededGenerator(seed: seed)
+    var rng = SeededGenerator(seed: seed)
     let all = chapters.flatMap { chapter in chapter.steps.map { (chapter: chapter, step: $0) } }
-      .shuffled(using: &generator)
+      .shuffled(using: &rng)
     guard
-      let commit = try MutationReport(RecordedTable.certificates.lines(in: surroundings))
+      let commit = try MutationReport(RecordedTable.certificates.lines(in: context))
         .lastFullRun?.commit,
-      let changes = try await Repository(context: surroundings).changes(since: commit)
+      let changes = try await Repository(context: context).changes(since: commit)
     else {
-      surroundings.console.writeWrapped(
+      context.console.writeWrapped(
         "Can't find the commit of the last full run, so every step counts as changed.", indent: 0)
       return all
     }
-    let sources = GraderSources(context: surroundings)
+    let sources = GraderSources(context: context)
     let roots = Dictionary(
       uniqueKeysWithValues: try chapters.map { ($0, try sources.roots(of: $0)) })
     let changed = ChangedSteps(changes, graderRoots: roots)
-    surroundings.console.writeWrapped(
+    context.console.writeWrapped(
       "Steps changed since \(commit): \(changed.direct.count) directly, "
         + "\(changed.indirect.count) through shared code.", indent: 0)
     return all.filter { changed.direct.contains($0.step) }
@@ -115,22 +119,22 @@ package enum CertifyCommand {
   }
 
   /// Prints the closing line, and returns the exit code.
-  static func conclude(_ areGood: [Bool], on screen: Console) -> Int32 {
-    let failed = areGood.count { !$0 }
-    screen.write("\(areGood.count - failed) passed, \(failed) failed")
+  static func conclude(_ successes: [Bool], on console: Console) -> Int32 {
+    let failed = successes.count { !$0 }
+    console.write("\(successes.count - failed) passed, \(failed) failed")
     return failed == 0 ? 0 : 1
   }
 }
 
-/// A random selection of entries that a seed determines.
+/// A seeded random selection of entries.
 struct EntrySample: Hashable {
   let count: Int
   let seed: UInt64
 
   /// Returns `count` of the elements, or all if there are fewer, in their original order.
   func draw<Element>(from all: [Element]) -> [Element] {
-    var generator = SeededGenerator(seed: seed)
-    let drawn = Set(all.indices.shuffled(using: &generator).prefix(count))
+    var rng = SeededGenerator(seed: seed)
+    let drawn = Set(all.indices.shuffled(using: &rng).prefix(count))
     return all.indices.filter(drawn.contains).map { all[$0] }
   }
 }
@@ -141,11 +145,11 @@ extension Arguments {
     let count = try integer("--sample", in: 1...Int.max)
     let seed = try seed()
     guard let count else {
-      guard seed == nil else { throw UsageError("--seed goes with --sample.") }
+      guard seed == nil else { throw UsageError("--seed requires --sample.") }
       return nil
     }
     guard values["--only"] == nil else {
-      throw UsageError("--only and --sample do not go together.")
+      throw UsageError("--only can't be used with --sample.")
     }
     return EntrySample(count: count, seed: seed ?? 1)
   }
@@ -160,11 +164,11 @@ extension Arguments {
         ["--generate", "--changed", "--only", "--sample", "--record"], with: "a single step")
     }
     if has("--changed") { try reject(["--generate", "--only", "--record"], with: "--changed") }
-    if has("--seconds"), !has("--changed") { throw UsageError("--seconds goes with --changed.") }
+    if has("--seconds"), !has("--changed") { throw UsageError("--seconds requires --changed.") }
     guard !has("--generate") else { return }
-    if has("--list") { throw UsageError("--list goes with --generate.") }
+    if has("--list") { throw UsageError("--list requires --generate.") }
     if has("--record"), has("--only") {
-      throw UsageError("--record is for whole chapters, without --only.")
+      throw UsageError("--record can't be used with --only.")
     }
   }
 }

@@ -7,7 +7,7 @@ internal import SwiftSource
 
 /// The steps whose graders, solution or mutants differ from an earlier commit, ignoring comments.
 struct ChangedSteps {
-  /// A file's text before and after; empty where it doesn't exist.
+  /// A file's text before and after. The text is empty if the file doesn't exist.
   struct Change {
     let path: String
     let old: String
@@ -19,7 +19,7 @@ struct ChangedSteps {
   /// Other steps that may be affected, because code that several steps share has changed.
   private(set) var indirect: Set<Step> = []
 
-  /// - Parameter graderRoots: the folders and files that each chapter's graders are built from.
+  /// Attributes changes to steps, given the paths that each chapter's graders are built from.
   init(_ changes: [Change], graderRoots: [Chapter: [String]]) {
     let changes = changes.filter { $0.old.withoutCommentLines != $0.new.withoutCommentLines }
     for (chapter, roots) in graderRoots {
@@ -33,7 +33,7 @@ struct ChangedSteps {
     indirect.subtract(direct)
   }
 
-  /// Returns nil if the change doesn't concern the chapter, and no steps if it may concern any.
+  /// Returns the affected steps: nil if the chapter is unaffected, or empty if any step may be.
   private static func steps(
     of chapter: Chapter, affectedBy change: Change, graderRoots: [String]
   ) -> [Step]? {
@@ -52,12 +52,12 @@ struct ChangedSteps {
       // A grader names its step in the IDs of its rules.
       return chapter.steps.filter { (change.old + change.new).contains("\"\($0.number).") }
     }
-    let isWholeEntry =
+    let isReplacementFile =
       path.hasPrefix("Tests/Mutants/") && path.contains("/\(chapter.folder.prefix(3))")
     let isShared = (graderRoots + ["Solutions/\(chapter.folder)"]).contains {
       path == $0 || path.hasPrefix($0 + "/")
     }
-    return path.hasSuffix(".swift") && (isShared || isWholeEntry) ? [] : nil
+    return path.hasSuffix(".swift") && (isShared || isReplacementFile) ? [] : nil
   }
 
   /// What a catalog entry does, apart from its description and its position in the file.
@@ -69,8 +69,8 @@ struct ChangedSteps {
   private static func entries(in catalog: String) -> Set<EntryContent> {
     Set(
       Catalog(catalog, file: "").mutants.map { mutant in
-        let edits = mutant.patches.flatMap { edit in
-          [[edit.function ?? ""]] + edit.hunks.flatMap { [$0.old, $0.new] }
+        let patches = mutant.patches.flatMap { patch in
+          [[patch.function ?? ""]] + patch.hunks.flatMap { [$0.old, $0.new] }
         }
         let experiments = mutant.experiments.map {
           [$0.command, "\($0.exitCode)"] + $0.input + $0.phrases + $0.transcripts.map(\.firstLine)
@@ -78,7 +78,7 @@ struct ChangedSteps {
         let options = [
           mutant.brokenRule ?? "", mutant.replacementFolder ?? "", "\(mutant.extraRuns)",
         ]
-        return EntryContent(step: mutant.step, parts: [options] + edits + experiments)
+        return EntryContent(step: mutant.step, parts: [options] + patches + experiments)
       })
   }
 
@@ -117,7 +117,7 @@ struct Repository {
   }
 
   private func git(_ arguments: [String]) async throws -> [String]? {
-    let (lines, end) = try await context.program("git", arguments).output()
-    return end == .exited(0) ? lines : nil
+    let (lines, status) = try await context.program("git", arguments).output()
+    return status == .exited(0) ? lines : nil
   }
 }

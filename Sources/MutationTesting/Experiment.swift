@@ -25,9 +25,9 @@ struct Experiment: Hashable, Sendable {
   var transcripts: [Transcript] = []
 
   /// Returns the lines of the transcripts.
-  func quotedLines(in surroundings: CommandContext) throws -> [String] {
+  func quotedLines(in context: CommandContext) throws -> [String] {
     try transcripts.flatMap { transcript in
-      let lines = try surroundings.read(transcript.path).components(separatedBy: "\n")
+      let lines = try context.read(transcript.path).components(separatedBy: "\n")
         .drop { $0.trimmed != transcript.firstLine }.prefix { !$0.hasPrefix("```") }
       guard !lines.isEmpty else {
         throw WorkbookError("\(position): \(transcript.path) has no line '\(transcript.firstLine)'")
@@ -41,9 +41,9 @@ struct Experiment: Hashable, Sendable {
     func collapsed(_ text: String) -> String {
       text.split(whereSeparator: \.isWhitespace).joined(separator: " ")
     }
-    let (lines, flowing) = (output.components(separatedBy: "\n"), collapsed(output))
+    let (lines, unwrapped) = (output.components(separatedBy: "\n"), collapsed(output))
     let missing =
-      phrases.first { !flowing.contains(collapsed($0)) }
+      phrases.first { !unwrapped.contains(collapsed($0)) }
       ?? quotedLines.first { !lines.contains($0) }
     guard actual != exitCode || missing != nil else { return nil }
     let problem =
@@ -59,29 +59,29 @@ struct ExperimentRunner {
   private let context: CommandContext
   private let passed: ResultCache<Bool>
 
-  init(toolchain: String, in surroundings: CommandContext) throws {
-    self.context = surroundings
+  init(toolchain: String, in context: CommandContext) throws {
+    self.context = context
     // A command can use any part of the workbook.
-    let code = try GraderSources(context: surroundings)
+    let code = try GraderSources(context: context)
       .digest(of: ["Package.swift", "Sources", "Solutions"])
     passed = try ResultCache(
-      in: surroundings.url("\(Certifier.folder)/experiments"),
+      in: context.url("\(Certifier.folder)/experiments"),
       version: ContentHash.digest(of: [toolchain, code]))
   }
 
   /// Runs the experiments with the entry as the learner's code, and describes the first failure.
-  func firstFailure(of experiments: [Experiment], with entry: GradingJob) async throws -> String? {
+  func firstFailure(of experiments: [Experiment], with job: GradingJob) async throws -> String? {
     for experiment in experiments {
       let quoted = try experiment.quotedLines(in: context)
       // Comments count here, because a transcript may have a line number in it.
       let inputs = [
-        entry.files.sorted { $0.key < $1.key }.map(\.value), experiment.input, experiment.phrases,
+        job.files.sorted { $0.key < $1.key }.map(\.value), experiment.input, experiment.phrases,
         quoted, [experiment.command, "\(experiment.exitCode)"],
       ]
       let key = ContentHash.digest(of: inputs.map(ContentHash.digest(of:)))
       guard passed[key] == nil else { continue }
       context.console.showProgress("running `\(experiment.command)` …", isMilestone: false)
-      let (exitCode, output) = try await run(experiment, with: entry)
+      let (exitCode, output) = try await run(experiment, with: job)
       if let mismatch = experiment.mismatch(exitCode: exitCode, output: output, quotedLines: quoted)
       {
         return mismatch
@@ -91,20 +91,19 @@ struct ExperimentRunner {
     return nil
   }
 
-  private func run(_ experiment: Experiment, with entry: GradingJob) async throws -> (Int32, String)
-  {
+  private func run(_ experiment: Experiment, with job: GradingJob) async throws -> (Int32, String) {
     let output = OutputBuffer()
-    let screen = Console.capturing(output.append)
-    let submission = Submission(entry.files, of: entry.chapter)
-    let exitCode = try await context.substituting([submission], on: screen) { learner in
-      var words = experiment.command.split(separator: " ").map(String.init)
+    let console = Console.capturing(output.append)
+    let submission = Submission(job.files, of: job.chapter)
+    let exitCode = try await context.substituting([submission], on: console) { learner in
+      var arguments = experiment.command.split(separator: " ").map(String.init)
       if !experiment.input.isEmpty {
         let script = ".workbook/script"
         try learner.write(experiment.input.joined(separator: "\n") + "\n", to: script)
-        words += ["--script", learner.url(script).path]
+        arguments += ["--script", learner.url(script).path]
       }
-      return await CommandDispatcher(commands: ClusterCommands.all, console: screen)
-        .run(words) { learner }
+      return await CommandDispatcher(commands: ClusterCommands.all, console: console)
+        .run(arguments) { learner }
     }
     return (exitCode, output.text)
   }

@@ -30,24 +30,25 @@ extension [String: String] {
   }
 }
 
-/// Knows which of the workbook's sources can affect the grading of a chapter.
+/// Determines which of the workbook's sources can affect the grading of a chapter.
 struct GraderSources {
   let context: CommandContext
 
   /// The modules that every runner grades with.
   private static let sharedModules = [
-    "Contracts", "Lab", "Platform", "Raft", "Running", "Simulator",
+    "Contracts", "Grading", "Platform", "Raft", "RunnerCore", "Simulator", "SwiftSource", "Tracing",
   ]
 
   /// Returns the folders and files that a chapter's graders are built from.
   func roots(of chapter: Chapter) throws -> [String] {
-    let own = "Sources/Curriculum/\(chapter.folder)"
-    let code = try paths(below: own).map(context.read).joined()
+    let folder = "Sources/Curriculum/\(chapter.folder)"
+    let code = try paths(below: folder).map(context.read).joined()
     let imported = Curriculum.chapters.filter {
       $0 != chapter && code.contains("import Curriculum\($0.folder.prefix(2))\n")
     }
-    let modules = Self.sharedModules + (code.contains("import RaftLab\n") ? ["RaftLab"] : [])
-    return ["Package.swift", "Sources/Curriculum/Curriculum.swift", own]
+    let modules =
+      Self.sharedModules + (code.contains("import RaftTesting\n") ? ["RaftTesting"] : [])
+    return ["Package.swift", "Sources/Curriculum/Curriculum.swift", folder]
       + imported.map { "Sources/Curriculum/\($0.folder)" } + modules.map { "Sources/\($0)" }
   }
 

@@ -17,7 +17,7 @@ struct GradingJob: Sendable {
   /// Returns the files with `todo` in place of each function body that differs from the reference.
   ///
   /// Grading is deterministic. So if a step passes this stub without reaching a `todo`, it passes
-  /// every entry that has the same stub, and those entries don't have to run.
+  /// every job that has the same stub, and those jobs don't have to run.
   func stub(against reference: [String: SourceFile]) -> [String: String]? {
     var stub: [String: String] = [:]
     for (path, text) in files {

@@ -4,12 +4,10 @@ internal import Foundation
 internal import Grading
 internal import Platform
 
-/// What Solutions/FIGURES.md says of the graders, step by step: which known mistakes they find,
-/// which right answers they accept, and what became of the generated mutants.
+/// The mutation testing results in Solutions/FIGURES.md, by step.
 ///
-/// Each chapter's figures stay as they are until they are recorded anew.
+/// A chapter's rows are kept until that chapter is recorded again.
 struct MutationReport: Hashable {
-  /// The mutants and variants of the catalogue.
   struct CatalogCounts: Hashable {
     var killed, mutants, accepted, variants: Int
   }
@@ -18,15 +16,14 @@ struct MutationReport: Hashable {
     var total, killed, stillborn, equivalent: Int
   }
 
-  /// How many mistakes of each step its checks do not find yet, by number: those that
-  /// `notFoundPath` lists. None of the steps that are missing here.
+  /// The number of known bugs that each step's checks miss, as listed in `undetectedPath`.
   var undetected: [String: Int] = [:]
   static let undetectedPath = "Tests/Mutants/not-found-yet.md"
-  /// Of each step that has been certified, by number.
+  /// The catalog results of each certified step, by step number.
   var catalog: [String: CatalogCounts] = [:]
-  /// Of each step whose generated mutants have all been graded, by number.
+  /// The results of each step whose generated mutants have all been graded, by step number.
   var generated: [String: GeneratedCounts] = [:]
-  /// The code with which all chapters last passed in one run.
+  /// The last revision at which every chapter passed in a single run.
   var lastFullRun: Revision?
 
   struct Revision: Hashable {
@@ -36,7 +33,7 @@ struct MutationReport: Hashable {
 
   init() {}
 
-  /// Reads what `lines` writes; other lines are for people.
+  /// Parses the output of `lines`, ignoring any other text.
   init(_ lines: [String]) {
     for line in lines {
       if let match = line.wholeMatch(of: /Last full run: commit `([0-9a-f]+)`(.*)\./) {
@@ -53,26 +50,27 @@ struct MutationReport: Hashable {
         catalog[cells[0]] = CatalogCounts(
           killed: numbers[0], mutants: numbers[1], accepted: numbers[2], variants: numbers[3])
       }
-      let made = cells[4...].compactMap { Int($0) }
-      if made.count == 4 {
+      let counts = cells[4...].compactMap { Int($0) }
+      if counts.count == 4 {
         generated[cells[0]] = GeneratedCounts(
-          total: made[0], killed: made[1], stillborn: made[2], equivalent: made[3])
+          total: counts[0], killed: counts[1], stillborn: counts[2], equivalent: counts[3])
       }
     }
   }
 
   private static let columnTitles = [
-    "step", "mutants killed", "not found yet", "variants accepted", "generated", "killed",
+    "step", "mutants killed", "undetected", "variants accepted", "generated", "killed",
     "stillborn", "equivalent",
   ]
 
-  /// A table in Markdown: a row for each chapter, and one for each of its steps.
+  /// The report as a Markdown table, with a row for each chapter and each step.
   var lines: [String] {
-    func cells(_ known: CatalogCounts?, _ notFound: Int?, _ generated: GeneratedCounts?) -> [String]
+    func cells(_ catalog: CatalogCounts?, _ undetected: Int?, _ generated: GeneratedCounts?)
+      -> [String]
     {
       let first = [
-        known.map { "\($0.killed) of \($0.mutants)" } ?? "not run", "\(notFound ?? 0)",
-        known.map { "\($0.accepted) of \($0.variants)" } ?? "not run",
+        catalog.map { "\($0.killed) of \($0.mutants)" } ?? "not run", "\(undetected ?? 0)",
+        catalog.map { "\($0.accepted) of \($0.variants)" } ?? "not run",
       ]
       let second = generated.map { [$0.total, $0.killed, $0.stillborn, $0.equivalent] }
       return first + (second?.map { "\($0)" } ?? Array(repeating: "not run", count: 4))
@@ -98,23 +96,23 @@ struct MutationReport: Hashable {
       + (lastFullRun.map { ["", $0.summary] } ?? [])
   }
 
-  /// Nil where a part is missing.
-  private func sum<Part>(_ parts: [Part?], of figures: [WritableKeyPath<Part, Int>]) -> Part? {
+  /// Adds up the given fields, or returns nil if any part is missing.
+  private func sum<Part>(_ parts: [Part?], of fields: [WritableKeyPath<Part, Int>]) -> Part? {
     guard var sum = parts.first ?? nil else { return nil }
     for part in parts.dropFirst() {
       guard let part else { return nil }
-      for figure in figures { sum[keyPath: figure] += part[keyPath: figure] }
+      for field in fields { sum[keyPath: field] += part[keyPath: field] }
     }
     return sum
   }
 }
 
-// MARK: - What has just been seen
+// MARK: - Recording
 
 extension MutationReport.Revision {
   /// Describes the working tree. Returns nil outside a git repository.
-  init?(of surroundings: CommandContext) async throws {
-    let repository = Repository(context: surroundings)
+  init?(of context: CommandContext) async throws {
+    let repository = Repository(context: context)
     guard let commit = try await repository.head() else { return nil }
     let changes = try await repository.changes(since: commit)
     self.init(commit: commit, hasUncommittedChanges: changes?.isEmpty == false)
@@ -129,11 +127,11 @@ extension MutationReport {
   /// Replaces the rows of whole chapters.
   mutating func record(_ certificates: [Certificate], of chapters: [Chapter]) {
     for step in chapters.flatMap(\.steps) {
-      let own = certificates.filter { $0.mutant.step == step }
-      let variants = own.filter(\.mutant.isVariant)
+      let stepCertificates = certificates.filter { $0.mutant.step == step }
+      let variants = stepCertificates.filter(\.mutant.isVariant)
       catalog[step.number] = CatalogCounts(
-        killed: own.count { $0.status == .killed },
-        mutants: own.count { $0.mutant.brokenRule != nil },
+        killed: stepCertificates.count { $0.status == .killed },
+        mutants: stepCertificates.count { $0.mutant.brokenRule != nil },
         accepted: variants.count { $0.status == .accepted }, variants: variants.count)
     }
   }
@@ -150,21 +148,20 @@ extension MutationReport {
     }
   }
 
-  /// The list of what is not found yet has a heading for each mistake: "### its-name: 4.5.rule".
-  /// Without the file, there is none.
-  static func undetected(in surroundings: CommandContext) -> [String: Int] {
-    let list = (try? surroundings.read(undetectedPath)) ?? ""
+  /// Counts the headings such as "### name: 4.5.rule" in the list of undetected bugs, if it exists.
+  static func undetected(in context: CommandContext) -> [String: Int] {
+    let list = (try? context.read(undetectedPath)) ?? ""
     let headings = list.matches(of: /(?m)^### .*: (\d+\.\d+)/)
     return Dictionary(headings.map { (String($0.1), 1) }, uniquingKeysWith: +)
   }
 
-  /// Has Solutions/FIGURES.md say what `change` makes of what it says now.
+  /// Reads the report from Solutions/FIGURES.md, applies `change`, and writes it back.
   static func update(
-    in surroundings: CommandContext, _ change: (inout MutationReport) -> Void
+    in context: CommandContext, _ change: (inout MutationReport) -> Void
   ) throws {
-    var published = MutationReport(try RecordedTable.certificates.lines(in: surroundings))
-    change(&published)
-    published.undetected = undetected(in: surroundings)
-    try RecordedTable.certificates.write(published.lines, in: surroundings)
+    var report = MutationReport(try RecordedTable.certificates.lines(in: context))
+    change(&report)
+    report.undetected = undetected(in: context)
+    try RecordedTable.certificates.write(report.lines, in: context)
   }
 }

@@ -16,38 +16,38 @@ package struct RecordedTable {
   private var startMarker: String { "<!-- \(name) --record -->" }
   private var endMarker: String { "<!-- end of \(name) --record -->" }
 
-  /// A row of a table in Markdown.
+  /// Formats a row of a Markdown table.
   package static func row(_ cells: [String]) -> String { "| \(cells.joined(separator: " | ")) |" }
 
-  /// The lines that stand there now.
+  /// Returns the table's current lines.
   ///
-  /// - Throws: `WorkbookError` where the markers are missing.
-  package func lines(in surroundings: CommandContext) throws -> [String] {
-    let (lines, place) = try locate(in: surroundings)
-    return lines[place].filter { !$0.isEmpty }
+  /// - Throws: `WorkbookError` if the markers are missing.
+  package func lines(in context: CommandContext) throws -> [String] {
+    let (lines, range) = try locate(in: context)
+    return lines[range].filter { !$0.isEmpty }
   }
 
-  /// Puts `new` there, and says so unless it stood there already.
-  package func write(_ new: [String], in surroundings: CommandContext) throws {
-    var (lines, place) = try locate(in: surroundings)
+  /// Replaces the table, and reports whether the file changed.
+  package func write(_ new: [String], in context: CommandContext) throws {
+    var (lines, range) = try locate(in: context)
     let old = lines
-    lines.replaceSubrange(place, with: [""] + new + [""])
+    lines.replaceSubrange(range, with: [""] + new + [""])
     guard lines != old else {
-      surroundings.console.writeError("\(Self.path) says so already.")
+      context.console.writeError("\(Self.path) is already up to date.")
       return
     }
-    try surroundings.write(lines.joined(separator: "\n"), to: Self.path)
-    surroundings.console.writeError("\(Self.path) says so now.")
+    try context.write(lines.joined(separator: "\n"), to: Self.path)
+    context.console.writeError("Updated \(Self.path).")
   }
 
-  private func locate(in surroundings: CommandContext) throws -> ([String], Range<Int>) {
-    let lines = try surroundings.read(Self.path)
+  private func locate(in context: CommandContext) throws -> ([String], Range<Int>) {
+    let lines = try context.read(Self.path)
       .split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
     guard let first = lines.firstIndex(of: startMarker), let last = lines.firstIndex(of: endMarker),
       first < last
     else {
       throw WorkbookError(
-        "\(Self.path) has no place for this: a line '\(startMarker)', and '\(endMarker)' below.")
+        "\(Self.path) needs the line '\(startMarker)', followed later by '\(endMarker)'.")
     }
     return (lines, first + 1..<last)
   }

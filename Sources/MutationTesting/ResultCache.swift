@@ -1,7 +1,7 @@
 internal import Foundation
 internal import Synchronization
 
-/// Results that were obtained with one version of the graders, by key.
+/// A persistent cache of the results from one version of the graders.
 ///
 /// Each result is appended to a file as soon as it's known, so an interrupted run loses nothing.
 final class ResultCache<Value: Codable & Sendable>: Sendable {
@@ -29,7 +29,7 @@ final class ResultCache<Value: Codable & Sendable>: Sendable {
     for old in others.dropFirst(Self.maxVersions - 1) { try manager.removeItem(atPath: old.path) }
     if !manager.fileExists(atPath: url.path) { try Data().write(to: url) }
     let decoder = JSONDecoder()
-    // A line that was cut off by a crash doesn't decode, and its result is computed again.
+    // A line truncated by a crash doesn't decode, and its result is computed again.
     let records = try String(decoding: Data(contentsOf: url), as: UTF8.self)
       .components(separatedBy: "\n")
       .compactMap { try? decoder.decode(Record.self, from: Data($0.utf8)) }
@@ -41,7 +41,7 @@ final class ResultCache<Value: Codable & Sendable>: Sendable {
   subscript(key: String) -> Value? { state.withLock { $0.values[key] } }
 
   func store(_ value: Value, for key: String) throws {
-    // The newline comes first, so that it also ends a line that was cut off.
+    // The newline comes first, so that it also ends a truncated line.
     let line = Data("\n".utf8) + (try JSONEncoder().encode(Record(key: key, value: value)))
     try state.withLock { state in
       state.values[key] = value

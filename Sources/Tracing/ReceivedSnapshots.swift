@@ -1,20 +1,18 @@
 internal import Contracts
 public import Raft
 
-/// The snapshots that have come to servers from their leaders.
+/// Tracks the snapshots that servers have received from their leaders.
 ///
-/// A server's report shows that its log begins later than before. Only what has come to it tells
-/// whether it has installed a snapshot, or taken its own.
+/// A server's report only shows that its log was compacted. Telling an installed snapshot from one
+/// the server took itself requires knowing what it received.
 public struct ReceivedSnapshots: Sendable {
-  /// The requests, by the numbers of their messages.
+  /// The requests by message number.
   private var sent: [Int: InstallSnapshot] = [:]
   private var received: [ServerID: [InstallSnapshot]] = [:]
 
   public init() {}
 
-  /// Takes the next event of a run.
-  ///
-  /// - Returns: the request whose snapshot the server has installed in this event, if it has.
+  /// Processes the next event, and returns the request whose snapshot it installed, if any.
   @discardableResult
   public mutating func process(_ event: Trace.Event) -> InstallSnapshot? {
     guard let id = event.server else { return nil }
@@ -26,10 +24,10 @@ public struct ReceivedSnapshots: Sendable {
     }
     guard let requests = received[id], let before = event.before else { return nil }
     let after = event.after ?? before
-    let (known, base) = (before.commitIndex ?? 0, after.baseIndex ?? 0)
+    let (committed, base) = (before.commitIndex ?? 0, after.baseIndex ?? 0)
     received[id] = requests.filter { $0.lastIncludedIndex > after.commitIndex ?? 0 }
-    // Of two leaders' equal ones, the later one has come just now.
-    let last = requests.map(\.lastIncludedIndex).filter { $0 > known && $0 <= base }.max()
+    // If two leaders sent the same snapshot, the one that arrived last was installed.
+    let last = requests.map(\.lastIncludedIndex).filter { $0 > committed && $0 <= base }.max()
     return requests.last { $0.lastIncludedIndex == last }
   }
 }

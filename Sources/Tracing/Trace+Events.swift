@@ -2,8 +2,8 @@ public import Contracts
 public import Raft
 package import Simulator
 
-/// The events of simulated clusters, scripted scenes and real servers. The time is added when an
-/// event is recorded.
+/// Event factories for simulated clusters, test harnesses and real servers. The time is filled in
+/// when an event is recorded.
 extension Trace.Event {
   package static func started(_ id: ServerID, _ report: ServerReport) -> Self {
     Self(.started, id) {
@@ -11,7 +11,7 @@ extension Trace.Event {
     }
   }
 
-  /// - Parameter request: the number of the message that this one answers.
+  /// Returns a send event. For a reply, `request` is the number of the request's message.
   package static func sent(
     _ message: AnyMessage, _ number: Int, from id: ServerID, to peer: ServerID,
     answering request: Int?
@@ -32,19 +32,18 @@ extension Trace.Event {
     Self(kind, id) { ($0.timer, $0.due) = (timer, due) }
   }
 
-  /// - Parameter rule: the rule that the host called; nil where the server's own tasks made the
-  ///   change.
+  /// Returns a state change made by the given handler, or by the server's own tasks if it's nil.
   package static func changed(
-    _ id: ServerID, by rule: String? = nil, from before: ServerReport, to after: ServerReport
+    _ id: ServerID, by handler: String? = nil, from before: ServerReport, to after: ServerReport
   ) -> Self {
-    Self(rule == nil ? .changed : .called, id) {
-      ($0.word, $0.before, $0.after) = (rule, Trace.State(before), Trace.State(after))
+    Self(handler == nil ? .changed : .called, id) {
+      ($0.word, $0.before, $0.after) = (handler, Trace.State(before), Trace.State(after))
       if $0.after == $0.before { $0.after = nil }
       $0.log = Trace.change(of: after.log, since: before.log)
     }
   }
 
-  /// Nil unless the server has another role, or stands or leads in another term.
+  /// Returns a role change, or nil if there was none. A candidate or leader in a new term counts.
   package static func role(
     _ id: ServerID, from before: ServerReport, to after: ServerReport
   ) -> Self? {
@@ -57,14 +56,14 @@ extension Trace.Event {
     }
   }
 
-  /// - Parameter before: what the disk had, where the server saves by itself.
+  /// Returns a save event. Pass the previous disk state if the server manages its own storage.
   package static func saved(
     _ id: ServerID, _ disk: PersistentState, before: PersistentState? = nil
   ) -> Self {
     Self(.saved, id) {
       $0.after = Trace.State(disk)
       guard let before else { return }
-      // It stands there even if it is empty: so a reader knows that this server has a disk.
+      // Even an empty change is recorded, so that viewers know this server has a disk.
       $0.log =
         Trace.change(of: disk.log, since: before.log)
         ?? Log.Change(kept: disk.log.lastIndex, appended: [])
@@ -75,7 +74,7 @@ extension Trace.Event {
     Self(.submitted, id, number: number) { $0.command = Trace.abbreviated(command) }
   }
 
-  /// - Parameter outcome: nil where the client has heard nothing.
+  /// Returns a response event. `outcome` is nil if the client never got a response.
   package static func answered(
     _ id: ServerID, _ command: Command, _ outcome: Outcome?, number: Int
   ) -> Self {
@@ -98,36 +97,36 @@ extension Trace.Event {
 }
 
 extension Simulation {
-  /// The events of servers that a check has noted.
+  /// The trace events that a check has recorded.
   package var events: [Trace.Event] { attachments.compactMap { $0 as? Trace.Event } }
 
   package func recordEvent(_ event: Trace.Event) { attach(event.at(nanoseconds)) }
 }
 
-/// Why a message did not arrive, or came too late.
+/// Why a message was lost or arrived too late.
 public enum LossReason: String, Hashable, Sendable {
-  /// The network dropped it, or had no room for it.
+  /// The network dropped it, or a queue was full.
   case dropped
-  /// The way was cut.
+  /// A partition separated the two servers.
   case cut
-  /// Its receiver was down, or could not be reached.
+  /// The receiver was down or unreachable.
   case down
-  /// A reply to a conversation that has ended: answered before, given up, or lost in a crash.
+  /// It's a reply to an RPC that had already completed, been abandoned or been lost in a crash.
   case unawaited
-  /// It was addressed to its sender, or to a server that is not a peer.
+  /// It was addressed to its sender, or to a server that isn't a peer.
   case misaddressed
 }
 
 extension Trace {
-  /// Says, as the last event, which rule the run breaks.
+  /// Appends a final event that names the violated rule.
   ///
-  /// The trace names the message and the servers of the invariant that noticed it, if one did, and
-  /// else `server`.
+  /// The event points to the message and servers of the first invariant violation or misuse, if
+  /// there is one, and otherwise to `server`.
   package mutating func fail(
     _ rule: String, _ sentence: String, at time: Duration, by server: ServerID? = nil
   ) {
     let cause = events.first { $0.kind == .broken || $0.kind == .misuse }
-    // A search has no clock of its own: so this event must not come before the last one.
+    // The model checker has no clock, so make sure that this event sorts last.
     let end = max(time.nanoseconds, events.last?.time ?? 0)
     events.append(
       Event(at: end, .failed, cause?.server ?? server, peer: cause?.peer, number: cause?.number) {
@@ -137,42 +136,40 @@ extension Trace {
 }
 
 extension Trace {
-  /// The sentence that a person reads about a server's new role.
-  ///
-  /// - Parameter votes: those that a leader was elected with.
+  /// Describes a server's new role. For a leader, `votes` are the servers that elected it.
   public static func describeRoleChange(
     _ id: ServerID, _ role: Role, _ term: Term, _ before: Role, _ votes: [ServerID]
   ) -> String {
     switch role {
     case .candidate:
-      return "\(id) stands in term \(term)"
+      return "\(id) starts an election in term \(term)"
     case .leader:
-      // Nine are more than a cluster of this book has: beyond them, a count says as much.
+      // The workbook's clusters have at most nine servers. Beyond that, a count is enough.
       var voters = votes.prefix(9).map(\.description).joined(separator: ", ")
       if votes.count > 9 { voters += " and \(votes.count - 9) more" }
-      return "\(id) leads term \(term)" + (votes.isEmpty ? "" : " with \(voters)")
+      return "\(id) wins term \(term)" + (votes.isEmpty ? "" : " with votes from \(voters)")
     case .follower:
       return before == .leader
-        ? "\(id) leads no longer: it is in term \(term)"
-        : "\(id) stands no longer: it is in term \(term)"
+        ? "\(id) steps down in term \(term)"
+        : "\(id) becomes a follower in term \(term)"
     }
   }
 
-  /// The sentence that a person reads about a server's answer to a client.
+  /// Describes a server's response to a client.
   public static func describeResponse(
     _ id: ServerID, _ command: Command, _ outcome: Outcome
   ) -> String {
     let text = abbreviated(command)
     return switch outcome {
-    case .applied(let answer): "\(id) answers “\(text)”: \(describe(answer))"
-    case .refused(id?): "\(id) refuses “\(text)” for now"
-    case .refused(let leader?): "\(id) refuses “\(text)”: \(leader) leads"
-    case .refused(nil): "\(id) refuses “\(text)”: it knows no leader"
-    case .unknown: "\(id) cannot say what becomes of “\(text)”"
+    case .applied(let answer): "\(id) responds to “\(text)”: \(describe(answer))"
+    case .refused(id?): "\(id) rejects “\(text)” for now"
+    case .refused(let leader?): "\(id) rejects “\(text)”: \(leader) is the leader"
+    case .refused(nil): "\(id) rejects “\(text)”: no known leader"
+    case .unknown: "\(id) doesn't know the outcome of “\(text)”"
     }
   }
 
-  /// What a store answered, in a word or two.
+  /// Describes the key-value store's answer in a word or two.
   public static func describe(_ answer: KeyValue.Answer) -> String {
     switch answer {
     case .done: "done"
@@ -180,28 +177,28 @@ extension Trace {
     case .value(let value?): "“\(abbreviated(Command(value)))”"
     case .deleted(let hadValue): hadValue ? "deleted" : "nothing to delete"
     case .swapped(let isSwapped): isSwapped ? "swapped" : "not swapped"
-    case .notUnderstood: "not understood"
+    case .notUnderstood: "invalid command"
     case .registered(let client): "client \(client)"
     case .expired: "expired"
     }
   }
 
-  /// The sentence that a person reads when a server's messages begin to arrive later than others,
-  /// by so many nanoseconds, or on time again.
+  /// Describes a change in the extra latency of a server's messages, given in nanoseconds.
   public static func describeDelay(_ id: ServerID, by delay: Int64) -> String {
     delay == 0
-      ? "\(id) is slow no longer" : "what \(id) sends arrives \(delay / 1_000_000) ms later"
+      ? "\(id)'s messages are no longer delayed"
+      : "\(id)'s messages are delayed by \(delay / 1_000_000) ms"
   }
 }
 
 extension ClientOperation {
-  /// What was asked and answered: "put x 1 → done".
+  /// The operation and its result, such as "put x 1 → done".
   public var summary: String {
     let answer =
       switch ending {
       case .ok(let answer): Trace.describe(answer)
-      case .failed: "refused"
-      case .unknown: "no answer"
+      case .failed: "rejected"
+      case .unknown: "no response"
       }
     return "\(Trace.abbreviated(operation.command)) → \(answer)"
   }

@@ -2,7 +2,7 @@ public import Foundation
 internal import Platform
 
 extension Trace {
-  /// Writes headers and events as a file has them, line by line.
+  /// Encodes headers and events one line at a time.
   public struct LineWriter {
     private let encoder = JSONEncoder()
 
@@ -11,15 +11,15 @@ extension Trace {
     public func line(_ header: Header) -> Data { encoded(header) }
     public func line(_ event: Event) -> Data { encoded(event) }
 
-    private func encoded(_ part: some Encodable) -> Data {
-      // Nothing in a trace can fail to be written: there are no numbers that JSON does not have.
-      guard var line = try? encoder.encode(part) else { return Data() }
+    private func encoded(_ value: some Encodable) -> Data {
+      // Encoding can't fail, because a trace contains no floating-point numbers.
+      guard var line = try? encoder.encode(value) else { return Data() }
       line.append(UInt8(ascii: "\n"))
       return line
     }
   }
 
-  /// The trace as a file: JSON lines, the header first. The same trace gives the same bytes.
+  /// The trace as JSON Lines, starting with the header. The encoding is deterministic.
   public var jsonLines: Data {
     let writer = LineWriter()
     var data = writer.line(header)
@@ -27,10 +27,9 @@ extension Trace {
     return data
   }
 
-  /// Reads what `lines` wrote. A last line that is not finished is left out: the process that wrote
-  /// it was killed meanwhile.
+  /// Parses JSON Lines, ignoring an incomplete last line left by a process that was killed.
   ///
-  /// - Throws: `WorkbookError`, which names the line, where it is not a trace of this version.
+  /// - Throws: `WorkbookError` with the line number if the data isn't a trace of this version.
   public init(jsonLines data: Data) throws {
     let decoder = JSONDecoder()
     let newline = UInt8(ascii: "\n")
@@ -39,16 +38,17 @@ extension Trace {
     guard let first = lines.popFirst(),
       let header = try? decoder.decode(Header.self, from: Data(first))
     else {
-      throw WorkbookError("This is no trace: line 1, it does not begin with a trace's header.")
+      throw WorkbookError("Invalid trace: line 1 isn't a trace header.")
     }
     guard header.version == Self.version else {
       throw WorkbookError(
-        "This is no trace: line 1, it is of version \(header.version), not \(Self.version).")
+        "Invalid trace: line 1 has version \(header.version) (expected \(Self.version))."
+      )
     }
     self.header = header
     events = try lines.enumerated().map { index, line in
       guard let event = try? decoder.decode(Event.self, from: Data(line)) else {
-        throw WorkbookError("This is no trace: line \(index + 2), it is no event.")
+        throw WorkbookError("Invalid trace: line \(index + 2) isn't an event.")
       }
       return event
     }

@@ -1,24 +1,22 @@
 internal import Raft
 
-// The words of a diagram: short ones, since there is little room.
-
 extension Trace.Event {
-  /// What a server did, after its name; nil for what a diagram leaves out.
+  /// A short phrase for what the server did, or nil if diagrams omit the event.
   var eventLabel: String? {
     switch kind {
-    case .started where time > 0: after.map { "starts again, term \($0.term)" }
+    case .started where time > 0: after.map { "restarts in term \($0.term)" }
     case .crashed: "crashes"
-    case .paused: "stands still"
-    case .resumed: "goes on"
+    case .paused: "is paused"
+    case .resumed: "resumes"
     case .called where (message?.base as? RequestVote.Reply)?.voteGranted == true:
       "votes for \(peer?.description ?? "?")"
     case .called where word == "propose": proposalLabel
     case .called, .changed: logChangeLabel
     case .role:
       switch word.flatMap(Role.init) {
-      case .candidate: "stands"
-      case .leader: "leads"
-      case .follower: "follows"
+      case .candidate: "starts an election"
+      case .leader: "becomes leader"
+      case .follower: "steps down"
       case nil: nil
       }
     default: nil
@@ -27,36 +25,36 @@ extension Trace.Event {
 
   private var proposalLabel: String {
     let command = command.map { " “\($0)”" } ?? ""
-    guard log?.appended.isEmpty == false else { return "refuses\(command)" }
-    return "takes\(command) as index \(after?.lastIndex.description ?? "?")"
+    guard log?.appended.isEmpty == false else { return "rejects\(command)" }
+    return "accepts\(command) at index \(after?.lastIndex.description ?? "?")"
   }
 
-  /// What happened to a log and its commitIndex.
+  /// A description of the changes to the log and the commit index.
   private var logChangeLabel: String? {
     guard let before else { return nil }
     let after = after ?? before
-    var deeds: [String] = []
+    var changes: [String] = []
     if let log, log.kept < before.lastIndex {
-      deeds.append("drops \(range(log.kept, before.lastIndex))")
+      changes.append("discards \(range(log.kept, before.lastIndex))")
     }
-    if let last = installed { deeds.append("installs a snapshot up to \(last)") }
+    if let last = installed { changes.append("installs a snapshot up to \(last)") }
     if let log, !log.appended.isEmpty {
-      deeds.append("appends \(range(log.kept, after.lastIndex))")
+      changes.append("appends \(range(log.kept, after.lastIndex))")
     }
-    // What is in the leader's snapshot was committed before.
-    let known = max(before.commitIndex ?? 0, installed ?? 0)
-    if let commit = after.commitIndex, commit > known {
-      deeds.append("commits \(range(known, commit))")
+    // Entries in the leader's snapshot were already committed.
+    let committed = max(before.commitIndex ?? 0, installed ?? 0)
+    if let commit = after.commitIndex, commit > committed {
+      changes.append("commits \(range(committed, commit))")
     }
     if let base = after.baseIndex, base > max(before.baseIndex ?? 0, installed ?? 0) {
-      deeds.append("makes a snapshot up to \(base)")
+      changes.append("takes a snapshot up to \(base)")
     }
-    return deeds.isEmpty ? nil : deeds.joined(separator: ", ")
+    return changes.isEmpty ? nil : changes.joined(separator: ", ")
   }
 }
 
 extension Trace.Message {
-  /// A message in words, from many to few.
+  /// Alternative labels for the message, from longest to shortest.
   var labels: [String] {
     switch base {
     case is RequestVote:
@@ -64,11 +62,11 @@ extension Trace.Message {
     case let reply as RequestVote.Reply:
       return reply.voteGranted
         ? ["vote granted, term \(term)", "granted \(term)", "yes \(term)"]
-        : ["vote refused, term \(term)", "refused \(term)", "no \(term)"]
+        : ["vote denied, term \(term)", "denied \(term)", "no \(term)"]
     case let reply as PreVote.Reply:
       return reply.voteGranted
-        ? ["would vote, term \(term)", "would vote", "yes \(term)"]
-        : ["would not vote, term \(term)", "would not", "no \(term)"]
+        ? ["pre-vote granted, term \(term)", "granted \(term)", "yes \(term)"]
+        : ["pre-vote denied, term \(term)", "denied \(term)", "no \(term)"]
     case is AppendEntries where isHeartbeat:
       return ["heartbeat, term \(term)", "heartbeat \(term)", "beat \(term)"]
     case let request as AppendEntries:
@@ -81,18 +79,18 @@ extension Trace.Message {
     case let reply as AppendEntries.Reply:
       return reply.success
         ? ["success, term \(term)", "success \(term)", "ok \(term)"]
-        : ["no success, term \(term)", "refused \(term)", "no \(term)"]
+        : ["rejected, term \(term)", "rejected \(term)", "no \(term)"]
     case let request as InstallSnapshot:
       let last = request.snapshot.lastIncludedIndex
       return ["snapshot up to \(last), term \(term)", "snapshot to \(last)", "to \(last)"]
     case is InstallSnapshot.Reply:
-      return ["answer to snapshot, term \(term)", "answer \(term)", "\(term)"]
+      return ["snapshot reply, term \(term)", "reply \(term)", "\(term)"]
     default: return ["\(kind), term \(term)", "\(kind) \(term)", "\(term)"]
     }
   }
 }
 
-/// The indices after `first`, up to `last`.
+/// Formats the indexes after `first`, through `last`.
 private func range(_ first: LogIndex, _ last: LogIndex) -> String {
   first.next >= last ? "\(last)" : "\(first.next)–\(last)"
 }

@@ -1,10 +1,9 @@
 internal import Raft
 
 extension Trace {
-  /// The last events alone, after what the servers had come to by then.
+  /// Returns the last `count` events, preceded by each server's state at that point.
   ///
-  /// Pictures know a server by its changes. So the changes before the last events are put together
-  /// into one.
+  /// Viewers rebuild a server's state from its changes, so the dropped changes are merged into one.
   public func tail(_ count: Int) -> Trace {
     guard events.count > count else { return self }
     var servers: [ServerID: ServerSummary] = [:]
@@ -14,11 +13,10 @@ extension Trace {
     }
     let last = events.suffix(count)
     let time = last.first?.time ?? 0
-    let begin = servers.sorted { $0.key < $1.key }.flatMap { $1.events(of: $0, at: time) }
-    return Trace(header: header, events: begin + last)
+    let prologue = servers.sorted { $0.key < $1.key }.flatMap { $1.events(of: $0, at: time) }
+    return Trace(header: header, events: prologue + last)
   }
 
-  /// What became of a server.
   private struct ServerSummary {
     var state: State?
     var log = Log()

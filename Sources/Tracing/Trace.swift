@@ -1,29 +1,28 @@
 public import Contracts
 public import Raft
 
-/// What happened in a cluster, event by event, whether the simulator or real processes ran it.
+/// The events of one cluster run, either in the simulator or with real processes.
 ///
-/// In a file it is JSON lines: first the header, then one line for each event, in order. Every
-/// object has its keys sorted, so that the same run gives the same bytes. Servers, terms and
-/// indices are the numbers of the paper; times are nanoseconds since the run began. Pictures and
-/// diagrams are made of a trace and of nothing else.
+/// A trace is stored as JSON Lines: the header, then one event per line. Keys are sorted, so the
+/// same run always produces the same bytes. Servers, terms and indexes are numbered as in the
+/// paper, and times are nanoseconds since the start. All diagrams are drawn from a trace alone.
 ///
 ///     {"chapter":3,"scenario":"none","seed":1,"servers":3,"version":1}
 ///     {"after":{…},"kind":"started","log":{…},"server":1,"time":0}
 public struct Trace: Hashable, Sendable {
-  /// What was run, so that it can be run again.
+  /// The parameters needed to reproduce a run.
   public struct Header: Hashable, Codable, Sendable {
-    /// The version of this format. A reader refuses those that it does not know.
+    /// The format version. Readers reject versions they don't know.
     public var version = Trace.version
     public var chapter: Int
     public var servers: Int
-    /// Nil where nothing was left to chance.
+    /// Nil if the run isn't randomized.
     public var seed: UInt64?
-    /// What goes wrong, by the name that `simulate N --faults` takes, or how the run began.
+    /// The name passed to `simulate N --faults`, or a description of how the run was started.
     public var scenario: String
-    /// The command that plays it again, if there is one.
+    /// The command that replays the run, if there is one.
     public var command: String?
-    /// Whose server is the learner's, where the others are the reference's; else nil.
+    /// The server that runs the learner's code, if all the others run the reference solution.
     public var seat: ServerID?
 
     public init(
@@ -51,48 +50,52 @@ public struct Trace: Hashable, Sendable {
 }
 
 extension Trace {
-  /// One thing that happened. Which of the parts are there depends on the kind.
+  /// A single event. Its kind determines which optional properties are set.
   public struct Event: Hashable, Codable, Sendable {
     public var time: Int64
     public var kind: Kind
-    /// The server to which it happened: a message's sender where it is sent, and its receiver where
-    /// it arrives or is lost; nil where it concerns the whole network.
+    /// The server involved: a message's sender for `sent`, and its receiver for `delivered` and
+    /// `lost`. Nil for events that affect the whole network.
     public var server: ServerID?
     /// The server at the other end.
     public var peer: ServerID?
-    /// The message's number, counted over the run: a copy keeps it, and a rule called for a
-    /// message, or broken by it, names it. Of a command, the number of its client.
+    /// The message's sequence number in the run, or the client's number for a command.
+    ///
+    /// Duplicates of a message share its number, as do the handler calls and violations it causes.
     public var number: Int?
-    /// The number of the request that this message answers.
+    /// The number of the request that this message replies to.
     public var answers: Int?
-    /// What was sent, or what a rule that was called replied; of a process that may be killed
-    /// before it has told what it sent, what arrived of it.
+    /// The message that was sent, or a handler's reply.
+    ///
+    /// Real servers also record what they receive, since the sender may be killed before it records
+    /// the send.
     public var message: Message?
-    /// A timer, and when it will elapse.
+    /// A timer, and when it's due to fire.
     public var timer: TimerKind?
     public var due: Int64?
-    /// How much later everything arrives from now on that the server sends; 0 for no longer so.
+    /// The extra latency of the server's outgoing messages from now on; 0 removes it.
     public var delay: Int64?
-    /// The server before and after a rule was called, or its own conversations changed it. `after`
-    /// is missing where nothing changed. `saved` has what the disk holds now.
+    /// The server's state before and after a handler call or a change made by its own tasks.
+    ///
+    /// `after` is nil if nothing changed. For `saved`, it's the state on disk.
     public var before: State?
     public var after: State?
-    /// What changed in its log in between; for `saved`, in the log on the disk of a server that
-    /// saves by itself.
+    /// The change to the log. For `saved`, the change on disk, if the server manages its own
+    /// storage.
     public var log: Log.Change?
-    /// The last entry in the snapshot of its leader that the server has installed in between.
+    /// The last index of the leader's snapshot, if the server installed one in this event.
     public var installed: LogIndex?
-    /// The votes that a leader was elected with.
+    /// The votes that elected a leader.
     public var votes: [ServerID]?
     public var command: String?
-    /// Of an entry that was proposed or applied.
+    /// The index of the entry that was proposed or applied.
     public var index: LogIndex?
-    /// Why a message was lost, that a client was refused, or which rule was called or broken.
+    /// A machine-readable detail: a loss reason, "refused", a handler's name or a broken rule.
     public var word: String?
-    /// The sentence about it that a person reads.
+    /// A human-readable description.
     public var sentence: String?
 
-    // Inlinable, so that it is optimized in clusters, which record millions of events.
+    // Inlinable, because clusters record millions of events.
     @inlinable public init(
       at time: Int64 = 0, _ kind: Kind, _ server: ServerID? = nil, peer: ServerID? = nil,
       number: Int? = nil, _ fill: (inout Event) -> Void = { _ in }
@@ -107,48 +110,47 @@ extension Trace {
   }
 
   public enum Kind: String, Hashable, Codable, Sendable, CaseIterable {
-    /// A life begins, with `after` and the whole `log`; it ends; it stands still and goes on.
+    /// The server's lifecycle. `started` carries `after` and the whole `log`.
     case started, crashed, paused, resumed
-    /// The way from `server` to `peer` is cut; every way is open; `sentence` describes how the
-    /// whole network, or what `server` sends, is delayed or lost.
+    /// The link from `server` to `peer` is cut, all links are restored, or latency or loss changes
+    /// as `sentence` describes, either for the whole network or for messages from `server`.
     case cut, healed, conditions
-    /// A message leaves; arrives; is copied by the network; is lost, and `word` says why.
+    /// A message's progress. For `lost`, `word` is the reason.
     case sent, delivered, duplicated, lost
-    /// No reply to the message came in time.
+    /// A request timed out.
     case unreachable
     case timerSet, timerStopped, timerFired, timerElapsed
-    /// A rule was called: `word` says which, and `message` what it replied.
+    /// The host called the handler named by `word`, and `message` is its reply.
     case called
-    /// What rules changed that the server's own conversations called.
+    /// The server's own tasks changed its state.
     case changed
-    /// The server took up the role of `after`.
+    /// The server's role changed.
     case role
     case saved
-    /// A client hands over a command; hears what became of it; an entry is handed on.
+    /// A client submits a command, a client gets its response, or an entry is applied.
     case submitted, answered, applied
     case consumerBlocked, consumerUnblocked
-    /// The server did to its host what it must not: `sentence` says what.
+    /// The server misused its host, as `sentence` describes.
     case misuse
-    /// An invariant does not hold any more: `word` is its name, and `number` the message with which
-    /// it broke, where there is one.
+    /// The invariant named by `word` was violated. `number` is the message that caused it, if any.
     case broken
-    /// The run is judged: `word` is the rule of the step, by its id.
+    /// The run failed the graded rule whose ID is `word`.
     case failed
-    /// From here on the trace has no events of the server: `sentence` says why.
+    /// The server's events are no longer recorded, for the reason in `sentence`.
     case untold
   }
 
-  /// A server as far as one look shows it.
+  /// A server's state at one point in time.
   public struct State: Hashable, Codable, Sendable {
     public var term: Term
     public var votedFor: ServerID?
-    /// Nil of a disk, which knows nothing of roles; so the two indices after it.
+    /// Nil for state on disk, as are `commitIndex` and `lastApplied`.
     public var role: Role?
     public var commitIndex: LogIndex?
     public var lastApplied: LogIndex?
     public var lastIndex: LogIndex
     public var lastTerm: Term
-    /// The last entry that is in a snapshot, and no longer in the log; nil where there is none.
+    /// The last index that was compacted into a snapshot, if any.
     public var baseIndex: LogIndex?
 
     public init(
@@ -173,7 +175,6 @@ extension Trace {
         baseIndex: Self.base(of: report.log))
     }
 
-    /// What a disk holds.
     public init(_ disk: PersistentState) {
       self.init(
         term: disk.currentTerm, votedFor: disk.votedFor, role: nil, commitIndex: nil,
@@ -184,7 +185,7 @@ extension Trace {
     private static func base(of log: Log) -> LogIndex? { log.baseIndex > 0 ? log.baseIndex : nil }
   }
 
-  /// What became of `earlier`, with its commands as traces hold them; nil where nothing changed.
+  /// Returns the change since `earlier` with its commands abbreviated, or nil if there is none.
   public static func change(of log: Log, since earlier: Log) -> Log.Change? {
     let change = log.changes(since: earlier)
     guard change.kept < earlier.lastIndex || !change.appended.isEmpty else { return nil }
@@ -195,25 +196,25 @@ extension Trace {
     LogEntry(term: entry.term, command: Command(abbreviated(entry.command)))
   }
 
-  /// A command as traces hold it: at most 60 characters.
+  /// Returns the command's text, truncated to 60 characters.
   public static func abbreviated(_ command: Command) -> String {
     command.text.utf8.count <= 60 ? command.text : String(command.text.prefix(59)) + "…"
   }
 }
 
 extension Trace {
-  /// A message as a trace keeps it: of many entries, the first ten; of a snapshot, no contents.
+  /// An abbreviated message, with at most ten entries and without a snapshot's contents.
   ///
-  /// In a file it has a kind, and its parts under the paper's names.
+  /// It's encoded with its kind and the paper's field names.
   public struct Message: Hashable, Sendable {
     private let message: AnyMessage
-    /// How many entries it brings; nil where it is nothing that brings entries.
+    /// The original number of entries, or nil unless the message is an AppendEntries request.
     public let count: Int?
 
     public init(_ message: any RaftMessage) {
       guard let request = message as? AppendEntries else {
-        let short = (message as? InstallSnapshot)?.withoutContents
-        (self.message, count) = (AnyMessage(short ?? message), nil)
+        let stripped = (message as? InstallSnapshot)?.withoutContents
+        (self.message, count) = (AnyMessage(stripped ?? message), nil)
         return
       }
       count = request.entries.count
@@ -233,7 +234,7 @@ extension Trace {
     public var term: Term { message.term }
     public var kind: AnyMessage.Kind { message.kind }
 
-    /// Whether it is an AppendEntries without entries.
+    /// Whether this is an AppendEntries request with no entries.
     public var isHeartbeat: Bool { count == 0 }
   }
 }
@@ -259,7 +260,7 @@ extension Trace.Message: Codable {
 
   public func encode(to encoder: any Encoder) throws {
     try message.encode(to: encoder)
-    var parts = encoder.container(keyedBy: CodingKeys.self)
-    try parts.encodeIfPresent(count, forKey: .count)
+    var container = encoder.container(keyedBy: CodingKeys.self)
+    try container.encodeIfPresent(count, forKey: .count)
   }
 }

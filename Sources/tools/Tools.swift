@@ -12,6 +12,6 @@ internal import MutationTesting
 
   /// Every command, including those that `workbook` implements.
   static let commands = ClusterCommands.all.implementing([
-    "bench": BenchCommand.bench, "certify": CertifyCommand.certify,
+    "bench": BenchCommand.run, "certify": CertifyCommand.run,
   ])
 }

@@ -3,27 +3,26 @@ internal import Foundation
 internal import Networking
 internal import Platform
 
-/// Connections to ports of this machine. Each stays open for the next question. For one thread at a
-/// time; nothing here waits without a limit.
+/// Reusable blocking connections to local ports. Every call has a timeout. It isn't thread-safe.
 final class ConnectionPool {
   private var connections: [Int: LoopbackConnection] = [:]
 
-  /// Sends a question to the server at `port`, and waits for the answer.
+  /// Sends a request to the server at `port`, and waits for the response.
   ///
-  /// - Parameter read: takes what has come since the last call, and returns the answer once it is
-  ///   whole.
-  /// - Throws: `.refused` where no server got the question, `.lost` where that is unknown.
-  func send<Answer>(
-    _ question: [UInt8], port: Int, timeout: Duration, parse: ([UInt8]) throws -> Answer?
-  ) throws(LoopbackConnection.Failure) -> Answer {
+  /// - Parameter parse: Receives each new chunk of bytes, and returns the response once it's
+  ///   complete.
+  /// - Throws: `.refused` if the request definitely didn't arrive, or `.lost` if it may have.
+  func send<Response>(
+    _ request: [UInt8], port: Int, timeout: Duration, parse: ([UInt8]) throws -> Response?
+  ) throws(LoopbackConnection.Failure) -> Response {
     let deadline = MonotonicClock.nanoseconds + Int64(timeout / .nanoseconds(1))
     let connection = try connection(to: port, until: deadline)
     do {
-      try connection.send(question, until: deadline)
+      try connection.send(request, until: deadline)
       while true {
-        let more = try connection.receive(atMost: 64 << 10, until: deadline)
-        guard !more.isEmpty else { throw LoopbackConnection.Failure.lost }
-        if let answer = try parse(more) { return answer }
+        let chunk = try connection.receive(atMost: 64 << 10, until: deadline)
+        guard !chunk.isEmpty else { throw LoopbackConnection.Failure.lost }
+        if let response = try parse(chunk) { return response }
       }
     } catch {
       close(port)
@@ -31,10 +30,9 @@ final class ConnectionPool {
     }
   }
 
-  /// Bytes that a reply may have.
   private static let maxResponseSize = 32 << 20
 
-  /// Asks the server at `port` by HTTP; nil where it does not answer in time.
+  /// Sends an HTTP request, and returns nil if the server doesn't respond in time.
   func request(
     _ method: String, _ target: String, body: String = "", headers: [String] = [], port: Int,
     timeout: Duration
@@ -43,15 +41,15 @@ final class ConnectionPool {
     for header in headers { request += header + "\r\n" }
     request += "Content-Length: \(body.utf8.count)\r\n\r\n" + body
     var bytes: [UInt8] = []
-    let reply = try? send(Array(request.utf8), port: port, timeout: timeout) {
-      more -> NodeResponse? in
-      bytes += more
-      if let reply = NodeResponse(bytes) { return reply }
+    let response = try? send(Array(request.utf8), port: port, timeout: timeout) {
+      chunk -> NodeResponse? in
+      bytes += chunk
+      if let response = NodeResponse(bytes) { return response }
       guard bytes.count <= Self.maxResponseSize else { throw LoopbackConnection.Failure.lost }
       return nil
     }
-    if reply?.keepsAlive != true { close(port) }
-    return reply
+    if response?.keepsAlive != true { close(port) }
+    return response
   }
 
   func close(_ port: Int) { connections[port] = nil }
@@ -67,14 +65,14 @@ final class ConnectionPool {
   }
 }
 
-/// A server's reply by HTTP, as far as it matters here.
+/// The parts of a server's HTTP response that the cluster tools need.
 struct NodeResponse {
-  /// 0 where the head makes no sense.
+  /// The status code, or 0 if the status line is malformed.
   let status: Int
   let keepsAlive: Bool
   let body: Data
 
-  /// Nil until all of it is there.
+  /// Parses a response, or returns nil if it's incomplete.
   init?(_ bytes: [UInt8]) {
     guard let end = bytes.firstRange(of: [13, 10, 13, 10]) else { return nil }
     let lines = String(decoding: bytes[..<end.lowerBound], as: UTF8.self)

@@ -3,25 +3,24 @@ internal import Foundation
 internal import Networking
 package import Server
 
-/// A client of the replicated store, which speaks the protocol of Redis as any other client does.
+/// A client of the replicated key-value store that speaks the Redis protocol.
 ///
-/// It finds the leader, and tells operations that certainly did not happen from those whose outcome
-/// is unknown. For one thread at a time.
+/// It finds the leader, and distinguishes operations that definitely failed from those whose
+/// outcome is unknown. It isn't thread-safe.
 package final class StoreClient {
-  /// What became of one attempt.
+  /// The outcome of one attempt.
   package enum Response: Hashable {
     case answered(KeyValue.Answer)
-    /// No server took it. Asking again is safe.
+    /// No server accepted the request, so it's safe to retry.
     case retryable(String)
-    /// No server ever takes this.
+    /// The request is invalid, and no server will ever accept it.
     case rejected(String)
-    /// It may have taken effect, or may yet: asking again could do it twice.
+    /// The request may have taken effect or may do so later, so a retry could apply it twice.
     case unknown(String)
-    /// The answer belongs to another question. What happened is unknown, and asking again would
-    /// bring the same.
+    /// The result belongs to a different request. The outcome is unknown, and a retry won't help.
     case mismatched(String)
 
-    /// Why there is no answer; nil where there is one.
+    /// Why the attempt failed, or nil if it succeeded.
     var reason: String? {
       switch self {
       case .answered: nil
@@ -32,10 +31,10 @@ package final class StoreClient {
     }
   }
 
-  /// The client ports of the servers, the first one's first.
+  /// The servers' client ports, starting with S1.
   private let ports: [Int]
   private let connections = ConnectionPool()
-  /// The server to ask first: the one that answered last.
+  /// The server to try first, which is the one that responded last.
   private var index: Int
 
   package init(ports: [Int], startingAt index: Int = 0) {
@@ -43,68 +42,67 @@ package final class StoreClient {
     self.index = index % ports.count
   }
 
-  /// Asks until a server takes the operation, in turn; after `limit` it gives up.
+  /// Tries each server in turn until one accepts the operation or the timeout expires.
   package func run(_ operation: KeyValue.Operation, timeout: Duration) -> Response {
     let deadline = ContinuousClock.now + timeout
-    var reply: Response
+    var response: Response
     repeat {
-      reply = attempt(operation, timeout: max(deadline - .now, .milliseconds(100)))
-      guard case .retryable = reply else { return reply }
+      response = attempt(operation, timeout: max(deadline - .now, .milliseconds(100)))
+      guard case .retryable = response else { return response }
       moveToNextServer()
       Thread.sleep(forTimeInterval: 0.02)
     } while ContinuousClock.now < deadline
-    return reply
+    return response
   }
 
-  /// Turns to the next server.
   package func moveToNextServer() { index = (index + 1) % ports.count }
 
-  /// How often one attempt is sent on.
+  /// The maximum number of servers that one attempt visits by following redirects.
   private static let maxHops = 4
 
-  /// Asks one server, and then the leader that it names.
-  package func attempt(_ question: some StoreRequest, timeout: Duration) -> Response {
+  /// Sends a request to the current server, and follows its redirects.
+  package func attempt(_ request: some StoreRequest, timeout: Duration) -> Response {
     var port = ports[index]
     for _ in 0..<Self.maxHops {
-      let (reply, leader) = exchange(question, port: port, timeout: timeout)
+      let (response, leader) = exchange(request, port: port, timeout: timeout)
       guard let leader else {
         if let known = ports.firstIndex(of: port) { index = known }
-        return reply
+        return response
       }
       port = leader
     }
-    return .retryable("The servers send on to each other.")
+    return .retryable("The servers keep redirecting to each other.")
   }
 
-  /// Asks the server at `port`, and no other.
+  /// Sends an operation to the server at `port`, without following redirects.
   package func send(_ operation: KeyValue.Operation, port: Int, timeout: Duration) -> Response {
     exchange(operation, port: port, timeout: timeout).0
   }
 
-  /// Asks one server; where it names another as the leader, returns that one's port, too.
+  /// Sends a request to one server, and returns its response and the port it redirects to, if any.
   private func exchange(
-    _ question: some StoreRequest, port: Int, timeout: Duration
+    _ request: some StoreRequest, port: Int, timeout: Duration
   ) -> (Response, leader: Int?) {
     let server = ports.firstIndex(of: port).map { "S\($0 + 1)" } ?? "the server at port \(port)"
     do throws(LoopbackConnection.Failure) {
       var reader = RedisReader()
-      let words = RedisValue.command(question.redisArguments.map { Array($0.utf8) }).bytes
-      let answer = try connections.send(words, port: port, timeout: timeout) { more in
-        reader.add(more)
+      let bytes = RedisValue.command(request.redisArguments.map { Array($0.utf8) }).bytes
+      let value = try connections.send(bytes, port: port, timeout: timeout) { chunk in
+        reader.add(chunk)
         return try reader.next()
       }
-      return (question.interpret(answer, from: server), Self.redirectPort(in: answer))
+      return (request.interpret(value, from: server), Self.redirectPort(in: value))
     } catch {
       switch error {
-      case .refused: return (.retryable("\(server) is not there."), nil)
-      case .lost: return (.unknown("\(server) gave no answer."), nil)
+      case .refused: return (.retryable("\(server) is unreachable."), nil)
+      case .lost: return (.unknown("\(server) didn't respond."), nil)
       }
     }
   }
 
-  /// The port in "MOVED 9502 127.0.0.1:8101". No client is sent on to another machine.
-  static func redirectPort(in answer: RedisValue) -> Int? {
-    guard case .error(let text) = answer else { return nil }
+  /// Returns the port in a redirect like "MOVED 9502 127.0.0.1:8101", but only if it's on loopback.
+  static func redirectPort(in value: RedisValue) -> Int? {
+    guard case .error(let text) = value else { return nil }
     let words = text.split(separator: " ")
     guard words.count == 3, words[0] == "MOVED", let address = SocketAddress(String(words[2])),
       address.isLoopback
@@ -113,12 +111,12 @@ package final class StoreClient {
   }
 }
 
-/// What a client may ask of the servers, in the protocol of Redis.
+/// A request that a client can send over the Redis protocol.
 package protocol StoreRequest {
-  /// The question as a command of Redis.
+  /// The Redis command and its arguments.
   var redisArguments: [String] { get }
 
-  /// The store's answer that a value stands for; nil where it does not fit the question.
+  /// Decodes the store's answer from a Redis value, or returns nil if it doesn't fit this request.
   func answer(in value: RedisValue) -> KeyValue.Answer?
 }
 
@@ -166,16 +164,16 @@ extension ClientRequest: StoreRequest {
 }
 
 extension StoreRequest {
-  /// What a server's answer says about the question.
+  /// Classifies a server's response to this request.
   func interpret(_ value: RedisValue, from server: String) -> StoreClient.Response {
     if let answer = answer(in: value) { return .answered(answer) }
     guard case .error(let text) = value else {
-      return .unknown("\(server) gave an answer that does not fit.")
+      return .unknown("\(server) sent an unexpected response.")
     }
     let code = text.prefix { $0 != " " }
     let reason = String(text.dropFirst(code.count + 1))
     return switch code {
-    case "MOVED": .retryable("\(server) does not lead.")
+    case "MOVED": .retryable("\(server) isn't the leader.")
     case "CLUSTERDOWN", "TRYAGAIN": .retryable(reason)
     case "UNKNOWN": .unknown(reason)
     case "EXPIRED": .answered(.expired)

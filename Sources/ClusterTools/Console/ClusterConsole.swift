@@ -6,7 +6,7 @@ internal import Grading
 internal import Platform
 internal import Server
 
-/// Commands in a file.
+/// A file of cluster commands.
 struct ClusterScript {
   let name: String
   let lines: [String]
@@ -18,12 +18,12 @@ struct ClusterScript {
 
   init(file: String) throws {
     guard let text = try? String(normalizingContentsOf: URL(fileURLWithPath: file)) else {
-      throw WorkbookError("\(file) cannot be read: there may be no such file, or it is no text.")
+      throw WorkbookError("Can't read \(file). It may be missing, or it may not be a text file.")
     }
     self.init(name: file, text: text)
   }
 
-  /// Reads every line before anything is started.
+  /// Parses every line, to catch errors before any server starts.
   func validate(servers: ClosedRange<Int>) throws {
     for (index, line) in lines.enumerated() {
       do {
@@ -40,7 +40,7 @@ struct ClusterScript {
   }
 }
 
-/// Takes commands for a cluster, from a person or from a script, and shows what comes of them.
+/// Reads cluster commands from the user or a script, and prints their results.
 struct ClusterConsole: Sendable {
   let console: Console
   let isJSON: Bool
@@ -54,43 +54,43 @@ struct ClusterConsole: Sendable {
     session = ClusterSession(cluster: cluster, style: console.style)
   }
 
-  /// Shows the servers while `body` runs: on a page in a browser, and at the top of a terminal.
+  /// Shows the servers on the live page and at the top of the terminal while `body` runs.
   ///
-  /// - Parameter port: of the page; nil means that there is none.
+  /// - Parameter port: The page's port, or nil for no page.
   func withLiveView(
     port: Int?, inPanel wantsPanel: Bool, _ body: () async throws -> Int32
   ) async throws -> Int32 {
     let page = try port.map(session.servePage)
     let hasPanel = wantsPanel && console.isInteractive && !isJSON
-    let watch = ClusterMonitor(cluster, page: page) { [console] servers in
+    let monitor = ClusterMonitor(cluster, page: page) { [console] servers in
       if hasPanel { console.showPanel(servers.table(style: console.style) + [""]) }
     }
-    if hasPanel || page != nil { watch.start() }
+    if hasPanel || page != nil { monitor.start() }
     defer {
-      watch.stop()
+      monitor.stop()
       page?.stop()
       console.endPanel()
     }
-    if let page, !isJSON { console.write("Watch and break them in a browser: \(page.address)") }
+    if let page, !isJSON { console.write("Watch the cluster and inject faults at \(page.address)") }
     return try await body()
   }
 
-  /// Runs a script to its end, or to the first command that fails.
+  /// Runs a script until it ends or a command fails.
   func run(_ script: ClusterScript) async throws -> Int32 {
     for (index, line) in script.lines.enumerated() {
       try Task.checkCancellation()
       do {
         guard try await execute(line, echo: true) else { return 0 }
-      } catch let trouble as WorkbookError {
-        throw script.failure(trouble, at: index)
+      } catch let error as WorkbookError {
+        throw script.failure(error, at: index)
       }
     }
     return 0
   }
 
-  /// Takes lines until `quit`, or until there are no more.
+  /// Runs commands from standard input until `quit` or the end of the input.
   ///
-  /// - Returns: 0; or 1 where a command failed and no person was at the terminal to see it.
+  /// - Returns: 1 if a command failed and the console isn't interactive, and otherwise 0.
   func runInteractively() async throws -> Int32 {
     if !isJSON { console.writeWrapped(welcome, indent: 0) }
     var code: Int32 = 0
@@ -98,16 +98,16 @@ struct ClusterConsole: Sendable {
     for await line in Self.inputLines() {
       do {
         guard try await execute(line, echo: false) else { return code }
-      } catch let trouble as WorkbookError {
+      } catch let error as WorkbookError {
         if !console.isInteractive { code = 1 }
-        if !isJSON { console.writeError(trouble.description) }
+        if !isJSON { console.writeError(error.description) }
       }
       console.prompt()
     }
     return code
   }
 
-  /// Carries out a line, and shows what came of it. Returns false for `quit`.
+  /// Runs a line and prints its result. Returns false for `quit`.
   private func execute(_ line: String, echo: Bool) async throws -> Bool {
     do {
       guard let command = try ClusterCommand(line, servers: cluster.servers) else { return true }
@@ -115,18 +115,18 @@ struct ClusterConsole: Sendable {
       if echo, !isJSON { console.write("> " + line.trimmed) }
       show(line, try await session.run(command))
       return true
-    } catch let trouble as WorkbookError {
-      if isJSON { show(line, [trouble.description], isOK: false) }
-      throw trouble
+    } catch let error as WorkbookError {
+      if isJSON { show(line, [error.description], isOK: false) }
+      throw error
     }
   }
 
   private var welcome: String {
-    let open = cluster.members.map { cluster.clientPorts[$0 - 1] }
-    let ports = open.map(String.init).joined(separator: ", ")
-    let example = "redis-cli -c -p \(open[0]) set colour blue"
-    return "\(open.count) servers run, and take clients at the ports \(ports) of this "
-      + "machine (`\(example)`). `help` lists what you can type; `quit` ends it all."
+    let clientPorts = cluster.members.map { cluster.clientPorts[$0 - 1] }
+    let ports = clientPorts.map(String.init).joined(separator: ", ")
+    let example = "redis-cli -c -p \(clientPorts[0]) set color blue"
+    return "\(clientPorts.count) servers are listening for clients on local ports \(ports) "
+      + "(try `\(example)`). Type `help` for a list of commands, or `quit` to stop."
   }
 
   private func show(_ line: String, _ lines: [String], isOK: Bool = true) {
@@ -139,7 +139,8 @@ struct ClusterConsole: Sendable {
     console.write(result.description)
   }
 
-  /// Lines of standard input, read on a thread of their own: reading blocks.
+  /// Returns the lines of standard input, which are read on their own thread because reading
+  /// blocks.
   private static func inputLines() -> AsyncStream<String> {
     AsyncStream { continuation in
       Thread {
@@ -152,26 +153,26 @@ struct ClusterConsole: Sendable {
 
 extension ClusterCommands {
   static func cluster(
-    _ arguments: Arguments, _ surroundings: CommandContext
+    _ arguments: Arguments, _ context: CommandContext
   ) async throws -> Int32 {
     let plan = try LocalCluster.Plan(
-      for: "cluster", arguments, chapters: Curriculum.withClusters, in: surroundings)
-    let screen = surroundings.console
+      for: "cluster", arguments, chapters: Curriculum.withClusters, in: context)
+    let console = context.console
     let script = try arguments.values["--script"].map { try ClusterScript(file: $0) }
     try script?.validate(servers: 1...plan.servers + plan.spares)
     let isJSON = arguments.has("--json")
-    let record = try LocalClusterRecorder(arguments, in: surroundings)
+    let recorder = try LocalClusterRecorder(arguments, in: context)
     let wantsPage = script == nil && !isJSON && !arguments.has("--no-page")
     let port = try arguments.integer("--page", in: 0...65_535) ?? (wantsPage ? 0 : nil)
-    let fleet = try await LocalCluster(plan, in: surroundings, keepingData: arguments.has("--keep"))
-    { ended in
-      if !isJSON { screen.writeError(ended.message) }
+    let cluster = try await LocalCluster(plan, in: context, keepingData: arguments.has("--keep")) {
+      exit in
+      if !isJSON { console.writeError(exit.message) }
     }
-    let console = ClusterConsole(cluster: fleet, console: screen, isJSON: isJSON)
-    return try await record.run(fleet, isQuiet: isJSON) {
-      try await console.withLiveView(port: port, inPanel: script == nil) {
-        if let script { return try await console.run(script) }
-        return try await console.runInteractively()
+    let clusterConsole = ClusterConsole(cluster: cluster, console: console, isJSON: isJSON)
+    return try await recorder.run(cluster, isQuiet: isJSON) {
+      try await clusterConsole.withLiveView(port: port, inPanel: script == nil) {
+        if let script { return try await clusterConsole.run(script) }
+        return try await clusterConsole.runInteractively()
       }
     }
   }

@@ -6,13 +6,13 @@ package import Grading
 internal import Platform
 internal import Synchronization
 
-/// Carries out what is typed to a running cluster, in a terminal or on its page.
+/// Executes commands on a running cluster, from either the terminal or the live page.
 package struct ClusterSession: Sendable {
   package let cluster: LocalCluster
   package let style: TextStyle
   private let queue = SerialTaskQueue()
 
-  /// How long a write or a read may look for a server that takes it.
+  /// How long a read or write keeps looking for a server that accepts it.
   private static let storeTimeout = Duration.seconds(6)
   private static let leaderTimeout = Duration.seconds(10)
 
@@ -21,29 +21,27 @@ package struct ClusterSession: Sendable {
     self.style = style
   }
 
-  /// What came of a command: the lines to show.
-  ///
-  /// - Throws: `WorkbookError`, where it did not work.
+  /// Runs a command, and returns the lines to display.
   func run(_ command: ClusterCommand) async throws -> [String] {
     guard command.changesCluster else { return try await execute(command) }
-    // One command at a time, from the terminal and from the page: so a server is not started twice.
+    // Serialize changes from the terminal and the page, so that a server can't be started twice.
     return try await queue.run { try await execute(command) }
   }
 
-  /// The page of the cluster in a browser, which sends its commands here.
+  /// Serves the cluster's live page, which sends its commands to this session.
   ///
-  /// - Parameter port: 0 is one that is free.
-  /// - Throws: `WorkbookError`, where the port cannot be had.
+  /// - Parameter port: The port to listen on, or 0 for any free port.
+  /// - Throws: `WorkbookError` if the port is unavailable.
   package func servePage(port: Int) throws -> LivePage {
     try LivePage.serving(.cluster, port: port) { await handle($0) }
   }
 
-  /// Carries out a line that the page has sent.
+  /// Runs a command line sent by the page.
   func handle(_ line: String) async -> LivePage.CommandResult {
     do {
       switch try ClusterCommand(line, servers: cluster.servers) {
-      case nil: throw WorkbookError("There is no command on the line.")
-      case .quit: throw WorkbookError("`quit` is typed where the cluster was started.")
+      case nil: throw WorkbookError("Enter a command.")
+      case .quit: throw WorkbookError("`quit` works only in the terminal that started the cluster.")
       case let command?: return LivePage.CommandResult(succeeded: true, try await run(command))
       }
     } catch {
@@ -53,31 +51,31 @@ package struct ClusterSession: Sendable {
 
   private func execute(_ command: ClusterCommand) async throws -> [String] {
     switch command {
-    case .kill(let whom):
-      let servers = try await numbers(of: whom)
+    case .kill(let target):
+      let servers = try await numbers(of: target)
       try await cluster.kill(servers)
       return ["Killed: \(names(servers))."]
-    case .restart(let whom):
-      return try await forEachServer(whom, "Restarted, on what was saved", cluster.restart)
-    case .pause(let whom): return try await forEachServer(whom, "Paused", cluster.pause)
-    case .resume(let whom): return try await forEachServer(whom, "Resumed", cluster.resume)
+    case .restart(let target):
+      return try await forEachServer(target, "Restarted from disk", cluster.restart)
+    case .pause(let target): return try await forEachServer(target, "Paused", cluster.pause)
+    case .resume(let target): return try await forEachServer(target, "Resumed", cluster.resume)
     case .partition(let groups): return try await partition(groups)
-    case .slow(let whom, let milliseconds):
-      let said = milliseconds == 0 ? "No longer slow" : "Slow by \(milliseconds) ms"
-      return try await forEachServer(whom, said) { try cluster.slow($0, by: milliseconds) }
-    case .elect(let whom):
-      return try await forEachServer(whom, "The election timer has run out", cluster.elect)
+    case .slow(let target, let milliseconds):
+      let verb = milliseconds == 0 ? "No longer delayed" : "Delayed by \(milliseconds) ms"
+      return try await forEachServer(target, verb) { try cluster.slow($0, by: milliseconds) }
+    case .elect(let target):
+      return try await forEachServer(target, "Election timer fired", cluster.elect)
     case .heal:
       try cluster.heal()
-      return ["The network is whole."]
+      return ["The network has healed."]
     case .add:
       let server = try await cluster.add()
-      return ["S\(server) has the log, and joins the cluster."]
-    case .remove(let whom):
-      return try await forEachServer(whom, "Removed, and ended for good", cluster.remove)
+      return ["S\(server) has caught up and is joining the cluster."]
+    case .remove(let target):
+      return try await forEachServer(target, "Removed and shut down", cluster.remove)
     case .store(let operation): return [try await run(operation)]
-    case .log(let whom):
-      return try await numbers(of: whom).flatMap { try log(of: $0) }
+    case .log(let target):
+      return try await numbers(of: target).flatMap { try log(of: $0) }
     case .status: return cluster.views.table(style: style) + configurationLines
     case .waitForLeader:
       let leader = try await leader()
@@ -87,27 +85,26 @@ package struct ClusterSession: Sendable {
     }
   }
 
-  /// Does something to each of these servers, one after another, and says so.
+  /// Applies a change to each server in turn, and returns a confirmation.
   private func forEachServer(
-    _ whom: ClusterCommand.Target, _ said: String, _ change: (Int) async throws -> Void
+    _ target: ClusterCommand.Target, _ verb: String, _ change: (Int) async throws -> Void
   ) async throws -> [String] {
-    let servers = try await numbers(of: whom)
+    let servers = try await numbers(of: target)
     for server in servers { try await change(server) }
-    return ["\(said): \(names(servers))."]
+    return ["\(verb): \(names(servers))."]
   }
 
-  /// Which servers the cluster has, where these come and go.
+  /// The leader's configuration, in chapters with membership changes.
   private var configurationLines: [String] {
     guard let servers = cluster.leader?.servers else { return [] }
-    return ["  The cluster has \(names(servers))."]
+    return ["  Configuration: \(names(servers))."]
   }
 
   private var help: [String] {
     let redis =
-      "Other programs use the servers as a Redis cluster: "
-      + "`redis-cli -c -p \(cluster.clientPorts[0])`, "
-      + "or a library. There are GET, SET (with NX or IFEQ), DEL and EXISTS. Several keys of one "
-      + "command are done one by one."
+      "Other programs can use the servers as a Redis cluster, through a client library or "
+      + "`redis-cli -c -p \(cluster.clientPorts[0])`. The supported commands are GET, SET (with NX "
+      + "or IFEQ), DEL and EXISTS. A command with several keys handles them one at a time."
     return style.table(ClusterCommand.helpLines) + style.wrapped(redis, indent: 2)
   }
 
@@ -115,8 +112,8 @@ package struct ClusterSession: Sendable {
     servers.map { "S\($0)" }.joined(separator: ", ")
   }
 
-  private func numbers(of whom: ClusterCommand.Target) async throws -> [Int] {
-    switch whom {
+  private func numbers(of target: ClusterCommand.Target) async throws -> [Int] {
+    switch target {
     case .servers(let numbers): numbers
     case .leader: [try await leader().server]
     }
@@ -124,16 +121,15 @@ package struct ClusterSession: Sendable {
 
   private func leader() async throws -> NodeStatus {
     if let leader = try await cluster.waitForLeader(timeout: Self.leaderTimeout) { return leader }
-    let present = cluster.members.count
-    let missing = present - cluster.running.count
+    let total = cluster.members.count
+    let missing = total - cluster.running.count
     let reason =
-      if 2 * missing >= present {
-        "\(missing) of \(present) servers do not run, and a leader needs the "
-          + "votes of a majority (§5.2)."
+      if 2 * missing >= total {
+        "\(missing) of \(total) servers are down, and a leader needs votes from a quorum (§5.2)."
       } else if !cluster.networkFaults.withLock({ $0.blockedPeers.isEmpty }) {
-        "The network is cut, and a leader has to reach a majority (§5.2). `heal` joins it again."
+        "The network is partitioned, and a leader must reach a quorum (§5.2). Try `heal`."
       } else {
-        "No server won an election in 10 s; `status` shows how far the servers are."
+        "No server won an election within 10 s. Use `status` to see each server's state."
       }
     throw WorkbookError("There is no leader. \(reason)")
   }
@@ -143,11 +139,11 @@ package struct ClusterSession: Sendable {
     for group in groups { numbers.append(try await self.numbers(of: group)) }
     let named = numbers.flatMap { $0 }
     guard Set(named).count == named.count else {
-      throw WorkbookError("S\(named[0]) leads, and it stands on one side of a cut.")
+      throw WorkbookError("The leader can't be on more than one side of a partition.")
     }
     try cluster.partition(numbers)
     let sides = numbers.map(names) + (numbers.count == 1 ? ["all others"] : [])
-    return ["Cut: \(sides.joined(separator: " | "))."]
+    return ["Partitioned: \(sides.joined(separator: " | "))."]
   }
 
   private func run(_ operation: KeyValue.Operation) async throws -> String {
@@ -157,17 +153,16 @@ package struct ClusterSession: Sendable {
     case .answered(.deleted(false)): return "There was nothing to delete."
     case .answered(let answer):
       return answer == .done || answer == .deleted(true)
-        ? "Acknowledged: the server says that it is done." : "\(answer)"
+        ? "Acknowledged." : "\(answer)"
     case .retryable(let reason):
-      throw WorkbookError("No server took it, so it will not happen. The last answer: \(reason)")
+      throw WorkbookError("No server accepted the command, so it had no effect. \(reason)")
     case .rejected(let reason), .mismatched(let reason): throw WorkbookError(reason)
     case .unknown(let reason):
-      throw WorkbookError("It is unknown whether it happened; `get` would show. \(reason)")
+      throw WorkbookError("The outcome is unknown; use `get` to check. \(reason)")
     }
   }
 
-  /// On a thread of its own: many requests may wait at the same time for a leader that does not
-  /// come.
+  /// Sends an operation on its own thread, since many requests may block waiting for a leader.
   private func send(
     _ operation: KeyValue.Operation, startingAt index: Int
   ) async -> StoreClient.Response {
@@ -181,17 +176,17 @@ package struct ClusterSession: Sendable {
 
   private func log(of server: Int) throws -> [String] {
     guard let status = cluster.status(of: server) else {
-      throw WorkbookError("S\(server) does not answer. `status` shows whether it runs.")
+      throw WorkbookError("S\(server) isn't responding. Use `status` to see if it's running.")
     }
     guard let entries = status.log else {
-      throw WorkbookError("A server of chapter \(cluster.plan.chapter.number) has no log.")
+      throw WorkbookError("Servers in chapter \(cluster.plan.chapter.number) don't have a log.")
     }
-    let before = status.snapshot.map {
+    let snapshotLine = status.snapshot.map {
       ["  S\(server) has a snapshot of \($0.bytes) bytes, up to index \($0.lastIncludedIndex)."]
     }
-    guard !entries.isEmpty else { return before ?? ["  S\(server) has no entries."] }
+    guard !entries.isEmpty else { return snapshotLine ?? ["  S\(server) has no entries."] }
     let commit = status.commitIndex ?? 0
-    return (before ?? []) + ["  S\(server)   index   term   command"].map(style.dim)
+    return (snapshotLine ?? []) + ["  S\(server)   index   term   command"].map(style.dim)
       + entries.map { entry in
         let numbers = "\(entry.index)".rightAligned(to: 12) + "\(entry.term)".rightAligned(to: 7)
         let mark = entry.index <= commit ? "" : "   (not known to be committed)"
@@ -200,18 +195,18 @@ package struct ClusterSession: Sendable {
   }
 }
 
-/// Runs bodies one after another, in the order in which they came.
+/// Runs asynchronous operations one at a time, in the order they were submitted.
 actor SerialTaskQueue {
   private var last: Task<Void, Never>?
 
   func run<Result: Sendable>(
     _ body: @escaping @Sendable () async throws -> Result
   ) async throws -> Result {
-    let turn = Task { [last] in
+    let task = Task { [last] in
       await last?.value
       return try await body()
     }
-    last = Task { _ = await turn.result }
-    return try await turn.value
+    last = Task { _ = await task.result }
+    return try await task.value
   }
 }

@@ -6,58 +6,61 @@ internal import Synchronization
 
 extension ClusterCommands {
   static func finale(
-    _ arguments: Arguments, _ surroundings: CommandContext
+    _ arguments: Arguments, _ context: CommandContext
   ) async throws -> Int32 {
     var plan = try LocalCluster.Plan(
-      for: "finale", arguments, chapters: Curriculum.withStores, minServers: 3, in: surroundings)
+      for: "finale", arguments, chapters: Curriculum.withStores, minServers: 3, in: context)
     plan.simulatesPowerFailure = Curriculum.withDisks.contains(plan.chapter)
     plan.holdsBackLastServer = Curriculum.withSnapshots.contains(plan.chapter) && plan.spares == 0
-    let screen = surroundings.console
-    let record = try LocalClusterRecorder(arguments, in: surroundings)
-    let fleet = try await LocalCluster(plan, in: surroundings)
+    let console = context.console
+    let recorder = try LocalClusterRecorder(arguments, in: context)
+    let cluster = try await LocalCluster(plan, in: context)
     do {
-      try await record.run(fleet) {
-        var finale = Finale(fleet, on: screen)
-        if fleet.plan.spares > 0 { try await finale.replaceAll() } else { try await finale.run() }
+      try await recorder.run(cluster) {
+        var finale = Finale(cluster, on: console)
+        if cluster.plan.spares > 0 { try await finale.replaceAll() } else { try await finale.run() }
       }
     } catch  where !(error is CancellationError) {
-      screen.write(fleet.failureReport(for: error, style: screen.style))
+      console.write(cluster.failureReport(for: error, style: console.style))
       return 1
     }
-    let done = plan.spares > 0 ? "all replaced" : "killed and back"
-    screen.write(
+    let outcome = plan.spares > 0 ? "replaced" : "killed and restarted"
+    console.write(
       [""]
-        + screen.style.advice(
-          "Done: \(plan.servers) servers, \(done), and nothing lost.",
-          then: [(plan.clusterCommandLine, "the same servers, and you decide what happens")]))
+        + console.style.advice(
+          "Done: \(plan.servers) servers were \(outcome), and no data was lost.",
+          then: [(plan.clusterCommandLine, "run the same servers and inject your own faults")]))
     return 0
   }
 }
 
 extension LocalCluster {
-  /// Why a run did not come to its end, and what to type next.
+  /// Describes why a run failed, and suggests what to try next.
   ///
-  /// A server that has ended by itself is the reason, even if another error was noticed first.
+  /// A server that exited unexpectedly is reported as the cause, even if another error came first.
   func failureReport(for error: any Error, style: TextStyle) -> [String] {
-    let ended = unexpectedExits.withLock { $0.first }
-    let again = plan.target == .solution ? " --solution" : ""
-    let judge = ("check \(plan.chapter.number)\(again)", "judges every step, and says where")
-    let look = (plan.clusterCommandLine, "the same servers, to look at and to try")
-    if let ended, ended.isUnimplemented {
+    let exit = unexpectedExits.withLock { $0.first }
+    let option = plan.target == .solution ? " --solution" : ""
+    let grade = ("check \(plan.chapter.number)\(option)", "grade each step to locate the bug")
+    let explore = (plan.clusterCommandLine, "explore the same servers interactively")
+    if let exit, exit.isUnimplemented {
       return [""]
         + style.advice(
-          "Chapter \(plan.chapter.number) is not finished yet. \(ended.message)", then: [judge])
+          "Chapter \(plan.chapter.number) isn't finished yet. \(exit.message)", then: [grade])
     }
-    if let ended {
-      return ["", "    \(style.failure("✗")) " + ended.message] + style.advice("", then: [judge])
+    if let exit {
+      return ["", "    \(style.failure("✗")) " + exit.message] + style.advice("", then: [grade])
     }
     guard let failure = error as? RuleViolation else {
-      return [""] + style.advice("\(error)", then: [judge, look])
+      return [""] + style.advice("\(error)", then: [grade, explore])
     }
-    let width = failure.facts.map(\.label.count).max() ?? 0
+    let facts =
+      failure.facts
+      + (failure.mismatch.map { [Fact("expected", $0.expected), Fact("actual", $0.actual)] } ?? [])
+    let width = facts.map(\.label.count).max() ?? 0
     return style.wrapped(failure.summary, after: "    \(style.failure("✗"))", column: 6)
       + style.wrapped("\(failure.rule.statement.dropLast()) (\(failure.rule.section)).", indent: 6)
-      + failure.facts.map { "        \($0.label.padded(to: width))   \($0.value)" }
-      + [""] + style.advice("Next:", then: [judge, look])
+      + facts.map { "        \($0.label.padded(to: width))   \($0.value)" }
+      + [""] + style.advice("Next:", then: [grade, explore])
   }
 }

@@ -5,74 +5,75 @@ internal import Grading
 internal import Synchronization
 
 extension Finale {
-  /// How long a leader that is cut off has time to answer. A right one never does. A wrong one says
-  /// "done" at once.
+  /// How long to wait for an isolated leader. A correct one never acknowledges the write, and a
+  /// buggy one does so immediately.
   private static let isolatedWriteTimeout = Duration.seconds(1)
 
-  /// Cuts the leader off, writes to it, and kills it before the cut is healed. So no other
-  /// server can ever have that write.
+  /// Isolates the leader, writes to it, and kills it before healing the partition.
   ///
-  /// - Throws: `RuleViolation`, where the leader says that the write is done.
+  /// - Throws: `RuleViolation` if the leader acknowledges the write, which no other server can
+  ///   have.
   mutating func killIsolatedLeader() async throws {
     try await restartAll()
-    reportPass("All \(cluster.plan.servers) run again.")
+    reportPass("All \(cluster.plan.servers) servers are running again.")
     let old = try await leader()
     try cluster.partition([[old.server]])
-    reportPass("S\(old.server) leads term \(old.term), and now it reaches no other server.")
+    reportPass("S\(old.server), the leader in term \(old.term), is now isolated.")
     try writeToIsolatedLeader(old.server)
     try await cluster.kill(old.server)
     try cluster.heal()
     let new = try await successor(of: old)
-    reportPass("S\(old.server) is gone, and S\(new.server) leads term \(new.term).")
+    reportPass("S\(old.server) is down, and S\(new.server) leads term \(new.term).")
   }
 
   private mutating func writeToIsolatedLeader(_ server: Int) throws {
-    let waiting = ProgressIndicator("writing to S\(server) …", on: console)
-    defer { waiting.end() }
+    let progress = ProgressIndicator("writing to S\(server) …", on: console)
+    defer { progress.end() }
     let (key, value) = nextPair()
-    // Only this server is asked. If it names another leader, that one could truly do it.
-    let reply = client.send(
+    // Don't follow a redirect, because another leader could really commit the write.
+    let response = client.send(
       .put(key: key, value: value), port: cluster.clientPorts[server - 1],
       timeout: Self.isolatedWriteTimeout)
-    guard case .answered = reply else {
-      reportPass("A write to S\(server) was not acknowledged: no other server can have it.")
+    guard case .answered = response else {
+      reportPass("S\(server) didn't acknowledge a write that it couldn't replicate.")
       return
     }
     throw cluster.violation(
-      "S\(server) was cut off from all the others, and acknowledged a write. That cannot "
-        + "be true: no other server has the command, and a majority must hold it before it is "
-        + "applied. If S\(server) dies now, the write is lost.",
-      "Step 4.9: `submit` answers when the command has been applied.", "§5.3")
+      "S\(server) acknowledged a write while it was isolated. No other server has the entry, so "
+        + "the write is lost if S\(server) crashes.",
+      "Step 4.9: `submit` returns only after the command is committed and applied.", "§5.3",
+      expected: "no acknowledgment", actual: "write acknowledged")
   }
 }
 
-// MARK: - A power cut
+// MARK: - Power failures
 
 extension Finale {
-  /// Cuts the power of all servers at once: what none of them has synced is lost for good.
+  /// Simulates a power failure on every server at once, which loses all unsynced writes.
   ///
-  /// Three times, since some mistakes need more than one cut. What a server wrote behind the torn
-  /// end of a write is gone after the second; and at the third start it has written its file anew.
+  /// This happens three times, because some bugs need more than one failure. Records appended after
+  /// a torn write are lost in the second, and by the third the server has rewritten its log.
   mutating func failPower() async throws {
     for _ in 1...3 {
       try write(5)
       let (key, value) = nextPair()
-      var isDone = false
+      var isAcknowledged = false
       try await cluster.failPower(cluster.running) { [client] in
-        let reply = client.run(.put(key: key, value: value), timeout: .seconds(1))
-        if case .answered = reply { isDone = true }
+        let response = client.run(.put(key: key, value: value), timeout: .seconds(1))
+        if case .answered = response { isAcknowledged = true }
       }
-      // No disk has it, so no right server says that it is done. One that says so must keep it.
-      if isDone { acknowledged[key] = value }
+      // No disk has the write, so only a buggy server acknowledges it. If one does, hold it to
+      // that.
+      if isAcknowledged { acknowledged[key] = value }
       try await restartAll()
       let leader = try await leader()
-      reportPass("All are back, and S\(leader.server) leads term \(leader.term).")
-      if let happened = try findLostWrite() {
+      reportPass("All servers are back, and S\(leader.server) leads term \(leader.term).")
+      if let lost = try findLostWrite() {
         throw cluster.violation(
-          happened,
-          "Steps 5.5 and 5.7: a server saves before it speaks, and a save ends with a sync. So "
-            + "what a client was told is done outlives a power cut.", "Figure 2",
-          cluster.powerFailureLosses)
+          lost.summary,
+          "Steps 5.5 and 5.7: a server saves its state and calls fsync before it responds, so an "
+            + "acknowledged write survives a power failure.", "Figure 2",
+          cluster.powerFailureLosses, expected: lost.expected, actual: lost.actual)
       }
       reportPass(noLossMessage)
     }
@@ -80,11 +81,13 @@ extension Finale {
 }
 
 extension LocalCluster {
-  /// What the servers said at their start that the last power cut had taken.
+  /// The data that each server reported losing in the last power failure.
   fileprivate var powerFailureLosses: [Fact] {
     processes.withLock { processes in
       zip(1..., processes).flatMap { server, process in
-        process.lines.filter { $0.hasPrefix("A power cut took ") }.map { Fact("S\(server)", $0) }
+        process.lines.filter { $0.hasPrefix("A power failure lost ") }.map {
+          Fact("S\(server)", $0)
+        }
       }
     }
   }

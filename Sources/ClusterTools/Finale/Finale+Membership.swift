@@ -4,16 +4,16 @@ internal import Platform
 internal import Raft
 internal import RaftTesting
 
-/// Clients count, and one server after another is replaced.
+/// Chapter 10's finale, which replaces every server while clients increment a counter.
 extension Finale {
   mutating func replaceAll() async throws {
     let founders = Array(cluster.servers)
-    beginSection("All \(founders.count) agree, and cut their logs")
+    beginSection("All \(founders.count) servers agree and compact their logs")
     let first = try await leader(isFirst: true)
     reportPass("S\(first.server) leads term \(first.term).")
     try writeUntilCompacted()
 
-    beginSection("Clients count, and one server after another is replaced")
+    beginSection("The servers are replaced one by one while clients increment a counter")
     let counter = SoakCounter(
       ports: cluster.clientPorts(ofFirst: 2 * founders.count), readsWithoutSession: true)
     counter.start()
@@ -21,13 +21,12 @@ extension Finale {
     for _ in founders {
       do {
         reportPass(try await replaceOne(of: founders, counter))
-      } catch let trouble as WorkbookError {
-        throw cluster.violation(
-          "\(trouble)", "A change that is asked for again and again is soon made.", "§6")
+      } catch let error as WorkbookError {
+        throw cluster.membershipViolation(error)
       }
     }
 
-    beginSection("None of the first \(founders.count) is left")
+    beginSection("All \(founders.count) original servers are gone")
     reportPass(try await counter.verify(cluster))
     client = StoreClient(ports: cluster.clientPorts)
     let before = try await leader()
@@ -39,36 +38,36 @@ extension Finale {
     guard last.servers?.sorted() == cluster.members, Set(cluster.members).isDisjoint(with: founders)
     else {
       throw cluster.violation(
-        "S\(last.server) leads, and its list has other servers than those that run.",
-        "Each server goes by the last list in its log.", "dissertation, §4.1",
-        [Fact("its list", (last.servers ?? []).names), Fact("there are", cluster.members.names)])
+        "The configuration on S\(last.server), the leader, doesn't match the running servers.",
+        "Each server uses the latest configuration in its log.", "dissertation, §4.1",
+        expected: "configuration \(cluster.members.names)",
+        actual: "configuration \((last.servers ?? []).names)")
     }
-    reportPass("S\(last.server) leads. The cluster has \(cluster.members.names).")
+    reportPass("S\(last.server) is the leader. The configuration is \(cluster.members.names).")
   }
 
-  /// Writes until every log has been cut.
   private mutating func writeUntilCompacted() throws {
-    let writing = ProgressIndicator("writing …", on: console)
-    defer { writing.end() }
+    let progress = ProgressIndicator("writing …", on: console)
+    defer { progress.end() }
     let first = writeCount
     var count: Int { writeCount - first }
     while cluster.statuses.contains(where: { $0.snapshot == nil }) {
       guard count < Self.maxWrites else {
         throw cluster.violation(
-          "\(count) writes to \(Self.keyCount) keys, and not every server has taken a snapshot.",
-          "A log does not grow for ever.", "§7")
+          "After \(count) writes to \(Self.keyCount) keys, a server still hadn't taken a snapshot.",
+          "Log compaction keeps a log from growing forever.", "§7",
+          expected: "a snapshot on every server", actual: "a server with no snapshot")
       }
       try writeBatch()
     }
-    reportPass("\(count) writes, each acknowledged, and every log has been cut.")
+    reportPass("\(count) writes were acknowledged, and every log has been compacted.")
   }
 
-  /// Replaces the leader, if it is one of the first servers, or else another one of these.
-  /// Meanwhile, one more server is killed.
+  /// Replaces one of the original servers, preferring the leader, while another server is down.
   private func replaceOne(of founders: [Int], _ counter: SoakCounter) async throws -> String {
-    let replacing = ProgressIndicator("replacing …", on: console)
-    defer { replacing.end() }
-    var said = ""
+    let progress = ProgressIndicator("replacing …", on: console)
+    defer { progress.end() }
+    var summary = ""
     let pause = try await counter.longestPause(within: Self.timeout) {
       let new = try await cluster.add()
       let leader = try await leader().server
@@ -77,20 +76,30 @@ extension Finale {
       if let other { try await cluster.kill(other) }
       try await cluster.remove(old)
       if let other { try await cluster.restart(other) }
-      said =
-        "S\(new) is there in place of S\(old)\(old == leader ? ", which led" : ""). "
-        + (other.map { "S\($0) was killed meanwhile, and is back. " } ?? "")
+      summary =
+        "S\(new) replaced S\(old)\(old == leader ? ", the leader" : ""). "
+        + (other.map { "S\($0) was killed during the change, then restarted. " } ?? "")
     }
     guard let pause else {
       throw cluster.violation(
-        said + "Since then, no client has had an answer.",
-        "A majority of the servers in the list is enough to go on.", "dissertation, §4.1")
+        summary + "No client has been able to increment the counter since.",
+        "A quorum of the current configuration is enough to make progress.", "dissertation, §4.1",
+        expected: "an increment within \(ResultFormatter.describe(Self.timeout))", actual: "none")
     }
-    return said + "Clients waited for \(Int(pause / .milliseconds(1))) ms at most."
+    return summary + "The longest pause for clients was \(Int(pause / .milliseconds(1))) ms."
+  }
+}
+
+extension LocalCluster {
+  /// Returns the violation for a membership change that failed with `error`.
+  func membershipViolation(_ error: WorkbookError) -> RuleViolation {
+    violation(
+      "\(error)", "A membership change that's retried eventually completes.", "§6",
+      expected: "change completed", actual: "change not completed")
   }
 }
 
 extension [Int] {
-  /// "S1, S2 and S3".
+  /// The servers' names, such as "S1, S2 and S3".
   fileprivate var names: String { map { ServerID($0) }.listed }
 }

@@ -4,87 +4,88 @@ internal import Foundation
 internal import Grading
 internal import Raft
 
-/// What the finale's client asks, and what it was promised.
+/// The finale's reads and writes.
 extension Finale {
-  /// Asks until there is an answer, also where the outcome of the last attempt is unknown: there is
-  /// one client, and writing the same value twice changes nothing.
+  /// Sends an operation, retrying even if the last attempt's outcome is unknown.
+  ///
+  /// That's safe because there's only one client, and writing the same value twice is idempotent.
   private func send(_ operation: KeyValue.Operation) throws -> StoreClient.Response {
     let deadline = ContinuousClock.now + Self.timeout
     while true {
       try cluster.checkForUnexpectedExit()
-      let reply = client.run(operation, timeout: deadline - .now)
-      if case .mismatched(let reason) = reply {
+      let response = client.run(operation, timeout: deadline - .now)
+      if case .mismatched(let reason) = response {
         throw cluster.violation(
-          "A client asked for \"\(operation.command.text)\". \(reason)",
-          "Step 4.9: once the command has been applied, the client gets the store's answer.", "§8")
+          "A client sent \"\(operation.command.text)\". \(reason)",
+          "Step 4.9: once a command is applied, its client gets the state machine's result.", "§8",
+          expected: "the result of this command", actual: "a result for another kind of command")
       }
-      guard case .unknown = reply, ContinuousClock.now < deadline else { return reply }
+      guard case .unknown = response, ContinuousClock.now < deadline else { return response }
       client.moveToNextServer()
     }
   }
 
-  /// A value that was not used before, and a key for it: a new one, too, or one of a few.
-  mutating func nextPair(keyCount keys: Int = .max) -> (key: String, value: String) {
+  /// Returns a unique value and a key for it, cycling through `keyCount` keys.
+  mutating func nextPair(keyCount: Int = .max) -> (key: String, value: String) {
     writeCount += 1
-    return ("key-\(writeCount % keys)", "value-\(writeCount)")
+    return ("key-\(writeCount % keyCount)", "value-\(writeCount)")
   }
 
-  /// Makes so many writes, one after the other.
   mutating func write(_ count: Int) throws {
-    let writing = ProgressIndicator("writing …", on: console)
-    defer { writing.end() }
+    let progress = ProgressIndicator("writing …", on: console)
+    defer { progress.end() }
     for _ in 1...count { try writeOnce() }
-    reportPass("\(count) writes, one after the other, each acknowledged.")
+    reportPass("\(count) consecutive writes were acknowledged.")
   }
 
-  /// - Parameter keys: how many keys are written to in turn; else each write has a new one.
-  mutating func writeOnce(keyCount keys: Int = .max) throws {
-    let (key, value) = nextPair(keyCount: keys)
+  /// Makes one write, and remembers its value once it's acknowledged.
+  mutating func writeOnce(keyCount: Int = .max) throws {
+    let (key, value) = nextPair(keyCount: keyCount)
     if let reason = try send(.put(key: key, value: value)).reason {
       throw cluster.violation(
-        "A write was not acknowledged, and a majority runs. \(reason)",
-        "A majority of servers that run and reach each other is enough to commit, and to answer "
-          + "the client.", "§5.3")
+        "A write wasn't acknowledged, although a quorum is running. \(reason)",
+        "A connected quorum is enough to commit an entry and respond to its client.", "§5.3",
+        expected: "write acknowledged", actual: "no acknowledgment")
     }
     acknowledged[key] = value
   }
 
-  /// Reads everything that was ever acknowledged.
+  /// Checks that every acknowledged write can still be read.
   func verifyWrites() throws {
-    guard let happened = try findLostWrite() else { return reportPass(noLossMessage) }
+    guard let lost = try findLostWrite() else { return reportPass(noLossMessage) }
     throw cluster.violation(
-      happened,
-      "What was committed is in the log of every later leader; so what a client was told is done "
-        + "stays done.", "§5.4")
+      lost.summary,
+      "Every later leader has all committed entries, so an acknowledged write is never lost.",
+      "§5.4", expected: lost.expected, actual: lost.actual)
   }
 
-  /// Looks for an acknowledged write that is not there any more, and says what is there instead.
-  func findLostWrite() throws -> String? {
-    let reading = ProgressIndicator("reading …", on: console)
-    defer { reading.end() }
+  /// Reads every key, and describes the first one that doesn't have its acknowledged value.
+  func findLostWrite() throws -> (summary: String, expected: String, actual: String)? {
+    let progress = ProgressIndicator("reading …", on: console)
+    defer { progress.end() }
     for (key, value) in acknowledged.sorted(by: { $0.key < $1.key }) {
-      let reply = try send(.get(key: key))
-      guard reply != .answered(.value(value)) else { continue }
-      let said =
-        switch reply {
-        case .answered(.value(let other)): "reads \(other.map { "\"\($0)\"" } ?? "nothing")"
-        case .answered(let answer): "reads \(answer)"
-        default: "has no answer: \(reply.reason?.dropLast() ?? "")"
+      let response = try send(.get(key: key))
+      guard response != .answered(.value(value)) else { continue }
+      let actual =
+        switch response {
+        case .answered(.value(let other)): other.map { "\"\($0)\"" } ?? "no value"
+        case .answered(let answer): "\(answer)"
+        default: "no response: \(response.reason?.dropLast() ?? "")"
         }
-      return "\"\(value)\" was written at \"\(key)\" and acknowledged. Now the key \(said)."
+      return ("An acknowledged write to \"\(key)\" can't be read back.", "\"\(value)\"", actual)
     }
     return nil
   }
 
   var noLossMessage: String {
-    "All \(acknowledged.count) keys have the value that was acknowledged last."
+    "All \(acknowledged.count) keys have their last acknowledged value."
   }
 
-  /// Without a majority no write may be acknowledged. This tries for long enough to see that.
+  /// Checks that a cluster without a quorum neither elects a leader nor commits anything.
   mutating func verifyNoProgress() async throws {
-    let waiting = ProgressIndicator(
+    let progress = ProgressIndicator(
       "watching for \(ResultFormatter.describe(Self.observationTime)) …", on: console)
-    defer { waiting.end() }
+    defer { progress.end() }
     let before = cluster.statuses
     let end = ContinuousClock.now + Self.observationTime
     var attempts = 0
@@ -94,10 +95,10 @@ extension Finale {
       let put = KeyValue.Operation.put(key: key, value: value)
       if case .answered = client.attempt(put, timeout: .milliseconds(500)) {
         throw cluster.violation(
-          "A write was acknowledged, and \(cluster.running.count) of \(cluster.plan.servers) servers "
-            + "run.",
-          "An entry is committed once a majority of all servers holds it, not of those that run.",
-          "§5.3")
+          "A write was acknowledged with only \(runningDescription).",
+          "Committing an entry takes a majority of all servers, not just of those running.",
+          "§5.3",
+          expected: "no acknowledgment", actual: "write acknowledged")
       }
       client.moveToNextServer()
       for status in cluster.statuses {
@@ -108,40 +109,48 @@ extension Finale {
     try reportNoProgress(before, attempts)
   }
 
+  private var runningDescription: String {
+    "\(cluster.running.count) of \(cluster.plan.servers) servers running"
+  }
+
   private func check(_ status: NodeStatus, against before: [NodeStatus]) throws {
     if status.isLeader {
       throw cluster.violation(
-        "S\(status.server) leads term \(status.term), and \(cluster.running.count) of "
-          + "\(cluster.plan.servers) servers run.",
-        "A candidate leads once it has the votes of a majority of all servers, and not of those "
-          + "that answer.", "§5.2")
+        "S\(status.server) became the leader in term \(status.term) with only "
+          + "\(runningDescription).",
+        "A candidate needs votes from a majority of all servers, not just of those that reply.",
+        "§5.2", expected: "no leader", actual: "S\(status.server) is the leader")
     }
     let old = before.first { $0.server == status.server }
-    if let old, let now = status.commitIndex, let then = old.commitIndex, now > then {
+    if let old, let current = status.commitIndex, let earlier = old.commitIndex, current > earlier {
       throw cluster.violation(
-        "commitIndex of S\(status.server) went from \(then) to \(now), and there is no leader who "
-          + "could have said so.", "A follower's commitIndex follows a leader's.", "§5.3")
+        "S\(status.server) advanced its commitIndex, although there's no leader.",
+        "A follower advances its commitIndex only when a leader tells it to.", "§5.3",
+        expected: "commitIndex \(earlier)", actual: "commitIndex \(current)")
     }
   }
 
   private func reportNoProgress(_ before: [NodeStatus], _ attempts: Int) throws {
     let after = cluster.statuses
     let time = ResultFormatter.describe(Self.observationTime)
-    reportPass("\(attempts) attempts to write in \(time), and none acknowledged: no commit.")
-    guard let then = before.map(\.term).max(), let now = after.map(\.term).max() else { return }
-    guard now > then else {
-      throw cluster.violation(
-        "In \(time) without a leader no server stood for election: the term is still \(now).",
-        "A candidate whose election timeout elapses without an outcome begins a new election, in a "
-          + "new term.", "§5.2")
+    reportPass("None of \(attempts) writes in \(time) was acknowledged, and nothing was committed.")
+    guard let earlier = before.map(\.term).max(), let current = after.map(\.term).max() else {
+      return
     }
-    reportPass("Elections without end: the term went from \(then) to \(now), and no server leads.")
+    guard current > earlier else {
+      throw cluster.violation(
+        "No server started an election during \(time) without a leader.",
+        "If a candidate's election timer fires, it starts a new election in a higher term.", "§5.2",
+        expected: "a term above \(earlier)", actual: "term \(current)")
+    }
+    reportPass(
+      "Elections keep failing: the term rose from \(earlier) to \(current) without a leader.")
   }
 
-  /// All servers have the same log, and what was acknowledged is in it.
+  /// Checks that all the logs converge.
   func compareLogs() async throws {
-    let waiting = ProgressIndicator("comparing the logs …", on: console)
-    defer { waiting.end() }
+    let progress = ProgressIndicator("comparing the logs …", on: console)
+    defer { progress.end() }
     let deadline = ContinuousClock.now + Self.timeout
     var logs: [[NodeStatus.Entry]] = []
     repeat {
@@ -149,13 +158,16 @@ extension Finale {
       logs = cluster.servers.compactMap { NodeStatus.fetchLog(port: cluster.clientPorts[$0 - 1]) }
       if logs.count == cluster.plan.servers, Set(logs).count == 1 {
         reportPass(
-          "All \(cluster.plan.servers) servers have the same log, \(logs[0].count) entries long.")
+          "All \(cluster.plan.servers) servers have the same log of \(logs[0].count) entries.")
         return
       }
       try await Task.sleep(for: .milliseconds(100))
     } while ContinuousClock.now < deadline
     throw cluster.violation(
-      "All servers run, and \(ResultFormatter.describe(Self.timeout)) later their logs are not the same.",
-      "The leader sends each follower what it lacks, until their logs are the same.", "§5.3")
+      "The logs didn't converge within \(ResultFormatter.describe(Self.timeout)), although all "
+        + "servers are running.",
+      "The leader sends each follower its missing entries until their logs match.", "§5.3",
+      expected: "\(cluster.plan.servers) identical logs",
+      actual: "\(logs.count) readable logs, \(Set(logs).count) distinct")
   }
 }

@@ -2,43 +2,42 @@ internal import CLI
 internal import Foundation
 internal import Grading
 
-/// The weekend's last exercise: servers as processes, killed and restarted, and every promise
-/// checked from outside.
+/// An end-to-end test that kills and restarts real servers, and checks Raft's guarantees from a
+/// client's point of view.
 struct Finale {
   let cluster: LocalCluster
   let console: Console
   var client: StoreClient
-  /// What was acknowledged last at each key: it must be found, whatever happens from now on.
+  /// The last acknowledged value of each key, which must survive every later fault.
   var acknowledged: [String: String] = [:]
-  /// How many writes have been tried.
+  /// The number of writes attempted so far.
   var writeCount = 0
   private var sectionNumber = 0
 
-  /// How long an election may take. One takes about an election timeout; several candidates at once
-  /// lead to another election, and so on. After this time, there is something wrong.
+  /// How long to wait for the cluster. This allows for many split votes in a row.
   static let timeout = Duration.seconds(15)
-  /// Ten times the longest election timeout.
+  /// How long to watch a cluster that has no quorum.
   static var observationTime: Duration { LocalCluster.electionTimeout.upperBound * 10 }
-  /// How many keys are written to until logs are cut: few, so that a snapshot is short.
+  /// The number of keys to overwrite while waiting for compaction. Few keys keep snapshots small.
   static let keyCount = 8
-  /// After so many writes, every log must have been cut.
+  /// The number of writes after which every log must have been compacted.
   static let maxWrites = 5_000
 
-  init(_ fleet: LocalCluster, on screen: Console) {
-    self.cluster = fleet
-    self.console = screen
-    client = StoreClient(ports: fleet.clientPorts)
+  init(_ cluster: LocalCluster, on console: Console) {
+    self.cluster = cluster
+    self.console = console
+    client = StoreClient(ports: cluster.clientPorts)
   }
 
   private var servers: Int { cluster.plan.servers }
   var quorum: Int { servers / 2 + 1 }
 
-  /// Plays all parts.
+  /// Runs every section.
   ///
-  /// - Throws: `RuleViolation` at the first promise that does not hold.
+  /// - Throws: `RuleViolation` for the first guarantee that doesn't hold.
   mutating func run() async throws {
     if cluster.plan.holdsBackLastServer { try await startLastServer() }
-    beginSection("All \(servers) agree")
+    beginSection("All \(servers) servers agree")
     let first = try await leader(isFirst: true)
     reportPass("S\(first.server) leads term \(first.term).")
     try write(20)
@@ -46,7 +45,7 @@ struct Finale {
     try verifyWrites()
 
     if cluster.plan.simulatesPowerFailure {
-      beginSection("The power fails on all \(servers), in the middle of a sync")
+      beginSection("All \(servers) servers lose power during an fsync")
       try await failPower()
     }
 
@@ -57,15 +56,15 @@ struct Finale {
     try write(20)
     try verifyWrites()
 
-    beginSection("The leader is cut off, written to, and killed")
+    beginSection("The leader is isolated, receives a write, and is killed")
     try await killIsolatedLeader()
     try verifyWrites()
 
-    beginSection("\(quorum) of \(servers) are down")
+    beginSection("\(quorum) of \(servers) servers are down")
     try await killMajority()
     try await verifyNoProgress()
 
-    beginSection("All are back")
+    beginSection("All servers are back")
     try await restartAll()
     let last = try await leader()
     reportPass("S\(last.server) leads term \(last.term).")
@@ -91,24 +90,26 @@ struct Finale {
   // MARK: - Leaders
 
   func leader(isFirst: Bool = false) async throws -> NodeStatus {
-    let waiting = ProgressIndicator("waiting for a leader …", on: console)
-    defer { waiting.end() }
+    let progress = ProgressIndicator("waiting for a leader …", on: console)
+    defer { progress.end() }
     if let leader = try await cluster.expectLeader(timeout: Self.timeout) { return leader }
     throw cluster.violation(
-      "After \(ResultFormatter.describe(Self.timeout)) "
-        + (isFirst ? "no server leads" : "no new server leads") + ", and a majority runs.",
-      "A follower that hears nothing from a leader for an election timeout stands for election, "
-        + "and a candidate with the votes of a majority leads.", "§5.2")
+      "No \(isFirst ? "" : "new ")leader was elected within "
+        + "\(ResultFormatter.describe(Self.timeout)), although a quorum is running.",
+      "A follower starts an election when its election timer fires, and a candidate that gets "
+        + "votes from a quorum becomes the leader.", "§5.2",
+      expected: "a leader", actual: "no leader")
   }
 
-  /// The heartbeats of a healthy leader keep the followers from standing for election.
+  /// Checks that a healthy leader's heartbeats keep its followers from starting elections.
   ///
-  /// On a machine that is very busy a server may get no processor time for longer than an election
-  /// timeout. So there are three tries: servers that ignore heartbeats fail in each.
+  /// A busy machine can starve a server for longer than an election timeout, so this tries three
+  /// times. Servers that ignore heartbeats fail every time.
   private func verifyStableTerm(of leader: NodeStatus) async throws {
     let time = LocalCluster.electionTimeout.upperBound * 5
-    let waiting = ProgressIndicator("watching for \(ResultFormatter.describe(time)) …", on: console)
-    defer { waiting.end() }
+    let progress = ProgressIndicator(
+      "watching for \(ResultFormatter.describe(time)) …", on: console)
+    defer { progress.end() }
     var terms = [leader.term]
     for _ in 1...3 {
       let old = try await self.leader()
@@ -116,16 +117,15 @@ struct Finale {
       let new = try await self.leader()
       if new.term == old.term {
         reportPass(
-          "The term is still \(new.term), \(ResultFormatter.describe(time)) later: heartbeats.")
+          "Heartbeats kept the term at \(new.term) for \(ResultFormatter.describe(time)).")
         return
       }
       terms.append(new.term)
     }
     throw cluster.violation(
-      "Nothing was done to the servers, and the term kept rising: "
-        + terms.map(String.init).joined(separator: ", ") + ".",
-      "As long as followers hear from the leader in time, none of them stands for election.",
-      "§5.2")
+      "The term kept rising, although there were no faults.",
+      "A follower doesn't start an election as long as it hears from the leader in time.", "§5.2",
+      expected: "a stable term", actual: "terms " + terms.map(String.init).joined(separator: ", "))
   }
 
   private func killLeader() async throws {
@@ -135,17 +135,17 @@ struct Finale {
     let new = try await successor(of: old)
     let milliseconds = Int((ContinuousClock.now - start) / .milliseconds(1))
     reportPass(
-      "S\(old.server) is gone, and S\(new.server) leads term \(new.term), \(milliseconds) ms "
-        + "later.")
+      "S\(old.server) is down, and S\(new.server) won term \(new.term) after \(milliseconds) ms.")
   }
 
-  /// Waits for the leader that comes after one that was killed.
+  /// Waits for a new leader to replace one that was killed.
   func successor(of old: NodeStatus) async throws -> NodeStatus {
     let new = try await leader()
     guard new.term > old.term else {
       throw cluster.violation(
-        "S\(new.server) leads term \(new.term), which S\(old.server) has led already.",
-        "A term has at most one leader.", "§5.2")
+        "S\(new.server) leads term \(new.term), although S\(old.server) already led term "
+          + "\(old.term).", "Each term has at most one leader.", "§5.2",
+        expected: "a term above \(old.term)", actual: "term \(new.term)")
     }
     return new
   }
@@ -157,31 +157,31 @@ struct Finale {
     }
   }
 
-  /// Kills the leader and as many others as leave no majority, all at once: so the servers that are
-  /// left cannot elect a leader meanwhile.
+  /// Kills the leader and enough followers to break the quorum.
+  ///
+  /// They're killed together, so that the survivors can't elect a leader in between.
   private func killMajority() async throws {
     let running = cluster.running
-    let now = try await leader()
-    let others = running.filter { $0 != now.server }
+    let current = try await leader()
+    let others = running.filter { $0 != current.server }
     let count = running.count - (servers - quorum)
-    let killed = [now.server] + others.prefix(max(0, count - 1))
+    let killed = [current.server] + others.prefix(max(0, count - 1))
     try await cluster.kill(killed)
     let names = cluster.servers.filter { !cluster.running.contains($0) }.map { "S\($0)" }
-    reportPass("\(names.joined(separator: ", ")) are down, the leader among them.")
+    reportPass("\(names.joined(separator: ", ")) are down, including the leader.")
   }
 }
 
 extension LocalCluster {
-  /// A promise that did not hold: what happened, the rule, and where the paper has it.
-  ///
-  /// - Parameter facts: what there is to say besides how the servers stand.
+  /// Returns a rule violation that shows each server's current state after the given facts.
   func violation(
-    _ happened: String, _ rule: String, _ section: String, _ facts: [Fact] = []
+    _ summary: String, _ rule: String, _ section: String, _ facts: [Fact] = [], expected: String,
+    actual: String
   ) -> RuleViolation {
-    RuleViolation(Rule("promise", rule, section: section), happened, facts: facts + serverFacts)
+    Rule("promise", rule, section: section)
+      .violation(summary, facts + serverFacts, expected: expected, actual: actual)
   }
 
-  /// How the servers stand, one line each.
   private var serverFacts: [Fact] {
     views.map { view in
       let status = view.status
@@ -189,8 +189,9 @@ extension LocalCluster {
         ("term", status?.term), ("commitIndex", status?.commitIndex),
         ("lastIndex", status?.lastIndex),
       ].compactMap { name, number in number.map { "\(name) \($0)" } }
-      let listed = status?.servers.map { ["servers" + $0.map { " \($0)" }.joined()] } ?? []
-      return Fact("S\(view.server)", ([view.state] + numbers + listed).joined(separator: ", "))
+      let configuration = status?.servers.map { ["servers" + $0.map { " \($0)" }.joined()] } ?? []
+      return Fact(
+        "S\(view.server)", ([view.state] + numbers + configuration).joined(separator: ", "))
     }
   }
 }

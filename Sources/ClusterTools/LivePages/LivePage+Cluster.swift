@@ -4,15 +4,14 @@ internal import Platform
 internal import Raft
 internal import Server
 
-/// What the page of a running cluster shows.
+/// The state that the live page shows for a real cluster.
 extension LivePage {
-  /// How many entries of a log are asked for, to know what was written lately.
+  /// The number of log entries to fetch, from which recent writes are derived.
   static let maxFetchedEntries = 64
-  /// How many of them have room on the page, and how many keys.
   private static let maxShownEntries = 10
   private static let maxShownKeys = 8
 
-  /// Shows the servers, and the messages that they have sent since the last time.
+  /// Shows the servers, and the messages they've sent since the last update.
   func show(_ servers: [ServerView], _ messages: [NodeStatus.Message]) {
     let furthest = servers.max { $0.status?.commitIndex ?? 0 < $1.status?.commitIndex ?? 0 }
     let state = JSON.object([
@@ -30,11 +29,12 @@ extension LivePage {
         ("term", .number($0.term)),
       ])
     }
-    // In milliseconds, with what is left when the page gets it.
+    // Send the remaining time, because the page doesn't share this clock.
     let timer = status?.timer.map {
-      let left = max(0, $0.due - MonotonicClock.nanoseconds)
+      let remaining = max(0, $0.due - MonotonicClock.nanoseconds)
       return object([
-        ("full", .number(Int($0.period / 1_000_000))), ("left", .number(Int(left / 1_000_000))),
+        ("full", .number(Int($0.period / 1_000_000))),
+        ("left", .number(Int(remaining / 1_000_000))),
       ])
     }
     return object([
@@ -49,41 +49,41 @@ extension LivePage {
   private static func json(of message: NodeStatus.Message) -> JSON {
     object([
       ("from", .number(message.from)), ("id", .number(message.id)), ("kind", .string(message.kind)),
-      // On a real network it is unknown how far a message is on its way.
+      // On a real network, there's no way to know how far a message has traveled.
       ("lost", .bool(message.lost)), ("progress", .null), ("reply", .bool(message.reply)),
       ("snapshotIndex", message.snapshotIndex.map(JSON.number)),
       ("term", .number(message.term)), ("to", .number(message.to)),
     ])
   }
 
-  /// What the last entries wrote that a server knows to be committed, the latest first.
+  /// Returns the values written by a server's recent committed entries, newest first.
   ///
-  /// A key that was swapped since is left out: what became of it depends on entries before these.
+  /// A key with a later compare-and-set is omitted, because its value depends on older entries.
   private static func store(of status: NodeStatus) -> [JSON] {
     var items: [JSON] = []
-    var settled: Set<String> = []
+    var seenKeys: Set<String> = []
     for entry in (status.log ?? []).reversed() where entry.index <= status.commitIndex ?? 0 {
       switch KeyValue.Operation(Raft.Command(entry.command)) {
       case .put(let key, let value):
-        guard settled.insert(key).inserted, items.count < maxShownKeys else { continue }
+        guard seenKeys.insert(key).inserted, items.count < maxShownKeys else { continue }
         items.append(
           object([
             ("index", .number(entry.index)), ("key", abbreviated(key)),
             ("value", abbreviated(value)),
           ]))
-      case .delete(let key), .compareAndSet(let key, _, _): settled.insert(key)
+      case .delete(let key), .compareAndSet(let key, _, _): seenKeys.insert(key)
       case .get, nil: break
       }
     }
     return items
   }
 
-  /// Clients may put long texts into the store: they are cut here.
+  /// Truncates a string, since clients can store long ones.
   private static func abbreviated(_ text: String) -> JSON {
     .string(text.count > 60 ? text.prefix(60) + "…" : text)
   }
 
-  /// An object without the members that are nil.
+  /// Returns an object without its nil members.
   private static func object(_ members: [(String, JSON?)]) -> JSON {
     .object(members.compactMap { name, value in value.map { (name, $0) } })
   }

@@ -4,20 +4,20 @@ internal import Grading
 internal import Platform
 
 extension LivePage {
-  /// A page at a port; 0 is one that is free.
+  /// Serves a page on `port`, or on any free port if it's 0.
   ///
-  /// - Throws: `WorkbookError`, where the port cannot be had.
+  /// - Throws: `WorkbookError` if the port is unavailable.
   static func serving(
-    _ scene: Mode, port: Int, command: @escaping CommandHandler
+    _ mode: Mode, port: Int, command: @escaping CommandHandler
   ) throws -> LivePage {
     do {
       return try LivePage(
-        scene, port: port, rng: SystemRandomNumberGenerator(), command: command)
+        mode, port: port, rng: SystemRandomNumberGenerator(), command: command)
     } catch let error where error.isAddressInUse {
       throw WorkbookError(
-        "Another program has the port \(port). `--page` with another one, or none, helps.")
+        "Port \(port) is already in use. Pass a different port to `--page`, or omit the option.")
     } catch {
-      throw WorkbookError("There is no page, since the system does not do its part: \(error).")
+      throw WorkbookError("Can't serve the page: \(error).")
     }
   }
 }

@@ -5,8 +5,7 @@ internal import Grading
 internal import Platform
 internal import Server
 
-/// A run of a simulated cluster on a page: played again whenever its file is saved, or a person
-/// asks for another.
+/// A simulation on a live page, which reruns when the learner saves a file or changes its settings.
 package actor LiveSimulation {
   private let context: CommandContext
   private let queue = SerialTaskQueue()
@@ -14,14 +13,14 @@ package actor LiveSimulation {
   private var page: LivePage?
   private var runCount = 0
 
-  package init(_ cast: SimulationOptions, in surroundings: CommandContext) {
-    self.options = cast
-    self.context = surroundings
+  package init(_ options: SimulationOptions, in context: CommandContext) {
+    self.options = options
+    self.context = context
   }
 
   /// Serves the page until the process is stopped.
   ///
-  /// - Parameter port: 0 is one that is free.
+  /// - Parameter port: The port to listen on, or 0 for any free port.
   package func serve(port: Int, opening: Bool) async throws {
     let page = try LivePage.serving(.simulation, port: port) { await self.execute($0) }
     self.page = page
@@ -29,47 +28,48 @@ package actor LiveSimulation {
     let changes = FileWatcher(files.map(context.url)).changes
     await rerun(
       options.target == .learner
-        ? "Your own code. Save your file, and it runs again." : "The reference's code.")
+        ? "Running your code. Save your file to run it again." : "Running the reference solution.")
     context.console.write("Watch it in a browser: \(page.address)")
     if opening, let address = URL(string: page.address) { _ = await context.open(address) }
     if options.target == .learner {
       context.console.write(
-        "Save \(files.joined(separator: " or ")), and it runs again. Ctrl-C ends it.")
+        "Save \(files.joined(separator: " or ")) to run it again. Press Ctrl-C to stop.")
     }
     for await _ in changes where options.target == .learner {
-      await rerun("Your code has changed, and ran again.")
+      await rerun("Your code changed, so the simulation ran again.")
     }
   }
 
-  /// Plays the run, and shows it from now on; or else says why it cannot be played.
+  /// Runs the simulation, and shows either its trace or the error.
   @discardableResult
-  private func rerun(_ said: String) async -> LivePage.CommandResult {
-    let cast = options
-    let storyteller = RunnerClient(context)
+  private func rerun(_ message: String) async -> LivePage.CommandResult {
+    let options = options
+    let runner = RunnerClient(context)
     do {
-      let (story, trace) = try await queue.run {
-        try await storyteller.record(cast.runnerArguments, of: cast.chapter, target: cast.target)
+      let (narration, trace) = try await queue.run {
+        try await runner.record(
+          options.runnerArguments, of: options.chapter, target: options.target)
       }
       runCount += 1
       page?.publish(trace: trace)
-      context.console.write("\(story.first ?? ""). \(story.last ?? "")")
-      return show(said, isError: false)
+      context.console.write("\(narration.first ?? ""). \(narration.last ?? "")")
+      return show(message, isError: false)
     } catch {
       context.console.writeError("\(error)")
       return show("\(error)", isError: true)
     }
   }
 
-  private func show(_ said: String, isError: Bool) -> LivePage.CommandResult {
+  private func show(_ message: String, isError: Bool) -> LivePage.CommandResult {
     let state = JSON.object([
       ("byHand", .string(options.manualFaults?.description ?? "")), ("isTrouble", .bool(isError)),
-      ("run", .number(runCount)), ("said", .string(said)),
+      ("run", .number(runCount)), ("said", .string(message)),
     ])
     page?.show(state.description)
-    return LivePage.CommandResult(succeeded: !isError, [said])
+    return LivePage.CommandResult(succeeded: !isError, [message])
   }
 
-  /// Carries out a command that a person gives on the page.
+  /// Runs a command sent by the page.
   private func execute(_ line: String) async -> LivePage.CommandResult {
     let parts = line.split(separator: " ", maxSplits: 1).map(String.init)
     let rest = parts.count == 2 ? parts[1] : ""
@@ -77,23 +77,23 @@ package actor LiveSimulation {
     case "seed":
       guard let seed = UInt64(rest) else {
         return LivePage.CommandResult(
-          succeeded: false, ["A seed is a whole number from 0: `seed 7`."])
+          succeeded: false, ["A seed must be a nonnegative integer, as in `seed 7`."])
       }
       (options.seed, options.manualFaults) = (seed, nil)
-      return await rerun("The run of seed \(seed).")
+      return await rerun("Running with seed \(seed).")
     case "hand" where rest.isEmpty:
       options.manualFaults = nil
-      return await rerun("Nothing is done by hand any more.")
+      return await rerun("Cleared the manual faults.")
     case "hand":
       guard let faults = ManualFaults(rest, servers: options.serverCount) else {
         return LivePage.CommandResult(
-          succeeded: false, ["\(ManualFaults.usage) '\(rest)' is something else."])
+          succeeded: false, ["Invalid faults '\(rest)'. \(ManualFaults.usage)"])
       }
       options.manualFaults = faults
-      return await rerun("From there on, the run goes another way.")
+      return await rerun("The run now takes a different course after that point.")
     default:
       return LivePage.CommandResult(
-        succeeded: false, ["There are `seed 7` and `hand`, and not '\(line)'."])
+        succeeded: false, ["Unknown command '\(line)'. Use `seed 7` or `hand`."])
     }
   }
 }

@@ -4,14 +4,14 @@ internal import Grading
 internal import Platform
 internal import Synchronization
 
-/// Looks at every server again and again, and shows what is new.
+/// Polls every server, and publishes any changes.
 package final class ClusterMonitor: Sendable {
   private struct Observations {
     var servers: [ServerView] = []
-    /// What they have sent since they were shown last; the last ones, where there were many.
+    /// The most recent messages sent since the last update.
     var messages: [NodeStatus.Message] = []
     var hasChanges = false
-    /// When they were shown last, in nanoseconds.
+    /// The time of the last update in nanoseconds.
     var shownAt = Int64.min
   }
 
@@ -23,30 +23,30 @@ package final class ClusterMonitor: Sendable {
   private let observations = Mutex(Observations())
   private let isStopped = Atomic(false)
 
-  /// - Parameter show: shows the servers elsewhere than on the page; one call after another.
+  /// Creates a monitor that updates `page` and calls `show`, never concurrently, on each change.
   package init(
-    _ fleet: LocalCluster, page: LivePage?,
+    _ cluster: LocalCluster, page: LivePage?,
     show: @escaping @Sendable ([ServerView]) -> Void = { _ in }
   ) {
-    self.cluster = fleet
+    self.cluster = cluster
     self.page = page
     self.show = show
   }
 
-  /// How long to wait between two looks at a server, and between two times that they are shown, in
-  /// seconds: less while a browser shows the page.
+  /// The seconds between polls and between updates, which is shorter while the page is open.
   private var pollInterval: TimeInterval { page?.hasViewers == true ? 0.03 : 0.15 }
 
-  /// Begins to look at the servers that are not looked at yet. Each has a thread of its own: one
-  /// that is slow to answer does not keep the others waiting.
+  /// Starts polling any servers that aren't being polled yet.
+  ///
+  /// Each gets its own thread, so that a slow server doesn't hold up the others.
   package func start() {
     let all = cluster.servers
-    let new = observations.withLock { seen in
-      let isFirst = seen.servers.isEmpty
-      let new = all.dropFirst(seen.servers.count)
-      seen.servers += new.map { ServerView(server: $0, state: "starting") }
-      // At the very start there is something to see before any server has answered.
-      if isFirst { show(seen.servers) }
+    let new = observations.withLock { observed in
+      let isFirst = observed.servers.isEmpty
+      let new = all.dropFirst(observed.servers.count)
+      observed.servers += new.map { ServerView(server: $0, state: "starting") }
+      // Show something before any server has responded.
+      if isFirst { show(observed.servers) }
       return new
     }
     for server in new { Thread { self.poll(server) }.start() }
@@ -56,14 +56,14 @@ package final class ClusterMonitor: Sendable {
 
   private func poll(_ server: Int) {
     let connections = ConnectionPool()
-    var place: Int?
+    var cursor: Int?
     while !isStopped.load(ordering: .relaxed) {
-      // The first one's thread looks whether others have come.
+      // S1's thread also picks up servers that have been added.
       if server == 1 { start() }
-      var view = cluster.view(of: server, using: connections, since: place)
-      place = view.status?.sent ?? place
+      var view = cluster.view(of: server, using: connections, since: cursor)
+      cursor = view.status?.sent ?? cursor
       let messages = view.status?.messages.take() ?? []
-      // These change all the time, and no view shows them.
+      // These change constantly and aren't displayed, so they shouldn't trigger an update.
       view.status?.sent = nil
       view.status?.memory = nil
       view.status?.storage = nil
@@ -72,24 +72,24 @@ package final class ClusterMonitor: Sendable {
     }
   }
 
-  /// Notes what was seen of a server. If that comes too soon after they were shown last, the next
-  /// look at any server shows it.
+  /// Records a poll's result. Updates are throttled, so a later poll may be the one to publish it.
   private func record(_ view: ServerView, _ messages: [NodeStatus.Message]) {
     let now = MonotonicClock.nanoseconds
-    let pause = Int64(pollInterval * 1e9)
-    observations.withLock { seen in
-      if seen.servers[view.server - 1] != view || !messages.isEmpty {
-        seen.servers[view.server - 1] = view
-        seen.messages = (seen.messages + messages).suffix(Self.maxMessages)
-        seen.hasChanges = true
+    let interval = Int64(pollInterval * 1e9)
+    observations.withLock { observed in
+      if observed.servers[view.server - 1] != view || !messages.isEmpty {
+        observed.servers[view.server - 1] = view
+        observed.messages = (observed.messages + messages).suffix(Self.maxMessages)
+        observed.hasChanges = true
       }
-      guard seen.hasChanges, now >= seen.shownAt &+ pause, !isStopped.load(ordering: .relaxed)
+      guard observed.hasChanges, now >= observed.shownAt &+ interval,
+        !isStopped.load(ordering: .relaxed)
       else {
         return
       }
-      page?.show(seen.servers, seen.messages)
-      show(seen.servers)
-      (seen.hasChanges, seen.shownAt, seen.messages) = (false, now, [])
+      page?.show(observed.servers, observed.messages)
+      show(observed.servers)
+      (observed.hasChanges, observed.shownAt, observed.messages) = (false, now, [])
     }
   }
 }
@@ -97,33 +97,31 @@ package final class ClusterMonitor: Sendable {
 extension LocalCluster {
   var views: [ServerView] { servers.map { view(of: $0) } }
 
-  /// One look at a server.
-  ///
-  /// - Parameter since: the place of the last of its messages that is known already.
+  /// Polls a server once, including any messages that it sent after `cursor`.
   func view(
-    of server: Int, using connections: ConnectionPool = ConnectionPool(), since place: Int? = nil
+    of server: Int, using connections: ConnectionPool = ConnectionPool(), since cursor: Int? = nil
   ) -> ServerView {
-    let (cut, slow) = networkFaults.withLock {
+    let (blocked, delay) = networkFaults.withLock {
       ($0.blockedPeers[server] ?? [], $0.delays[server] ?? 0)
     }
-    func seen(_ state: String, _ status: NodeStatus? = nil) -> ServerView {
-      ServerView(server: server, state: state, status: status, blockedPeers: cut, delay: slow)
+    func makeView(_ state: String, _ status: NodeStatus? = nil) -> ServerView {
+      ServerView(server: server, state: state, status: status, blockedPeers: blocked, delay: delay)
     }
     switch state(of: server) {
-    case .killed: return seen(isRemoved(server) ? "removed" : "killed")
-    case .paused: return seen("paused")
-    case .exited: return seen("ended")
-    case .starting: return seen("starting")
+    case .killed: return makeView(isRemoved(server) ? "removed" : "killed")
+    case .paused: return makeView("paused")
+    case .exited: return makeView("ended")
+    case .starting: return makeView("starting")
     case .running:
-      let query = "?entries=\(LivePage.maxFetchedEntries)" + (place.map { "&since=\($0)" } ?? "")
+      let query = "?entries=\(LivePage.maxFetchedEntries)" + (cursor.map { "&since=\($0)" } ?? "")
       if let status = NodeStatus.fetch(
         port: clientPorts[server - 1], using: connections, query: query)
       {
-        return seen(status.role, status)
+        return makeView(status.role, status)
       }
-      // It may have been killed between the two looks.
+      // It may have been killed during the request.
       return state(of: server) == .running
-        ? seen("silent") : view(of: server, using: connections, since: place)
+        ? makeView("silent") : view(of: server, using: connections, since: cursor)
     }
   }
 
@@ -132,27 +130,28 @@ extension LocalCluster {
     return NodeStatus.fetch(port: clientPorts[server - 1])
   }
 
-  /// What each server reports that runs and answers.
+  /// The statuses of all servers that are running and responding.
   package var statuses: [NodeStatus] { running.compactMap { status(of: $0) } }
 
-  /// The server that leads, and that a majority knows and can reach, itself included.
+  /// The leader that's recognized and reachable by a quorum, counting itself.
   var leader: NodeStatus? {
     let statuses = statuses
-    let cuts = networkFaults.withLock { $0.blockedPeers }
-    return statuses.filter(\.isLeader).first { leading in
-      // Servers of chapter 3 do not report the leader, but all report their vote.
-      let known = statuses.count {
-        $0.term == leading.term && ($0.leader ?? $0.votedFor) == leading.server
-          && leading.servers?.contains($0.server) != false
-          && cuts[leading.server]?.contains($0.server) != true
+    let blocked = networkFaults.withLock { $0.blockedPeers }
+    return statuses.filter(\.isLeader).first { candidate in
+      // Chapter 3's servers don't report the leader, but every server reports its vote.
+      let supporters = statuses.count {
+        $0.term == candidate.term && ($0.leader ?? $0.votedFor) == candidate.server
+          && candidate.servers?.contains($0.server) != false
+          && blocked[candidate.server]?.contains($0.server) != true
       }
-      return 2 * known > leading.servers?.count ?? plan.servers
+      return 2 * supporters > candidate.servers?.count ?? plan.servers
     }
   }
 
-  /// Waits for a leader that a majority knows; not where so many are down that there can be none.
-  func waitForLeader(timeout limit: Duration) async throws -> NodeStatus? {
-    let deadline = ContinuousClock.now + limit
+  /// Waits for a leader. Returns nil on timeout, or as soon as too few servers run to form a
+  /// quorum.
+  func waitForLeader(timeout: Duration) async throws -> NodeStatus? {
+    let deadline = ContinuousClock.now + timeout
     repeat {
       if let leader { return leader }
       if 2 * running.count <= members.count { return nil }
@@ -161,11 +160,11 @@ extension LocalCluster {
     return nil
   }
 
-  /// Waits for a leader while nothing is done to the servers.
+  /// Waits for a leader while no faults are being injected.
   ///
-  /// - Throws: `WorkbookError`, as soon as one of them ends by itself.
-  func expectLeader(timeout limit: Duration) async throws -> NodeStatus? {
-    let deadline = ContinuousClock.now + limit
+  /// - Throws: `WorkbookError` as soon as a server exits unexpectedly.
+  func expectLeader(timeout: Duration) async throws -> NodeStatus? {
+    let deadline = ContinuousClock.now + timeout
     repeat {
       try checkForUnexpectedExit()
       if let leader = try await waitForLeader(timeout: .milliseconds(100)) { return leader }
@@ -173,10 +172,8 @@ extension LocalCluster {
     return nil
   }
 
-  /// Checks that every server still runs that was not killed.
-  ///
-  /// - Throws: `WorkbookError` with the last words of one that has ended.
+  /// Throws a `WorkbookError` if a server has exited without being killed.
   func checkForUnexpectedExit() throws {
-    if let ended = unexpectedExits.withLock({ $0.first }) { throw WorkbookError(ended.message) }
+    if let exit = unexpectedExits.withLock({ $0.first }) { throw WorkbookError(exit.message) }
   }
 }

@@ -4,74 +4,72 @@ internal import Platform
 internal import Synchronization
 internal import Tracing
 
-/// The faults that can be done to servers.
+/// Fault injection.
 extension LocalCluster {
   package func kill(_ server: Int) async throws { try await kill([server]) }
 
-  /// Kills servers as `kill -9` does, as nearly at the same moment as can be, and waits until they
-  /// are gone. Only what they had saved survives.
-  func kill(_ several: [Int]) async throws {
-    for server in several {
+  /// Sends SIGKILL to the servers at nearly the same moment, and waits for them to exit.
+  func kill(_ servers: [Int]) async throws {
+    for server in servers {
       guard [.running, .paused].contains(state(of: server)) else {
-        throw WorkbookError("S\(server) is not running. `restart \(server)` starts it.")
+        throw WorkbookError("S\(server) isn't running. Use `restart \(server)` to start it.")
       }
     }
-    for server in several {
+    for server in servers {
       let child = processes.withLock { processes in
         processes[server - 1].state = .killed
         return processes[server - 1].child
       }
       child?.kill()
     }
-    for server in several { await waitForExit(server) }
+    for server in servers { await waitForExit(server) }
   }
 
-  /// Cuts the power of several servers in the middle of a sync: what `write` gives them is written,
-  /// and on no disk.
-  func failPower(_ several: [Int], while write: () -> Void) async throws {
-    for server in several {
+  /// Simulates a power failure during an fsync, so that nothing `write` sends reaches a disk.
+  func failPower(_ servers: [Int], while write: () -> Void) async throws {
+    for server in servers {
       try requireSuccess(
-        injectFault("sync", "", at: server), "S\(server) did not take it that its disk is slow")
+        injectFault("sync", "", at: server), "Can't stall the disk of S\(server)")
     }
     write()
-    try await kill(several)
+    try await kill(servers)
   }
 
   private func waitForExit(_ server: Int) async {
     await processes.withLock { $0[server - 1].task }?.value
   }
 
-  /// Starts a server that is down, on what it had saved.
+  /// Restarts a server from its persistent state.
   package func restart(_ server: Int) async throws {
     guard !isRemoved(server) else {
       throw WorkbookError(
-        "S\(server) was removed. `add` starts a new server, with a name of its own.")
+        "S\(server) was removed. Use `add` to start a server with a new ID.")
     }
     switch state(of: server) {
     case .killed, .exited: break
     case .starting, .running, .paused:
-      throw WorkbookError("S\(server) is running. `kill \(server)` comes first.")
+      throw WorkbookError("S\(server) is already running. Use `kill \(server)` first.")
     }
     await waitForExit(server)
     launch(server)
     try await waitUntilReady(server)
-    // A new process has no faults, and may be busy with a long log.
+    // A new process starts without network faults, and may still be replaying a long log.
     let hasFaults = networkFaults.withLock {
       $0.blockedPeers[server] != nil || $0.delays[server] != nil
     }
     if hasFaults { try applyNetworkFaults(to: server, timeout: plan.startTimeout) }
   }
 
-  /// Stops a server where it stands, as a machine does that swaps, or is moved.
+  /// Freezes a server, as heavy swapping or a VM migration would.
   func pause(_ server: Int) throws {
-    try transition(server, from: .running, to: .paused, orFailWith: "is not running") { $0.pause() }
+    try transition(server, from: .running, to: .paused, orFailWith: "isn't running") { $0.pause() }
     trace?.record(.paused, server)
   }
 
-  /// Lets a paused server go on. It does not know that time has passed.
+  /// Resumes a paused server, which is unaware that time has passed.
   func resume(_ server: Int) throws {
-    try transition(server, from: .paused, to: .running, orFailWith: "is not paused") {
-      // The server's own events come after this one in the trace.
+    try transition(server, from: .paused, to: .running, orFailWith: "isn't paused") {
+      // Record this first, so that it precedes the server's own events in the trace.
       trace?.record(.resumed, server)
       $0.resume()
     }
@@ -79,7 +77,7 @@ extension LocalCluster {
   }
 
   private func transition(
-    _ server: Int, from old: ProcessState, to new: ProcessState, orFailWith excuse: String,
+    _ server: Int, from old: ProcessState, to new: ProcessState, orFailWith problem: String,
     _ action: (RunningChild) -> Void
   ) throws {
     let child = processes.withLock { processes -> RunningChild? in
@@ -87,28 +85,30 @@ extension LocalCluster {
       processes[server - 1].state = new
       return processes[server - 1].child
     }
-    guard let child else { throw WorkbookError("S\(server) \(excuse).") }
+    guard let child else { throw WorkbookError("S\(server) \(problem).") }
     action(child)
   }
 
-  /// Cuts the network into groups. Servers of one group reach each other; a server that stands in
-  /// none reaches all. One group alone is cut off from all the others.
+  /// Partitions the network into groups.
+  ///
+  /// A server that isn't in any group can reach everyone. A single group is separated from all
+  /// other servers.
   func partition(_ groups: [[Int]]) throws {
     let named = Set(groups.joined())
     let groups = groups.count == 1 ? groups + [servers.filter { !named.contains($0) }] : groups
-    var cuts: [Int: Set<Int>] = [:]
+    var blocked: [Int: Set<Int>] = [:]
     for group in groups {
-      for server in group { cuts[server] = named.union(groups.joined()).subtracting(group) }
+      for server in group { blocked[server] = named.union(groups.joined()).subtracting(group) }
     }
     if !networkFaults.withLock({ $0.blockedPeers.isEmpty }) { trace?.record(.healed) }
-    networkFaults.withLock { [cuts] in $0.blockedPeers = cuts }
-    for (server, peers) in cuts.sorted(by: { $0.key < $1.key }) {
+    networkFaults.withLock { [blocked] in $0.blockedPeers = blocked }
+    for (server, peers) in blocked.sorted(by: { $0.key < $1.key }) {
       for peer in peers.sorted() { trace?.record(.cut, server, peer: peer) }
     }
     for server in running { try applyNetworkFaults(to: server) }
   }
 
-  /// Delays what a server sends to the others by so many milliseconds; 0 ends it.
+  /// Delays a server's messages to its peers. A delay of 0 removes the fault.
   package func slow(_ server: Int, by milliseconds: Int) throws {
     try requireRunning(server)
     networkFaults.withLock { $0.delays[server] = milliseconds == 0 ? nil : milliseconds }
@@ -116,49 +116,51 @@ extension LocalCluster {
     try applyNetworkFaults(to: server)
   }
 
-  /// Joins the network again, and ends every delay.
+  /// Removes all partitions and delays.
   func heal() throws {
-    let slow = networkFaults.withLock { ways in
-      defer { ways = NetworkFaults() }
-      return ways.delays.keys.sorted()
+    let delayed = networkFaults.withLock { faults in
+      defer { faults = NetworkFaults() }
+      return faults.delays.keys.sorted()
     }
-    for server in slow { trace?.record(.conditions, server, delay: 0) }
+    for server in delayed { trace?.record(.conditions, server, delay: 0) }
     trace?.record(.healed)
     for server in running { try applyNetworkFaults(to: server) }
   }
 
-  /// Has a server's election timer run out.
+  /// Fires a server's election timer.
   func elect(_ server: Int) throws {
     try requireRunning(server)
-    let reply = injectFault("elect", "", at: server)
-    if reply?.status == 409 {
+    let response = injectFault("elect", "", at: server)
+    if response?.status == 409 {
       throw WorkbookError(
-        "No election timer runs on S\(server). A leader has none: it is the others that wait to "
-          + "hear from it (§5.2).")
+        "S\(server)'s election timer isn't running. A leader doesn't have one; only the other "
+          + "servers do (§5.2).")
     }
-    try requireSuccess(reply, "S\(server) did not take it that its election timer has run out")
+    try requireSuccess(response, "Can't fire the election timer of S\(server)")
   }
 
   private func requireRunning(_ server: Int) throws {
     switch state(of: server) {
     case .running: break
-    case .paused: throw WorkbookError("S\(server) is paused. `resume \(server)` lets it go on.")
+    case .paused: throw WorkbookError("S\(server) is paused. Use `resume \(server)` first.")
     case .starting, .killed, .exited:
-      throw WorkbookError("S\(server) is not running. `restart \(server)` starts it.")
+      throw WorkbookError("S\(server) isn't running. Use `restart \(server)` to start it.")
     }
   }
 
-  /// Tells a server which servers to ignore, and how slow to be. One that is down or paused gets
-  /// this when it is back; until then, the servers on the other side of the cut ignore it.
+  /// Tells a server which peers to ignore and how long to delay its messages.
+  ///
+  /// A server that's down or paused is told when it returns. Until then, the servers on the other
+  /// side of the partition enforce it.
   private func applyNetworkFaults(to server: Int, timeout: Duration = .seconds(5)) throws {
     let (peers, delay) = networkFaults.withLock {
       ($0.blockedPeers[server] ?? [], $0.delays[server] ?? 0)
     }
     let list = peers.sorted().map(String.init).joined(separator: ",")
-    let complaint = "S\(server) did not take the change of its network"
+    let message = "Can't change the network faults of S\(server)"
     try requireSuccess(
-      injectFault("cut", "{\"peers\":[\(list)]}", at: server, timeout: timeout), complaint)
-    try requireSuccess(injectFault("slow", "{\"milliseconds\":\(delay)}", at: server), complaint)
+      injectFault("cut", "{\"peers\":[\(list)]}", at: server, timeout: timeout), message)
+    try requireSuccess(injectFault("slow", "{\"milliseconds\":\(delay)}", at: server), message)
   }
 
   private func injectFault(
@@ -169,14 +171,14 @@ extension LocalCluster {
       port: clientPorts[server - 1], timeout: timeout)
   }
 
-  private func requireSuccess(_ reply: NodeResponse?, _ complaint: String) throws {
-    guard reply?.status != 200 else { return }
+  private func requireSuccess(_ response: NodeResponse?, _ message: String) throws {
+    guard response?.status != 200 else { return }
     throw WorkbookError(
-      complaint + (reply.map { ": status \($0.status)." } ?? ": it does not answer."))
+      message + (response.map { ": status \($0.status)." } ?? ": it isn't responding."))
   }
 
-  /// Kills every server, and waits until all are gone. They need no time to end: what matters is
-  /// saved.
+  /// Kills every server and waits for them to exit. Their state is durable, so they don't need a
+  /// graceful shutdown.
   func stop() async {
     trace?.finish()
     let children = processes.withLock { processes in

@@ -5,21 +5,21 @@ internal import Platform
 internal import Server
 internal import Synchronization
 
-/// Servers that come and go, in chapter 10.
+/// Membership changes, for chapter 10.
 extension LocalCluster {
-  /// The servers that have not been removed.
+  /// The servers that haven't been removed.
   var members: [Int] { servers.filter { !isRemoved($0) } }
 
   func isRemoved(_ server: Int) -> Bool { processes.withLock { $0[server - 1].isRemoved } }
 
-  /// How long a change may take: a newcomer first copies the log.
+  /// How long a change may take, which includes copying the log to a new server.
   private static let changeTimeout = Duration.seconds(20)
 
   private static let barrier = KeyValue.Operation.compareAndSet(key: "", expected: "", value: "")
 
-  /// Starts a server with a new name and an empty disk, and has the cluster take it in.
+  /// Starts a server with a new ID and an empty disk, and adds it to the configuration.
   ///
-  /// A name is never given twice: a server that has lost its disk has forgotten what it promised.
+  /// IDs are never reused, because a server that lost its disk has forgotten its votes and entries.
   func add() async throws -> Int {
     let server = try await startSpare()
     try await addToConfiguration(server)
@@ -31,8 +31,7 @@ extension LocalCluster {
     guard plan.spares > 0 else { throw membershipUnsupported }
     guard servers.count < plan.servers + plan.spares else {
       throw WorkbookError(
-        "There have been \(servers.count) servers, and there are no more names. `quit` ends these, "
-          + "and then you can begin anew.")
+        "All \(servers.count) server IDs have been used. Type `quit`, then start a new cluster.")
     }
     let server = processes.withLock { processes in
       processes.append(ServerProcess())
@@ -55,25 +54,27 @@ extension LocalCluster {
     try Data().write(to: plan.folder.appendingPathComponent("removed-\(server)"))
   }
 
-  /// Has the cluster go on without a server, and ends that.
+  /// Removes a server from the configuration, and kills it.
   func remove(_ server: Int) async throws {
     guard plan.spares > 0 else { throw membershipUnsupported }
-    guard !isRemoved(server) else { throw WorkbookError("S\(server) was removed already.") }
-    guard members.count > 1 else { throw WorkbookError("S\(server) is the last one.") }
+    guard !isRemoved(server) else { throw WorkbookError("S\(server) was already removed.") }
+    guard members.count > 1 else {
+      throw WorkbookError("Can't remove S\(server), the last server.")
+    }
     let old = leader
     try await removeFromConfiguration(server)
     if [.running, .paused].contains(state(of: server)) { try await kill(server) }
     if let old, old.server == server { try await triggerElection(after: old.term) }
   }
 
-  /// The leader is gone for good, so its followers need not wait for their election timers.
+  /// Starts an election right away, since the removed leader is never coming back.
   ///
-  /// The timers elapse one by one, or the votes would be split. The first servers only forget their
-  /// leader: one can win when a majority has. So those with the longest logs come last.
+  /// Timers fire one at a time to avoid a split vote. The first few only make their servers forget
+  /// the old leader, and nobody can win until a quorum has, so the longest logs go last.
   private func triggerElection(after term: Int) async throws {
     for server in statuses.sorted(by: { $0.lastIndex ?? 0 < $1.lastIndex ?? 0 }).map(\.server) {
       guard statuses.allSatisfy({ $0.term <= term }) else { return }
-      // If this fails, the timer elapses by itself.
+      // If this fails, the timer will fire on its own.
       try? elect(server)
       try await Task.sleep(for: .milliseconds(20))
     }
@@ -81,51 +82,51 @@ extension LocalCluster {
 
   private var membershipUnsupported: WorkbookError {
     WorkbookError(
-      "Servers of chapter \(plan.chapter.number) neither come nor go: that is chapter 10, "
+      "Chapter \(plan.chapter.number) doesn't support membership changes. Use "
         + "`cluster --chapter 10`.")
   }
 
-  /// Asks for a change of the cluster until it is made.
+  /// Retries a membership change until it's committed.
   ///
-  /// - Parameter new: the list that is wanted in place of the present one.
-  private func changeConfiguration(_ new: ([Int]) -> [Int]) async throws {
+  /// - Parameter transform: Returns the desired configuration, given the current one.
+  private func changeConfiguration(_ transform: ([Int]) -> [Int]) async throws {
     let client = StoreClient(ports: clientPorts)
     let deadline = ContinuousClock.now + Self.changeTimeout
     var reason = "There is no leader."
     while ContinuousClock.now < deadline {
       try checkForUnexpectedExit()
-      if let present = leader?.servers {
-        let wanted = new(present)
-        // Once the list is in the leader's log, it's committed with the next entry. A read may not
-        // add one, so this is a write that changes nothing.
-        let reply =
-          wanted == present
+      if let current = leader?.servers {
+        let desired = transform(current)
+        // A configuration that's already in the leader's log commits with the next entry. Reads may
+        // bypass the log, so the barrier is a write that changes nothing.
+        let response =
+          desired == current
           ? client.attempt(Self.barrier, timeout: .seconds(2))
-          : client.attempt(ConfigurationRequest(wanted), timeout: .seconds(2))
-        if case .answered = reply { return }
-        reason = reply.reason ?? reason
+          : client.attempt(ConfigurationRequest(desired), timeout: .seconds(2))
+        if case .answered = response { return }
+        reason = response.reason ?? reason
         client.moveToNextServer()
       }
       try await Task.sleep(for: .milliseconds(20))
     }
     throw WorkbookError(
-      "The cluster did not change within \(ResultFormatter.describe(Self.changeTimeout)). \(reason)"
-    )
+      "The membership change didn't finish within "
+        + "\(ResultFormatter.describe(Self.changeTimeout)). \(reason)")
   }
 }
 
 extension LocalCluster.Plan {
-  /// The first servers, and those that were added and removed in a run whose folder is kept.
+  /// The initial servers, plus any added or removed in an earlier run whose data was kept.
   var existingProcesses: [LocalCluster.ServerProcess] {
-    func has(_ name: String) -> Bool {
+    func exists(_ name: String) -> Bool {
       FileManager.default.fileExists(atPath: folder.appendingPathComponent(name).path)
     }
-    let count = (servers...servers + spares).last { has("S\($0)") } ?? servers
-    return (1...count).map { LocalCluster.ServerProcess(isRemoved: has("removed-\($0)")) }
+    let count = (servers...servers + spares).last { exists("S\($0)") } ?? servers
+    return (1...count).map { LocalCluster.ServerProcess(isRemoved: exists("removed-\($0)")) }
   }
 }
 
-/// Asks for a cluster of these servers.
+/// A request to change the configuration to the given servers.
 private struct ConfigurationRequest: StoreRequest {
   let redisArguments: [String]
 

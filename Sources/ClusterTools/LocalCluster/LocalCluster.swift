@@ -6,26 +6,26 @@ internal import Platform
 internal import Synchronization
 internal import Tracing
 
-/// Servers as processes of their own on this machine, and what can be done to them.
+/// A cluster of server processes on this machine.
 ///
-/// They end with this process, however it ends: each watches a pipe that closes with it, and one
-/// that is paused is woken by the system to be ended (SIGHUP to an orphaned group).
+/// The servers never outlive this process. Each watches a pipe that closes when this process exits,
+/// and a paused server gets the SIGHUP that the system sends to an orphaned process group.
 package final class LocalCluster: Sendable {
-  /// What is to be started.
+  /// The settings for starting a cluster.
   package struct Plan: Sendable {
     package let chapter: Chapter
     package let target: GradingTarget
     package let servers: Int
-    /// The folder that holds each server's own folder, with what it saves.
+    /// The parent of each server's data folder.
     package let folder: URL
     package let root: URL
     /// Whether the servers write traces.
     var isTraced = false
-    /// Whether a server that goes down loses what it has not synced, as in a power cut.
+    /// Whether a killed server loses its unsynced writes, as in a power failure.
     var simulatesPowerFailure = false
-    /// Whether the last server is not started with the others.
+    /// Whether the last server stays down when the others start.
     package var holdsBackLastServer = false
-    /// How long a server may take to start; it reads its whole log first.
+    /// How long a server may take to start, which includes reading its whole log.
     var startTimeout = Duration.seconds(30)
 
     package init(
@@ -41,7 +41,7 @@ package final class LocalCluster: Sendable {
       self.holdsBackLastServer = holdsBackLastServer
     }
 
-    /// How many more may join later, in a chapter whose servers come and go.
+    /// The number of servers that can join later, in chapters with membership changes.
     var spares: Int { Curriculum.withMembership.contains(chapter) ? 20 - servers : 0 }
   }
 
@@ -50,61 +50,59 @@ package final class LocalCluster: Sendable {
     case exited(ServerExit)
   }
 
-  /// The time after which a follower stands for election, and a leader's pace. Both are handed to
-  /// the servers, so that code which waits for an election knows how long one takes.
+  /// Passed to the servers along with `heartbeatInterval`, so that code waiting for an election
+  /// knows how long one takes.
   static let electionTimeout: ClosedRange<Duration> = .milliseconds(300) ... .milliseconds(600)
   static let heartbeatInterval = Duration.milliseconds(75)
 
-  /// One server: its ports, and its present process or the last one.
+  /// A server's current or most recent process.
   struct ServerProcess {
     var state = ProcessState.killed
-    /// Whether the cluster has removed it.
+    /// Whether it has been removed from the configuration.
     var isRemoved = false
-    /// Nil while no process runs.
     var child: RunningChild?
     /// The last lines of its output.
     var lines: [String] = []
-    /// Ends when the process has ended.
+    /// Finishes when the process exits.
     var task: Task<Void, Never>?
   }
 
   package let plan: Plan
   private let program: ChapterProgram
   let processes: Mutex<[ServerProcess]>
-  /// What is wrong with the network.
+
   struct NetworkFaults {
-    /// Which servers each one is cut off from.
+    /// The peers that each server can't reach.
     var blockedPeers: [Int: Set<Int>] = [:]
-    /// By how many milliseconds what a server sends is delayed.
+    /// The delay of each server's outgoing messages in milliseconds.
     var delays: [Int: Int] = [:]
   }
 
   let networkFaults = Mutex(NetworkFaults())
   private let onExit: @Sendable (ServerExit) -> Void
-  /// The trace of what happens, if one is wanted.
   let trace: LocalClusterTrace?
-  /// Keeps the folder for this fleet until all its servers are gone.
+  /// Reserves the folder until all the servers have exited.
   let lock: Mutex<FileLock?>
 
-  /// The ports of all servers that there may be: for the others, and for clients.
+  /// The ports of all servers, including spares.
   private let ports: [(peer: Int, client: Int)]
 
-  /// All servers that there have been so far.
+  /// Every server so far, including removed ones.
   var servers: ClosedRange<Int> { 1...processes.withLock { $0.count } }
   package var clientPorts: [Int] { servers.map { ports[$0 - 1].client } }
 
   /// The client ports of all servers, including spares that haven't started yet.
   var allClientPorts: [Int] { ports.map(\.client) }
 
-  /// The client ports of so many servers, whether they are there yet or not.
+  /// Returns the client ports of the first `count` servers, whether or not they've started.
   func clientPorts(ofFirst count: Int) -> [Int] { ports.prefix(count).map(\.client) }
 
   /// Prepares the servers without starting them.
   ///
   /// - Parameters:
-  ///   - keeps: whether they go on with what an earlier fleet left in the folder.
-  ///   - tell: called with a server that ends by itself.
-  /// - Throws: `WorkbookError`, where another fleet uses the folder, or there are no free ports.
+  ///   - keepingData: Whether to reuse the data that an earlier cluster left in the folder.
+  ///   - onExit: Called when a server exits unexpectedly.
+  /// - Throws: `WorkbookError` if another cluster is using the folder, or too few ports are free.
   package init(
     _ plan: Plan, runner: URL, plugin: URL? = nil, keepingData: Bool = false,
     onExit: @escaping @Sendable (ServerExit) -> Void = { _ in }
@@ -121,65 +119,65 @@ package final class LocalCluster: Sendable {
     program = ChapterProgram(executable: runner, plugin: copy)
     trace =
       plan.isTraced ? try LocalClusterTrace(plan.folder.appendingPathComponent("traces")) : nil
-    var chance = SystemRandomNumberGenerator()
+    var rng = SystemRandomNumberGenerator()
     let count = plan.servers + plan.spares
-    guard let ports = LoopbackPort.allocate(2 * count, using: &chance) else {
-      throw WorkbookError("This machine has no \(2 * count) free ports between 20000 and 32000.")
+    guard let ports = LoopbackPort.allocate(2 * count, using: &rng) else {
+      throw WorkbookError("Can't find \(2 * count) free ports between 20000 and 32000.")
     }
     self.ports = (0..<count).map { (peer: ports[2 * $0], client: ports[2 * $0 + 1]) }
     processes = Mutex(plan.existingProcesses)
   }
 
-  /// Takes the folder for this fleet, and empties it unless it is to be kept.
+  /// Locks the folder, and empties it unless its data is to be kept.
   private static func prepareFolder(for plan: Plan, keepingData: Bool) throws -> FileLock {
     let manager = FileManager.default
-    let note = plan.folder.appendingPathComponent("servers")
+    let marker = plan.folder.appendingPathComponent("servers")
     let text = "chapter \(plan.chapter.number), \(plan.servers) servers\n"
     do {
       try manager.createDirectory(at: plan.folder, withIntermediateDirectories: true)
       guard let lock = try FileLock(plan.folder.appendingPathComponent("lock")) else {
         throw WorkbookError(
-          "Servers of another run use \(plan.folder.path) at the moment. End it first.")
+          "Another cluster is using \(plan.folder.path). Stop it first.")
       }
-      let before = try? String(contentsOf: note, encoding: .utf8)
-      if keepingData, let before, before != text {
+      let previous = try? String(contentsOf: marker, encoding: .utf8)
+      if keepingData, let previous, previous != text {
         throw WorkbookError(
-          "\(plan.folder.path) holds the logs of \(before.dropLast()). Servers that come or go "
-            + "between two starts could elect two leaders (§6). Leave --keep out to begin anew.")
+          "\(plan.folder.path) holds the logs for \(previous.dropLast()). Changing the servers "
+            + "between runs could elect two leaders (§6). Omit --keep to start from scratch.")
       }
       if !keepingData {
         for name in try manager.contentsOfDirectory(atPath: plan.folder.path) where name != "lock" {
           try manager.removeItem(at: plan.folder.appendingPathComponent(name))
         }
       }
-      try Data(text.utf8).write(to: note)
+      try Data(text.utf8).write(to: marker)
       return lock
-    } catch let trouble as WorkbookError {
-      throw trouble
+    } catch let error as WorkbookError {
+      throw error
     } catch {
       throw WorkbookError(
-        "\(plan.folder.path) cannot be written: the folder may be read-only, or the disk full.")
+        "Can't write to \(plan.folder.path). It may be read-only, or the disk may be full.")
     }
   }
 
-  /// Starts the servers, and waits until each can be reached.
+  /// Starts the servers, and waits until they're all reachable.
   ///
-  /// - Throws: `WorkbookError` with the server's own sentence, where one cannot start.
+  /// - Throws: `WorkbookError` with the server's own message if one fails to start.
   func start() async throws {
-    let present = members.dropLast(plan.holdsBackLastServer ? 1 : 0)
-    for server in present { launch(server) }
-    for server in present { try await waitUntilReady(server) }
+    let initial = members.dropLast(plan.holdsBackLastServer ? 1 : 0)
+    for server in initial { launch(server) }
+    for server in initial { try await waitUntilReady(server) }
   }
 
   func state(of server: Int) -> ProcessState { processes.withLock { $0[server - 1].state } }
 
-  /// The servers that have not been killed or stopped.
+  /// The servers that are up and not paused.
   package var running: [Int] { servers.filter { state(of: $0) == .running } }
 
-  /// What the servers that ended by themselves left behind, the first one's first.
+  /// The servers that exited without being killed, earliest first.
   let unexpectedExits = Mutex<[ServerExit]>([])
 
-  // MARK: - A process
+  // MARK: - Processes
 
   func launch(_ server: Int) {
     let child = program.process(arguments(for: server), environment: Self.environment)
@@ -192,12 +190,12 @@ package final class LocalCluster: Sendable {
 
   private static let environment: [String: String] = {
     var environment = StepRunner.environment
-    // Hashes differ from server to server, as they do on real machines: no server may rely on them.
+    // Give each server its own hash seed, as in production, so that none can rely on hash order.
     environment["SWIFT_DETERMINISTIC_HASHING"] = nil
-    // With a thousand clients, a server spends a fifth of its time less if the allocator of Linux
-    // may keep more free pieces at hand. Other systems do not know this variable.
+    // A larger glibc thread cache saves a fifth of a server's time with a thousand clients. Other
+    // systems ignore this variable.
     let allocator = ["GLIBC_TUNABLES": "glibc.malloc.tcache_count=4000"]
-    return environment.merging(allocator) { own, _ in own }
+    return environment.merging(allocator) { existing, _ in existing }
   }()
 
   private func arguments(for server: Int) -> [String] {
@@ -218,39 +216,39 @@ package final class LocalCluster: Sendable {
       + (plan.simulatesPowerFailure ? ["--power-cuts"] : []) + (trace?.arguments(for: server) ?? [])
   }
 
-  /// One life of a server, from its start to its end.
+  /// Runs one incarnation of a server, and records how it ended.
   private func supervise(_ server: Int, _ child: ChildProcess) async {
-    let end: ExitStatus
+    let status: ExitStatus
     do {
-      end = try await child.run { running in
-        let isWanted = self.processes.withLock { processes in
+      status = try await child.run { running in
+        let shouldRun = self.processes.withLock { processes in
           processes[server - 1].child = running
           return processes[server - 1].state != .killed
         }
-        if !isWanted { running.kill() }
+        if !shouldRun { running.kill() }
       } onLine: { line in
         self.handleOutput(line, from: server)
       }
     } catch {
-      handleOutput("the process cannot be started: \(error)", from: server)
-      end = .exited(1)
+      handleOutput("can't start the process: \(error)", from: server)
+      status = .exited(1)
     }
     trace?.record(.crashed, server)
-    let ended = processes.withLock { processes -> ServerExit? in
+    let exit = processes.withLock { processes -> ServerExit? in
       processes[server - 1].child = nil
       guard processes[server - 1].state != .killed else { return nil }
-      let ended = ServerExit(
-        server, status: end, lines: processes[server - 1].lines, root: plan.root,
+      let exit = ServerExit(
+        server, status: status, lines: processes[server - 1].lines, root: plan.root,
         chapter: plan.chapter)
-      processes[server - 1].state = .exited(ended)
-      return ended
+      processes[server - 1].state = .exited(exit)
+      return exit
     }
-    guard let ended else { return }
-    unexpectedExits.withLock { $0.append(ended) }
-    onExit(ended)
+    guard let exit else { return }
+    unexpectedExits.withLock { $0.append(exit) }
+    onExit(exit)
   }
 
-  /// How many lines of a server's output are kept: they say why it ended, if it does.
+  /// The number of output lines to keep for explaining an unexpected exit.
   private static let maxOutputLines = 200
 
   private func handleOutput(_ line: String, from server: Int) {
@@ -271,12 +269,11 @@ package final class LocalCluster: Sendable {
     while ContinuousClock.now < deadline {
       switch state(of: server) {
       case .running: return
-      case .exited(let ended): throw WorkbookError(ended.message)
+      case .exited(let exit): throw WorkbookError(exit.message)
       case .starting, .paused, .killed: try await Task.sleep(for: .milliseconds(5))
       }
     }
     throw WorkbookError(
-      "S\(server) does not start: it has said nothing for "
-        + "\(ResultFormatter.describe(plan.startTimeout)).")
+      "S\(server) didn't start within \(ResultFormatter.describe(plan.startTimeout)).")
   }
 }

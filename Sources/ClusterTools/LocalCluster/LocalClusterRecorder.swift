@@ -5,76 +5,76 @@ internal import Grading
 internal import Platform
 internal import Tracing
 
-/// Writes what happens in a fleet to the files that the options name: as a trace, and as a picture.
+/// Writes a cluster's run to the files named by `--trace` and `--html`.
 struct LocalClusterRecorder {
   private let trace, page: URL?
   private let context: CommandContext
 
-  /// How many events a picture has at most: the last ones.
+  /// The HTML page shows only this many of the most recent events.
   private static let maxPageEvents = 50_000
 
-  /// - Throws: `WorkbookError`, where a file cannot be written: it is better to know before the run.
-  init(_ arguments: Arguments, in surroundings: CommandContext) throws {
+  /// Checks up front that the files are writable, so that a long run isn't wasted.
+  init(_ arguments: Arguments, in context: CommandContext) throws {
     func file(_ option: String) throws -> URL? {
       guard let path = arguments.values[option] else { return nil }
       let file = URL(fileURLWithPath: path)
       guard FileManager.default.isWritableFile(atPath: file.deletingLastPathComponent().path) else {
-        throw WorkbookError("\(path) cannot be written: the folder is missing, or read-only.")
+        throw WorkbookError("Can't write \(path). Its folder is missing or read-only.")
       }
       return file
     }
     trace = try file("--trace")
     page = try file("--html")
-    self.context = surroundings
+    self.context = context
   }
 
-  /// Runs the servers, and writes afterwards what happened, whatever came of it.
+  /// Runs the cluster, then writes the files, even if `body` throws.
   ///
-  /// - Throws: `CancellationError` after the first Ctrl-C, which ends the servers and not yet this
-  ///   process.
+  /// - Throws: `CancellationError` after the first Ctrl-C, which stops the servers but lets this
+  ///   process finish writing.
   func run<Result: Sendable>(
-    _ fleet: LocalCluster, seed: UInt64? = nil, isQuiet: Bool = false,
+    _ cluster: LocalCluster, seed: UInt64? = nil, isQuiet: Bool = false,
     _ body: @escaping @Sendable () async throws -> Result
   ) async throws -> Result {
-    let work = Task { try await fleet.run(body) }
-    if fleet.plan.isTraced { Interrupts.interceptNext { work.cancel() } }
-    let result = await work.result
+    let task = Task { try await cluster.run(body) }
+    if cluster.plan.isTraced { Interrupts.interceptNext { task.cancel() } }
+    let result = await task.result
     Interrupts.interceptNext(nil)
     do {
-      try await write(fleet, seed, isQuiet)
+      try await write(cluster, seed, isQuiet)
     } catch {
-      // An error of the run comes before an error in writing its trace. Ctrl-C is not an error.
-      if !work.isCancelled { _ = try result.get() }
+      // The run's own error takes priority over a failure to write, unless it was just Ctrl-C.
+      if !task.isCancelled { _ = try result.get() }
       throw error
     }
-    if work.isCancelled { throw CancellationError() }
+    if task.isCancelled { throw CancellationError() }
     return try result.get()
   }
 
-  private func write(_ fleet: LocalCluster, _ seed: UInt64?, _ isQuiet: Bool) async throws {
-    guard let written = fleet.trace else { return }
-    let writing = ProgressIndicator("writing what happened …", on: context.console)
-    defer { writing.end() }
+  private func write(_ cluster: LocalCluster, _ seed: UInt64?, _ isQuiet: Bool) async throws {
+    guard let clusterTrace = cluster.trace else { return }
+    let progress = ProgressIndicator("writing the trace …", on: context.console)
+    defer { progress.end() }
     let header = Trace.Header(
-      chapter: fleet.plan.chapter.number, servers: fleet.servers.count, seed: seed,
-      scenario: "\(fleet.servers.count) servers as processes")
-    let whole = try written.merged(header)
-    if let trace { try whole.jsonLines.write(toPath: trace.path) }
-    if let page { try TracePage(of: whole.tail(Self.maxPageEvents)).html.write(toPath: page.path) }
+      chapter: cluster.plan.chapter.number, servers: cluster.servers.count, seed: seed,
+      scenario: "\(cluster.servers.count) server processes")
+    let merged = try clusterTrace.merged(header)
+    if let trace { try merged.jsonLines.write(toPath: trace.path) }
+    if let page { try TracePage(of: merged.tail(Self.maxPageEvents)).html.write(toPath: page.path) }
     guard !isQuiet else { return }
     if let trace {
       context.console.writeWrapped(
-        "\(whole.events.count) events are in \(trace.lastPathComponent).")
+        "Wrote \(merged.events.count) events to \(trace.lastPathComponent).")
     }
     if let page { await context.show(page, opening: false) }
   }
 }
 
 extension Data {
-  /// - Throws: `WorkbookError`, where the file cannot be written.
+  /// Writes the data atomically, and throws a readable `WorkbookError` on failure.
   func write(toPath path: String) throws {
     do { try write(to: URL(fileURLWithPath: path), options: .atomic) } catch {
-      throw WorkbookError("\(path) cannot be written: the folder may be missing, or the disk full.")
+      throw WorkbookError("Can't write \(path). Its folder may be missing, or the disk full.")
     }
   }
 }

@@ -5,18 +5,16 @@ internal import Raft
 internal import Synchronization
 internal import Tracing
 
-/// The trace of a fleet: each server writes what it saw, and this notes what was done to the
-/// servers.
+/// The trace of a local cluster, merged from each server's own trace and the injected faults.
 ///
-/// All processes of a machine have one clock, so that what they wrote can be put in order.
+/// All the processes share the machine's monotonic clock, so their events can be sorted by time.
 final class LocalClusterTrace: Sendable {
-  /// Time 0, as `MonotonicClock` counts.
+  /// The `MonotonicClock` reading that corresponds to time 0.
   let start = MonotonicClock.nanoseconds
   private let folder: URL
   private let state = Mutex<(events: [Trace.Event], files: [URL], isOver: Bool)>(([], [], false))
 
-  /// - Parameter folder: for the servers' files; what is there is removed.
-  /// - Throws: `WorkbookError`, where it cannot be written.
+  /// Creates an empty folder for the servers' trace files, deleting anything that was there.
   init(_ folder: URL) throws {
     self.folder = folder
     do {
@@ -24,53 +22,52 @@ final class LocalClusterTrace: Sendable {
       try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
     } catch {
       throw WorkbookError(
-        "\(folder.path) cannot be written: it may be read-only, or the disk full.")
+        "Can't write to \(folder.path). It may be read-only, or the disk may be full.")
     }
   }
 
-  /// The file for a server's next life.
+  /// Returns a new file for a server's next incarnation.
   func file(for server: Int) -> URL {
-    state.withLock { noted in
-      let file = folder.appendingPathComponent("S\(server)-\(noted.files.count + 1).jsonl")
-      noted.files.append(file)
+    state.withLock { state in
+      let file = folder.appendingPathComponent("S\(server)-\(state.files.count + 1).jsonl")
+      state.files.append(file)
       return file
     }
   }
 
-  /// The arguments that have a server write that file.
+  /// Returns the arguments that make a server write its trace to a new file.
   func arguments(for server: Int) -> [String] {
     ["--trace", file(for: server).path, "--trace-start", "\(start)"]
   }
 
-  /// Notes what was done to a server, or to the network.
+  /// Records a fault or a recovery.
   ///
-  /// - Parameter delay: how much later everything arrives that the server sends, where that has
-  ///   changed, in nanoseconds.
+  /// - Parameter delay: The server's new outgoing delay in nanoseconds, if that's what changed.
   func record(
     _ kind: Trace.Kind, _ server: Int? = nil, peer: Int? = nil, delay: Int64? = nil
   ) {
-    state.withLock { noted in
-      guard !noted.isOver else { return }
+    state.withLock { state in
+      guard !state.isOver else { return }
       var event = Trace.Event(
         at: MonotonicClock.nanoseconds - start, kind, server.map(ServerID.init(_:)),
         peer: peer.map(ServerID.init(_:)))
       event.delay = delay
       if let id = event.server, let delay { event.sentence = Trace.describeDelay(id, by: delay) }
-      noted.events.append(event)
+      state.events.append(event)
     }
   }
 
-  /// From here on, the end of a server belongs to the end of the run, and is not noted.
+  /// Stops recording, so that the final shutdown doesn't appear as a series of crashes.
   func finish() { state.withLock { $0.isOver = true } }
 
-  /// All that was written, in one.
+  /// Merges all the recorded events into one trace.
   ///
-  /// - Throws: `WorkbookError`, where a server's file cannot be read.
+  /// - Throws: `WorkbookError` if a server's file is malformed.
   func merged(_ header: Trace.Header) throws -> Trace {
-    let (noted, files) = state.withLock { ($0.events, $0.files) }
-    var events = noted
+    let (faults, files) = state.withLock { ($0.events, $0.files) }
+    var events = faults
     for file in files {
-      // A server that was killed at once has not begun its file, or not ended the first line.
+      // A server that was killed right away may not have written a complete line.
       guard let data = try? Data(contentsOf: file), data.contains(UInt8(ascii: "\n")) else {
         continue
       }
@@ -80,19 +77,20 @@ final class LocalClusterTrace: Sendable {
         throw WorkbookError("\(file.path): \(error)")
       }
     }
-    // What happened at the same time stays in the order in which one of them wrote it.
+    // Simultaneous events keep the order in which they were written.
     let order = events.indices.sorted { (events[$0].time, $0) < (events[$1].time, $1) }
     return Trace(header: header, events: MergedMessages(order.map { events[$0] }).events)
   }
 }
 
-/// Completes the messages of a merged trace: each that arrived was also sent, and each that was
-/// sent arrives, is lost, or is still on its way at the end. Servers that were killed could not
-/// write their last events.
+/// Fills in the message events that killed servers had no chance to write.
+///
+/// Afterward, every delivered message was also sent, and every sent message is delivered, lost, or
+/// still in flight at the end.
 private struct MergedMessages {
   private(set) var events: [Trace.Event] = []
   private var sent: Set<Int> = []
-  /// Where messages are that never arrive.
+  /// The link of each message that never arrives and hasn't been marked as lost yet.
   private var undelivered: [Int: Link] = [:]
   private var blockedLinks: Set<Link> = []
   private var down: Set<ServerID> = []
@@ -117,7 +115,7 @@ private struct MergedMessages {
       addMissingSend(for: event)
       (event.message, event.answers) = (nil, nil)
     case .lost:
-      // Where a killed server never wrote that it sent a message, its loss is left out as well.
+      // Skip the loss of a message whose send was never recorded.
       guard let number = event.number, sent.contains(number) else { return }
     case .cut:
       if let from = event.server, let to = event.peer {
@@ -137,24 +135,24 @@ private struct MergedMessages {
     if [.sent, .cut, .crashed].contains(event.kind) { addLosses(at: event.time) }
   }
 
-  /// Adds the event of sending, where a killed server could not write it.
+  /// Adds a send event if the sender was killed before it could write one.
   private mutating func addMissingSend(for event: Trace.Event) {
     guard let number = event.number, let sender = event.peer, let message = event.message,
       sent.insert(number).inserted
     else { return }
-    var sending = Trace.Event(
+    var send = Trace.Event(
       at: event.time, .sent, sender, peer: event.server, number: number)
-    (sending.message, sending.answers) = (message, event.answers)
-    events.append(sending)
+    (send.message, send.answers) = (message, event.answers)
+    events.append(send)
   }
 
-  /// Adds the loss of messages that cannot arrive any more after this event.
+  /// Marks messages as lost if a partition or crash now keeps them from arriving.
   private mutating func addLosses(at time: Int64) {
-    for (number, way) in undelivered.sorted(by: { $0.key < $1.key }) {
-      let isCut = blockedLinks.contains(way)
-      guard isCut || down.contains(way.from) || down.contains(way.to) else { continue }
+    for (number, link) in undelivered.sorted(by: { $0.key < $1.key }) {
+      let isCut = blockedLinks.contains(link)
+      guard isCut || down.contains(link.from) || down.contains(link.to) else { continue }
       undelivered[number] = nil
-      var event = Trace.Event(at: time, .lost, way.to, peer: way.from, number: number)
+      var event = Trace.Event(at: time, .lost, link.to, peer: link.from, number: number)
       event.word = isCut ? "cut" : "down"
       events.append(event)
     }

@@ -1,6 +1,6 @@
 internal import Foundation
 
-/// What a server reports of itself.
+/// A server's response to `GET /status`.
 package struct NodeStatus: Hashable, Decodable {
   struct Entry: Hashable, Decodable {
     let index: Int
@@ -8,21 +8,19 @@ package struct NodeStatus: Hashable, Decodable {
     let command: String
   }
 
-  /// What its disk has been asked to do, and how long that took.
+  /// Disk statistics.
   package struct Storage: Hashable, Decodable {
     package let fsyncs: Int
-    /// "mean" and "longest".
+    /// The "mean" and "longest" fsync times.
     package let fsyncMilliseconds: [String: Double]
   }
 
-  /// What stands in for the beginning of its log.
   package struct Snapshot: Hashable, Decodable {
     let lastIncludedIndex: Int
     package let bytes: Int
   }
 
-  /// A timer that runs: when it elapses, on the clock of this machine, and after how long a run;
-  /// in nanoseconds.
+  /// A running timer's deadline on the monotonic clock and its full duration, in nanoseconds.
   struct Timer: Hashable, Decodable {
     let due: Int64
     let period: Int64
@@ -33,12 +31,12 @@ package struct NodeStatus: Hashable, Decodable {
     let id: Int
     let from: Int
     let to: Int
-    /// By the paper's name: of the request, also where it is the reply to one.
+    /// The paper's name for the RPC. A reply has the same kind as its request.
     let kind: String
     let reply: Bool
     let term: Int
     let lost: Bool
-    /// The last entry in the snapshot that it brings.
+    /// The last index of the snapshot that it carries, if any.
     var snapshotIndex: Int?
   }
 
@@ -47,37 +45,37 @@ package struct NodeStatus: Hashable, Decodable {
   package let term: Int
   var votedFor: Int?
   var leader: Int?
-  // A server of chapter 3 has no log.
+  // Chapter 3's servers have no log.
   var commitIndex: Int?
   package var lastApplied: Int?
   package var lastIndex: Int?
   var log: [Entry]?
   package var snapshot: Snapshot?
-  /// The servers that the cluster has, where these come and go.
+  /// The configuration, in chapters with membership changes.
   var servers: [Int]?
   package var storage: Storage?
-  /// The most memory that it has had at once, in bytes.
+  /// The peak memory use in bytes.
   package var memory: Int?
-  /// The election timer, where it runs.
+  /// The election timer, if it's running.
   var timer: Timer?
-  /// The place of its last message among all that it has sent; and the messages behind the place
-  /// that was asked for.
+  /// A cursor for the last message sent, to pass as `since` in the next request.
   var sent: Int?
+  /// The messages sent after the `since` cursor.
   var messages: [Message]?
 
   package var isLeader: Bool { role == "leader" }
 
-  /// Asks the server at `port`; nil where it does not answer in time.
+  /// Fetches the status of the server at `port`, or returns nil if it doesn't respond in time.
   static func fetch(
     port: Int, using connections: ConnectionPool = ConnectionPool(), query: String = "",
     timeout: Duration = .seconds(1)
   ) -> NodeStatus? {
-    let reply = connections.request("GET", "/status" + query, port: port, timeout: timeout)
-    guard let reply, reply.status == 200 else { return nil }
-    return try? JSONDecoder().decode(NodeStatus.self, from: reply.body)
+    let response = connections.request("GET", "/status" + query, port: port, timeout: timeout)
+    guard let response, response.status == 200 else { return nil }
+    return try? JSONDecoder().decode(NodeStatus.self, from: response.body)
   }
 
-  /// Every entry of the server's log, page by page; nil where it does not answer.
+  /// Fetches a server's whole log one page at a time, or returns nil if it doesn't respond.
   static func fetchLog(port: Int) -> [Entry]? {
     let connections = ConnectionPool()
     var entries: [Entry] = []

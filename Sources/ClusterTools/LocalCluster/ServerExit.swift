@@ -4,22 +4,22 @@ internal import Foundation
 internal import Grading
 internal import Platform
 
-/// A server that ended by itself, in a sentence.
+/// A description of a server that exited unexpectedly.
 package struct ServerExit: Hashable, Sendable {
   let message: String
-  /// Whether it came to a place where nothing is written yet.
+  /// Whether it reached a step that isn't implemented yet.
   let isUnimplemented: Bool
 
-  /// - Parameter lines: what the process wrote, the last of it.
+  /// Explains an exit from the process's status and its last lines of output.
   init(_ server: Int, status: ExitStatus, lines: [String], root: URL, chapter: Chapter? = nil) {
     let last = (lines.last { !$0.isEmpty } ?? "").shorteningPaths(below: root)
     isUnimplemented = status == .exited(3)
     switch status {
-    case .exited(3): message = "S\(server) ended: \(last)."
-    case .exited(0): message = "S\(server) was asked to end, and ended."
+    case .exited(3): message = "S\(server) exited: \(last)."
+    case .exited(0): message = "S\(server) shut down on request."
     case .exited(let code) where !Self.isCrash(lines):
       message =
-        last.isEmpty ? "S\(server) ended with exit code \(code)." : "S\(server) ended: \(last)"
+        last.isEmpty ? "S\(server) exited with code \(code)." : "S\(server) exited: \(last)"
     case .exited, .signaled, .timedOut:
       var signal: Int32?
       if case .signaled(let number) = status { signal = number }
@@ -27,8 +27,8 @@ package struct ServerExit: Hashable, Sendable {
         lines.joined(separator: "\n"), signal: signal,
         paths: (chapter.map { [$0] } ?? Curriculum.chapters).flatMap { $0.paths + $0.solutionPaths }
       )
-      let place = log.position.map { " (\($0))" } ?? ""
-      message = "S\(server) crashed: \(log.reason)\(place)."
+      let location = log.position.map { " (\($0))" } ?? ""
+      message = "S\(server) crashed: \(log.reason)\(location)."
     }
   }
 

@@ -2,22 +2,21 @@ internal import Grading
 internal import Platform
 internal import Server
 
-/// What is to be seen of a server from outside.
+/// A server's state as observed from outside.
 package struct ServerView: Hashable {
   let server: Int
-  /// "leader", "follower", "candidate"; or "killed", "paused", "ended", "silent".
+  /// Its role, or else "starting", "killed", "removed", "paused", "ended" or "silent".
   let state: String
-  /// What it reports, where it answers.
+  /// Its status, if it responded.
   var status: NodeStatus?
-  /// The servers that it is cut off from.
   var blockedPeers: Set<Int> = []
-  /// By how many milliseconds what it sends is delayed.
+  /// The delay of its outgoing messages in milliseconds.
   var delay = 0
 
-  /// Whether it is in its own list of the cluster's servers; nil where these do not change.
+  /// Whether it's in its own configuration, or nil in chapters without membership changes.
   private var isMember: Bool? { status?.servers?.contains(server) }
 
-  /// Its row for a program. Every key is there in every row.
+  /// The view as JSON. Every key is always present.
   var json: JSON {
     .object([
       ("applied", JSON(status?.lastApplied)), ("commit", JSON(status?.commitIndex)),
@@ -28,7 +27,7 @@ package struct ServerView: Hashable {
 
   fileprivate func row(style: TextStyle) -> String {
     let state = state.padded(to: 10)
-    let painted =
+    let styled =
       switch self.state {
       case "leader": style.success(state)
       case "follower", "candidate": state
@@ -36,15 +35,14 @@ package struct ServerView: Hashable {
       }
     let numbers = [status?.term, status?.commitIndex, status?.lastApplied, status?.lastIndex]
       .map { ($0.map(String.init) ?? "–").rightAligned(to: 9) }.joined()
-    let note = isMember == false ? "   gets the log, and has no vote" : ""
-    return "  " + "S\(server)".padded(to: 8) + painted + numbers + note
+    let note = isMember == false ? "   non-voting member" : ""
+    return "  " + "S\(server)".padded(to: 8) + styled + numbers + note
   }
 }
 
 extension [ServerView] {
-  /// The servers side by side.
   func table(style: TextStyle) -> [String] {
-    let heads = ["term", "commit", "applied", "last"].map { $0.rightAligned(to: 9) }.joined()
-    return [style.dim("  server  state     " + heads)] + map { $0.row(style: style) }
+    let headings = ["term", "commit", "applied", "last"].map { $0.rightAligned(to: 9) }.joined()
+    return [style.dim("  server  state     " + headings)] + map { $0.row(style: style) }
   }
 }

@@ -2,8 +2,7 @@ internal import Contracts
 internal import Server
 
 extension ClientHistory {
-  /// The history as a file that any checker can read: an operation on each line, in JSON, in order
-  /// of the calls.
+  /// The history as JSON Lines for external checkers, with one operation per line in call order.
   var jsonLines: String {
     operations.sorted { ($0.called, $0.client) < ($1.called, $1.client) }
       .map { "\($0.json)\n" }.joined()
@@ -11,12 +10,14 @@ extension ClientHistory {
 }
 
 extension ClientOperation {
-  /// Every key is there in every line. What does not apply is null: the value of a get, the result
-  /// of a put. The result of a delete, or of a compareAndSet, is whether it changed something. A
-  /// compareAndSet that expects no value has `expected` null.
+  /// The operation as a JSON object in which every key is always present.
   ///
-  /// An outcome is "ok"; "failed": it has not happened and never will; "unknown": it may have
-  /// happened or not. Times are nanoseconds of a clock that only goes forward.
+  /// Keys that don't apply are null, such as the value of a get or the result of a put. The result
+  /// of a delete or compareAndSet is whether it changed anything. `expected` is also null for a
+  /// compareAndSet that expects no value.
+  ///
+  /// The outcome is "ok", "failed" (it definitely had no effect) or "unknown" (it may have). Times
+  /// are nanoseconds on a monotonic clock.
   fileprivate var json: JSON {
     let (name, value, expected): (String, String?, String?) =
       switch operation {
@@ -28,7 +29,7 @@ extension ClientOperation {
     let (outcome, result): (String, JSON) =
       switch ending {
       case .ok(.value(let found)): ("ok", JSON(found))
-      case .ok(.swapped(let isTrue)), .ok(.deleted(let isTrue)): ("ok", .bool(isTrue))
+      case .ok(.swapped(let didChange)), .ok(.deleted(let didChange)): ("ok", .bool(didChange))
       case .ok: ("ok", .null)
       case .failed: ("failed", .null)
       case .unknown: ("unknown", .null)

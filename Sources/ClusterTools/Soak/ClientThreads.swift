@@ -1,17 +1,17 @@
 internal import Foundation
 internal import Synchronization
 
-/// Clients at work until all is over, each on a thread of its own: asking waits.
+/// Runs each client on its own thread, because requests block.
 package final class ClientThreads: Sendable {
   private let isStopped = Atomic(false)
   private let runningCount = Atomic(0)
 
   package init() {}
 
-  /// Whether a client may begin something more.
+  /// Whether clients may start another operation.
   package var shouldContinue: Bool { !isStopped.load(ordering: .sequentiallyConsistent) }
 
-  /// Lets so many clients begin. The first one has the number 1.
+  /// Starts `count` clients, numbered from 1.
   package func start(_ count: Int, _ work: @escaping @Sendable (_ client: Int) -> Void) {
     runningCount.store(count, ordering: .sequentiallyConsistent)
     for client in 1...count {
@@ -22,10 +22,9 @@ package final class ClientThreads: Sendable {
     }
   }
 
-  /// No client begins anything more.
   func stop() { isStopped.store(true, ordering: .sequentiallyConsistent) }
 
-  /// Lets every client finish what it has begun.
+  /// Stops the clients, and waits for their operations in flight.
   package func finish() async throws {
     stop()
     while runningCount.load(ordering: .sequentiallyConsistent) > 0 {

@@ -5,7 +5,7 @@ internal import Platform
 extension Soak {
   /// Starts the change for a round, if it has one. The task returns a description of the change.
   ///
-  /// Additions and removals alternate, and are spread out so that the spare names last.
+  /// Additions and removals alternate, and are spread out so that the spare IDs don't run out.
   func startChange(inRound number: Int) async throws -> Task<String, any Error>? {
     let spares = cluster.plan.spares
     guard spares > 0, number.isMultiple(of: rounds.count / (2 * spares) + 1) else { return nil }
@@ -16,7 +16,7 @@ extension Soak {
         return "S\(server) has joined"
       }
     }
-    // Every other removal is the leader's.
+    // Every other removal targets the leader.
     let leader = cluster.servers.count.isMultiple(of: 2) ? cluster.leader?.server : nil
     let server = leader ?? cluster.members[0]
     return Task {
@@ -35,8 +35,8 @@ extension Soak {
       }
       try await cluster.kill(cluster.running.filter(cluster.isRemoved))
       return description
-    } catch let trouble as WorkbookError {
-      throw cluster.violation("\(trouble)", "A change that's retried is soon made.", "§6")
+    } catch let error as WorkbookError {
+      throw cluster.membershipViolation(error)
     }
   }
 }

@@ -7,8 +7,7 @@ internal import Platform
 internal import Raft
 internal import RaftTesting
 
-/// Clients at work on servers that are killed, paused, cut off and restarted; and then, whether the
-/// answers that the clients got can be true.
+/// A soak test, which injects random faults while clients run and then checks their history.
 struct Soak: Sendable {
   let cluster: LocalCluster
   let rounds: [SoakRound]
@@ -18,12 +17,12 @@ struct Soak: Sendable {
 
   private static let timeout = Duration.seconds(30)
 
-  /// Plays all rounds, and reads everything once more.
+  /// Runs every round, then reads every key one last time.
   ///
-  /// - Throws: `RuleViolation` where the servers do not come back, or do not agree.
+  /// - Throws: `RuleViolation` if the servers don't recover or don't agree.
   func run() async throws {
     try await expectLeader()
-    // Counting needs servers that know their clients.
+    // The counter's retries are safe only with client sessions.
     let hasSessions = Curriculum.withSessions.contains(cluster.plan.chapter)
     let counter = hasSessions ? SoakCounter(ports: cluster.allClientPorts) : nil
     clients.start()
@@ -51,12 +50,13 @@ struct Soak: Sendable {
       console.writeWrapped(
         "During the faults, \(added) servers joined and \(removed) were removed.", indent: 0)
     }
-    let reading = ProgressIndicator("reading every key once more …", on: console)
-    defer { reading.end() }
+    let readProgress = ProgressIndicator("reading every key one last time …", on: console)
+    defer { readProgress.end() }
     if let (key, reason) = clients.readAll() {
       throw cluster.violation(
-        "All servers run again, and \"\(key)\" can't be read. \(reason)",
-        "A majority of servers that run and reach each other is enough to go on.", "§5.3")
+        "All servers are running again, but \"\(key)\" can't be read. \(reason)",
+        "A connected quorum is enough to make progress.", "§5.3",
+        expected: "a successful read", actual: "a failed read")
     }
     try cluster.checkForUnexpectedExit()
   }
@@ -67,12 +67,12 @@ struct Soak: Sendable {
     let change = try await startChange(inRound: number)
     defer { change?.cancel() }
     let time = MonotonicClock.nanoseconds
-    let what = try await inject(round.faults)
-    history.record(what, at: time)
-    // Without a terminal there is no line that changes: every tenth round is worth a line.
+    let description = try await inject(round.faults)
+    history.record(description, at: time)
+    // Without a terminal, progress can't be updated in place, so print every tenth round.
     console.showProgress(
       "\(history.elapsedSeconds) s, round \(number + 1) of \(rounds.count), \(clients.count) "
-        + "operations: \(what)", isMilestone: number % 10 == 9)
+        + "operations: \(description)", isMilestone: number % 10 == 9)
     try await Task.sleep(for: round.faultTime)
     try cluster.heal()
     for server in cluster.servers {
@@ -82,18 +82,18 @@ struct Soak: Sendable {
       case .starting, .running, .killed, .exited: break
       }
     }
-    history.record("all run again, and reach each other", at: MonotonicClock.nanoseconds)
+    history.record("all servers are running and connected again", at: MonotonicClock.nanoseconds)
     if let change { history.record(try await finish(change), at: MonotonicClock.nanoseconds) }
   }
 
-  /// Does the faults to the servers, and says what was done.
+  /// Injects the faults, and returns a description of them.
   private func inject(_ faults: [SoakRound.Fault]) async throws -> String {
     var healthy = cluster.running
     let leader = cluster.leader?.server
-    var cut: [Int] = []
-    var done: [String] = []
-    func note(_ server: Int, _ what: String) {
-      done.append("S\(server)\(server == leader ? ", the leader," : "") \(what)")
+    var isolated: [Int] = []
+    var descriptions: [String] = []
+    func note(_ server: Int, _ description: String) {
+      descriptions.append("S\(server)\(server == leader ? ", the leader," : "") \(description)")
     }
     func take(_ target: SoakRound.Target) -> Int? {
       guard !healthy.isEmpty else { return nil }
@@ -106,7 +106,7 @@ struct Soak: Sendable {
       switch fault {
       case .killAll:
         try await cluster.kill(healthy)
-        done.append("all servers are killed at once")
+        descriptions.append("all servers are killed at once")
       case .kill(let target):
         guard let server = take(target) else { continue }
         try await cluster.kill(server)
@@ -117,56 +117,58 @@ struct Soak: Sendable {
         note(server, "is paused")
       case .isolate(let target):
         guard let server = take(target) else { continue }
-        cut.append(server)
-        try cluster.partition([cut])
-        note(server, "is cut off")
+        isolated.append(server)
+        try cluster.partition([isolated])
+        note(server, "is isolated")
       case .slow(let target, let milliseconds):
         guard let server = take(target) else { continue }
         try cluster.slow(server, by: milliseconds)
-        note(server, "sends \(milliseconds) ms late")
+        note(server, "is slowed by \(milliseconds) ms")
       }
     }
-    return done.joined(separator: "; ")
+    return descriptions.joined(separator: "; ")
   }
 
   private func expectLeader() async throws {
     if try await cluster.expectLeader(timeout: Self.timeout) != nil { return }
     throw cluster.violation(
-      "All servers run and reach each other, and after \(ResultFormatter.describe(Self.timeout)) none "
-        + "leads.", "Servers that hear from no leader elect one.", "§5.2")
+      "No leader was elected within \(ResultFormatter.describe(Self.timeout)), although all "
+        + "servers are running and connected.",
+      "Servers that don't hear from a leader elect a new one.", "§5.2",
+      expected: "a leader", actual: "no leader")
   }
 
-  // MARK: - Judging
+  // MARK: - Checks
 
-  /// Whether the clients could have been talking to one store, and what was acknowledged is in
-  /// the log of the leader.
+  /// Checks that the history is linearizable, and that the leader has every acknowledged write.
   func checkHistory() throws {
     let history = clients.history
-    let judging = ProgressIndicator("judging \(history.operations.count) answers …", on: console)
-    defer { judging.end() }
+    let progress = ProgressIndicator(
+      "checking \(history.operations.count) operations …", on: console)
+    defer { progress.end() }
     switch LinearizabilityChecker.result(for: history) {
     case .linearizable: break
     case .violated(let violation):
       self.history.add(violation.operations)
       throw cluster.violation(
-        "At the key \"\(violation.key)\": \(violation.summary)",
-        "Each operation takes effect at one moment between its call and its answer, as if there "
-          + "were a single server.", "§8", violation.facts)
+        "On key \"\(violation.key)\": \(violation.summary)",
+        "Each operation takes effect at a single instant between its call and its response, as if "
+          + "there were only one server.", "§8", violation.facts,
+        expected: violation.expected, actual: violation.actual)
     case .undecided(let key):
       throw WorkbookError(
-        "It is not decided whether the answers at the key \"\(key)\" can be true: there are too "
-          + "many possible orders to look at all. Nothing was found against them. Run it again "
-          + "with another seed.")
+        "The linearizability check of key \"\(key)\" was inconclusive: it found no violation, but "
+          + "there are too many possible orders to try them all. Run again with another seed.")
     }
     try checkLog(history)
   }
 
   private func checkLog(_ history: ClientHistory) throws {
     let leader = cluster.leader
-    // What is in a snapshot has been read key by key.
+    // Compacted entries aren't in the log, but the final reads have already checked their effects.
     guard leader?.snapshot == nil else { return }
     guard let leader, let log = NodeStatus.fetchLog(port: cluster.clientPorts[leader.server - 1])
-    else { throw WorkbookError("The leader's log cannot be read to the end.") }
+    else { throw WorkbookError("Can't read the leader's whole log.") }
     let commands = Set(log.map(\.command))
     let lost = history.operations.first {
       guard case .put = $0.operation, $0.ending == .ok(.done) else { return false }
@@ -175,32 +177,32 @@ struct Soak: Sendable {
     guard let lost else { return }
     self.history.add([lost])
     throw cluster.violation(
-      "A client was told that \"\(lost.operation.command.text)\" is done, and the leader's log "
-        + "does not have it.",
-      "What was committed is in the log of every later leader.", "§5.4")
+      "\"\(lost.operation.command.text)\" was acknowledged, but it isn't in the leader's log.",
+      "Every later leader has all committed entries.", "§5.4",
+      expected: "an entry for the write", actual: "no such entry")
   }
 }
 
 extension ClusterCommands {
   static func soak(
-    _ arguments: Arguments, _ surroundings: CommandContext
+    _ arguments: Arguments, _ context: CommandContext
   ) async throws -> Int32 {
     var plan = try LocalCluster.Plan(
-      for: "soak", arguments, chapters: Curriculum.withStores, minServers: 3, in: surroundings)
+      for: "soak", arguments, chapters: Curriculum.withStores, minServers: 3, in: context)
     plan.simulatesPowerFailure = Curriculum.withDisks.contains(plan.chapter)
     let seconds = try arguments.integer("--seconds", in: 1...3600) ?? 30
     let seed = try arguments.seed() ?? UInt64.random(in: 1...9_999)
-    let screen = surroundings.console
-    let record = try LocalClusterRecorder(arguments, in: surroundings)
-    let fleet = try await LocalCluster(plan, in: surroundings)
+    let console = context.console
+    let recorder = try LocalClusterRecorder(arguments, in: context)
+    let cluster = try await LocalCluster(plan, in: context)
     let rounds = SoakRound.generate(seed: seed, servers: plan.servers, duration: .seconds(seconds))
-    let clients = SoakClients(ports: fleet.allClientPorts, seed: seed)
-    let soak = Soak(cluster: fleet, rounds: rounds, clients: clients, console: screen)
-    screen.writeWrapped(
+    let clients = SoakClients(ports: cluster.allClientPorts, seed: seed)
+    let soak = Soak(cluster: cluster, rounds: rounds, clients: clients, console: console)
+    console.writeWrapped(
       "Seed \(seed): \(SoakClients.count) clients, \(plan.servers) servers, "
-        + "\(rounds.count) rounds of trouble.", indent: 0)
+        + "\(rounds.count) rounds of faults.", indent: 0)
     do {
-      try await record.run(fleet, seed: seed) {
+      try await recorder.run(cluster, seed: seed) {
         let run = await Result(catching: soak.run)
         if let file = arguments.values["--history"] {
           try Data(clients.history.jsonLines.utf8).write(toPath: file)
@@ -209,14 +211,14 @@ extension ClusterCommands {
         try soak.checkHistory()
       }
       let (ok, failed, unknown) = clients.history.counts
-      screen.writeWrapped(
-        "\(ok) operations were answered, \(failed) refused, and \(unknown) have an unknown "
+      console.writeWrapped(
+        "\(ok) operations succeeded, \(failed) were rejected, and \(unknown) have an unknown "
           + "outcome.", indent: 0)
-      screen.write("The answers are linearizable, and no acknowledged write is lost.")
+      console.write("The history is linearizable, and no acknowledged write was lost.")
       return 0
     } catch  where !(error is CancellationError) {
-      if !soak.history.lines.isEmpty { screen.write(["What happened:"] + soak.history.lines) }
-      screen.write(fleet.failureReport(for: error, style: screen.style))
+      if !soak.history.lines.isEmpty { console.write(["What happened:"] + soak.history.lines) }
+      console.write(cluster.failureReport(for: error, style: console.style))
       return 1
     }
   }

@@ -4,14 +4,14 @@ internal import Platform
 internal import Simulator
 internal import Synchronization
 
-/// Clients that write and read while servers fail, and remember everything.
+/// Clients that read and write during a soak test, and record every operation.
 final class SoakClients: Sendable {
   static let count = 8
-  /// Keys in use at a time, and operations after which new ones take their place: few enough to
-  /// meet each other, and few enough on one key that all orders of them can be looked at.
+  /// Few keys are active at a time, so that clients contend for them. Each is retired after about
+  /// `operationsPerKey` operations, which keeps the linearizability check tractable.
   private static let activeKeyCount = 4
   private static let operationsPerKey = 60
-  /// How long a client waits for one answer: a little longer than a server does.
+  /// Slightly longer than a server's own timeout.
   private static let timeout = Duration.seconds(6)
 
   private let ports: [Int]
@@ -25,20 +25,18 @@ final class SoakClients: Sendable {
     self.seed = seed
   }
 
-  /// What was asked and answered so far.
   var history: ClientHistory { ClientHistory(operations.withLock { $0 }) }
 
-  /// How many operations are over.
+  /// The number of finished operations.
   var count: Int { operations.withLock { $0.count } }
 
-  /// Lets every client begin.
   func start() { threads.start(Self.count) { self.runClient($0) } }
 
-  /// Lets every client finish what it has begun.
+  /// Stops the clients, and waits for their operations in flight.
   func finish() async throws { try await threads.finish() }
 
   private func runClient(_ number: Int) {
-    var chance = SeededGenerator(seed: seed &* 1_000 &+ UInt64(number))
+    var rng = SeededGenerator(seed: seed &* 1_000 &+ UInt64(number))
     let store = StoreClient(ports: ports, startingAt: number)
     var client = number
     var seen: [String: String] = [:]
@@ -47,25 +45,26 @@ final class SoakClients: Sendable {
       let index = startedCount.add(1, ordering: .relaxed).oldValue
       count += 1
       let value = "\(number)-\(count)"
-      let operation = Self.operation(index, value, seen, using: &chance)
-      let done = record(operation, as: client) { store.attempt(operation, timeout: Self.timeout) }
-        .done
-      if case .ok(.value(let value)) = done.ending { seen[operation.key] = value }
-      // An operation without an answer may take effect at any later time. So its client ends there,
-      // and the next operation belongs to a new client: each client of the history does one thing
-      // at a time.
-      if done.ending == .unknown { client += Self.count }
-      if done.ending == .failed { store.moveToNextServer() }
-      Thread.sleep(forTimeInterval: Double.random(in: 0..<0.02, using: &chance))
+      let operation = Self.operation(index, value, seen, using: &rng)
+      let finished = record(operation, as: client) {
+        store.attempt(operation, timeout: Self.timeout)
+      }
+      .record
+      if case .ok(.value(let value)) = finished.ending { seen[operation.key] = value }
+      // An operation with an unknown outcome may take effect at any later time. Switch to a new
+      // client ID, so that each client in the history has only one operation in flight.
+      if finished.ending == .unknown { client += Self.count }
+      if finished.ending == .failed { store.moveToNextServer() }
+      Thread.sleep(forTimeInterval: Double.random(in: 0..<0.02, using: &rng))
     }
   }
 
   private static func operation(
-    _ index: Int, _ value: String, _ seen: [String: String], using chance: inout SeededGenerator
+    _ index: Int, _ value: String, _ seen: [String: String], using rng: inout SeededGenerator
   ) -> KeyValue.Operation {
-    let key =
-      "k\(index / (operationsPerKey * activeKeyCount))-\(Int.random(in: 0..<activeKeyCount, using: &chance))"
-    switch Int.random(in: 0..<100, using: &chance) {
+    let generation = index / (operationsPerKey * activeKeyCount)
+    let key = "k\(generation)-\(Int.random(in: 0..<activeKeyCount, using: &rng))"
+    switch Int.random(in: 0..<100, using: &rng) {
     case 0..<40: return .put(key: key, value: value)
     case 40..<80: return .get(key: key)
     case 80..<95: return .compareAndSet(key: key, expected: seen[key], value: value)
@@ -73,33 +72,33 @@ final class SoakClients: Sendable {
     }
   }
 
-  /// Has a client ask, and remembers what it asked, when, and what came of it.
+  /// Calls `send`, and adds the operation to the history with its timing and outcome.
   private func record(
-    _ operation: KeyValue.Operation, as client: Int, _ ask: () -> StoreClient.Response
-  ) -> (done: ClientOperation, reply: StoreClient.Response) {
+    _ operation: KeyValue.Operation, as client: Int, _ send: () -> StoreClient.Response
+  ) -> (record: ClientOperation, response: StoreClient.Response) {
     let called = MonotonicClock.nanoseconds
-    let reply = ask()
+    let response = send()
     let returned = MonotonicClock.nanoseconds
     let ending: ClientOperation.Ending =
-      switch reply {
+      switch response {
       case .answered(let answer): .ok(answer)
       case .retryable, .rejected: .failed
       case .unknown, .mismatched: .unknown
       }
-    let done = ClientOperation(
+    let finished = ClientOperation(
       client: client, operation, called: called, returned: returned, ending: ending)
-    operations.withLock { $0.append(done) }
-    return (done, reply)
+    operations.withLock { $0.append(finished) }
+    return (finished, response)
   }
 
-  /// Reads every key once more, when all is over: what was acknowledged must be seen.
+  /// Reads every key one last time, so that the history exposes any lost write.
   ///
-  /// - Returns: a key that could not be read, and why; nil where all could.
+  /// - Returns: The first key that couldn't be read and the reason, if any.
   func readAll() -> (key: String, reason: String)? {
     let store = StoreClient(ports: ports)
     for key in Set(history.operations.map(\.operation.key)).sorted() {
       let read = record(.get(key: key), as: 0) { store.run(.get(key: key), timeout: .seconds(15)) }
-      if let reason = read.reply.reason { return (key, reason) }
+      if let reason = read.response.reason { return (key, reason) }
     }
     return nil
   }

@@ -4,30 +4,26 @@ internal import Grading
 internal import Platform
 internal import Synchronization
 
-/// Clients that count together while servers fail: each gets the counter, and puts the next number
-/// if no other client has.
+/// Clients that increment a shared counter with compare-and-set while servers fail.
 ///
-/// Their commands have numbers, so they ask until they have an answer. If one of these commands is
-/// carried out twice, or never, the counter is wrong in the end.
+/// They use sessions, and retry each command until it gets a response. If any command is applied
+/// twice or lost, the final count is wrong.
 package final class SoakCounter: Sendable {
   private static let clientCount = 3
   private static let key = "counter"
-  /// How long a client waits for one server. A server that has trouble may need longer: then the
-  /// command is sent again, and the log may have it twice.
+  /// Short enough that a struggling server triggers a retry, which can duplicate a log entry.
   private static let attemptTimeout = Duration.milliseconds(300)
-  /// How long it goes on. A round of trouble is over in seconds.
+  /// Much longer than a round of faults, which lasts a few seconds.
   private static let retryTimeout = Duration.seconds(60)
 
-  /// What the clients did, all together.
+  /// The totals for all clients.
   private struct Tally {
-    /// How often one was told that it had put the next number.
+    /// The number of acknowledged increments.
     var increments = 0
-    /// When that happened last, and the longest time without it.
     var lastIncrement = ContinuousClock.now
     var longestPause = Duration.zero
-    /// How often one has sent a command that may have been in a log already.
+    /// The number of times a client resent a command that may already have been in a log.
     var retries = 0
-    /// What ended the first one that ended early.
     var firstError: String?
   }
 
@@ -37,13 +33,12 @@ package final class SoakCounter: Sendable {
 
   private let readsWithoutSession: Bool
 
-  /// - Parameter readsWithoutSession: whether to use plain gets, which can take the ReadIndex path.
+  /// Creates the clients. Without a session, their reads are plain gets that can use ReadIndex.
   package init(ports: [Int], readsWithoutSession: Bool = false) {
     self.ports = ports
     self.readsWithoutSession = readsWithoutSession
   }
 
-  /// Lets every client begin.
   package func start() {
     threads.start(Self.clientCount) { index in
       do {
@@ -54,49 +49,52 @@ package final class SoakCounter: Sendable {
     }
   }
 
-  /// Does not wait for the clients: a cluster that is broken may never answer them.
+  /// Stops the clients without waiting, since a broken cluster may never respond to them.
   package func stop() { threads.stop() }
 
-  /// The longest time without a client that counted, while `body` runs, and until one counts again.
+  /// Returns the longest gap between increments, from the start of `body` to the first increment
+  /// after it. Returns nil if that increment doesn't come within `timeout`.
   package func longestPause(
-    within limit: Duration, while body: () async throws -> Void
+    within timeout: Duration, while body: () async throws -> Void
   ) async throws -> Duration? {
     tally.withLock { $0.longestPause = .zero }
     try await body()
     let end = ContinuousClock.now
     while tally.withLock({ $0.lastIncrement }) < end {
-      guard ContinuousClock.now < end + limit else { return nil }
+      guard ContinuousClock.now < end + timeout else { return nil }
       try await Task.sleep(for: .milliseconds(5))
     }
     return tally.withLock { $0.longestPause }
   }
 
-  /// Lets every client finish what it has begun, compares the counter with what they were told, and
-  /// says what came of it.
-  package func verify(_ fleet: LocalCluster) async throws -> String {
+  /// Waits for the clients, checks the counter against their increments, and returns a summary.
+  package func verify(_ cluster: LocalCluster) async throws -> String {
     try await threads.finish()
     let tally = tally.withLock { $0 }
-    func failure(_ happened: String, _ facts: [Fact] = []) -> RuleViolation {
-      let rule = "However often a client asks, a command is carried out once."
-      return fleet.violation(happened, rule, "§8", facts)
+    func failure(_ summary: String, expected: String, actual: String) -> RuleViolation {
+      let rule = "A command is applied exactly once, no matter how often its client retries."
+      return cluster.violation(summary, rule, "§8", expected: expected, actual: actual)
     }
-    if let problem = tally.firstError { throw failure(problem) }
-    let reply = StoreClient(ports: fleet.clientPorts).run(
+    if let error = tally.firstError {
+      throw failure(error, expected: "a valid response to every command", actual: "a client error")
+    }
+    let response = StoreClient(ports: cluster.clientPorts).run(
       .get(key: Self.key), timeout: .seconds(30))
-    guard case .answered(.value(let value)) = reply else {
-      throw failure("All servers run again, and the counter can't be read.")
+    guard case .answered(.value(let value)) = response else {
+      throw failure(
+        "All servers are running again, but the counter can't be read.",
+        expected: "counter \(tally.increments)", actual: "a failed read")
     }
     guard Int(value ?? "0") == tally.increments else {
       throw failure(
-        "\(Self.clientCount) clients counted together, and the counter is wrong.",
-        [Fact("increments", "\(tally.increments)"), Fact("the counter", value ?? "no value")])
+        "The counter doesn't match the increments acknowledged to its \(Self.clientCount) clients.",
+        expected: "counter \(tally.increments)", actual: value.map { "counter \($0)" } ?? "no value"
+      )
     }
-    return
-      "\(Self.clientCount) clients counted to \(tally.increments) together, and the counter is "
-      + "right. They sent \(tally.retries) commands more than once."
+    return "\(Self.clientCount) clients incremented a counter \(tally.increments) times with "
+      + "\(tally.retries) retries, and its value is correct."
   }
 
-  /// The work of one client, which numbers its commands.
   private func runClient(using store: StoreClient) throws {
     var client: Int?
     var number = 0
@@ -110,15 +108,15 @@ package final class SoakCounter: Sendable {
       let answer = try send(ClientRequest.command(command), using: store)
       guard answer == .expired else { return answer }
       throw WorkbookError(
-        "The servers have forgotten client \(command.client), which still asks them.")
+        "The session of client \(command.client) expired while it was still active.")
     }
     while threads.shouldContinue {
-      let (get, known) = (KeyValue.Operation.get(key: Self.key), tally.withLock { $0.increments })
+      let (get, minimum) = (KeyValue.Operation.get(key: Self.key), tally.withLock { $0.increments })
       let read = readsWithoutSession ? try send(get, using: store) : try call(get)
       guard case .value(let value) = read else { continue }
-      guard !readsWithoutSession || value.flatMap(Int.init) ?? 0 >= known else {
+      guard !readsWithoutSession || value.flatMap(Int.init) ?? 0 >= minimum else {
         throw WorkbookError(
-          "A read returned \(value ?? "nothing") after the counter had reached \(known).")
+          "A read returned \(value ?? "nothing") after the counter had reached \(minimum).")
       }
       let next = "\((value.flatMap(Int.init) ?? 0) + 1)"
       let answer = try call(.compareAndSet(key: Self.key, expected: value, value: next))
@@ -132,7 +130,7 @@ package final class SoakCounter: Sendable {
     }
   }
 
-  /// Asks until there is an answer.
+  /// Retries a request until it gets an answer.
   private func send(_ request: some StoreRequest, using store: StoreClient) throws
     -> KeyValue.Answer
   {
@@ -147,6 +145,7 @@ package final class SoakCounter: Sendable {
       store.moveToNextServer()
       Thread.sleep(forTimeInterval: 0.02)
     }
-    throw WorkbookError("No answer came within \(ResultFormatter.describe(Self.retryTimeout)).")
+    throw WorkbookError(
+      "A client got no response within \(ResultFormatter.describe(Self.retryTimeout)).")
   }
 }

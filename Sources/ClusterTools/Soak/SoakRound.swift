@@ -1,11 +1,12 @@
 internal import Simulator
 
-/// What is done to the servers while clients are at work: a while in peace, faults for a while, and
-/// then all is made good again. So there is progress between two rounds, whatever they did.
+/// One round of a soak test: a quiet period, a period of faults, and then a full recovery.
+///
+/// The recovery lets the cluster make progress between rounds, however severe their faults.
 struct SoakRound: Hashable, Sendable {
   enum Target: Hashable, Sendable {
     case leader
-    /// The so-many-th of the servers that nothing has been done to in this round.
+    /// An index into the servers that this round hasn't affected yet.
     case other(Int)
   }
 
@@ -14,11 +15,11 @@ struct SoakRound: Hashable, Sendable {
     case kill(Target)
     /// SIGSTOP.
     case pause(Target)
-    /// Off the network, and running.
+    /// Keeps running, but is partitioned from the healthy servers.
     case isolate(Target)
-    /// What it sends arrives so many milliseconds later.
+    /// Delays the server's outgoing messages.
     case slow(Target, milliseconds: Int)
-    /// All are killed at the same moment, as in a power failure.
+    /// Kills every server at once, as in a power failure.
     case killAll
   }
 
@@ -26,39 +27,39 @@ struct SoakRound: Hashable, Sendable {
   let faults: [Fault]
   let faultTime: Duration
 
-  /// Rounds until `time` is over: drawn from a seed, the same every time.
+  /// Generates enough rounds to fill `duration`.
   ///
-  /// Only what is done is drawn. Processes and networks go their own ways, so that two runs of one
-  /// seed are alike and not equal.
+  /// The seed determines only the faults. Real processes and networks aren't deterministic, so two
+  /// runs with the same seed are similar but not identical.
   static func generate(seed: UInt64, servers: Int, duration: Duration) -> [SoakRound] {
-    var chance = SeededGenerator(seed: seed)
+    var rng = SeededGenerator(seed: seed)
     func milliseconds(_ range: ClosedRange<Int>) -> Duration {
-      .milliseconds(Int.random(in: range, using: &chance))
+      .milliseconds(Int.random(in: range, using: &rng))
     }
     var rounds: [SoakRound] = []
     var end = Duration.zero
     while end < duration {
-      let calm = milliseconds(300...1_000)
-      let isPowerCut = Int.random(in: 0..<12, using: &chance) == 0
-      let count = min(Int.random(in: 1...2, using: &chance), servers)
+      let quietTime = milliseconds(300...1_000)
+      let isPowerFailure = Int.random(in: 0..<12, using: &rng) == 0
+      let count = min(Int.random(in: 1...2, using: &rng), servers)
       let faults =
-        isPowerCut
-        ? [.killAll] : (0..<count).map { _ in Self.randomFault(servers: servers, using: &chance) }
-      let length = milliseconds(300...1_500)
-      rounds.append(SoakRound(quietTime: calm, faults: faults, faultTime: length))
-      end += calm + length
+        isPowerFailure
+        ? [.killAll] : (0..<count).map { _ in Self.randomFault(servers: servers, using: &rng) }
+      let faultTime = milliseconds(300...1_500)
+      rounds.append(SoakRound(quietTime: quietTime, faults: faults, faultTime: faultTime))
+      end += quietTime + faultTime
     }
     return rounds
   }
 
-  private static func randomFault(servers: Int, using chance: inout SeededGenerator) -> Fault {
-    let isLeader = Int.random(in: 0..<3, using: &chance) == 0
-    let target = isLeader ? .leader : Target.other(Int.random(in: 0..<servers, using: &chance))
-    switch Int.random(in: 0..<12, using: &chance) {
+  private static func randomFault(servers: Int, using rng: inout SeededGenerator) -> Fault {
+    let isLeader = Int.random(in: 0..<3, using: &rng) == 0
+    let target = isLeader ? .leader : Target.other(Int.random(in: 0..<servers, using: &rng))
+    switch Int.random(in: 0..<12, using: &rng) {
     case 0..<5: return .kill(target)
     case 5..<8: return .isolate(target)
     case 8..<10:
-      return .slow(target, milliseconds: Int.random(in: 20...800, using: &chance))
+      return .slow(target, milliseconds: Int.random(in: 20...800, using: &rng))
     default: return .pause(target)
     }
   }

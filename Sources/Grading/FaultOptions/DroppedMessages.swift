@@ -1,17 +1,18 @@
-/// Messages of a run that are lost on their way, by their numbers: "3,7-9".
+/// The numbers of the messages to drop in a run, written like "3,7-9".
 public struct DroppedMessages: Hashable, Sendable, CustomStringConvertible {
   public var numbers: Set<Int> = []
 
-  /// How far numbers go: many times as far as messages of a run that a person reads.
+  /// An upper bound far beyond the length of any run that a person would read.
   private static let maxNumber = 100_000
 
   public init(_ numbers: Set<Int> = []) { self.numbers = numbers }
 
-  /// Nil where it is no list of numbers, with a hyphen between the ends of a range.
+  /// Parses a comma-separated list of numbers and ranges.
   public init?(_ text: String) {
-    for word in text.split(separator: ",", omittingEmptySubsequences: false) {
-      let ends = word.split(separator: "-", omittingEmptySubsequences: false).map { Int($0) }
-      guard (1...2).contains(ends.count), let first = ends[0], let last = ends[ends.count - 1],
+    for item in text.split(separator: ",", omittingEmptySubsequences: false) {
+      let bounds = item.split(separator: "-", omittingEmptySubsequences: false).map { Int($0) }
+      guard (1...2).contains(bounds.count), let first = bounds[0],
+        let last = bounds[bounds.count - 1],
         1 <= first, first <= last, last <= Self.maxNumber
       else { return nil }
       numbers.formUnion(first...last)

@@ -1,6 +1,6 @@
-/// Some of the faults that chance brings with a seed, by their numbers in its plan: "7:2,5".
+/// A subset of a seed's random faults, identified by their numbers in its plan, such as "7:2,5".
 ///
-/// What a plan has at its very end puts everything right, and is always kept.
+/// The recovery at the end of a plan is always included.
 public struct FaultSelection: Hashable, Sendable, CustomStringConvertible {
   public let seed: UInt64
   public let numbers: Set<Int>
@@ -10,22 +10,22 @@ public struct FaultSelection: Hashable, Sendable, CustomStringConvertible {
     self.numbers = numbers
   }
 
-  /// Nil where it is no seed with numbers after a colon, or "none".
+  /// Parses a seed, a colon, and either a list of numbers or "none".
   public init?(_ text: String) {
     let parts = text.split(separator: ":", omittingEmptySubsequences: false)
     guard parts.count == 2, let seed = UInt64(parts[0]) else { return nil }
-    let words = parts[1].split(separator: ",", omittingEmptySubsequences: false)
-    let numbers = words.compactMap { Int($0) }.filter { $0 > 0 }
-    guard parts[1] == "none" || numbers.count == words.count else { return nil }
+    let items = parts[1].split(separator: ",", omittingEmptySubsequences: false)
+    let numbers = items.compactMap { Int($0) }.filter { $0 > 0 }
+    guard parts[1] == "none" || numbers.count == items.count else { return nil }
     self.init(seed: seed, Set(numbers))
   }
 
   public var description: String {
-    let words = numbers.sorted().map(String.init).joined(separator: ",")
-    return "\(seed):\(words.isEmpty ? "none" : words)"
+    let list = numbers.sorted().map(String.init).joined(separator: ",")
+    return "\(seed):\(list.isEmpty ? "none" : list)"
   }
 
-  /// All but `count` of them, in order from the one after the first `start` on.
+  /// Returns the selection without `count` consecutive faults, starting at offset `start`.
   public func removing(_ count: Int, from start: Int) -> FaultSelection {
     let sorted = numbers.sorted()
     return FaultSelection(seed: seed, Set(sorted[..<start] + sorted.dropFirst(start + count)))

@@ -1,17 +1,16 @@
 public import Raft
 
-/// What a person does by hand to a simulated cluster, and when, in milliseconds of virtual time:
-/// "179.5 kill 3; 400 restart 3; 500 cut 1,2; 550 slow 3 100; 600 heal; 700 put colour blue".
+/// Faults that a user schedules for a simulated cluster, in milliseconds of virtual time.
 ///
-/// Up to the first of them, the run is the one that its seed gives.
+/// For example: "179.5 kill 3; 400 restart 3; 500 cut 1,2; 600 heal; 700 put color blue". Until the
+/// first fault, the run is identical to the one that its seed produces.
 public struct ManualFaults: Hashable, Sendable, CustomStringConvertible {
-  /// One of them: the word that a person types, and whom it strikes.
   public enum Action: Hashable, Sendable {
     case kill(ServerID)
     case restart(ServerID)
     case pause(ServerID)
     case resume(ServerID)
-    /// These servers reach each other, and no others.
+    /// Separates the first group of servers from the second.
     case partition([ServerID], from: [ServerID])
     case slow(ServerID, by: Duration)
     case elect(ServerID)
@@ -27,46 +26,44 @@ public struct ManualFaults: Hashable, Sendable, CustomStringConvertible {
   public let description: String
   public let entries: [ScheduledAction]
 
-  /// How it is written, in a sentence.
+  /// The syntax, for error messages.
   public static let usage =
-    "What is done by hand reads like \"179.5 kill 3; 400 restart 3; 500 cut 1,2; 550 slow 3 100; "
-    + "600 elect 3; 700 heal\": milliseconds up to 20000, and what happens then."
+    "Give each fault a time in milliseconds (up to 20000) and an action, as in \"179.5 kill 3; "
+    + "400 restart 3; 500 cut 1,2; 550 slow 3 100; 600 elect 3; 700 heal\"."
 
   private static let maxCount = 100
-  /// The latest time for a fault. Each fault makes the run longer, and it has to end somewhere.
+  /// Each fault extends the run, so this limit keeps it finite.
   private static let maxTime = Duration.seconds(20)
-  /// How slow a server can be made, in milliseconds; as slow as a real one.
+  /// The maximum delay in milliseconds, which is the same as for real servers.
   private static let maxDelay = 10_000
 
-  /// Nil where something cannot be understood, or is about a server that there is not.
-  ///
-  /// - Parameter count: how many servers there are.
+  /// Parses the faults for `count` servers. Fails on a syntax error or an unknown server.
   public init?(_ text: String, servers count: Int) {
     var entries: [ScheduledAction] = []
     for line in text.split(separator: ";") {
       let words = line.split(separator: " ").map(String.init)
       guard words.count > 1, let time = Self.parseTime(words[0]), time <= Self.maxTime,
-        let deeds = Self.parseActions(words[1], Array(words.dropFirst(2)), servers: count)
+        let actions = Self.parseActions(words[1], Array(words.dropFirst(2)), servers: count)
       else { return nil }
-      entries += deeds.map { ScheduledAction(time: time, action: $0) }
+      entries += actions.map { ScheduledAction(time: time, action: $0) }
     }
-    // The command that plays it again has this text between single quotes.
-    let isPlain = text.unicodeScalars.allSatisfy { $0 != "'" && $0.value >= 0x20 }
-    guard !entries.isEmpty, entries.count <= Self.maxCount, isPlain else { return nil }
+    // The replay command puts this text in single quotes.
+    let isQuotable = text.unicodeScalars.allSatisfy { $0 != "'" && $0.value >= 0x20 }
+    guard !entries.isEmpty, entries.count <= Self.maxCount, isQuotable else { return nil }
     self.entries = entries
     description = text
   }
 
-  /// Whole milliseconds, and behind a point up to six digits of their parts.
+  /// Parses a number of milliseconds with up to six decimal places.
   private static func parseTime(_ word: String) -> Duration? {
     let parts = word.split(separator: ".", omittingEmptySubsequences: false)
     let digits = parts.count == 2 ? String(parts[1]) : ""
     guard (1...2).contains(parts.count), parts.last?.isEmpty == false, digits.count <= 6,
       let whole = Int64(parts[0]),
       (0...1_000_000).contains(whole),
-      let part = UInt32(digits + String(repeating: "0", count: 6 - digits.count))
+      let nanoseconds = UInt32(digits + String(repeating: "0", count: 6 - digits.count))
     else { return nil }
-    return .milliseconds(whole) + .nanoseconds(Int64(part))
+    return .milliseconds(whole) + .nanoseconds(Int64(nanoseconds))
   }
 
   private static func parseActions(_ verb: String, _ words: [String], servers count: Int)

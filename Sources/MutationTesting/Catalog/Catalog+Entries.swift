@@ -5,36 +5,35 @@ internal import Platform
 internal import SwiftSource
 
 extension Catalog {
-  /// Stands between a chapter's files, which are changed as one text: a diff finds its function in
-  /// any of them.
+  /// Joins a chapter's files into one text, so that a diff can match a function in any of them.
   private static let fileSeparator = "\n// The next file\n"
 
-  /// Returns the entries of whole chapters, and each chapter's reference.
+  /// Returns the entries of whole chapters, plus each chapter's reference solution.
   ///
   /// - Parameters:
-  ///   - only: the name of the one entry to return instead.
-  ///   - sample: selects the entries to return instead.
-  /// - Throws: `WorkbookError` with every mistake in the catalogs, each with its file and line.
+  ///   - only: The name of a single entry to return instead.
+  ///   - sample: A random selection of entries to return instead.
+  /// - Throws: `WorkbookError` that lists every error in the catalogs, with its file and line.
   static func entries(
     of chapters: [Chapter], only: String? = nil, sample: EntrySample? = nil,
-    in surroundings: CommandContext
+    in context: CommandContext
   ) throws -> [(mutant: Mutant, entry: GradingJob)] {
-    try entries(of: chapters, in: surroundings) { all in
+    try entries(of: chapters, in: context) { all in
       if let sample { return sample.draw(from: all) }
       guard let only else { return all + chapters.map(Mutant.reference(of:)) }
       let chosen = all.filter { $0.name == only }
       guard chosen.isEmpty else { return chosen }
       let hint = only.suggestion(among: all.map(\.name))
-      throw UsageError("There is no mutant or variant '\(only)'.\(hint)")
+      throw UsageError("Unknown mutant or variant '\(only)'.\(hint)")
     }
   }
 
   /// Returns a step's mutants, all of its chapter's variants and the reference, each to be graded
   /// on that step alone.
   static func entries(
-    for step: Step, of chapter: Chapter, in surroundings: CommandContext
+    for step: Step, of chapter: Chapter, in context: CommandContext
   ) throws -> [(mutant: Mutant, entry: GradingJob)] {
-    try entries(of: [chapter], in: surroundings) { all in
+    try entries(of: [chapter], in: context) { all in
       all.filter { $0.step == step || $0.isVariant } + [.reference(of: chapter)]
     }.map { item in
       var item = item
@@ -45,44 +44,45 @@ extension Catalog {
   }
 
   private static func entries(
-    of chapters: [Chapter], in surroundings: CommandContext,
+    of chapters: [Chapter], in context: CommandContext,
     choosing choose: ([Mutant]) throws -> [Mutant]
   ) throws -> [(mutant: Mutant, entry: GradingJob)] {
-    let catalogs = try chapters.map { try Catalog(of: $0, in: surroundings) }
+    let catalogs = try chapters.map { try Catalog(of: $0, in: context) }
     let chosen = try choose(catalogs.flatMap(\.mutants))
     var entries: [(mutant: Mutant, entry: GradingJob)] = []
     var errors: [CatalogError] = []
     for (chapter, catalog) in zip(chapters, catalogs) {
       errors += catalog.errors
-      let own = chosen.filter {
+      let selected = chosen.filter {
         [path(of: chapter), chapter.solutionPath].contains($0.position.file)
       }
-      guard !own.isEmpty else { continue }
-      let solved = try chapter.solvedSources(in: surroundings)
+      guard !selected.isEmpty else { continue }
+      let solved = try chapter.solvedSources(in: context)
       let paths = solved.keys.sorted()
       let solution = SourceFile(paths.compactMap { solved[$0] }.joined(separator: fileSeparator))
       var names = [normalized(solved): "the solution"]
-      for mutant in own {
+      for mutant in selected {
         do {
           let files =
             try mutant.replacementFolder.map {
-              try replacementFiles($0, of: chapter, mutant, solved, in: surroundings)
+              try replacementFiles($0, of: chapter, mutant, solved, in: context)
             }
             ?? Dictionary(
               uniqueKeysWithValues: zip(
                 paths, mutant.applied(to: solution).components(separatedBy: fileSeparator)))
           let steps = try mutant.steps(of: chapter)
           if mutant.kind != .reference,
-            let twin = names.updateValue(mutant.name, forKey: normalized(files))
+            let duplicate = names.updateValue(mutant.name, forKey: normalized(files))
           {
             throw CatalogError(
-              position: mutant.position, problem: "\(mutant.name) is the same code as \(twin)")
+              position: mutant.position, problem: "\(mutant.name) has the same code as \(duplicate)"
+            )
           }
-          let entry = GradingJob(
+          let job = GradingJob(
             name: mutant.name, files: files, chapter: chapter, steps: steps,
             extraRuns: mutant.extraRuns,
             expectedRule: mutant.brokenRule)
-          entries.append((mutant, entry))
+          entries.append((mutant, job))
         } catch let error as CatalogError {
           errors.append(error)
         }
@@ -94,27 +94,27 @@ extension Catalog {
     return entries
   }
 
-  /// The chapter's files as they are in a folder; those that are not there are solved.
+  /// Returns the chapter's files from a folder, using the solution for any that are missing.
   private static func replacementFiles(
     _ folder: String, of chapter: Chapter, _ mutant: Mutant, _ solved: [String: String],
-    in surroundings: CommandContext
+    in context: CommandContext
   ) throws -> [String: String] {
     var files = solved
     for path in chapter.paths {
       let name = path.split(separator: "/").last ?? ""
       files[path] =
-        (try? surroundings.read("Tests/Mutants/\(folder)/\(name)")) ?? files[path]
+        (try? context.read("Tests/Mutants/\(folder)/\(name)")) ?? files[path]
     }
     guard files != solved else {
       throw CatalogError(
         position: mutant.position,
-        problem: "\(mutant.name): no learner's file of chapter \(chapter.number) is in "
-          + "Tests/Mutants/\(folder)")
+        problem: "\(mutant.name): Tests/Mutants/\(folder) has no learner file for chapter "
+          + "\(chapter.number)")
     }
     return files
   }
 
-  /// The code without indentation and empty lines: what makes two mutants the same.
+  /// Returns the code without indentation or blank lines, for detecting duplicate mutants.
   private static func normalized(_ files: [String: String]) -> String {
     files.sorted { $0.key < $1.key }.map { path, text in
       let lines = text.split(separator: "\n").map(\.trimmed)

@@ -4,12 +4,12 @@ internal import Foundation
 internal import Grading
 internal import Platform
 
-/// A chapter's known mistakes and right answers, read from Markdown:
+/// A chapter's mutants and correct variants, parsed from Markdown:
 ///
 ///     ## Mutants
 ///
-///     ### keeps-its-old-vote: 3.1.frees-vote
-///     Why people make this mistake.
+///     ### keeps-vote-across-terms: 3.1.frees-vote
+///     A description of the bug.
 ///     ```diff observe
 ///     - votedFor = nil
 ///     ```
@@ -18,7 +18,7 @@ internal import Platform
 /// Solutions/TESTING.md describes the whole format.
 struct Catalog: Sendable {
   private(set) var mutants: [Mutant] = []
-  /// What is wrong with the file, each with its line.
+  /// The errors in the file, sorted by line.
   private(set) var errors: [CatalogError] = []
 
   private enum Section: String {
@@ -29,9 +29,9 @@ struct Catalog: Sendable {
 
   static func path(of chapter: Chapter) -> String { "Tests/Mutants/\(chapter.folder).md" }
 
-  init(of chapter: Chapter, in surroundings: CommandContext) throws {
+  init(of chapter: Chapter, in context: CommandContext) throws {
     let path = Self.path(of: chapter)
-    self.init(try surroundings.read(path), file: path)
+    self.init(try context.read(path), file: path)
   }
 
   init(_ text: String, file: String) {
@@ -40,39 +40,39 @@ struct Catalog: Sendable {
     // Whether the lines that follow belong to the last of `mutants`.
     var isInEntry = false
     while let line = lines.popFirst() {
-      let place = SourcePosition(file: file, line: lines.startIndex)
+      let position = SourcePosition(file: file, line: lines.startIndex)
       if line.hasPrefix("```") {
         let fenced = lines.prefix { !$0.hasPrefix("```") }
         lines = lines.dropFirst(fenced.count)
         if lines.popFirst() == nil {
-          addError("this fence is not closed", at: place)
+          addError("unclosed code fence", at: position)
         } else if isInEntry {
-          readDiff(Array(fenced), info: line.dropFirst(3).trimmed, at: place)
+          readDiff(Array(fenced), info: line.dropFirst(3).trimmed, at: position)
         }
       } else if line.hasPrefix("### ") {
-        isInEntry = beginEntry(line.dropFirst(4).trimmed, in: section, at: place)
+        isInEntry = beginEntry(line.dropFirst(4).trimmed, in: section, at: position)
       } else if line.hasPrefix("## ") {
         isInEntry = false
         let title = line.dropFirst(3).trimmed
         section = Section(rawValue: title) ?? section
         if section?.rawValue != title {
           addError(
-            "there is no section '\(title)': only Mutants, Variants and Experiments", at: place)
+            "unknown section '\(title)': expected Mutants, Variants or Experiments", at: position)
         }
       } else if line.hasPrefix("- "), isInEntry {
-        readAttribute(line.dropFirst(2), at: place)
+        readAttribute(line.dropFirst(2), at: position)
       }
     }
     for mutant in mutants {
-      let (name, place) = (mutant.name, mutant.position)
+      let (name, position) = (mutant.name, mutant.position)
       switch (mutant.patches.isEmpty, mutant.replacementFolder) {
-      case (true, nil): addError("\(name): it changes nothing: no ```diff follows", at: place)
+      case (true, nil): addError("\(name): missing ```diff", at: position)
       case (false, let folder?):
-        addError("\(name): it is whole in \(folder), and has a ```diff as well", at: place)
+        addError("\(name): can't have both 'whole: \(folder)' and a ```diff", at: position)
       default: break
       }
       if mutant.kind == .experiment, mutant.experiments.isEmpty {
-        addError("\(name): an experiment needs a 'run' line", at: place)
+        addError("\(name): an experiment needs a 'run' line", at: position)
       }
       for experiment in mutant.experiments
       where experiment.phrases.isEmpty && experiment.transcripts.isEmpty {
@@ -82,36 +82,36 @@ struct Catalog: Sendable {
     errors.sort { $0.position.line < $1.position.line }
   }
 
-  private mutating func addError(_ problem: String, at place: SourcePosition) {
-    errors.append(CatalogError(position: place, problem: problem))
+  private mutating func addError(_ problem: String, at position: SourcePosition) {
+    errors.append(CatalogError(position: position, problem: problem))
   }
 
-  /// Begins an entry: "name: 3.1.rule", or "name: 3.1 rule" if the rule is not one of the step's.
-  /// A variant is only "name: 3.1".
+  /// Starts an entry, and returns whether its heading is valid.
   ///
-  /// - Returns: whether the heading is one of an entry.
+  /// A mutant's heading is "name: 3.1.rule", or "name: 3.1 rule" if the rule isn't one of the
+  /// step's own. A variant's is "name: 3.1".
   private mutating func beginEntry(
-    _ heading: String, in section: Section?, at place: SourcePosition
+    _ heading: String, in section: Section?, at position: SourcePosition
   ) -> Bool {
-    func refuse(_ problem: String) -> Bool {
-      addError(problem, at: place)
+    func reject(_ problem: String) -> Bool {
+      addError(problem, at: position)
       return false
     }
     guard let section else {
-      return refuse("'\(heading)' stands before ## Mutants and ## Variants")
+      return reject("'\(heading)' must be under ## Mutants, ## Variants or ## Experiments")
     }
     let parts = heading.split(separator: ":", maxSplits: 1).map(\.trimmed)
     let words = parts.count == 2 ? parts[1].split(separator: " ").map(String.init) : []
     let number = words.first?.split(separator: ".").prefix(2).joined(separator: ".") ?? ""
     let isVariant = section != .mutants
     guard (1...2).contains(words.count), (words == [number]) == isVariant else {
-      return refuse(isVariant ? "a variant is '### NAME: STEP'" : "a mutant is '### NAME: RULE'")
+      return reject(isVariant ? "expected '### NAME: STEP'" : "expected '### NAME: RULE'")
     }
     guard let step = Curriculum.step(number)?.step else {
-      return refuse("there is no step \(number)")
+      return reject("unknown step \(number)")
     }
     if mutants.contains(where: { $0.name == parts[0] }) {
-      addError("there are two entries called '\(parts[0])'", at: place)
+      addError("duplicate entry '\(parts[0])'", at: position)
     }
     let kind: Mutant.Kind =
       switch section {
@@ -119,59 +119,63 @@ struct Catalog: Sendable {
       case .variants: .variant
       case .experiments: .experiment
       }
-    mutants.append(Mutant(name: parts[0], position: place, step: step, kind: kind))
+    mutants.append(Mutant(name: parts[0], position: position, step: step, kind: kind))
     return true
   }
 
-  private mutating func readAttribute(_ fact: Substring, at place: SourcePosition) {
-    let parts = fact.split(separator: ":", maxSplits: 1).map(\.trimmed)
+  private mutating func readAttribute(_ attribute: Substring, at position: SourcePosition) {
+    let parts = attribute.split(separator: ":", maxSplits: 1).map(\.trimmed)
     guard parts.count == 2 else { return }
     switch parts[0] {
     case "whole": mutants[mutants.count - 1].replacementFolder = parts[1]
     case "runs":
       guard let runs = Int(parts[1]), runs > 0 else {
-        return addError("'\(parts[1])' is no number of runs", at: place)
+        return addError("'\(parts[1])' isn't a valid number of runs", at: position)
       }
       mutants[mutants.count - 1].extraRuns = runs
     case "run":
-      mutants[mutants.count - 1].experiments.append(Experiment(command: parts[1], position: place))
-    case "exit", "input", "says", "shows": readExpectation(parts[0], parts[1], at: place)
+      mutants[mutants.count - 1].experiments.append(
+        Experiment(command: parts[1], position: position))
+    case "exit", "input", "says", "shows": readExpectation(parts[0], parts[1], at: position)
     case let key where !key.contains(" "):
       // A misspelled expectation would never be checked.
-      addError("unknown key '\(key)'", at: place)
+      addError("unknown key '\(key)'", at: position)
     default: break
     }
   }
 
   /// Reads a line that belongs to the `run` line above it.
-  private mutating func readExpectation(_ key: String, _ value: String, at place: SourcePosition) {
+  private mutating func readExpectation(_ key: String, _ value: String, at position: SourcePosition)
+  {
     guard var experiment = mutants[mutants.count - 1].experiments.popLast() else {
-      return addError("'\(key)' needs a 'run' line before it", at: place)
+      return addError("'\(key)' needs a 'run' line before it", at: position)
     }
     defer { mutants[mutants.count - 1].experiments.append(experiment) }
     switch key {
     case "exit":
       guard let code = Int32(value) else {
-        return addError("'\(value)' isn't an exit code", at: place)
+        return addError("'\(value)' isn't an exit code", at: position)
       }
       experiment.exitCode = code
     case "input": experiment.input.append(value)
     case "says": experiment.phrases.append(value)
     default:
       let parts = value.split(separator: ":", maxSplits: 1).map(\.trimmed)
-      guard parts.count == 2 else { return addError("expected '- shows: PATH: LINE'", at: place) }
+      guard parts.count == 2 else {
+        return addError("expected '- shows: PATH: LINE'", at: position)
+      }
       experiment.transcripts.append(.init(path: parts[0], firstLine: parts[1]))
     }
   }
 
-  /// - Parameter info: what stands behind the opening fence, which is at `place`.
-  private mutating func readDiff(_ lines: [String], info: String, at place: SourcePosition) {
+  /// Reads a fenced diff. `info` is the text after the opening fence, which is at `position`.
+  private mutating func readDiff(_ lines: [String], info: String, at position: SourcePosition) {
     let words = info.split(separator: " ", maxSplits: 1).map(\.trimmed)
-    guard words.first == "diff" else { return addError("a change is a ```diff", at: place) }
+    guard words.first == "diff" else { return addError("expected a ```diff block", at: position) }
     do throws(CatalogError) {
-      let first = SourcePosition(file: place.file, line: place.line + 1)
-      let edit = try Patch(lines, in: words.dropFirst().first, at: first)
-      mutants[mutants.count - 1].patches.append(edit)
+      let first = SourcePosition(file: position.file, line: position.line + 1)
+      let patch = try Patch(lines, in: words.dropFirst().first, at: first)
+      mutants[mutants.count - 1].patches.append(patch)
     } catch {
       errors.append(error)
     }

@@ -1,7 +1,7 @@
 internal import Grading
 internal import SwiftSource
 
-/// An entry of the catalog: a change to the solution, and what the graders must make of it.
+/// A catalog entry: a change to the solution, and the result that grading it must produce.
 struct Mutant: Hashable, Sendable {
   enum Kind: Hashable, Sendable {
     /// A bug that its step must reject, by the given rule.
@@ -15,12 +15,12 @@ struct Mutant: Hashable, Sendable {
   }
 
   let name: String
-  /// Its heading in the catalog.
+  /// The position of its heading in the catalog.
   let position: SourcePosition
   let step: Step
   let kind: Kind
   var patches: [Patch] = []
-  /// A folder below `Tests/Mutants` whose files replace the chapter's, for a solution that was
+  /// A folder in `Tests/Mutants` whose files replace the chapter's, for a solution that was
   /// written independently.
   var replacementFolder: String?
   /// How many extra clusters the chapter's cluster step runs.
@@ -40,7 +40,7 @@ struct Mutant: Hashable, Sendable {
   /// Returns the steps that it's graded on. A bug must pass all steps before its own.
   func steps(of chapter: Chapter) throws(CatalogError) -> [Step] {
     guard let index = chapter.steps.firstIndex(of: step) else {
-      throw CatalogError(position: position, problem: "step \(step.number) is of another chapter")
+      throw CatalogError(position: position, problem: "step \(step.number) is in another chapter")
     }
     return switch kind {
     case .mutant: Array(chapter.steps[...index])
@@ -49,15 +49,15 @@ struct Mutant: Hashable, Sendable {
     }
   }
 
-  /// The solution with this mutant's changes, as it is put in the learner's place.
+  /// Returns the solution's text with this mutant's patches applied.
   func applied(to solution: SourceFile) throws -> String {
     var source = solution
-    for edit in patches { try edit.apply(to: &source) }
+    for patch in patches { try patch.apply(to: &source) }
     return source.text
   }
 }
 
-/// A mistake in a catalogue of mutants.
+/// An error in a mutant catalog.
 struct CatalogError: Error, Hashable, CustomStringConvertible {
   let position: SourcePosition
   let problem: String

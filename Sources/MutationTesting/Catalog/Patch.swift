@@ -12,38 +12,40 @@ internal import SwiftSource
 ///     …
 ///     - role = .follower
 ///
-/// Only code is compared: indentation, empty lines and the solution's comments do not count.
+/// Matching ignores indentation, blank lines and the solution's comments.
 struct Patch: Hashable, Sendable {
-  /// Lines that stand one after another in the solution, and what becomes of them.
+  /// Consecutive lines of the solution, and their replacement.
   struct Hunk: Hashable, Sendable {
     let old: [String]
     let new: [String]
-    /// Where it stands in the Markdown.
+    /// The hunk's position in the catalog.
     let position: SourcePosition
   }
 
-  /// The function that it changes; nil where its lines stand only once in the chapter's files.
+  /// The function to change. It can be nil if the old lines are unique in the chapter's files.
   let function: String?
-  /// What stands between the lines "…". A single part without old lines is a whole new body.
+  /// The sections between "…" lines. A single hunk with no old lines replaces the whole body.
   let hunks: [Hunk]
 
-  /// - Parameter place: where `lines` begin.
-  init(_ lines: [String], in function: String?, at place: SourcePosition) throws(CatalogError) {
+  /// Parses a diff whose first line is at `position`.
+  init(_ lines: [String], in function: String?, at position: SourcePosition) throws(CatalogError) {
     self.function = function
-    var parts: [Hunk] = []
-    for part in lines.split(whereSeparator: { $0.trimmed == "…" }) {
-      parts.append(
-        try Hunk(part, at: SourcePosition(file: place.file, line: place.line + part.startIndex)))
+    var hunks: [Hunk] = []
+    for section in lines.split(whereSeparator: { $0.trimmed == "…" }) {
+      hunks.append(
+        try Hunk(
+          section, at: SourcePosition(file: position.file, line: position.line + section.startIndex)
+        ))
     }
-    self.hunks = parts
-    guard parts.contains(where: { $0.old != $0.new }) else {
-      throw CatalogError(position: place, problem: "this diff changes nothing")
+    self.hunks = hunks
+    guard hunks.contains(where: { $0.old != $0.new }) else {
+      throw CatalogError(position: position, problem: "this diff changes nothing")
     }
-    let isBody = function != nil && parts.count == 1
-    if let added = parts.first(where: { $0.old.isEmpty }), !isBody {
+    let isBody = function != nil && hunks.count == 1
+    if let added = hunks.first(where: { $0.old.isEmpty }), !isBody {
       throw CatalogError(
         position: added.position,
-        problem: "show a line beside the new ones, or, for a whole body, name its function")
+        problem: "add a context line, or name the function to replace its whole body")
     }
   }
 
@@ -55,7 +57,7 @@ struct Patch: Hashable, Sendable {
     guard !source.isAmbiguous(function) else {
       throw CatalogError(
         position: hunks[0].position,
-        problem: "there are several functions \(function): say which, with its labels")
+        problem: "\(function) is ambiguous: add its argument labels")
     }
     guard let body = source.body(of: function) else {
       throw CatalogError(
@@ -68,46 +70,47 @@ struct Patch: Hashable, Sendable {
 
   private func patched(_ lines: [String]) throws(CatalogError) -> [String] {
     var changed = lines.map { [$0] }
-    for part in hunks {
-      let range = try part.range(in: lines)
+    for hunk in hunks {
+      let range = try hunk.range(in: lines)
       let indent = lines[range.lowerBound].prefix { $0 == " " }
-        .dropLast(part.old[0].prefix { $0 == " " }.count)
+        .dropLast(hunk.old[0].prefix { $0 == " " }.count)
       for index in range { changed[index] = [] }
-      changed[range.lowerBound] = part.new.map { indent + $0 }
+      changed[range.lowerBound] = hunk.new.map { indent + $0 }
     }
     return changed.flatMap { $0 }
   }
 }
 
 extension Patch.Hunk {
-  fileprivate init(_ diff: some Sequence<String>, at place: SourcePosition) throws(CatalogError) {
+  fileprivate init(_ diff: some Sequence<String>, at position: SourcePosition) throws(CatalogError)
+  {
     let lines = diff.filter { !$0.trimmed.isEmpty }
     guard lines.allSatisfy({ [" ", "-", "+"].contains($0.prefix(1)) }) else {
       throw CatalogError(
-        position: place, problem: "a line of a diff begins with '-', '+' or a space")
+        position: position, problem: "each line of a diff must begin with '-', '+' or a space")
     }
     let margin = lines.map { $0.dropFirst().prefix { $0 == " " }.count }.min() ?? 0
     func text(without sign: Character) -> [String] {
       lines.filter { $0.first != sign }.map { String($0.dropFirst(1 + margin)) }
     }
     (old, new) = (text(without: "+"), text(without: "-"))
-    self.position = place
+    self.position = position
   }
 
-  /// Where the old lines stand, with the comments between them.
+  /// Returns the range of the old lines, including any comments between them.
   fileprivate func range(in lines: [String]) throws(CatalogError) -> ClosedRange<Int> {
     let code = lines.enumerated().map { (index: $0.offset, text: $0.element.trimmed) }
       .filter { !$0.text.isEmpty && !$0.text.hasPrefix("//") }
-    let wanted = old.map(\.trimmed)
-    let found = code.indices.filter { code[$0...].prefix(wanted.count).map(\.text) == wanted }
-    guard found.count == 1 else {
+    let pattern = old.map(\.trimmed)
+    let matches = code.indices.filter { code[$0...].prefix(pattern.count).map(\.text) == pattern }
+    guard matches.count == 1 else {
       throw CatalogError(
         position: position,
-        problem: found.isEmpty
-          ? "these lines are not in the solution"
-          : "these lines are in the solution \(found.count) times: name the function after "
-            + "```diff, or show a line more")
+        problem: matches.isEmpty
+          ? "these lines aren't in the solution"
+          : "these lines occur \(matches.count) times in the solution: name the function after "
+            + "```diff, or add a context line")
     }
-    return code[found[0]].index...code[found[0] + wanted.count - 1].index
+    return code[matches[0]].index...code[matches[0] + pattern.count - 1].index
   }
 }

@@ -1,9 +1,9 @@
 internal import SwiftSource
 
-/// A word, a literal or a whole operator: tokens, with the signs that stand together joined.
+/// A word, a literal or a complete operator, which may span several tokens.
 struct Lexeme: Hashable, Sendable {
   let text: String
-  /// Counted from 0.
+  /// The zero-based line number.
   let line: Int
   let columns: Range<Int>
 
@@ -11,28 +11,27 @@ struct Lexeme: Hashable, Sendable {
   var isNumber: Bool { text.allSatisfy(\.isNumber) }
 }
 
-/// A marked body of a solution, read as far as changing it needs.
+/// A marked function body, parsed just enough to mutate it.
 ///
-/// It works on tokens, so comments and the text of strings are never touched, and it knows no more
-/// of the language than brackets, statements and conditions: what it takes apart wrongly does not
-/// compile, and is no mutant.
+/// It works on tokens, so comments and string contents are never changed. It only understands
+/// brackets, statements and conditions. A misparse yields code that doesn't compile and is ignored.
 struct CodeBody: Sendable {
-  /// A place between two characters; both counted from 0.
+  /// A zero-based position between two characters.
   struct Position: Hashable, Comparable, Sendable {
     let line: Int
     let column: Int
 
-    static func < (one: Position, other: Position) -> Bool {
-      (one.line, one.column) < (other.line, other.column)
+    static func < (lhs: Position, rhs: Position) -> Bool {
+      (lhs.line, lhs.column) < (rhs.line, rhs.column)
     }
   }
 
-  /// What stands from here to there is replaced.
+  /// The replacement of the text between two positions.
   struct Change: Hashable, Sendable {
     let start: Position
     let end: Position
     let replacement: String
-    /// What kind of mistake this is, where its operator makes several.
+    /// A more specific name for the bug, if its operator produces several kinds.
     var kind: String?
   }
 
@@ -40,28 +39,28 @@ struct CodeBody: Sendable {
   let lines: [String]
   let lexemes: [Lexeme]
 
-  /// - Parameter tokens: those of the body alone.
+  /// Parses the body's tokens, given all the lines of its file.
   init(_ tokens: some Sequence<Token>, in lines: [String]) {
     self.lines = lines
-    var pieces: [Lexeme] = []
+    var lexemes: [Lexeme] = []
     for token in tokens {
       let line = token.line - 1
-      let piece = Lexeme(
+      let lexeme = Lexeme(
         text: token.text, line: line, columns: token.column..<token.column + token.text.count)
-      if let last = pieces.last, last.line == line, last.columns.upperBound == token.column,
+      if let last = lexemes.last, last.line == line, last.columns.upperBound == token.column,
         Self.isJoined(last.text, token.text)
       {
-        pieces[pieces.count - 1] = Lexeme(
+        lexemes[lexemes.count - 1] = Lexeme(
           text: last.text + token.text, line: line,
-          columns: last.columns.lowerBound..<piece.columns.upperBound)
+          columns: last.columns.lowerBound..<lexeme.columns.upperBound)
       } else {
-        pieces.append(piece)
+        lexemes.append(lexeme)
       }
     }
-    self.lexemes = pieces
+    self.lexemes = lexemes
   }
 
-  /// Whether the second token goes on with the first: signs do, and the number of `$0`.
+  /// Returns whether two adjacent tokens form one lexeme, as in `<=` or `$0`.
   private static func isJoined(_ first: String, _ second: String) -> Bool {
     first == "$" || (isOperator(first) && isOperator(second))
   }
@@ -76,22 +75,22 @@ struct CodeBody: Sendable {
     Position(line: lexemes[index].line, column: lexemes[index].columns.lowerBound)
   }
 
-  /// Where the piece ends: before the next one on its line, without the space between them.
+  /// Returns the position just after a lexeme.
   func end(of index: Int) -> Position {
-    let piece = lexemes[index]
+    let lexeme = lexemes[index]
     guard text(at: index).hasPrefix("\"") else {
-      return Position(line: piece.line, column: piece.columns.upperBound)
+      return Position(line: lexeme.line, column: lexeme.columns.upperBound)
     }
-    // A string's token does not say how long the string is.
-    let line = lines[piece.line]
+    // A string token doesn't record its length, so measure up to the next lexeme.
+    let line = lines[lexeme.line]
     let next =
-      index + 1 < lexemes.count && lexemes[index + 1].line == piece.line
+      index + 1 < lexemes.count && lexemes[index + 1].line == lexeme.line
       ? lexemes[index + 1].columns.lowerBound : line.count
     let spaces = line.prefix(next).reversed().prefix { $0 == " " }.count
-    return Position(line: piece.line, column: next - spaces)
+    return Position(line: lexeme.line, column: next - spaces)
   }
 
-  /// The source of some pieces, as it is written; line ends become spaces.
+  /// Returns the source text of a range of lexemes, with line breaks replaced by spaces.
   func source(_ range: Range<Int>) -> String {
     source(from: start(of: range.lowerBound), to: end(of: range.upperBound - 1))
   }
@@ -112,16 +111,17 @@ struct CodeBody: Sendable {
       replacement: replacement, kind: kind)
   }
 
-  /// The change of a single piece.
   func change(_ index: Int, to replacement: String) -> Change {
     change(index..<index + 1, to: replacement)
   }
 
-  /// Whether white space stands on both sides: an operator between two operands.
+  /// Returns whether the lexeme has a space on both sides, like a binary operator.
   func isBinary(_ index: Int) -> Bool {
-    let (piece, line) = (lexemes[index], Array(lines[lexemes[index].line]))
-    guard piece.columns.lowerBound > 0, piece.columns.upperBound < line.count else { return false }
-    return line[piece.columns.lowerBound - 1] == " " && line[piece.columns.upperBound] == " "
+    let (lexeme, line) = (lexemes[index], Array(lines[lexemes[index].line]))
+    guard lexeme.columns.lowerBound > 0, lexeme.columns.upperBound < line.count else {
+      return false
+    }
+    return line[lexeme.columns.lowerBound - 1] == " " && line[lexeme.columns.upperBound] == " "
   }
 }
 
@@ -131,12 +131,12 @@ extension CodeBody {
   private static let openers: Set<String> = ["(", "[", "{"]
   private static let closers: Set<String> = [")", "]", "}"]
 
-  /// The first piece from `index` on that `isWanted` and stands in no bracket opened after it; nil
-  /// where the surrounding bracket closes first.
-  func next(from index: Int, where isWanted: (Int) -> Bool) -> Int? {
+  /// Returns the first matching index at the same nesting depth, or nil if the enclosing bracket
+  /// closes first.
+  func next(from index: Int, where predicate: (Int) -> Bool) -> Int? {
     var depth = 0
     for position in index..<max(index, lexemes.count) {
-      if depth == 0, isWanted(position) { return position }
+      if depth == 0, predicate(position) { return position }
       if Self.openers.contains(lexemes[position].text) { depth += 1 }
       if Self.closers.contains(lexemes[position].text) { depth -= 1 }
       if depth < 0 { return nil }
@@ -144,25 +144,24 @@ extension CodeBody {
     return nil
   }
 
-  /// The bracket that closes the one at `open`.
   func closingBracket(of open: Int) -> Int? {
     next(from: open + 1) { Self.closers.contains(lexemes[$0].text) }
   }
 
-  /// The parts of a list, parted at the commas that stand in no bracket of their own.
+  /// Splits a list at its top-level commas.
   func elements(of range: Range<Int>) -> [Range<Int>] {
-    var parts: [Range<Int>] = []
+    var elements: [Range<Int>] = []
     var start = range.lowerBound
     while start < range.upperBound {
       let comma = next(from: start) { lexemes[$0].text == "," || $0 == range.upperBound }
       let end = min(comma ?? range.upperBound, range.upperBound)
-      if start < end { parts.append(start..<end) }
+      if start < end { elements.append(start..<end) }
       start = end + 1
     }
-    return parts
+    return elements
   }
 
-  /// The bounds of the operand at the side of an operator, up to what binds less.
+  /// Returns the range of an operator's left operand, which ends at any lexeme in `stops`.
   func operand(before index: Int, stops: Set<String>) -> Range<Int>? {
     var depth = 0
     var start = index
@@ -185,18 +184,17 @@ extension CodeBody {
     return index + 1 < end ? index + 1..<end : nil
   }
 
-  /// Whether a statement begins here.
   func beginsStatement(_ index: Int) -> Bool {
     guard index > 0 else { return true }
-    let (before, piece) = (lexemes[index - 1], lexemes[index])
-    if ["{", ";"].contains(before.text) { return piece.text != "}" }
-    guard before.line < piece.line else { return false }
-    let goesOn = ["(", "[", ",", "return", "else"].contains(before.text)
-    return !goesOn && !Self.isOperator(before.text)
-      && (piece.isWord || piece.text == "(") && piece.text != "else"
+    let (before, lexeme) = (lexemes[index - 1], lexemes[index])
+    if ["{", ";"].contains(before.text) { return lexeme.text != "}" }
+    guard before.line < lexeme.line else { return false }
+    let isContinuation = ["(", "[", ",", "return", "else"].contains(before.text)
+    return !isContinuation && !Self.isOperator(before.text)
+      && (lexeme.isWord || lexeme.text == "(") && lexeme.text != "else"
   }
 
-  /// All statements, those in blocks and closures included.
+  /// All statements, including those nested in blocks and closures.
   var statements: [Range<Int>] {
     lexemes.indices.filter(beginsStatement).map { start in
       let end =
@@ -212,9 +210,8 @@ extension CodeBody {
 /// The conditions of an `if`, a `guard` or a `while`.
 struct ConditionList: Sendable {
   let keyword: String
-  /// The keyword, and what follows up to the end of the block (a guard's `else` block).
+  /// The range from the keyword to the end of its block (for a guard, the `else` block).
   let statement: Range<Int>
-  /// What stands between the commas.
   let conditions: [Range<Int>]
 }
 
@@ -233,7 +230,7 @@ extension CodeBody {
     }
   }
 
-  /// Whether a condition is an expression, and binds no name.
+  /// Returns whether a condition is a Boolean expression rather than a binding.
   func isExpression(_ condition: Range<Int>) -> Bool {
     !["let", "var", "case"].contains(lexemes[condition.lowerBound].text)
   }
@@ -242,7 +239,7 @@ extension CodeBody {
     lexemes[range].contains { $0.text == word }
   }
 
-  /// Whether the condition is one comparison that a flip negates already.
+  /// Returns whether the condition is a single `==` or `!=` comparison.
   func isEqualityTest(_ condition: Range<Int>) -> Bool {
     ["==", "!="].contains { contains($0, in: condition) } && !isCompound(condition)
   }

@@ -1,32 +1,30 @@
 internal import Grading
 
-/// The generated mutants that are right, each with the reason: no call can tell them from the
-/// solution.
+/// The generated mutants that behave exactly like the solution, each with an explanation.
 struct EquivalentMutants: Sendable {
   static let path = "Tests/Mutants/equivalent.md"
 
-  /// Why, by id.
+  /// The explanations by mutant ID.
   private(set) var reasons: [String: String] = [:]
-  /// What is wrong with the file, each with its line.
   private(set) var errors: [CatalogError] = []
 
-  /// Reads lines such as "- `4.5-off-by-one-1f3a`: why"; all others are for people.
+  /// Parses lines such as "- `4.5-off-by-one-1f3a`: reason", ignoring any other text.
   init(_ text: String) {
     for (index, line) in text.split(separator: "\n", omittingEmptySubsequences: false).enumerated()
     where line.hasPrefix("- ") {
-      let place = SourcePosition(file: Self.path, line: index + 1)
+      let position = SourcePosition(file: Self.path, line: index + 1)
       guard let match = line.wholeMatch(of: /- `([^`]+)`: (\S.*)/) else {
         errors.append(
-          CatalogError(position: place, problem: "an entry is one line: - `ID`: the reason"))
+          CatalogError(position: position, problem: "expected '- `ID`: reason' on one line"))
         continue
       }
       if reasons.updateValue(String(match.2), forKey: String(match.1)) != nil {
-        errors.append(CatalogError(position: place, problem: "\(match.1) stands here twice"))
+        errors.append(CatalogError(position: position, problem: "\(match.1) is listed twice"))
       }
     }
   }
 
-  /// The entries of these chapters that no operator makes any more.
+  /// Returns the listed IDs in these chapters that no operator generates anymore.
   func staleIDs(given mutants: [GeneratedMutant], of chapters: [Chapter]) -> [String] {
     let known = Set(mutants.map(\.id))
     return reasons.keys.sorted().filter { id in

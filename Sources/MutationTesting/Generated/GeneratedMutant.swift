@@ -3,45 +3,43 @@ internal import Grading
 internal import Platform
 internal import SwiftSource
 
-/// A solution with one small change that an operator makes, which some check ought to refuse.
+/// A solution with one small, automatically generated change that some check should reject.
 struct GeneratedMutant: Sendable {
-  /// The step, the operator, and a number made from the lines: `4.5-drop-conjunct-1f3a`. It stays
-  /// as long as the code that it changes does, wherever that moves.
+  /// The step, the operator and a hash of the changed lines, such as `4.5-drop-conjunct-1f3a`.
+  ///
+  /// The ID stays the same if the code moves.
   let id: String
   let chapter: Chapter
   let step: Step
-  /// The first line that it changes.
+  /// The first changed line.
   let position: SourcePosition
-  /// The lines that it changes, before and after.
   let diff: LineDiff
-  /// The chapter's whole file.
+  /// The complete mutated file.
   let source: String
 
-  /// - Parameter solved: the chapter's files, by path.
+  /// Returns a job that grades the mutant together with the chapter's other solved files.
   func job(in solved: [String: String]) -> GradingJob {
     var files = solved
     files[chapter.statePath] = source
-    // Its own step judges first: most mutants are killed there, and the table shows what it misses.
+    // Its own step goes first, since it kills most mutants and the table shows what it misses.
     let steps = [step] + chapter.steps.filter { $0 != step }
     return GradingJob(name: id, files: files, chapter: chapter, steps: steps)
   }
 
-  /// Its place, its id, a sentence about it, and its change.
-  func lines(_ sentence: String, style: TextStyle) -> [String] {
-    style.wrapped("\(position): \(id) \(sentence)".trimmed, indent: 0, hanging: 2)
+  /// Formats the mutant's position and ID, followed by a note and its diff.
+  func lines(_ note: String, style: TextStyle) -> [String] {
+    style.wrapped("\(position): \(id) \(note)".trimmed, indent: 0, hanging: 2)
       + diff.lines(context: 0).map { sign, text in
         let line = "    \(sign) \(text.trimmed)"
         return sign == "+" ? style.success(line) : sign == "-" ? style.failure(line) : line
       }
   }
 
-  /// Every mutant of a chapter's marked bodies, in the order of the file.
-  ///
-  /// What two operators make alike is made once.
+  /// Returns every distinct mutant of a chapter's marked function bodies, in source order.
   static func all(of chapter: Chapter, solution: String) throws -> [GeneratedMutant] {
     let marked = try MarkedSource(solution)
     let tokens = SourceFile(solution).tokens
-    var texts: Set<String> = [marked.replacing { Array(marked.lines[$0.body]) }]
+    var seen: Set<String> = [marked.replacing { Array(marked.lines[$0.body]) }]
     var ids: [String: Int] = [:]
     var mutants: [GeneratedMutant] = []
     for region in marked.regions {
@@ -55,7 +53,7 @@ struct GeneratedMutant: Sendable {
           return marked.lines[other.body.lowerBound..<change.start.line] + new
             + marked.lines[change.end.line + 1..<other.end]
         }
-        guard texts.insert(text).inserted else { continue }
+        guard seen.insert(text).inserted else { continue }
         let code = ([region.function ?? ""] + old + ["→"] + new).map(\.trimmed)
         let digits = idSuffix(for: code.joined(separator: "\n"))
         let id = "\(step.number)-\(change.kind ?? name)-\(digits)"
@@ -83,13 +81,13 @@ struct GeneratedMutant: Sendable {
     let found = MutationOperator.all.flatMap { mutation in
       mutation.changes(body).map { (name: mutation.name, change: $0) }
     }
-    // Sorting keeps no order among equals, so the number in the list decides between them.
+    // Break ties by operator order, since sorting isn't guaranteed to be stable.
     return found.enumerated().sorted {
       ($0.element.change.start, $0.offset) < ($1.element.change.start, $1.offset)
     }.map(\.element)
   }
 
-  /// The lines that it changes, before and after.
+  /// Returns the affected lines before and after the change.
   private static func lines(
     of change: CodeBody.Change, in lines: [String]
   ) -> (old: [String], new: [String]) {

@@ -1,25 +1,28 @@
 internal import Grading
 internal import Platform
 
-/// What came of grading a generated mutant.
+/// The outcome of grading a generated mutant.
 enum GeneratedOutcome: Hashable, Sendable {
-  /// Refused by this step: its own, or the first other one of the chapter.
+  /// Rejected by this step, which is either its own or the first other step that fails.
   case killed(Step)
-  /// It does not compile, and so it is no mutant.
+  /// It doesn't compile, so it doesn't count.
   case stillborn
-  /// It survived, and this is why it is right.
+  /// It survived, but is equivalent to the solution for the given reason.
   case equivalent(String)
   case survived
-  /// It is listed as right, and this step refused it.
+  /// It's listed as equivalent, but this step rejected it.
   case notEquivalent(Step)
+  /// It was killed, but the failure message has the given flaw.
+  case unclearFailure(String)
 
   init(_ grade: Certifier.Grade, reason: String?) {
     switch (grade, reason) {
     case (.doesNotCompile, _): self = .stillborn
-    case (.results(let verdicts), let reason):
-      switch (verdicts.first { !$0.isComplete }?.step, reason) {
-      case (let step?, nil): self = .killed(step)
-      case (let step?, _?): self = .notEquivalent(step)
+    case (.results(let results), let reason):
+      switch (results.first { !$0.isComplete }, reason) {
+      case (let failure?, nil):
+        self = failure.messageFlaw.map(Self.unclearFailure) ?? .killed(failure.step)
+      case (let failure?, _?): self = .notEquivalent(failure.step)
       case (nil, let reason?): self = .equivalent(reason)
       case (nil, nil): self = .survived
       }
@@ -30,23 +33,25 @@ enum GeneratedOutcome: Hashable, Sendable {
   var isKilled: Bool { if case .killed = self { true } else { false } }
   var isEquivalent: Bool { if case .equivalent = self { true } else { false } }
 
-  /// What is wrong, in words that follow the mutant's id.
+  /// A description of the problem, worded to follow the mutant's ID.
   var problem: String? {
     switch self {
     case .killed, .stillborn, .equivalent: nil
     case .survived:
-      "survived: no check refuses it. Add one, or say in \(EquivalentMutants.path) why it is right."
+      "survived. Add a check, or explain in \(EquivalentMutants.path) why it's equivalent."
     case .notEquivalent(let step):
-      "is listed as right, and step \(step.number) refused it: take it out of \(EquivalentMutants.path)."
+      "is listed as equivalent, but step \(step.number) rejected it. Remove it from "
+        + "\(EquivalentMutants.path)."
+    case .unclearFailure(let flaw): "was killed, but \(flaw)"
     }
   }
 
-  /// What the generated mutants come to, step by step.
+  /// Formats a table of outcome counts for each step.
   static func table(
     of results: [(mutant: GeneratedMutant, outcome: Self)], in chapters: [Chapter], style: TextStyle
   ) -> [String] {
     let columns: [(title: String, isCounted: (Step, Self) -> Bool)] = [
-      ("made", { _, _ in true }), ("killed", { $1.isKilled }),
+      ("total", { _, _ in true }), ("killed", { $1.isKilled }),
       ("by another step", { $1.isKilled && $1 != .killed($0) }),
       ("stillborn", { $1 == .stillborn }), ("equivalent", { $1.isEquivalent }),
       ("unexplained", { !$1.isSuccess }),
@@ -59,8 +64,8 @@ enum GeneratedOutcome: Hashable, Sendable {
       columns.map { column in "\(results.count { column.isCounted($0.mutant.step, $0.outcome) })" }
     }
     let rows = chapters.flatMap(\.steps).compactMap { step in
-      let own = results.filter { $0.mutant.step == step }
-      return own.isEmpty ? nil : row(step.number, counts(own))
+      let stepResults = results.filter { $0.mutant.step == step }
+      return stepResults.isEmpty ? nil : row(step.number, counts(stepResults))
     }
     return [style.dim(row("step", columns.map(\.title)))] + rows + [row("all", counts(results))]
   }

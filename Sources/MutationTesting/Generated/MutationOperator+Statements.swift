@@ -1,22 +1,22 @@
-/// What is left out, or asked too early.
+/// Operators that delete, negate or reorder statements and conditions.
 extension MutationOperator {
-  /// Whether the code waits before this place: a condition that held before may hold no longer.
+  /// Returns whether an `await` precedes this index, so that a check here revalidates state.
   private static func isRecheck(_ index: Int, in body: CodeBody) -> Bool {
     body.contains("await", in: 0..<index)
   }
 
-  /// A `guard` is left out; after an `await`, it is the check that looks again.
+  /// Deletes a `guard`.
   static let dropGuard = MutationOperator(name: "drop-guard") { body in
-    body.conditionLists.filter { $0.keyword == "guard" }.map { conditions in
-      let isRecheck = isRecheck(conditions.statement.lowerBound, in: body)
-      return body.change(conditions.statement, to: "", kind: isRecheck ? "drop-recheck" : nil)
+    body.conditionLists.filter { $0.keyword == "guard" }.map { list in
+      let isRecheck = isRecheck(list.statement.lowerBound, in: body)
+      return body.change(list.statement, to: "", kind: isRecheck ? "drop-recheck" : nil)
     }
   }
 
-  /// One of several conditions is left out.
+  /// Deletes one of several conditions.
   static let dropConjunct = MutationOperator(name: "drop-conjunct") { body in
-    body.conditionLists.flatMap { conditions -> [CodeBody.Change] in
-      let parts = conditions.conditions
+    body.conditionLists.flatMap { list -> [CodeBody.Change] in
+      let parts = list.conditions
       guard parts.count > 1 else { return [] }
       return parts.indices.map { index in
         let kind = isRecheck(parts[index].lowerBound, in: body) ? "drop-recheck" : nil
@@ -30,15 +30,13 @@ extension MutationOperator {
     }
   }
 
-  /// What was to be done on one condition is always done.
+  /// Replaces an `if` statement's only condition with `true`.
   static let alwaysTrue = MutationOperator(name: "always") { body in
-    body.conditionLists.filter { $0.keyword == "if" && $0.conditions.count == 1 }.map(
-      \.conditions[0]
-    )
-    .filter(body.isExpression).map { body.change($0, to: "true") }
+    body.conditionLists.filter { $0.keyword == "if" && $0.conditions.count == 1 }
+      .map(\.conditions[0]).filter(body.isExpression).map { body.change($0, to: "true") }
   }
 
-  /// A condition negated, unless another operator makes the same change by flipping its comparison.
+  /// Negates a condition, unless `comparison` already makes the same change.
   static let negate = MutationOperator(name: "negate") { body in
     body.conditionLists.flatMap(\.conditions).filter {
       body.isExpression($0) && !body.isEqualityTest($0)
@@ -49,15 +47,15 @@ extension MutationOperator {
     }
   }
 
-  /// A check that belongs after an `await` is made before it.
+  /// Moves a check ahead of the `await` that it should follow.
   static let earlyCheck = MutationOperator(name: "early-check") { body in
-    body.conditionLists.flatMap { conditions in
-      zip(conditions.conditions, conditions.conditions.dropFirst()).filter { waiting, check in
-        body.contains("await", in: waiting) && !body.contains("await", in: check)
-      }.map { waiting, check in
+    body.conditionLists.flatMap { list in
+      zip(list.conditions, list.conditions.dropFirst()).filter { awaited, check in
+        body.contains("await", in: awaited) && !body.contains("await", in: check)
+      }.map { awaited, check in
         body.change(
-          waiting.lowerBound..<check.upperBound,
-          to: "\(body.source(check)), \(body.source(waiting))")
+          awaited.lowerBound..<check.upperBound,
+          to: "\(body.source(check)), \(body.source(awaited))")
       }
     }
   }
@@ -75,18 +73,18 @@ extension MutationOperator {
     }.map { body.change($0, to: "") }
   }
 
-  /// A `continue` or `break` is left out.
+  /// Deletes a `continue` or `break`.
   static let dropJump = MutationOperator(name: "drop-jump") { body in
     body.statements.filter { ["continue", "break"].contains(body.lexemes[$0.lowerBound].text) }
       .map { body.change($0, to: "") }
   }
 
-  /// One side of `&&` or `||` is left out.
+  /// Deletes one operand of `&&` or `||`.
   static let dropOperand = MutationOperator(name: "drop-operand") { body in
     body.lexemes.indices.filter { ["&&", "||"].contains(body.lexemes[$0].text) }
       .flatMap { index -> [CodeBody.Change] in
-        let weaker: Set<String> = body.lexemes[index].text == "&&" ? ["&&", "||"] : ["||"]
-        let stops = weaker.union(CodeBody.expressionDelimiters)
+        let lowerPrecedence: Set<String> = body.lexemes[index].text == "&&" ? ["&&", "||"] : ["||"]
+        let stops = lowerPrecedence.union(CodeBody.expressionDelimiters)
         guard let left = body.operand(before: index, stops: stops),
           let right = body.operand(after: index, stops: stops)
         else { return [] }
@@ -99,13 +97,13 @@ extension MutationOperator {
 }
 
 extension CodeBody {
-  /// Words that begin a statement which is neither a call nor an assignment.
+  /// Keywords that begin a statement other than a call or an assignment.
   fileprivate static let keywords: Set<String> = [
     "if", "guard", "while", "for", "switch", "case", "default", "do", "defer", "repeat", "return",
     "throw", "break", "continue", "let", "var", "async", "func",
   ]
 
-  /// Before and behind these, an operand of `&&` or `||` ends.
+  /// Tokens that end an operand of `&&` or `||` on either side.
   fileprivate static let expressionDelimiters: Set<String> = [
     ",", "=", "?", ":", "{", "else", "return", "if", "guard", "while", "in",
   ]

@@ -1,28 +1,28 @@
-/// A kind of mistake that people make anywhere, and all places of a body where it can be made.
+/// A common kind of bug, and a function that finds every place to introduce it.
 struct MutationOperator: Sendable {
   let name: String
   let changes: @Sendable (CodeBody) -> [CodeBody.Change]
 
-  /// In the order in which they get to name a change that several of them make.
+  /// All operators. If several make the same change, the first one names it.
   static let all = [
     comparison, dropGuard, dropConjunct, alwaysTrue, negate, earlyCheck, dropAssignment, dropCall,
     dropJump, swapArguments, offByOne, logic, dropOperand, boolean, minMax, arithmetic,
   ]
 
-  /// An operator that puts other words in the place of single ones.
+  /// Returns an operator that replaces single lexemes according to a table.
   private static func substitution(
     _ name: String, _ table: [String: [String]],
-    where isMeant: @escaping @Sendable (CodeBody, Int) -> Bool
+    where applies: @escaping @Sendable (CodeBody, Int) -> Bool
   ) -> MutationOperator {
     MutationOperator(name: name) { body in
       body.lexemes.indices.flatMap { index in
-        isMeant(body, index)
+        applies(body, index)
           ? (table[body.lexemes[index].text] ?? []).map { body.change(index, to: $0) } : []
       }
     }
   }
 
-  /// `==` and `!=`; one sign too many or too few; the other way round, also as in `sorted(by: >)`.
+  /// Reverses a comparison or shifts its boundary, including in calls like `sorted(by: >)`.
   static let comparison = substitution(
     "comparison",
     [
@@ -48,37 +48,37 @@ struct MutationOperator: Sendable {
     ["+": ["-"], "-": ["+"], "*": ["/"], "/": ["*"], "+=": ["-="], "-=": ["+="]]
   ) { $0.isBinary($1) }
 
-  /// A number one higher or lower; one step forward or back too many or too few.
+  /// Changes a number by one, or drops or doubles a `.next` or `.previous`.
   static let offByOne = MutationOperator(name: "off-by-one") { body in
     body.lexemes.indices.flatMap { index -> [CodeBody.Change] in
-      let piece = body.lexemes[index]
+      let lexeme = body.lexemes[index]
       let isMember = body.text(at: index - 1) == "."
-      if ["next", "previous"].contains(piece.text), isMember {
+      if ["next", "previous"].contains(lexeme.text), isMember {
         return [
           body.change(index - 1..<index + 1, to: ""),
-          body.change(index, to: "\(piece.text).\(piece.text)"),
+          body.change(index, to: "\(lexeme.text).\(lexeme.text)"),
         ]
       }
-      guard !isMember, piece.isNumber, let number = Int(piece.text) else { return [] }
+      guard !isMember, lexeme.isNumber, let number = Int(lexeme.text) else { return [] }
       return [body.change(index, to: "\(number + 1)")]
         + (number > 0 ? [body.change(index, to: "\(number - 1)")] : [])
     }
   }
 
-  /// Two arguments of a call, or two parts of a tuple or a list, that both have labels or none.
+  /// Swaps two arguments or elements that are either both labeled or both unlabeled.
   static let swapArguments = MutationOperator(name: "swap-arguments") { body in
     body.lexemes.indices.flatMap { open -> [CodeBody.Change] in
-      // Of two numbers, the least and the greatest are the same in either order.
+      // `min` and `max` are commutative.
       guard ["(", "["].contains(body.lexemes[open].text), let close = body.closingBracket(of: open),
         !["min", "max"].contains(body.text(at: open - 1))
       else { return [] }
       let values = body.elements(of: open + 1..<close).map { part in
-        let isLabelled = part.count > 2 && body.lexemes[part.lowerBound + 1].text == ":"
-        return (range: part.dropFirst(isLabelled ? 2 : 0), isLabelled: isLabelled)
+        let isLabeled = part.count > 2 && body.lexemes[part.lowerBound + 1].text == ":"
+        return (range: part.dropFirst(isLabeled ? 2 : 0), isLabeled: isLabeled)
       }
-      return values.indices.flatMap { one in
-        values[(one + 1)...].filter { $0.isLabelled == values[one].isLabelled }.map { other in
-          let (first, second) = (values[one].range, other.range)
+      return values.indices.flatMap { index in
+        values[(index + 1)...].filter { $0.isLabeled == values[index].isLabeled }.map { other in
+          let (first, second) = (values[index].range, other.range)
           return body.change(
             first.startIndex..<second.endIndex,
             to: body.source(second.startIndex..<second.endIndex)

@@ -1,5 +1,5 @@
 extension SVGDiagram {
-  /// Readable in light and in dark, and told apart without colour.
+  /// Styles that work in light and dark mode, and don't rely on color alone.
   static let stylesheet = """
 
     svg { --ground: #fff; --ink: #1d2126; --quiet: #5b636d; --line: #d5d9de; --bad: #b3001b;

@@ -1,7 +1,7 @@
 internal import Contracts
 internal import Raft
 
-/// What is to be seen in a stretch of a run.
+/// The arrows, lanes and labels of an SVG diagram, before layout.
 struct SVGDiagramModel {
   struct Arrow {
     let from: Int
@@ -10,12 +10,12 @@ struct SVGDiagramModel {
     let end: Int64
     let message: Trace.Message
     let isReply: Bool
-    /// A heartbeat, or the answer to one.
+    /// Whether the message is a heartbeat or the reply to one.
     let isHeartbeat: Bool
     let isLost: Bool
   }
 
-  /// What a server is from a time on.
+  /// A server's state from `time` until its next segment.
   struct Segment {
     let time: Int64
     let lane: SequenceDiagram.LaneState
@@ -32,9 +32,8 @@ struct SVGDiagramModel {
   private(set) var arrows: [Arrow] = []
   private(set) var segments: [[Segment]]
   private(set) var notes: [Note] = []
-  /// When something befell the whole network, and what.
   private(set) var networkEvents: [(time: Int64, text: String)] = []
-  private var sent: [Int: (event: Trace.Event, message: Trace.Message, isBeat: Bool)] = [:]
+  private var sent: [Int: (event: Trace.Event, message: Trace.Message, isHeartbeat: Bool)] = [:]
 
   init(of trace: Trace, span: ClosedRange<Int64>) {
     self.span = span
@@ -43,7 +42,7 @@ struct SVGDiagramModel {
     for event in trace.events { add(event) }
   }
 
-  /// Whenever something is to be seen, in order.
+  /// The times of everything that's drawn, in ascending order.
   var eventTimes: [Int64] {
     let changes = segments.joined().map(\.time).filter(span.contains)
     return Set(
@@ -56,16 +55,16 @@ struct SVGDiagramModel {
     switch event.kind {
     case .sent: recordSend(event)
     case .delivered, .lost: addArrow(event)
-    case .cut, .healed: addNetworkEvent(event.time, event.kind == .cut ? "cut" : "healed")
+    case .cut, .healed: addNetworkEvent(event.time, event.kind == .cut ? "partition" : "healed")
     default:
       guard let server = event.server?.number, segments.indices.contains(server - 1) else { return }
       addSegment(for: event, server: server)
       guard span.contains(event.time) else { return }
       if event.kind == .timerElapsed, event.timer == .election {
-        notes.append(Note(server: server, time: event.time, text: "timer elapses"))
+        notes.append(Note(server: server, time: event.time, text: "times out"))
       }
-      if let deed = event.eventLabel {
-        notes.append(Note(server: server, time: event.time, text: deed))
+      if let label = event.eventLabel {
+        notes.append(Note(server: server, time: event.time, text: label))
       }
     }
   }
@@ -79,19 +78,19 @@ struct SVGDiagramModel {
 
   private mutating func recordSend(_ event: Trace.Event) {
     guard let number = event.number, let message = event.message else { return }
-    let asked = event.answers.flatMap { sent[$0] }
-    sent[number] = (event, message, message.isHeartbeat || asked?.isBeat == true)
+    let request = event.answers.flatMap { sent[$0] }
+    sent[number] = (event, message, message.isHeartbeat || request?.isHeartbeat == true)
   }
 
   private mutating func addArrow(_ event: Trace.Event) {
-    guard let number = event.number, let (start, message, isBeat) = sent[number],
+    guard let number = event.number, let (start, message, isHeartbeat) = sent[number],
       let from = start.server?.number, let to = start.peer?.number,
       span.contains(start.time), span.contains(event.time)
     else { return }
     arrows.append(
       Arrow(
         from: from, to: to, start: start.time, end: event.time, message: message,
-        isReply: start.answers != nil, isHeartbeat: isBeat, isLost: event.kind == .lost))
+        isReply: start.answers != nil, isHeartbeat: isHeartbeat, isLost: event.kind == .lost))
   }
 
   private mutating func addNetworkEvent(_ time: Int64, _ text: String) {

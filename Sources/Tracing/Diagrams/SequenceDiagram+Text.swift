@@ -1,29 +1,28 @@
 internal import Raft
 
 extension SequenceDiagram {
-  /// The diagram for a terminal: a line of names, and one line for each row.
+  /// Renders the diagram as text: a header, then one line per row.
   ///
-  /// A follower's lane is `│`, a candidate's `┊`, a leader's `║`; a server that is down has none,
-  /// and one that stands still `·`.
+  /// Lanes use the symbols in `legend`. A server that's down has a blank lane.
   public func lines(width: Int) -> [String] {
     guard let last = rows.last else { return [] }
-    let page = TextLayout(width: width, servers: last.lanes.count)
+    let layout = TextLayout(width: width, servers: last.lanes.count)
     let earlier = total - rows.count
     var lines = earlier > 0 ? ["… \(earlier) earlier \(earlier == 1 ? "row" : "rows")"] : []
-    lines.append(page.header)
-    for row in rows { lines.append(page.line(row)) }
+    lines.append(layout.header)
+    for row in rows { lines.append(layout.line(row)) }
     return lines
   }
 
-  /// What the lanes mean, for the foot of a whole diagram.
-  public static let legend = "│ follower   ┊ candidate   ║ leader   · stands still   ✗ lost"
+  /// The key to the symbols, printed below a complete diagram.
+  public static let legend = "│ follower   ┊ candidate   ║ leader   · paused   ✗ lost"
 }
 
-/// Where the lanes stand on a line of a certain width.
+/// The layout of lanes in a terminal of a given width.
 private struct TextLayout {
   private let width: Int
   private let lanes: [Int]
-  /// "  1.204 s  "
+  /// The width of the time column, such as "  1.204 s  ".
   private static let margin = 11
 
   init(width: Int, servers: Int) {
@@ -35,27 +34,29 @@ private struct TextLayout {
   var header: String {
     var line = [Character](repeating: " ", count: width)
     line.overwrite("time", at: 4)
-    for (place, lane) in lanes.enumerated() { line.overwrite("S\(place + 1)", at: lane) }
+    for (index, lane) in lanes.enumerated() { line.overwrite("S\(index + 1)", at: lane) }
     return line.trimmedString
   }
 
   func line(_ row: SequenceDiagram.Row) -> String {
     var line = [Character](repeating: " ", count: width)
-    for (lane, place) in zip(row.lanes, lanes) { line.overwrite(Self.symbol(for: lane), at: place) }
-    if case .leftOut(let count) = row.content {
+    for (lane, column) in zip(row.lanes, lanes) {
+      line.overwrite(Self.symbol(for: lane), at: column)
+    }
+    if case .omitted(let count) = row.content {
       line.overwrite("⋮", at: 6)
       line.overwrite(" \(count) heartbeats and replies ", at: lanes[0] + 2)
       return line.trimmedString
     }
-    let moment = Trace.formatTime(row.time)
-    line.overwrite(moment, at: 9 - moment.count)
+    let time = Trace.formatTime(row.time)
+    line.overwrite(time, at: 9 - time.count)
     switch row.content {
     case .message(let from, let to, let labels, let isLost):
       drawArrow(&line, lanes[from.number - 1], lanes[to.number - 1], labels, isLost)
-    case .deed(let id, let text): drawLabel(&line, "●", text, at: lanes[id.number - 1])
-    case .breach(let id, let text): drawLabel(&line, "✗", text, at: lanes[id.number - 1])
+    case .event(let id, let text): drawLabel(&line, "●", text, at: lanes[id.number - 1])
+    case .violation(let id, let text): drawLabel(&line, "✗", text, at: lanes[id.number - 1])
     case .network(let text): line.overwrite("~ \(text) ", at: lanes[0] + 2)
-    case .leftOut: break
+    case .omitted: break
     }
     return line.trimmedString
   }
@@ -70,7 +71,7 @@ private struct TextLayout {
     }
   }
 
-  /// An arrow from lane to lane, with as much of the message on it as there is room for.
+  /// Draws an arrow between two lanes, with the longest label that fits.
   private func drawArrow(
     _ line: inout [Character], _ from: Int, _ to: Int, _ labels: [String], _ isLost: Bool
   ) {
@@ -84,13 +85,14 @@ private struct TextLayout {
     guard let label = labels.first(where: { $0.count <= room }) ?? labels.last,
       label.count <= room + 1
     else { return }
-    // Beside its sender, so that the eye finds both ends.
+    // Put the label next to the sender, since the arrowhead already marks the receiver.
     line.overwrite(label, at: from < to ? left + 2 : right - 1 - label.count)
   }
 
-  /// A deed beside its lane: to the right, or to the left where it does not fit.
-  private func drawLabel(_ line: inout [Character], _ sign: String, _ text: String, at lane: Int) {
-    line.overwrite(sign, at: lane)
+  /// Draws a label to the right of its lane, or to the left if it only fits there.
+  private func drawLabel(_ line: inout [Character], _ symbol: String, _ text: String, at lane: Int)
+  {
+    line.overwrite(symbol, at: lane)
     let room = width - lane - 2
     if text.count <= room || lane - TextLayout.margin < text.count + 2 {
       line.overwrite(
@@ -102,18 +104,18 @@ private struct TextLayout {
 }
 
 extension Trace {
-  /// A time to the millisecond: "1.204 s".
+  /// Formats nanoseconds as seconds with three decimals, such as "1.204 s".
   static func formatTime(_ time: Int64) -> String {
     let milliseconds = time / 1_000_000
-    let rest = String(milliseconds % 1_000)
-    return "\(milliseconds / 1_000)." + String(repeating: "0", count: 3 - rest.count) + rest + " s"
+    let fraction = String(milliseconds % 1_000)
+    return "\(milliseconds / 1_000)." + String(repeating: "0", count: 3 - fraction.count) + fraction
+      + " s"
   }
 }
 
-/// A line that is written on at places.
 extension [Character] {
-  fileprivate mutating func overwrite(_ text: String, at place: Int) {
-    for (column, character) in zip(place..., text) where indices.contains(column) {
+  fileprivate mutating func overwrite(_ text: String, at start: Int) {
+    for (column, character) in zip(start..., text) where indices.contains(column) {
       self[column] = character
     }
   }

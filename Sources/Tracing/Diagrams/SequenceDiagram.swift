@@ -1,18 +1,18 @@
 internal import Raft
 
-/// A run as a space-time diagram: time down, one lane for each server, and messages across.
+/// A sequence diagram of a run, with time flowing down and one lane per server.
 ///
-/// Compact enough for a terminal: a message is one row, at the moment at which it arrives or is
-/// lost. Heartbeats that change nothing are left out, and so are snapshots that are lost again and
-/// again; where there are many, a row says how many.
+/// To fit in a terminal, each message takes one row, at the time it's delivered or lost. Heartbeats
+/// that change nothing and repeatedly lost snapshots are omitted, and a long run of them is
+/// replaced by a count.
 public struct SequenceDiagram: Hashable, Codable, Sendable {
-  /// How many rows there are in all, and those of them that are shown.
+  /// The number of rows, including earlier ones that `rows` leaves out.
   public private(set) var total: Int
   public private(set) var rows: [Row]
 
   public struct Row: Hashable, Codable, Sendable {
     let time: Int64
-    /// What each server is, from S1 on.
+    /// The state of each server, starting with S1.
     let lanes: [LaneState]
     let content: Content
   }
@@ -22,43 +22,40 @@ public struct SequenceDiagram: Hashable, Codable, Sendable {
   }
 
   enum Content: Hashable, Codable, Sendable {
-    /// A message, with what there is to say of it, in more words and in fewer.
+    /// A message, with alternative labels from longest to shortest.
     case message(from: ServerID, to: ServerID, labels: [String], isLost: Bool)
-    case deed(ServerID, String)
-    case breach(ServerID, String)
+    case event(ServerID, String)
+    case violation(ServerID, String)
     case network(String)
-    case leftOut(Int)
+    case omitted(Int)
   }
 
   public init(_ trace: Trace) {
-    var drawing = RowBuilder(trace)
-    for event in trace.events { drawing.add(event) }
-    rows = drawing.rows
+    var builder = RowBuilder(trace)
+    for event in trace.events { builder.add(event) }
+    rows = builder.rows
     total = rows.count
   }
 
-  /// The last rows: those that lead to the first breach, if there is one.
+  /// Returns the last rows leading up to the first violation, or to the end if there is none.
   public func tail(_ count: Int) -> SequenceDiagram {
-    var end = self
-    let breach = rows.firstIndex { if case .breach = $0.content { true } else { false } }
-    end.rows = Array(rows.prefix((breach ?? rows.count - 1) + 1))
-    end.total = end.rows.count
-    end.rows = end.rows.suffix(count)
-    return end
+    var tail = self
+    let violation = rows.firstIndex { if case .violation = $0.content { true } else { false } }
+    tail.rows = Array(rows.prefix((violation ?? rows.count - 1) + 1))
+    tail.total = tail.rows.count
+    tail.rows = tail.rows.suffix(count)
+    return tail
   }
 }
 
-/// Goes through a trace and notes the rows.
 private struct RowBuilder {
   var rows: [SequenceDiagram.Row] = []
   private var lanes: [SequenceDiagram.LaneState]
   private var messages: [Int: Trace.Message] = [:]
-  /// Which request each reply answers.
   private var requestForReply: [Int: Int] = [:]
-  /// The numbers of the messages that changed something where they arrived.
+  /// The numbers of the messages that changed their receiver's state or caused a violation.
   private let effectiveMessages: Set<Int>
-  /// Which followers have been shown a heartbeat of which leader, and in which term; so for
-  /// snapshots that were lost.
+  /// The heartbeats and lost snapshots already shown, by sender, receiver, term and kind.
   private var shownRepeats: Set<[Int]> = []
   private var omittedCount = 0
   private var pendingPartitions: [String] = []
@@ -86,29 +83,29 @@ private struct RowBuilder {
         pendingPartitions.append("\(from) → \(to)")
       }
       partitionTime = event.time
-    case .healed: addRow(event.time, .network("every way is open"))
+    case .healed: addRow(event.time, .network("the network heals"))
     case .conditions: addRow(event.time, .network(event.sentence ?? ""))
     case .misuse, .broken:
       guard let id = event.server else { return }
-      addRow(event.time, .breach(id, event.kind == .broken ? event.word ?? "" : "misuse"))
+      addRow(event.time, .violation(id, event.kind == .broken ? event.word ?? "" : "misuse"))
     default:
       guard let id = event.server, (1...lanes.count).contains(id.number) else { return }
       if let lane = event.laneState { lanes[id.number - 1] = lane }
-      if let deed = event.eventLabel { addRow(event.time, .deed(id, deed)) }
+      if let label = event.eventLabel { addRow(event.time, .event(id, label)) }
     }
   }
 
-  /// Writes cuts that happen at the same moment as one row.
+  /// Combines the links that were cut together into one row.
   private mutating func flushPartitions() {
     guard !pendingPartitions.isEmpty else { return }
-    let text = "cut: " + pendingPartitions.joined(separator: ", ")
+    let text = "partition: " + pendingPartitions.joined(separator: ", ")
     pendingPartitions = []
     addRow(partitionTime, .network(text))
   }
 
   private mutating func addRow(_ time: Int64, _ content: SequenceDiagram.Content) {
     if omittedCount >= 6 {
-      rows.append(SequenceDiagram.Row(time: time, lanes: lanes, content: .leftOut(omittedCount)))
+      rows.append(SequenceDiagram.Row(time: time, lanes: lanes, content: .omitted(omittedCount)))
     }
     omittedCount = 0
     rows.append(SequenceDiagram.Row(time: time, lanes: lanes, content: content))
@@ -130,23 +127,23 @@ private struct RowBuilder {
         from: from, to: to, labels: message?.labels ?? ["a message", "?"], isLost: isLost))
   }
 
-  /// Whether a message is a heartbeat, or the reply to one, that says nothing new.
+  /// Returns whether a message is a routine heartbeat, a reply to one, or another lost snapshot.
   private mutating func isRedundant(
     _ message: Trace.Message, _ number: Int, _ from: ServerID, _ to: ServerID, isLost: Bool
   ) -> Bool {
     if message.isHeartbeat || (isLost && message.base is InstallSnapshot) {
-      let meeting = [from.number, to.number, message.term.number, message.isHeartbeat ? 0 : 1]
-      return !shownRepeats.insert(meeting).inserted && !effectiveMessages.contains(number)
+      let key = [from.number, to.number, message.term.number, message.isHeartbeat ? 0 : 1]
+      return !shownRepeats.insert(key).inserted && !effectiveMessages.contains(number)
     }
     guard (message.base as? AppendEntries.Reply)?.success == true,
-      let request = requestForReply[number], let asked = messages[request]
+      let request = requestForReply[number], let original = messages[request]
     else { return false }
-    return asked.isHeartbeat && !effectiveMessages.contains(number)
+    return original.isHeartbeat && !effectiveMessages.contains(number)
   }
 }
 
 extension Trace.Event {
-  /// What its server is after it; nil where it does not say.
+  /// The server's state after this event, or nil if the event doesn't say.
   var laneState: SequenceDiagram.LaneState? {
     switch kind {
     case .crashed: .down

@@ -1,7 +1,6 @@
 internal import Platform
 
-/// Operations of clients as bars, one below the other: time goes right, and each bar reaches from
-/// the call to the answer.
+/// A chart of client operations, with one bar from each call to its response.
 ///
 /// ```
 /// A   ├───┤         put x 1 → done
@@ -9,15 +8,15 @@ internal import Platform
 /// C           ├─┤   get x → no value
 /// ```
 ///
-/// The bars show which operations overlap and which came first, not how long each took. So a few of
-/// them fit on every screen.
+/// The bars show order and overlap, not duration, which keeps a short history narrow enough for any
+/// terminal.
 public struct Timeline: Sendable {
   public struct Operation: Hashable, Sendable {
     public let client: String
-    /// What was asked and answered: "get x → 1".
+    /// The operation and its result, such as "get x → 1".
     public let text: String
     public let called: Int64
-    /// Nil where no answer came: the operation may take effect at any later time, or never.
+    /// Nil if there was no response, so the operation may take effect at any later time, or never.
     public let returned: Int64?
 
     public init(client: String, _ text: String, called: Int64, returned: Int64?) {
@@ -28,23 +27,23 @@ public struct Timeline: Sendable {
     }
   }
 
-  /// In the order of the calls.
+  /// The operations in the order they were called.
   public let operations: [Operation]
-  /// One for each operation, all of the same length.
+  /// One bar per operation, padded to the same length.
   public let bars: [String]
 
   public init(_ operations: [Operation]) {
     self.operations = operations.enumerated()
       .sorted { ($0.element.called, $0.offset) < ($1.element.called, $1.offset) }
       .map(\.element)
-    let moments = Set(
+    let endpoints = Set(
       operations.map { Endpoint(time: $0.called) }
         + operations.compactMap { $0.returned.map { Endpoint(time: $0, isReturn: true) } }
     ).sorted()
-    let columns = Dictionary(uniqueKeysWithValues: zip(moments, moments.indices.map { 2 * $0 }))
-    // What has no end reaches beyond all that is known.
+    let columns = Dictionary(uniqueKeysWithValues: zip(endpoints, endpoints.indices.map { 2 * $0 }))
+    // An operation with no response extends past every other endpoint.
     let isOpen = operations.contains { $0.returned == nil }
-    let length = 2 * moments.count + (isOpen ? 1 : -1)
+    let length = 2 * endpoints.count + (isOpen ? 1 : -1)
     bars = self.operations.map { operation in
       let start = columns[Endpoint(time: operation.called)] ?? 0
       let end = operation.returned.flatMap { columns[Endpoint(time: $0, isReturn: true)] }
@@ -55,8 +54,7 @@ public struct Timeline: Sendable {
     }
   }
 
-  /// At the same time, calls come first: then the operations overlap, and either may have taken
-  /// effect before the other.
+  /// A call or a return. Calls sort first on a tie, so that the operations count as concurrent.
   private struct Endpoint: Hashable, Comparable {
     let time: Int64
     var isReturn = false
@@ -66,7 +64,7 @@ public struct Timeline: Sendable {
     }
   }
 
-  /// The whole picture: client, bar and text.
+  /// The rendered chart, with each operation's client, bar and description.
   public var lines: [String] {
     let width = operations.map(\.client.count).max() ?? 0
     return zip(operations, bars).map { operation, bar in
