@@ -11,10 +11,10 @@ import Testing
 @testable import ModelVariants
 @testable import RaftTesting
 
-/// The scenarios of earlier chapters accuse no right server whose log begins after a snapshot.
+/// The scenarios of earlier chapters accept a correct server whose log has been compacted.
 @Suite(.concurrent) struct CompactedLogTests {
-  private func play<Plain: ClusterScenario>(
-    _ scenario: Plain, on member: any RaftServer.Type, seeds: ClosedRange<UInt64>
+  private func verify<Base: ClusterScenario>(
+    _ scenario: Base, on member: any RaftServer.Type, seeds: ClosedRange<UInt64>
   ) throws {
     for seed in seeds {
       let count = min(scenario.sizes.lowerBound + 2, scenario.sizes.upperBound)
@@ -22,57 +22,60 @@ import Testing
       let result = try ScenarioRun(CompactingScenario(base: scenario), members: members, seed: seed)
         .execute(tracing: false)
       #expect(result.violation?.summary == nil)
-      #expect(result.remarks.last == "cut")
+      #expect(result.remarks.last == "compacted")
     }
   }
 
   @Test(arguments: ReplicationScenario.allCases)
-  func `chapter 4, with a model that takes a snapshot after every entry`(
+  func `chapter 4's scenarios accept a model that compacts after every entry`(
     _ scenario: ReplicationScenario
   ) throws {
-    try play(scenario, on: VariantNode<TakesSnapshots>.self, seeds: 0...1)
+    try verify(scenario, on: VariantNode<TakesSnapshots>.self, seeds: 0...1)
   }
 
-  /// The model leaves out the extra step, 4.11.
-  @Test func `the conversations of chapter 4, with the same model`() {
+  /// The model doesn't implement the optional step, 4.11.
+  @Test func `chapter 4's RPC checks accept the same model`() {
     typealias Checks = ReplicationChecks<VariantNode<TakesSnapshots>>
-    let lists = [
+    let groups = [
       [Checks.longLogs, Checks.fullMessage], Checks.entrySendingChecks, Checks.appendReplyChecks,
       Checks.commitQuorumChecks, Checks.commitStreamChecks, Checks.clientResponseChecks,
     ]
-    #expect(lists.allSatisfy { !$0.isEmpty })
-    for check in lists.joined() {
+    #expect(groups.allSatisfy { !$0.isEmpty })
+    for check in groups.joined() {
       #expect(throws: Never.self) { try check.run() }
     }
   }
 
-  // The model has no files, and never steps down by itself. The last chapter's reference does both.
-  // For the conversations, each of the two chapters has a variant: a-snapshot-after-every-entry.
+  // The model has no files and never steps down by itself, so these use chapter 10's solution. Each
+  // chapter's catalog has a variant that covers its RPC checks with a compacted log.
 
-  @Test(arguments: DisksScenario.allCases) func `chapter 5`(_ scenario: DisksScenario) throws {
-    try play(scenario, on: Solution10.State.self, seeds: 1...2)
+  @Test(arguments: DisksScenario.allCases)
+  func `chapter 5's scenarios accept a compacted log`(_ scenario: DisksScenario) throws {
+    try verify(scenario, on: Solution10.State.self, seeds: 1...2)
   }
 
-  @Test(arguments: ReadsScenario.allCases) func `chapter 8`(_ scenario: ReadsScenario) throws {
-    try play(scenario, on: Solution10.State.self, seeds: 1...2)
+  @Test(arguments: ReadsScenario.allCases)
+  func `chapter 8's scenarios accept a compacted log`(_ scenario: ReadsScenario) throws {
+    try verify(scenario, on: Solution10.State.self, seeds: 1...2)
   }
 }
 
-/// A scenario whose hosts ask for a snapshot after every entry. With seed 0, logs that would be
-/// empty begin after index 100.
-private struct CompactingScenario<Plain: ClusterScenario>: ClusterScenario {
-  let base: Plain
+/// A scenario whose hosts request a snapshot after every entry.
+///
+/// With seed 0, servers that would start empty start from a snapshot up to index 100.
+private struct CompactingScenario<Base: ClusterScenario>: ClusterScenario {
+  let base: Base
 
-  init(base: Plain) { self.base = base }
+  init(base: Base) { self.base = base }
   init?(rawValue: String) {
-    guard let plain = Plain(rawValue: rawValue) else { return nil }
-    self.base = plain
+    guard let base = Base(rawValue: rawValue) else { return nil }
+    self.base = base
   }
 
-  static var chapter: Int { Plain.chapter }
-  static var properties: ClusterProperties { Plain.properties }
+  static var chapter: Int { Base.chapter }
+  static var properties: ClusterProperties { Base.properties }
   static var none: Self { Self(base: .none) }
-  static var allCases: [Self] { Plain.allCases.map(Self.init(base:)) }
+  static var allCases: [Self] { Base.allCases.map(Self.init(base:)) }
   var rawValue: String { base.rawValue }
 
   func configure(_ options: inout ClusterOptions, servers count: Int, seed: UInt64) {
@@ -90,9 +93,11 @@ private struct CompactingScenario<Plain: ClusterScenario>: ClusterScenario {
     base.faultPlan(servers: count, seed: seed)
   }
 
-  func run(in scene: ClusterHarness, _ plan: FaultPlan) async throws -> [String] {
-    let remarks = try await base.run(in: scene, plan)
-    let isCut = scene.servers.contains { scene.cluster.state(of: $0)?.log.baseIndex ?? 0 > 0 }
-    return remarks + [isCut ? "cut" : "no log was cut"]
+  func run(in harness: ClusterHarness, _ plan: FaultPlan) async throws -> [String] {
+    let remarks = try await base.run(in: harness, plan)
+    let isCompacted = harness.servers.contains {
+      harness.cluster.state(of: $0)?.log.baseIndex ?? 0 > 0
+    }
+    return remarks + [isCompacted ? "compacted" : "no log was compacted"]
   }
 }

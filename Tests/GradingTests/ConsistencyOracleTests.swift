@@ -3,11 +3,11 @@ import Curriculum06
 import Simulator
 import Testing
 
-/// What chapter 6 takes for the truth, beside programs that try every order.
+/// Compares chapter 6's oracle with a brute-force search.
 @Suite(.concurrent) struct ConsistencyOracleTests {
   private typealias History = [ClientOperation]
 
-  @Test func `every small history is linearizable or not, by three programs`() {
+  @Test func `three linearizability checkers agree on small histories`() {
     var counts = [true: 0, false: 0]
     for history in HistoryEnumerator.overlapping(upTo: 3)
       + sample(HistoryEnumerator.overlapping(upTo: 4), 9)
@@ -23,7 +23,7 @@ import Testing
     #expect(counts.values.allSatisfy { $0 > 500 }, "\(counts)")
   }
 
-  @Test func `every small history is sequential or not, by two programs`() {
+  @Test func `the oracle and brute force agree on sequential consistency`() {
     var counts = [true: 0, false: 0]
     for history in sample(HistoryEnumerator.serial(upTo: 4, isSingleWriter: false), 3) {
       let expected = BruteForceSearch.hasValidOrder(of: history) {
@@ -35,9 +35,9 @@ import Testing
     #expect(counts.values.allSatisfy { $0 > 200 }, "\(counts)")
   }
 
-  /// A history is causal if every client has an order of its own: of all puts and its own gets, with
-  /// causes before their effects (Ahamad and others, 1995).
-  @Test func `every small history is causal or not, by two programs`() {
+  /// A history is causally consistent if, for each client, all puts and that client's gets have a
+  /// valid order in which causes precede their effects (Ahamad et al., 1995).
+  @Test func `the oracle and brute force agree on causal consistency`() {
     var counts = [true: 0, false: 0]
     for history in sample(HistoryEnumerator.singleWriter, 5) {
       let causes = Self.causes(in: history)
@@ -54,8 +54,8 @@ import Testing
 
   private static func causes(in history: History) -> [ClientOperation: Set<ClientOperation>] {
     var causes: [ClientOperation: Set<ClientOperation>] = [:]
-    for (place, next) in history.enumerated() {
-      let direct = history[..<place].filter {
+    for (index, next) in history.enumerated() {
+      let direct = history[..<index].filter {
         $0.client == next.client
           || !next.isPut && $0.isPut && $0.key == next.key && $0.version == next.version
       }
@@ -64,7 +64,7 @@ import Testing
     return causes
   }
 
-  @Test func `each promise is broken by a history that keeps the other three`() {
+  @Test func `each session guarantee can be violated independently of the other three`() {
     for guarantee in SessionGuarantee.allCases {
       let others = SessionGuarantee.allCases.filter { $0 != guarantee }
       #expect(
@@ -76,14 +76,15 @@ import Testing
   }
 
   @Test(arguments: ConsistencyModel.allCases)
-  func `a store keeps the model that it is made for, and none above it`(_ model: ConsistencyModel) {
+  func `each simulated store satisfies its own model and no stronger one`(_ model: ConsistencyModel)
+  {
     let models = (1...20).map {
       ConsistencyOracle.strongestModel(of: SimulatedStore(model, seed: $0).history(operations: 11))
     }
     #expect(models.min() == model)
   }
 
-  @Test func `a judge gets no failures, no client after a lost answer, and no moment twice`() {
+  @Test func `normalizing drops failures, retires lost clients and makes timestamps unique`() {
     func get(_ client: Int, _ called: Int64, _ ending: ClientOperation.Ending) -> ClientOperation {
       ClientOperation(
         client: client, .get(key: "x"), called: called, returned: called + 10, ending: ending)
@@ -93,7 +94,7 @@ import Testing
       get(1, 20, .ok(.value(nil))),
     ]).normalized
     #expect(history.map(\.client) == [1, 2, 3])
-    // What touches overlaps.
+    // Operations that share a timestamp overlap.
     #expect(history.map(\.called) == [1, 2, 4])
     #expect(history.map(\.returned) == [3, 5, 6])
   }
@@ -103,19 +104,19 @@ import Testing
   }
 }
 
-/// Tries every order of a history's operations, and of every part of it that has all the answers.
+/// Tries every order of a history's operations, with every subset of the pending ones.
 private enum BruteForceSearch {
   static func hasValidOrder(
     of history: [ClientOperation],
     where mustPrecede: (ClientOperation, ClientOperation) -> Bool
   ) -> Bool {
-    let open = history.filter { $0.answer == nil }
-    return (0..<1 << open.count).contains { chosen in
-      let left = open.enumerated().filter { chosen >> $0.offset & 1 == 0 }.map(\.element)
-      return permutations(of: history.filter { !left.contains($0) }).contains { order in
+    let pending = history.filter { $0.answer == nil }
+    return (0..<1 << pending.count).contains { chosen in
+      let omitted = pending.enumerated().filter { chosen >> $0.offset & 1 == 0 }.map(\.element)
+      return permutations(of: history.filter { !omitted.contains($0) }).contains { order in
         isLegal(order)
-          && !order.indices.contains { place in
-            order[place...].contains { mustPrecede($0, order[place]) }
+          && !order.indices.contains { index in
+            order[index...].contains { mustPrecede($0, order[index]) }
           }
       }
     }
@@ -136,9 +137,9 @@ private enum BruteForceSearch {
 
   private static func permutations(of operations: [ClientOperation]) -> [[ClientOperation]] {
     guard !operations.isEmpty else { return [[]] }
-    return operations.indices.flatMap { place in
+    return operations.indices.flatMap { index in
       var rest = operations
-      let first = rest.remove(at: place)
+      let first = rest.remove(at: index)
       return permutations(of: rest).map { [first] + $0 }
     }
   }

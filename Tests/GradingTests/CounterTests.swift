@@ -6,16 +6,16 @@ import Testing
 @testable import Curriculum02
 @testable import Grading
 
-/// The racy counter, and the orders that chapter 2's predictions are derived from.
+/// Tests the racy counter and the interleavings behind chapter 2's predictions.
 @Suite(.concurrent) struct CounterTests {
   @Test(arguments: [(0, 1), (1, 1), (2, 6), (3, 90)])
-  func `every order of reads and writes is tried`(tasks: Int, count: Int) {
-    let orders = ReadWaitWriteCounter.interleavings(tasks: tasks)
-    #expect(orders.count == count)
-    #expect(Set(orders).count == count)
+  func `every interleaving of reads and writes is enumerated`(tasks: Int, count: Int) {
+    let interleavings = ReadWaitWriteCounter.interleavings(tasks: tasks)
+    #expect(interleavings.count == count)
+    #expect(Set(interleavings).count == count)
   }
 
-  @Test func `a replayed order reads and writes as it says`() throws {
+  @Test func `a replay follows the given interleaving`() throws {
     let outcome = try ReadWaitWriteCounter.replay([.read(2), .read(1), .write(1), .write(2)])
     #expect(outcome.value == 1)
     #expect(
@@ -25,11 +25,11 @@ import Testing
       ])
   }
 
-  @Test func `only the orders without overlap lose nothing`() throws {
+  @Test func `only serial interleavings avoid lost updates`() throws {
     for tasks in 1...3 {
-      let whole = try ReadWaitWriteCounter.interleavings(tasks: tasks)
+      let correctCount = try ReadWaitWriteCounter.interleavings(tasks: tasks)
         .count { try ReadWaitWriteCounter.replay($0).value == tasks }
-      #expect(whole == (1...tasks).reduce(1, *))
+      #expect(correctCount == (1...tasks).reduce(1, *))
     }
   }
 
@@ -37,30 +37,31 @@ import Testing
     let lines = try RacyCounter.lines(seed: nil, tasks: 2, width: 80)
     #expect(lines.contains("  time   task 1     task 2"))
     #expect(
-      lines.contains { $0.hasPrefix("2 increments, and the counter ends at 1: 1 update lost.") })
-    #expect(lines.contains("6 orders of these reads and writes are possible; 4 lose an update."))
+      lines.contains { $0.hasPrefix("After 2 increments, the counter ends at 1: 1 update lost.") })
+    #expect(
+      lines.contains("These reads and writes have 6 possible interleavings, and 4 lose an update."))
   }
 
-  @Test func `a seed that loses nothing says so, and the same seed says the same`() throws {
-    let pictures = try (1...20).map { (seed: UInt64) in
+  @Test func `each seed is reproducible and reports whether it lost an update`() throws {
+    let outputs = try (1...20).map { (seed: UInt64) in
       let lines = try RacyCounter.lines(seed: seed, tasks: 2, width: 80)
       #expect(try RacyCounter.lines(seed: seed, tasks: 2, width: 80) == lines)
       return lines.joined(separator: "\n")
     }
-    #expect(pictures.contains { $0.contains("Nothing is lost in this run.") })
-    #expect(pictures.contains { $0.contains("1 update lost.") })
+    #expect(outputs.contains { $0.contains("No updates were lost in this run.") })
+    #expect(outputs.contains { $0.contains("1 update lost.") })
   }
 
-  @Test func `a table has the width that it was given`() throws {
+  @Test func `the table fits the given width`() throws {
     for width in [60, 80, 100] {
       let lines = try RacyCounter.lines(seed: 7, tasks: 10, width: width)
       #expect(!lines.isEmpty)
-      // A command stays in one piece, to be copied.
+      // Commands aren't wrapped, so that they can be copied.
       #expect(lines.allSatisfy { $0.count <= width || $0.contains("swift run workbook") })
     }
   }
 
-  @Test func `a ring of waiting tasks is shown with who holds and waits for what`() throws {
+  @Test func `a deadlock shows what each task holds and waits for`() throws {
     let simulation = Simulation(schedule: .inOrder)
     let ledger = Ledger(simulation, balances: [1: 0, 2: 0])
     try simulation.run { _ in

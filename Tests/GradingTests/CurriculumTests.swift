@@ -4,9 +4,9 @@ import Testing
 
 @testable import Grading
 
-/// Steps, rules and checks fit each other.
+/// Tests the numbering and lookup of chapters and steps.
 @Suite(.concurrent) struct CurriculumTests {
-  @Test func `steps are numbered through, chapter by chapter`() {
+  @Test func `each chapter's steps are numbered consecutively`() {
     for chapter in Curriculum.chapters {
       #expect(
         chapter.steps.map(\.number)

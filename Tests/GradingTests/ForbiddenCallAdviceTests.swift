@@ -6,25 +6,27 @@ import Testing
 
 @Suite(.concurrent) struct ForbiddenCallAdviceTests {
   @Test(arguments: [
-    ("1.4", "usleep(1)", "sleep on the clock you were given"),
+    ("1.4", "usleep(1)", "only with the injected clock"),
     ("1.4", "_ = NSLock()", "threads.run"),
-    ("2.4", "usleep(1)", "Nothing here needs a clock"), ("2.5", "_ = NSLock()", "tickets.withLock"),
-    ("3.1", "_ = Date()", "a server has timers"),
-    ("5.5", "_ = DispatchQueue()", "tasks do the work"),
-    ("6.3", "_ = Date()", "the operations say when"),
-    ("7.3", "_ = Date()", "each would get another value"),
-    ("7.1", "_ = UUID()", "each would get another value"),
+    ("2.4", "usleep(1)", "resumed by the task it's waiting for"),
+    ("2.5", "_ = NSLock()", "tickets.withLock"),
+    ("3.1", "_ = Date()", "restarting its injected timers"),
+    ("5.5", "_ = DispatchQueue()", "Use tasks"),
+    ("6.3", "_ = Date()", "Each operation records when"),
+    ("7.3", "_ = Date()", "gives each server a different value"),
+    ("7.1", "_ = UUID()", "gives each server a different value"),
     ("7.4", "usleep(1)", "network.pause()"), ("8.4", "_ = ContinuousClock.now", "its lease"),
   ])
-  func `what to use in place of a forbidden call fits the chapter`(
+  func `the advice for a forbidden call fits the chapter`(
     _ number: String, _ call: String, _ advice: String
   ) throws {
     let source = SourceFile("actor State {\n  func first() { \(call) }\n}")
     let rule = Rule("\(number).rule", "A rule.", section: "§5.2")
-    let ended = FinishedProcess(
-      lines: [.checking(rule, call: "first()"), .passed(peakMemory: 7)], text: "", end: .exited(0))
-    let verdict = ended.result(
+    let process = FinishedProcess(
+      report: [.checking(rule, call: "first()"), .passed(peakMemory: 7)], output: "",
+      exitStatus: .exited(0))
+    let result = process.result(
       for: Step(number, "A step", ["first"]), file: "State.swift", source: source)
-    #expect(try #require(verdict.violation).rule.statement.contains(advice))
+    #expect(try #require(result.violation).rule.statement.contains(advice))
   }
 }

@@ -6,7 +6,7 @@ import Testing
 @testable import RaftTesting
 
 @Suite(.concurrent) struct GraderCacheTests {
-  @Test func `a value is computed again after a rebuild, or if its file is corrupt`() throws {
+  @Test func `a value is recomputed after a rebuild, or if its file is corrupt`() throws {
     let folder = FileManager.default.temporaryDirectory.appendingPathComponent(UUID().uuidString)
     try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
     defer { try? FileManager.default.removeItem(at: folder) }
@@ -24,7 +24,7 @@ import Testing
     #expect(value([4]) == [4])
   }
 
-  @Test func `cached test cases are the ones that were found, in the same order`() throws {
+  @Test func `test cases survive a round trip through the cache, in order`() throws {
     let start = InitialState(
       servers: 3, pastTerms: [.led(1, of: 2, commands: 2, reaching: [1: 1])], serverID: 2)
     let long = HandlerTestCase(

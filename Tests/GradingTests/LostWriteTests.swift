@@ -6,9 +6,9 @@ import RaftTesting
 import Simulator
 import Testing
 
-/// The run that chapter 5 opens with: a client is told that its write is done, and then it is gone.
+/// Tests the run that opens chapter 5, in which an acknowledged write is lost.
 @Suite(.concurrent) struct LostWriteTests {
-  /// Three servers as chapter 4 asks for them. One of the two that have the write loses its power.
+  /// Narrates a three-server run in which one of the two servers that have a write loses power.
   private func narration(persisting: Bool) throws -> [String] {
     var options = ClusterOptions()
     options.persistsBeforeSending = persisting
@@ -29,7 +29,7 @@ import Testing
     return ClusterNarrator.lines(try run.outcome().events)
   }
 
-  @Test func `the text tells what servers do that save nothing`() throws {
+  @Test func `the chapter's opening matches a run without persistence`() throws {
     let path = StepRunner.root().appendingPathComponent("Chapters/05-Disks/README.md")
     let text = try String(contentsOf: path, encoding: .utf8)
     let opening = text.components(separatedBy: "```")[1].split(separator: "\n").map(String.init)
@@ -37,7 +37,7 @@ import Testing
     #expect(try narration(persisting: false).filter(opening.contains) == opening)
   }
 
-  @Test func `servers that save keep the write`() throws {
-    #expect(try narration(persisting: true).contains { $0.hasSuffix("answers “get x”: “1”") })
+  @Test func `servers that persist their state keep the write`() throws {
+    #expect(try narration(persisting: true).contains { $0.hasSuffix("responds to “get x”: “1”") })
   }
 }

@@ -10,28 +10,28 @@ import Testing
 @testable import ModelVariants
 @testable import RaftTesting
 
-/// A search tries everything near a start, without knowing what to look for.
+/// The model checker finds bugs by exploring every state near its starting point.
 @Suite(.concurrent) struct ModelCheckerTests {
   private static let maxStates = 3_000
 
-  private func elections<Own: ModelVariant>(
-    _: Own.Type, _ start: SearchSetup
-  ) throws -> ModelChecker<VariantNode<Own>>.Result {
-    try ModelChecker<VariantNode<Own>>(
-      chapter: 3, start: start, rules: .elections
+  private func elections<Variant: ModelVariant>(
+    _: Variant.Type, _ start: SearchSetup
+  ) throws -> ModelChecker<VariantNode<Variant>>.Result {
+    try ModelChecker<VariantNode<Variant>>(
+      chapter: 3, start: start, handlers: .elections
     ).search(maxStates: Self.maxStates)
   }
 
-  private func replication<Own: ModelVariant>(
-    _: Own.Type, _ start: SearchSetup
-  ) throws -> ModelChecker<VariantNode<Own>>.Result {
-    try ModelChecker<VariantNode<Own>>(
-      chapter: 4, start: start, rules: .replication
+  private func replication<Variant: ModelVariant>(
+    _: Variant.Type, _ start: SearchSetup
+  ) throws -> ModelChecker<VariantNode<Variant>>.Result {
+    try ModelChecker<VariantNode<Variant>>(
+      chapter: 4, start: start, handlers: .replication
     ).search(maxStates: Self.maxStates)
   }
 
   @Test(arguments: SearchSetup.elections)
-  func `right servers of chapter 3 are right from every start`(_ start: SearchSetup) throws {
+  func `correct chapter 3 servers pass from every starting state`(_ start: SearchSetup) throws {
     #expect(try elections(StandardModel.self, start).counterexample == nil)
     #expect(try elections(RestartsTimerOnHigherTerm.self, start).counterexample == nil)
     #expect(try elections(SticksWithLeader.self, start).counterexample == nil)
@@ -39,7 +39,7 @@ import Testing
   }
 
   @Test(arguments: SearchSetup.replication)
-  func `right servers of chapter 4 are right from every start`(_ start: SearchSetup) throws {
+  func `correct chapter 4 servers pass from every starting state`(_ start: SearchSetup) throws {
     #expect(try replication(StandardModel.self, start).counterexample == nil)
     #expect(try replication(AppendsNoOpWhenElected.self, start).counterexample == nil)
     #expect(try replication(SendsOneEntry.self, start).counterexample == nil)
@@ -52,11 +52,11 @@ import Testing
     let found = SearchSetup.elections.compactMap {
       try? elections(VotesTwice.self, $0).counterexample
     }
-    #expect(found.first?.violation.name == "a vote granted was a vote to grant")
+    #expect(found.first?.violation.name == "only valid votes are granted")
     #expect(found.first?.steps == 3)
   }
 
-  @Test func `votes of an earlier election are found where they make a leader`() throws {
+  @Test func `counting votes from an earlier election violates Election Safety`() throws {
     let found = SearchSetup.elections.compactMap {
       try? elections(CountsOldVotes.self, $0).counterexample
     }
@@ -65,22 +65,22 @@ import Testing
 
   @Test func `Figure 8 is found`() throws {
     let found = try replication(CommitsOldTerms.self, SearchSetup.replication[1]).counterexample
-    #expect(found?.violation.name == "what is committed, a majority holds")
+    #expect(found?.violation.name == "committed entries are on a quorum")
     #expect(found?.steps == 9)
   }
 
-  @Test func `a stale acknowledgement is found`() throws {
+  @Test func `a stale acknowledgment is found`() throws {
     let found = try replication(SetsMatchIndexToLogEnd.self, SearchSetup.replication[0])
       .counterexample
-    #expect(found?.violation.name == "matchIndex is never ahead of the truth")
+    #expect(found?.violation.name == "matchIndex never overestimates")
     #expect(found?.steps == 7)
   }
 
-  private func isDetected<Own: ModelVariant>(_: Own.Type) -> Bool {
-    SearchSetup.replication.contains { (try? replication(Own.self, $0).counterexample) != nil }
+  private func isDetected<Variant: ModelVariant>(_: Variant.Type) -> Bool {
+    SearchSetup.replication.contains { (try? replication(Variant.self, $0).counterexample) != nil }
   }
 
-  @Test func `other mistakes with logs are found`() {
+  @Test func `other replication bugs are found`() {
     #expect(isDetected(CommitsWithHalf.self))
     #expect(isDetected(ComparesLengthOnly.self))
     #expect(isDetected(IgnoresPrevLogTerm.self))
@@ -88,7 +88,7 @@ import Testing
     #expect(isDetected(AppendsBlindly.self))
   }
 
-  @Test func `a search is the same every time`() throws {
+  @Test func `the search is deterministic`() throws {
     let start = SearchSetup.replication[1]
     let first = try replication(CommitsOldTerms.self, start)
     let second = try replication(CommitsOldTerms.self, start)
@@ -96,25 +96,28 @@ import Testing
     #expect(first.counterexample?.events == second.counterexample?.events)
   }
 
-  @Test func `two servers with one election to hold are searched to the end`() throws {
+  @Test func `two servers with one election are explored completely`() throws {
     let start = SearchSetup(name: "two servers", servers: 2, maxElections: 1)
     let result = try elections(StandardModel.self, start)
     #expect(result.isComplete)
     #expect(result.counterexample == nil)
-    // Either no server stands. Or one of the two does: then it has the other's vote, hears of it,
-    // sends a heartbeat, and has the reply to that on its way.
+    // Besides the initial state, either server can start an election, get the vote, receive it,
+    // send a heartbeat, and have the reply in flight.
     #expect(result.stateCount == 1 + 2 * 5)
   }
 
-  @Test func `a find is shown in the chapter's words`() throws {
+  @Test func `a counterexample is reported as one of the chapter's rules`() throws {
     let start = SearchSetup.replication[1]
-    let run = ModelChecker<VariantNode<CommitsOldTerms>>(
-      chapter: 4, start: start, rules: .replication)
-    let breach = try #require(try run.search(maxStates: Self.maxStates).counterexample)
-    let finding = run.violation(breach, of: ReplicationScenario.properties)
-    #expect(finding.rule.id == "4.10.safe")
-    #expect(finding.facts.first?.value == "search, \(start.name): in 9 steps, and not in fewer")
-    #expect(finding.replayCommand == "swift run workbook search 4")
-    #expect(run.diagram(of: breach, width: 100).contains { $0.contains("● commits 1–2") })
+    let checker = ModelChecker<VariantNode<CommitsOldTerms>>(
+      chapter: 4, start: start, handlers: .replication)
+    let counterexample = try #require(try checker.search(maxStates: Self.maxStates).counterexample)
+    let violation = checker.violation(counterexample, of: ReplicationScenario.properties)
+    #expect(violation.rule.id == "4.10.safe")
+    #expect(
+      violation.facts.first?.value
+        == "model checking (\(start.name)); the shortest path has 9 steps")
+    #expect(violation.replayCommand == "swift run workbook search 4")
+    #expect(
+      checker.diagram(of: counterexample, width: 100).contains { $0.contains("● commits 1–2") })
   }
 }

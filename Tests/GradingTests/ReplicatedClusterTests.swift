@@ -11,8 +11,8 @@ import Testing
 @testable import RaftTesting
 @testable import Tracing
 
-/// The scenarios of chapter 4, on servers that differ from the reference: they send at heartbeats
-/// alone, and step back one entry at a time.
+/// Runs chapter 4's scenarios on servers that differ from the reference solution: they send only on
+/// heartbeats, and backtrack one entry at a time.
 @Suite(.concurrent) struct ReplicatedClusterTests {
   private func run(
     _ scenario: ReplicationScenario, servers: Int, seed: UInt64
@@ -22,7 +22,7 @@ import Testing
   }
 
   @Test(arguments: ReplicationScenario.allCases)
-  func `a right server passes every scenario, at every size`(
+  func `a correct server passes every scenario at every size`(
     _ scenario: ReplicationScenario
   ) throws {
     for servers in scenario.sizes {
@@ -32,17 +32,19 @@ import Testing
     }
   }
 
-  @Test func `a run is the same, told or not`() throws {
+  @Test func `tracing doesn't change a run`() throws {
     for seed in 1...5 as ClosedRange<UInt64> {
       let random = run(.random, servers: 3, seed: seed)
-      let (told, silent) = (try random.execute(tracing: true), try random.execute(tracing: false))
-      #expect(told.outcome.steps == silent.outcome.steps)
-      #expect(told.outcome.logs == silent.outcome.logs)
-      #expect(told.remarks == silent.remarks)
+      let (traced, untraced) = (
+        try random.execute(tracing: true), try random.execute(tracing: false)
+      )
+      #expect(traced.outcome.steps == untraced.outcome.steps)
+      #expect(traced.outcome.logs == untraced.outcome.logs)
+      #expect(traced.remarks == untraced.remarks)
     }
   }
 
-  @Test func `a story ends with the logs, and what the clients did`() throws {
+  @Test func `the narration ends with the logs and a summary of the clients`() throws {
     let run = run(.none, servers: 3, seed: 1)
     let lines = run.narration(of: try run.execute(tracing: true), width: 80)
     #expect(lines.first == "3 servers, faults: none, seed 1")
@@ -52,7 +54,7 @@ import Testing
     #expect(lines.last?.hasPrefix("In the end S") == true)
   }
 
-  @Test func `the command that shows a run again`() {
+  @Test func `the replay command identifies the run`() {
     #expect(
       run(.random, servers: 4, seed: 7).command
         == "swift run workbook simulate 4 --servers 4 --seed 7 --faults random")
@@ -61,12 +63,12 @@ import Testing
         == "swift run workbook simulate 4 --servers 1 --seed 2")
   }
 
-  @Test func `a cluster without a majority never agrees, and is reported`() throws {
-    let problem = try #require(
+  @Test func `a cluster without a quorum is reported as electing no leader`() throws {
+    let violation = try #require(
       try runWithoutQuorum().violation, "two of three servers were down")
-    #expect(problem.rule == .elects)
-    #expect(problem.summary.hasSuffix("the servers had not agreed on a leader."))
-    #expect(problem.facts.map(\.label) == ["S1", "S2", "S3"])
+    #expect(violation.rule == .elects)
+    #expect(violation.summary.hasSuffix("the servers had not agreed on a leader."))
+    #expect(violation.facts.map(\.label) == ["S1", "S2", "S3"])
   }
 
   private func runWithoutQuorum() throws -> ScenarioRun<NoQuorumScenario>.Result {
@@ -74,44 +76,45 @@ import Testing
     return try ScenarioRun(NoQuorumScenario.none, members: members, seed: 1).execute(tracing: false)
   }
 
-  @Test func `a term that no server is in any more keeps no cluster from agreeing`() throws {
+  @Test func `a crashed server's higher term doesn't prevent convergence`() throws {
     let members = Array(repeating: ModelNode.self, count: 3)
     let result = try ScenarioRun(LostTermScenario.none, members: members, seed: 1).execute(
       tracing: false)
     #expect(result.violation == nil)
   }
 
-  @Test func `more runs go through every scenario and every size, each with its own seed`() throws {
-    let played = Mutex<[String]>([])
+  @Test func `extra runs cycle through every size, each with its own seed`() throws {
+    let runs = Mutex<[String]>([])
     let checks = LostTermScenario.extraRuns(5, of: [(.none, servers: 3...4)])
     #expect(LostTermScenario.extraRuns(0, of: [(.none, servers: 3...4)]).isEmpty)
     #expect(checks.count == 1)
-    let note: @Sendable (String) -> Void = { text in played.withLock { $0.append(text) } }
-    try LostTermScenario.$tell.withValue(note) {
+    let record: @Sendable (String) -> Void = { text in runs.withLock { $0.append(text) } }
+    try LostTermScenario.$onConfigure.withValue(record) {
       for check in checks { try check.run() }
     }
-    #expect(played.withLock { $0 } == ["4, 1", "3, 2", "4, 3", "3, 4", "4, 5"])
+    #expect(runs.withLock { $0 } == ["4, 1", "3, 2", "4, 3", "3, 4", "4, 5"])
   }
 
-  @Test func `a finding has the end of its diagram, and the whole run`() throws {
+  @Test func `a violation carries the end of its diagram and the full trace`() throws {
     let members = Array(repeating: ModelNode.self, count: 3)
     let found = #expect(throws: ShrinkableViolation.self) {
       try ScenarioRun(NoQuorumScenario.none, members: members, seed: 1).grade()
     }
-    let finding = try #require(found?.violation)
-    let last = try #require(finding.recording?.events.last)
+    let violation = try #require(found?.violation)
+    let last = try #require(violation.recording?.events.last)
     #expect(last.kind == .failed && last.word == "4.10.elects")
-    #expect(last.sentence == finding.summary)
-    let lines = try #require(finding.diagram).lines(width: 80)
+    #expect(last.sentence == violation.summary)
+    let lines = try #require(violation.diagram).lines(width: 80)
     #expect(lines.count == 12)
     #expect(lines[0].hasSuffix(" earlier rows") && lines[1].hasSuffix("S3"))
     #expect(lines.contains { $0.contains("RequestVote") && $0.contains("✗") })
-    // The trace stays in the process that found it: a report has no room for it.
-    let told = try JSONDecoder().decode(RuleViolation.self, from: JSONEncoder().encode(finding))
-    #expect(told.recording == nil && told.diagram == finding.diagram)
+    // The trace is too large to send to the parent process.
+    let decoded = try JSONDecoder().decode(
+      RuleViolation.self, from: JSONEncoder().encode(violation))
+    #expect(decoded.recording == nil && decoded.diagram == violation.diagram)
   }
 
-  @Test func `faults have names by chapter`() {
+  @Test func `each chapter lists its scenarios`() {
     #expect(Curriculum.withServers.listDescription == "chapters 3, 4, 5, 8, 9 and 10")
     #expect(Curriculum.withClusters.listDescription == "chapters 3, 4, 5, 7, 8, 9 and 10")
     #expect(Curriculum.chapters[1].scenarios.isEmpty)
@@ -120,7 +123,7 @@ import Testing
   }
 }
 
-/// A server stands again and again while it is cut off, and goes down before the others hear of it.
+/// An isolated server keeps starting elections, and crashes before the others see its term.
 private enum LostTermScenario: String, ClusterScenario, ClusterGrader {
   typealias Server = ModelNode
   typealias Scenario = Self
@@ -130,20 +133,20 @@ private enum LostTermScenario: String, ClusterScenario, ClusterGrader {
 
   static let chapter = 4
   static let properties = ReplicationScenario.properties
-  /// Called with the number of servers, and the seed.
-  @TaskLocal static var tell: @Sendable (String) -> Void = { _ in }
+  /// Called with the number of servers and the seed.
+  @TaskLocal static var onConfigure: @Sendable (String) -> Void = { _ in }
 
   func configure(_ options: inout ClusterOptions, servers count: Int, seed: UInt64) {
-    Self.tell("\(count), \(seed)")
+    Self.onConfigure("\(count), \(seed)")
   }
 
-  func run(in scene: ClusterHarness, _ plan: FaultPlan) async throws -> [String] {
-    let leader = try await scene.waitForLeader("after the start")
-    let lonely = scene.others(than: leader)[0]
-    scene.cluster.apply(.isolate(lonely))
-    await scene.cluster.run(for: .seconds(1))
-    scene.cluster.apply(.crash(lonely))
-    try await scene.expectConvergence("after \(lonely) crashed", on: scene.runningServers)
+  func run(in harness: ClusterHarness, _ plan: FaultPlan) async throws -> [String] {
+    let leader = try await harness.waitForLeader("after the cluster started")
+    let follower = harness.others(than: leader)[0]
+    harness.cluster.apply(.isolate(follower))
+    await harness.cluster.run(for: .seconds(1))
+    harness.cluster.apply(.crash(follower))
+    try await harness.expectConvergence("after \(follower) crashed", on: harness.runningServers)
     return []
   }
 }
@@ -155,10 +158,10 @@ private enum NoQuorumScenario: String, ClusterScenario {
   static let chapter = 4
   static let properties = ReplicationScenario.properties
 
-  func run(in scene: ClusterHarness, _ plan: FaultPlan) async throws -> [String] {
-    scene.cluster.apply(.crash(2))
-    scene.cluster.apply(.crash(3))
-    try await scene.waitForLeader("with two of three down")
+  func run(in harness: ClusterHarness, _ plan: FaultPlan) async throws -> [String] {
+    harness.cluster.apply(.crash(2))
+    harness.cluster.apply(.crash(3))
+    try await harness.waitForLeader("after two servers crashed")
     return []
   }
 }

@@ -8,45 +8,48 @@ import Testing
 @testable import Grading
 @testable import Tracing
 
-/// The conversations of chapter 4, on a server that was written apart from the reference: where it
-/// differs rightly it passes, and where it leaves something out the verdict names that.
+/// Runs chapter 4's RPC checks on an independent implementation. It passes where it's merely
+/// different, and the failure names what it leaves out.
 @Suite(.concurrent) struct ReplicationChecksTests {
   private typealias Checks = ReplicationChecks<ModelNode>
 
   private static let groups: [String: [Check]] = [
     "4.3": Checks.entrySendingChecks, "4.5": Checks.appendReplyChecks,
-    "4.7": Checks.commitStreamChecks,
-    "4.8": Checks.keyValueStoreChecks, "4.9": Checks.clientResponseChecks,
+    "4.7": Checks.commitStreamChecks, "4.8": Checks.keyValueStoreChecks,
+    "4.9": Checks.clientResponseChecks,
   ]
 
   @Test(arguments: ["4.3", "4.5", "4.7", "4.8", "4.9"])
-  func `another right server passes`(_ step: String) throws {
+  func `a different correct server passes`(_ step: String) throws {
     let checks = try #require(Self.groups[step])
     #expect(!checks.isEmpty)
     for check in checks { try check.run() }
   }
 
-  /// The sketch gives no hints, which is right everywhere but in the extra step.
-  @Test func `a hint that is missing is shown with the log that it would be about`() throws {
-    let finding = try #require(
+  /// The model sends no conflict hints, which only the optional step requires.
+  @Test func `a missing hint is reported along with the follower's log`() throws {
+    let violation = try #require(
       #expect(throws: RuleViolation.self) {
         for check in Checks.optimizationChecks { try check.run() }
       })
-    #expect(finding.rule.id == "4.11.hint")
-    #expect(finding.summary == "S2 leads, and sent S1 a message for what comes after 1/1.")
-    #expect(finding.facts.first == Fact("S1 had", "[]"))
-    #expect(finding.facts.last == Fact("its hint", "none"))
-    #expect(finding.reference == "no entry, from 1 on")
+    #expect(violation.rule.id == "4.11.hint")
+    #expect(
+      violation.summary
+        == "S1 failed the consistency check at index 1, but didn't reply with the right conflict "
+        + "hint.")
+    #expect(violation.facts.first == Fact("S1's log", "[]"))
+    #expect(violation.mismatch == Mismatch(expected: "no entry, firstIndex 1", actual: "no hint"))
   }
 
-  @Test func `a broken rule of a conversation has its run, for a picture`() throws {
-    let finding = try #require(
+  @Test func `a violation in an RPC check carries a trace of its run`() throws {
+    let violation = try #require(
       #expect(throws: RuleViolation.self) {
         for check in Checks.optimizationChecks { try check.run() }
       })
-    let trace = try #require(finding.recording)
+    let trace = try #require(violation.recording)
     #expect(trace.header.chapter == 4 && trace.header.servers == 3)
-    #expect(trace.header.scenario == "receive(request): S1 is yours, its peers follow a script")
+    #expect(
+      trace.header.scenario == "receive(request): S1 runs your code, and its peers are scripted")
     #expect(
       trace.events.map(\.kind)
         == [.started, .started, .started, .changed, .sent, .delivered, .called, .failed])
@@ -54,27 +57,27 @@ import Testing
     let reply = trace.events[6].message?.base as? AppendEntries.Reply
     #expect(reply?.success == false && trace.events[6].after?.term == 4)
     let last = try #require(trace.events.last)
-    #expect(last.word == "4.11.hint" && last.server == 1 && last.sentence == finding.summary)
+    #expect(last.word == "4.11.hint" && last.server == 1 && last.sentence == violation.summary)
   }
 
-  @Test func `a scene is shown as the messages and the calls that it was made of`() throws {
+  @Test func `the harness records its messages and handler calls`() throws {
     let simulation = Simulation(schedule: .inOrder)
     try simulation.run { simulation in
-      let scene = ServerHarness<ModelNode>(simulation, servers: 3) { _, peer in
+      let harness = ServerHarness<ModelNode>(simulation, servers: 3) { _, peer in
         peer == 2
           ? .heartbeat(success: true, after: .milliseconds(3)) : .unreachable(after: .seconds(1))
       }
-      await scene.makeLeader()
-      await scene.propose("x")
-      scene.fireHeartbeatTimer()
-      await scene.wait(until: .seconds(2))
+      await harness.makeLeader()
+      await harness.propose("x")
+      harness.fireHeartbeatTimer()
+      await harness.wait(until: .seconds(2))
     }
-    func told(_ event: Trace.Event) -> String {
+    func describe(_ event: Trace.Event) -> String {
       let server = event.server.map(\.description) ?? "–"
       return "\(event.time / 1_000_000) \(server) \(event.kind) \(event.number ?? 0)"
     }
     #expect(
-      simulation.events.filter { ![.started, .changed].contains($0.kind) }.map(told) == [
+      simulation.events.filter { ![.started, .changed].contains($0.kind) }.map(describe) == [
         "0 S1 called 0", "0 S1 called 0", "0 S1 timerElapsed 0", "0 S1 sent 1", "0 S2 delivered 1",
         "0 S2 sent 2", "0 S1 sent 3", "0 S3 lost 3", "3 S1 delivered 2", "1000 S1 unreachable 3",
       ])
@@ -82,7 +85,7 @@ import Testing
     #expect(calls[0].after?.role == .leader && calls[1].log?.appended.map(\.command) == ["x"])
   }
 
-  @Test func `each rule of a step has an id of its own, and belongs to the step`() {
+  @Test func `each rule has a unique ID that starts with its step`() {
     for (step, checks) in Self.groups {
       let ids = checks.map(\.rule.id)
       #expect(Set(ids).count == ids.count)
@@ -90,29 +93,29 @@ import Testing
     }
   }
 
-  @Test func `the peers keep what they are sent`() throws {
+  @Test func `model followers keep the entries they receive`() throws {
     let simulation = Simulation(schedule: .inOrder)
     try simulation.run { simulation in
       let saved = PersistentState(currentTerm: 1, log: [LogEntry(term: 1, command: "a")])
       let followers = ModelFollowers([2, 3], saved: [2: saved])
-      let scene = ServerHarness<ModelNode>(simulation, servers: 3, saved: saved) {
+      let harness = ServerHarness<ModelNode>(simulation, servers: 3, saved: saved) {
         followers.reply($0, $1, after: .milliseconds(1))
       }
-      await scene.makeLeader()
-      await scene.propose("x")
-      let log = await scene.log
+      await harness.makeLeader()
+      await harness.propose("x")
+      let log = await harness.log
       #expect(followers.peers(differingFrom: log) == [2, 3])
-      await scene.run(until: .seconds(1))
+      await harness.run(until: .seconds(1))
       #expect(followers.peers(differingFrom: log).isEmpty)
     }
   }
 
-  @Test func `a text is shown in one line, whatever is in it`() {
+  @Test func `any string is abbreviated to a single line`() {
     #expect("put a b".abbreviated == "put a b")
     #expect("a\u{0}\n".abbreviated == "a\\0\\n")
     #expect(String(repeating: "x", count: 1 << 20).abbreviated == "xxxxxxxxxxxx… (1048576 bytes)")
     #expect(
       Log((1...9).map { LogEntry(term: Term($0), command: "a") }).fullDescription
-        == "[1:a 2:a 3:a … 9:a] (9 of them)")
+        == "[1:a 2:a 3:a … 9:a] (9 entries)")
   }
 }

@@ -40,7 +40,7 @@ import Testing
   /// cluster invariant, and shared checks build their IDs from the step number.
   private let rules: Set<String>
   /// The entries under `## Mutants` in all catalogs.
-  private let mutants: [(place: String, rule: String)]
+  private let mutants: [(location: String, rule: String)]
 
   init() throws {
     rules = try Self.rulesOfChecks().union(Self.rulesInSources())
@@ -56,7 +56,7 @@ import Testing
 
   @Test func `every mutant names a rule that exists`() {
     for mutant in mutants where !rules.contains(mutant.rule) {
-      Issue.record("\(mutant.place): No grader reports a rule named \(mutant.rule).")
+      Issue.record("\(mutant.location): No grader reports a rule named \(mutant.rule).")
     }
   }
 
@@ -87,7 +87,7 @@ import Testing
   private static func rulesInSources() throws -> Set<String> {
     let pattern = #/"(\d+\.\d+\.[a-z][a-z0-9-]*)"|\bRule\(\s*"([^"\\]+)"/#
     var rules: Set<String> = []
-    for module in ["Curriculum", "Lab", "RaftLab"] {
+    for module in ["Curriculum", "Grading", "RaftTesting"] {
       let folder = StepRunner.root().appending(path: "Sources/\(module)")
       for path in try FileManager.default.subpathsOfDirectory(atPath: folder.path)
       where path.hasSuffix(".swift") {
@@ -101,11 +101,11 @@ import Testing
   }
 
   /// Reads the headings of a chapter's mutants: `### name: RULE` or `### name: STEP RULE`.
-  private static func mutants(of chapter: Chapter) throws -> [(place: String, rule: String)] {
+  private static func mutants(of chapter: Chapter) throws -> [(location: String, rule: String)] {
     let path = "Tests/Mutants/\(chapter.folder).md"
     let catalog = try String(contentsOf: StepRunner.root().appending(path: path), encoding: .utf8)
     var section = ""
-    var mutants: [(place: String, rule: String)] = []
+    var mutants: [(location: String, rule: String)] = []
     for (index, line) in catalog.components(separatedBy: "\n").enumerated() {
       if line.hasPrefix("## ") { section = line }
       guard section == "## Mutants", line.hasPrefix("### ") else { continue }

@@ -9,22 +9,24 @@ import Testing
 @testable import ModelVariants
 @testable import RaftTesting
 
-/// A server's rules beside the specification: what is found, at which rule, and what is accepted.
+/// Tests which handler bugs are caught, which rule reports them, and which variants are accepted.
 @Suite(.concurrent) struct RuleTests {
   private func firstViolation(_ checks: [Check]) -> RuleViolation? {
     #expect(!checks.isEmpty)
     for check in checks {
       do { try check.run() } catch {
-        return error as? RuleViolation ?? RuleViolation(check.rule, "\(error)")
+        return error as? RuleViolation ?? RuleViolation(interrupting: check.rule, "\(error)")
       }
     }
     return nil
   }
 
-  private func firstViolation<Own: ModelVariant>(_: Own.Type, on steps: ClosedRange<Int> = 1...5)
+  private func firstViolation<Variant: ModelVariant>(
+    _: Variant.Type, on steps: ClosedRange<Int> = 1...5
+  )
     -> RuleViolation?
   {
-    firstViolation(steps.flatMap { ElectionsChecks<VariantNode<Own>>.checks(for: "3.\($0)") })
+    firstViolation(steps.flatMap { ElectionsChecks<VariantNode<Variant>>.checks(for: "3.\($0)") })
   }
 
   @Test func `a correct server passes the election rules`() {
@@ -39,60 +41,60 @@ import Testing
     #expect(firstViolation(checks) == nil)
   }
 
-  @Test func `what is right although it differs is accepted`() {
+  @Test func `correct variants are accepted`() {
     #expect(firstViolation(RestartsTimerOnHigherTerm.self, on: 1...1) == nil)
     #expect(firstViolation(LetsTimersRun.self, on: 1...1) == nil)
     #expect(firstViolation(SticksWithLeader.self, on: 2...2) == nil)
     #expect(firstViolation(DropsStaleReplies.self, on: 5...5) == nil)
   }
 
-  @Test func `a wrong rule is shown with what was had, got and said`() {
-    let finding = firstViolation(VotesTwice.self, on: 2...2)
-    #expect(finding?.rule.id == "3.2.one-vote-per-term")
-    #expect(finding?.summary == "S1 voted twice in term 2: for itself, then for S2.")
+  @Test func `a violation shows the state, the request and the reply`() {
+    let violation = firstViolation(VotesTwice.self, on: 2...2)
+    #expect(violation?.rule.id == "3.2.one-vote-per-term")
+    #expect(violation?.summary == "S1 voted twice in term 2: first for itself, then for S2.")
     #expect(
-      finding?.facts == [
-        Fact("cluster", "2 servers"), Fact("S1 had", "term 2, votedFor S1, follower"),
-        Fact("it got", "RequestVote(term 2, candidate S2)"), Fact("it said", "voteGranted true"),
+      violation?.facts == [
+        Fact("cluster", "2 servers"), Fact("S1 before", "follower, term 2, votedFor S1"),
+        Fact("received", "RequestVote(term 2, candidate S2)"),
       ])
-    #expect(finding?.reference == "false")
+    #expect(
+      violation?.mismatch == Mismatch(expected: "voteGranted false", actual: "voteGranted true"))
   }
 
-  @Test func `a mistake that the report does not show is found, by a short way`() {
-    let finding = firstViolation(CountsOldVotes.self, on: 5...5)
-    #expect(finding?.rule.id == "3.5.majority")
-    let calls = finding?.facts.filter { ["first", "then"].contains($0.label) } ?? []
+  @Test func `a bug in hidden state is found with a short history`() {
+    let violation = firstViolation(CountsOldVotes.self, on: 5...5)
+    #expect(violation?.rule.id == "3.5.majority")
+    let calls = violation?.facts.filter { $0.label == "then" } ?? []
     #expect((1...5).contains(calls.count))
   }
 
-  @Test func `a mistake is laid at the step whose rule it is, whatever comes before`() {
+  @Test func `a bug is attributed to the step that owns the rule`() {
     #expect(firstViolation(KeepsItsTerm.self, on: 1...1) == nil)
     #expect(firstViolation(KeepsItsTerm.self, on: 4...5)?.rule.id == "3.4.next-term")
-    // Seen only in a leader, and later steps make one.
+    // This bug only shows in a leader, and it takes later steps to elect one.
     #expect(firstViolation(KeepsLeading.self)?.rule.id == "3.1.steps-down")
   }
 
-  @Test func `a server that is right as S1 alone is found as another, by its name`() {
-    let finding = firstViolation(CountsOwnVoteAsS1.self)
-    #expect(finding?.rule.id == "3.4.votes-for-itself")
-    #expect(finding?.summary == "S2 stood for election, and S2's votes are S1.")
-    #expect(finding?.facts.first == Fact("cluster", "2 servers, yours is S2"))
-    #expect(finding?.facts.last == Fact("it has", "votes S1"))
-    #expect(finding?.reference == "S2")
+  @Test func `a server that's correct only as S1 is caught under another ID`() {
+    let violation = firstViolation(CountsOwnVoteAsS1.self)
+    #expect(violation?.rule.id == "3.4.votes-for-itself")
+    #expect(violation?.summary == "S2 started an election, and S2 ended up with votes S1.")
+    #expect(violation?.facts.first == Fact("cluster", "2 servers, yours is S2"))
+    #expect(violation?.facts.last == Fact("call", "becomeCandidate()"))
+    #expect(violation?.mismatch == Mismatch(expected: "votes S2", actual: "votes S1"))
   }
 
-  @Test func `a way is shrunk to the calls that it needs`() async throws {
-    let lockstep = HandlerRunner(
+  @Test func `a path shrinks to the events that matter`() async throws {
+    let runner = HandlerRunner(
       specification: ElectionRules<VariantNode<VotesTwice>>.specification, step: 2)
     let path = EventPath(
       start: InitialState(servers: 3),
       events: [
         .observe(1), .appendEntries(leader: 1, term: 2), .electionTimeout, .requestVote(0, in: 4),
-        .observe(3),
-        .requestVote(1, in: 4),
+        .observe(3), .requestVote(1, in: 4),
       ])
-    let found = try #require(await lockstep.run(path))
-    let shortest = await lockstep.shrink(found)
+    let found = try #require(await runner.run(path))
+    let shortest = await runner.shrink(found)
     #expect(found.path.events.count == 6)
     #expect(
       shortest.path
@@ -101,59 +103,59 @@ import Testing
     )
   }
 
-  @Test func `a log is shown by its terms, and by its ends where no screen can show it`() {
+  @Test func `a log is shown as its terms, abbreviated if it's long`() {
     func log(_ count: Int) -> Log {
       Log(Array(repeating: LogEntry(term: 1, command: "x"), count: count))
     }
     #expect(log(12).shortDescription == "[1 1 1 1 1 1 1 1 1 1 1 1]")
-    #expect(log(1_000).shortDescription == "[1 1 1 … 1] (1000 of them)")
+    #expect(log(1_000).shortDescription == "[1 1 1 … 1] (1000 entries)")
   }
 }
 
-/// What can happen to a server, and what no cluster could do to it.
+/// Tests that a server is only sent events that a real cluster could produce.
 @Suite(.concurrent) struct ReachabilityTests {
-  /// Whether `event` can happen after those before it.
+  /// Returns whether `event` can follow `events`.
   private func canHappen(
     _ event: HandlerEvent, servers: Int, after events: [HandlerEvent] = []
   ) async -> Bool {
-    let lockstep = HandlerRunner(specification: ElectionRules<ModelNode>.specification, step: 5)
+    let runner = HandlerRunner(specification: ElectionRules<ModelNode>.specification, step: 5)
     let path = EventPath(start: InitialState(servers: servers), events: events + [event])
-    return await lockstep.execute(path).transitions.count == path.events.count
+    return await runner.execute(path).transitions.count == path.events.count
   }
 
-  @Test func `there is one leader a term`() async {
+  @Test func `each term has at most one leader`() async {
     let first = HandlerEvent.appendEntries(leader: 0, term: 1)
     #expect(await canHappen(first, servers: 3, after: [first]))
     #expect(await !canHappen(.appendEntries(leader: 1, term: 1), servers: 3, after: [first]))
   }
 
-  @Test func `a leader had the votes of a majority`() async {
-    // Of two servers, S2 cannot lead without S1's vote.
+  @Test func `a leader must have won a quorum of votes`() async {
+    // In a two-server cluster, S2 can't lead without S1's vote.
     let message = HandlerEvent.appendEntries(leader: 0, term: 1)
     #expect(await !canHappen(message, servers: 2, after: [.electionTimeout]))
     #expect(await canHappen(message, servers: 2, after: [.requestVote(0, in: 1)]))
   }
 
-  @Test func `a vote comes from a server that can have given it, to what was asked`() async {
+  @Test func `a vote must answer a request, from a server that was free to grant it`() async {
     let vote = HandlerEvent.voteReply(0, in: 1, .granted)
     #expect(await !canHappen(vote, servers: 3))
     #expect(await canHappen(vote, servers: 3, after: [.electionTimeout]))
     #expect(await !canHappen(vote, servers: 3, after: [.electionTimeout, .requestVote(0, in: 1)]))
   }
 
-  @Test func `the same happens to another server of the cluster, under its own name`() async {
+  @Test func `a path can be relocated to another server`() async {
     let path = EventPath(
       start: InitialState(servers: 3), events: [.requestVote(0, in: 1), .requestVote(1, in: 2)])
-    let lockstep = HandlerRunner(specification: ElectionRules<ModelNode>.specification, step: 5)
+    let runner = HandlerRunner(specification: ElectionRules<ModelNode>.specification, step: 5)
     #expect(
-      await lockstep.execute(path).transitions[0].call.narration(for: 1)
+      await runner.execute(path).transitions[0].call.narration(for: 1)
         == "S2 asked for S1's vote in term 1")
     #expect(
-      await lockstep.execute(path.relocated(to: 3)).transitions.map { $0.call.narration(for: 3) }
+      await runner.execute(path.relocated(to: 3)).transitions.map { $0.call.narration(for: 3) }
         == ["S1 asked for S3's vote in term 1", "S2 asked for S3's vote in term 2"])
   }
 
-  @Test func `the followers of Figure 7, and their leader, have the paper's logs`() {
+  @Test func `the logs for Figures 7 and 8 match the paper`() {
     let followers = InitialState.figure7
     #expect(
       followers.map { $0.cluster[1].log.shortDescription } == [

@@ -10,7 +10,7 @@ import Testing
 @testable import RaftTesting
 @testable import Tracing
 
-/// The report of a failing run has as few faults and messages as can be found.
+/// A failing run is reported with as few faults and messages as the shrinker can manage.
 @Suite(.concurrent) struct ShrinkerTests {
   private var run: ScenarioRun<FragileScenario> {
     let members = Array(repeating: ModelNode.self, count: 3)
@@ -18,59 +18,62 @@ import Testing
   }
 
   private func smallest() -> ScenarioRun<FragileScenario> {
-    var shrinking = Shrinker(of: run, violating: .returns)
-    return shrinking.smallest()
+    var shrinker = Shrinker(of: run, violating: .returns)
+    return shrinker.smallest()
   }
 
-  @Test func `faults that have no part in it are left out`() throws {
+  @Test func `irrelevant faults are removed`() throws {
     let smallest = smallest()
     #expect(smallest.selection?.numbers == [4])
-    // It is about progress, and that may fail where messages are lost.
+    // This is a liveness rule, and dropping messages could make it fail by itself.
     #expect(smallest.dropped.numbers.isEmpty)
     #expect(try run.execute(tracing: false).violation?.rule == .returns)
     #expect(try smallest.execute(tracing: false).violation?.rule == .returns)
-    #expect(smallest.setupDescription == "3 servers, faults: random, 1 of them")
+    #expect(smallest.setupDescription == "3 servers, faults: random (1 kept)")
     #expect(smallest.command.hasSuffix(" --keep \(smallest.selection?.seed ?? 0):4"))
   }
 
-  @Test func `the search comes to the same every time`() {
-    let (one, other) = (smallest(), smallest())
-    #expect(one.seed == other.seed && one.selection == other.selection)
+  @Test func `shrinking is deterministic`() {
+    let (first, second) = (smallest(), smallest())
+    #expect(first.seed == second.seed && first.selection == second.selection)
   }
 
-  /// Servers that count votes of every election, in elections upon elections.
+  /// Many elections among servers that count votes from earlier terms.
   private var unsafeRun: ScenarioRun<ElectionScenario> {
     let members = Array(repeating: VariantNode<CountsOldVotes>.self, count: 4)
     return ScenarioRun(.manyElections, members: members, seed: 2)
   }
 
-  @Test func `messages are lost where that leaves less to read`() throws {
-    var shrinking = Shrinker(of: unsafeRun, violating: .waits)
-    let smallest = shrinking.smallest()
-    var unlost = smallest
-    unlost.dropped = DroppedMessages()
-    let (less, more) = (try smallest.execute(tracing: true), try unlost.execute(tracing: true))
-    #expect(less.violation?.rule == .waits && more.violation?.rule == .waits)
+  @Test func `messages are dropped if that shortens the run`() throws {
+    var shrinker = Shrinker(of: unsafeRun, violating: .waits)
+    let smallest = shrinker.smallest()
+    var withoutDrops = smallest
+    withoutDrops.dropped = DroppedMessages()
+    let (shrunk, original) = (
+      try smallest.execute(tracing: true), try withoutDrops.execute(tracing: true)
+    )
+    #expect(shrunk.violation?.rule == .waits && original.violation?.rule == .waits)
     let lost = smallest.dropped.numbers.count
     #expect(lost > 0)
-    #expect(less.outcome.liveness.messageCount + 5 * lost < more.outcome.liveness.messageCount)
-    let dropped = less.outcome.events.filter { $0.word == "dropped" }.compactMap(\.number)
+    #expect(
+      shrunk.outcome.liveness.messageCount + 5 * lost < original.outcome.liveness.messageCount)
+    let dropped = shrunk.outcome.events.filter { $0.word == "dropped" }.compactMap(\.number)
     #expect(Set(dropped) == smallest.dropped.numbers)
     #expect(
       smallest.setupDescription.hasSuffix(
-        lost == 1 ? ", 1 message lost" : ", \(lost) messages lost"))
+        lost == 1 ? ", 1 message dropped" : ", \(lost) messages dropped"))
     #expect(smallest.command.hasSuffix(" --faults many-elections --lose \(smallest.dropped)"))
   }
 
-  @Test func `the same messages are lost every time`() {
+  @Test func `the same messages are dropped every time`() {
     let runs = (1...2).map { _ in
-      var shrinking = Shrinker(of: unsafeRun, violating: .waits)
-      return shrinking.smallest()
+      var shrinker = Shrinker(of: unsafeRun, violating: .waits)
+      return shrinker.smallest()
     }
     #expect(runs[0].seed == runs[1].seed && runs[0].dropped == runs[1].dropped)
   }
 
-  @Test func `what is lost, as a command line has it`() {
+  @Test func `dropped messages parse from the command line`() {
     #expect(DroppedMessages("9")?.numbers == [9])
     #expect(DroppedMessages("14,9,12-13")?.description == "9,12-14")
     #expect(DroppedMessages("3,4")?.description == "3-4")
@@ -79,13 +82,13 @@ import Testing
     }
   }
 
-  @Test func `a promise that is kept leaves the run as it is`() {
-    var shrinking = Shrinker(of: run, violating: .waits)
-    let smallest = shrinking.smallest()
+  @Test func `a run that doesn't violate the rule is left unchanged`() {
+    var shrinker = Shrinker(of: run, violating: .waits)
+    let smallest = shrinker.smallest()
     #expect(smallest.seed == 9 && smallest.selection == nil)
   }
 
-  @Test func `what is kept, as a command line has it`() {
+  @Test func `a fault selection parses from the command line`() {
     #expect(FaultSelection("7:2,5")?.description == "7:2,5")
     #expect(FaultSelection("7:5,2")?.description == "7:2,5")
     #expect(FaultSelection("7:none")?.description == "7:none")
@@ -102,7 +105,7 @@ import Testing
   }
 }
 
-/// Something is wrong as soon as S2 is down.
+/// A scenario that fails as soon as S2 is down.
 private enum FragileScenario: String, ClusterScenario {
   case random
 
@@ -118,12 +121,10 @@ private enum FragileScenario: String, ClusterScenario {
     ])
   }
 
-  func run(
-    in scene: ClusterHarness, _ plan: FaultPlan
-  ) async throws -> [String] {
-    scene.cluster.schedule(plan)
-    let isDown = await scene.cluster.wait(atMost: .seconds(1)) { $0.state(of: 2) == nil }
-    if isDown { throw Rule.returns.violation("S2 is down.") }
+  func run(in harness: ClusterHarness, _ plan: FaultPlan) async throws -> [String] {
+    harness.cluster.schedule(plan)
+    let isDown = await harness.cluster.wait(atMost: .seconds(1)) { $0.state(of: 2) == nil }
+    if isDown { throw Rule.returns.violation("S2 crashed.", expected: "running", actual: "down") }
     return []
   }
 }

@@ -8,10 +8,10 @@ import Testing
 @testable import Curriculum09
 @testable import RaftTesting
 
-/// What no mistake in a learner's file reaches: given code, and runs in which nothing is tried.
+/// Covers what no mutant can reach: provided code, and runs that exercise nothing.
 @Suite(.concurrent) struct SnapshotGuardTests {
   @Test(arguments: [nil, "", " ", "two words", "\u{301}e", "\u{200D}"])
-  func `an answer comes back from its text`(_ value: String?) {
+  func `a response round-trips through its text`(_ value: String?) {
     #expect(KeyValue.Answer(text: KeyValue.Answer.value(value).text) == .value(value))
   }
 
@@ -23,16 +23,16 @@ import Testing
     }
   }
 
-  @Test func `servers that take no snapshot do not pass`() throws {
+  @Test func `servers that never take a snapshot fail`() throws {
     let members = Array(repeating: ModelNode.self, count: 3)
     let run = ScenarioRun(SnapshotsScenario.followerAway, members: members, seed: 1)
-    let problem = try run.execute(tracing: false).violation
-    #expect(problem?.summary == "The hosts asked for snapshots, and no server took one.")
+    let violation = try run.execute(tracing: false).violation
+    #expect(violation?.summary == "The hosts requested snapshots, but no server took one.")
   }
 
-  @Test func `a run in which no client is answered does not pass`() throws {
+  @Test func `a run in which no client gets a response fails`() throws {
     let run = ClusterRun([ModelNode.self], seed: 1, duration: .zero)
-    let problem = #expect(throws: RuleViolation.self) {
+    let violation = #expect(throws: RuleViolation.self) {
       try run.outcome { cluster in
         cluster.apply(.crash(1))
         _ = try await ClusterHarness(cluster, SnapshotsScenario.properties).withClients {
@@ -40,6 +40,6 @@ import Testing
         }
       }
     }
-    #expect(problem?.summary == "No client ever got an answer.")
+    #expect(violation?.summary == "No client ever got a response.")
   }
 }

@@ -3,7 +3,7 @@ import Testing
 @testable import Grading
 @testable import SwiftSource
 
-/// A learner's file, read without a compiler.
+/// Tests analyzing a learner's file without a compiler.
 @Suite(.concurrent) struct SourceFileTests {
   private let source = """
     import Foundation
@@ -27,7 +27,7 @@ import Testing
 
   private func step(_ functions: String...) -> Step { Step("9.1", "A step", functions) }
 
-  @Test func `functions are found by name, and by their labels`() {
+  @Test func `functions are found by name and by argument labels`() {
     let file = SourceFile(source)
     #expect(file.line(of: "first") == 4)
     #expect(file.line(of: "increment(pausing:)") == 12)
@@ -35,7 +35,7 @@ import Testing
     #expect(file.line(of: "missing") == nil)
   }
 
-  @Test func `a protocol's functions have no bodies`() {
+  @Test func `protocol requirements aren't treated as functions`() {
     let file = SourceFile(
       """
       protocol Server {
@@ -49,35 +49,35 @@ import Testing
     #expect(file.functions.map(\.line) == [7])
   }
 
-  @Test func `types tell overloads apart that share their labels`() {
+  @Test func `parameter types distinguish overloads with the same labels`() {
     let file = SourceFile(
       """
       actor State {
         func receive(_ request: RequestVote) -> RequestVote.Reply { todo("") }
         func receive(_ request: AppendEntries) -> AppendEntries.Reply { todo("") }
-        func tell(_ all: [String: any Peer], by: Int = 3, _ done: @escaping (Int) -> Void) {}
+        func notify(_ all: [String: any Peer], by: Int = 3, _ done: @escaping (Int) -> Void) {}
       }
       """)
     #expect(file.line(of: "receive(_: RequestVote)") == 2)
     #expect(file.line(of: "receive(_: AppendEntries)") == 3)
-    #expect(file.line(of: "tell(_: [String:any Peer], by: Int, _: @escaping(Int)->Void)") == 4)
+    #expect(file.line(of: "notify(_: [String:any Peer], by: Int, _: @escaping(Int)->Void)") == 4)
   }
 
-  @Test func `comments and strings hide nothing and count for nothing`() {
+  @Test func `comments and strings are ignored, but interpolations aren't`() {
     let calls = SourceFile(source).violations(in: step("first"))
     #expect(calls.map(\.line) == [10])
     #expect(calls.map(\.spelling) == ["Date"])
     #expect(calls.map(\.rule.id) == ["handed-in.time"])
   }
 
-  @Test func `a step answers for what it calls, and for no other step`() {
+  @Test func `a step is responsible only for the functions it calls`() {
     let file = SourceFile(source)
     #expect(file.violations(in: step("increment(pausing:)")).isEmpty)
     #expect(
       file.violations(in: step("increment(upTo:asking:)")).map(\.rule.id) == ["isolation.ending"])
   }
 
-  @Test func `what stands outside of every function belongs to every step`() {
+  @Test func `code outside any function belongs to every step`() {
     let file = SourceFile("actor State {\n let started = Date()\n func first() {}\n}")
     #expect(file.violations(in: step("first")).map(\.line) == [2])
   }
@@ -96,7 +96,7 @@ import Testing
     ("final class Box: @unchecked Sendable {}", "isolation.walls"),
     ("nonisolated(unsafe) var x = 1", "isolation.walls"), ("exit(1)", "isolation.ending"),
   ])
-  func `forbidden calls and their rules`(_ call: String, _ rule: String) {
+  func `each forbidden call maps to its rule`(_ call: String, _ rule: String) {
     let file = SourceFile("actor State {\n func first() {\n \(call)\n }\n}")
     let violations = file.violations(in: step("first"))
     #expect(violations.map(\.rule.id) == [rule])
@@ -113,18 +113,18 @@ import Testing
     "_ = \"\"\"\n exit(0)\n \"\"\"",
     "_ = #\"\\(exit(0))\"#", "await Task.yield()", "async let one = read()",
   ])
-  func `what looks like a forbidden call and is none`(_ line: String) {
+  func `code that only resembles a forbidden call is allowed`(_ line: String) {
     let file = SourceFile("actor State {\n func first() {\n \(line)\n }\n}")
     #expect(file.violations(in: step("first")).isEmpty)
   }
 
-  @Test func `a file that does not compile is read as far as it goes`() {
+  @Test func `a malformed file is parsed as far as possible`() {
     let file = SourceFile("actor State {\n func first( {\n let x = \"no end\n }")
     #expect(file.line(of: "first") == nil)
     #expect(SourceFile("").functions.isEmpty)
   }
 
-  @Test func `the lines on which a step suspends`() {
+  @Test func `a step's suspension points are found`() {
     #expect(SourceFile(source).suspensions(from: ["first"]) == [6])
   }
 }

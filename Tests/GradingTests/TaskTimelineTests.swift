@@ -1,14 +1,15 @@
 import Contracts
+import Platform
 import Testing
 
 @testable import Curriculum01
 @testable import Grading
 
-/// The pictures of a `State` reading files.
+/// Tests the timelines that show a `State` reading files.
 @Suite(.concurrent) struct TaskTimelineTests {
   private typealias Timeline = TasksChecks<Reader>
 
-  @Test func `readings one after another are stairs`() throws {
+  @Test func `sequential reads form a staircase`() throws {
     #expect(
       try Timeline.lines(part: "readInTurn", width: 80) == [
         #"readInTurn(["a", "b", "c", "d"])"#,
@@ -20,7 +21,7 @@ import Testing
       ])
   }
 
-  @Test func `every part fits the width, and says how it ended`() throws {
+  @Test func `every timeline fits the width and says how it ended`() throws {
     #expect(!Timeline.parts.isEmpty)
     for part in Timeline.parts {
       let lines = try Timeline.lines(part: part, width: 80)
@@ -29,26 +30,26 @@ import Testing
     }
   }
 
-  @Test func `a call that waits for ever is shown as such`() throws {
+  @Test func `a call that never returns is reported`() throws {
     let lines = try Timeline.lines(part: "readAtOnce", width: 80)
-    #expect(lines == [#"readAtOnce("a", "b", "c")"#, "  It never came back."])
+    #expect(lines == [#"readAtOnce("a", "b", "c")"#, "  It never returned."])
   }
 
-  @Test func `a reading that failed or was cancelled says so`() throws {
+  @Test func `failed and cancelled reads are labeled`() throws {
     let lines = try Timeline.lines(part: "readAll, c missing", width: 80)
     #expect(lines.contains { $0.contains("  a  ") && $0.hasSuffix("0 s to 2 s, cancelled") })
     #expect(lines.contains { $0.contains("  c  ") && $0.hasSuffix("0 s to 2 s, missing") })
     #expect(lines.last == #"  It threw NoSuchFile("c") after 2 s."#)
   }
 
-  @Test func `there are no other parts`() {
-    #expect(throws: WorkbookError("there is no part 'more'")) {
+  @Test func `an unknown part is an error`() {
+    #expect(throws: WorkbookError("unknown part 'more'")) {
       try Timeline.lines(part: "more", width: 80)
     }
   }
 }
 
-/// Reads in turn and all at once; asked for three files it waits for ever.
+/// Implements `readInTurn` and `readAll`, and hangs in `readAtOnce`.
 private actor Reader: TasksChapter {
   let files: any Files
 

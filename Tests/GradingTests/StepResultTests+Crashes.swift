@@ -1,0 +1,129 @@
+import Foundation
+import Testing
+
+@testable import Grading
+@testable import Platform
+
+/// Processes that crash, hang or produce too much output.
+extension StepResultTests {
+  @Test func `a trap is shown with its reason and its line`() {
+    let text = """
+      before
+      swift-runtime: failed to suspend thread 28683 while processing a crash
+      Swift/ContiguousArrayBuffer.swift:692: Fatal error: Index out of range
+
+      *** Signal 4: Backtracing from 0x7fc36536df7f... done ***
+
+      Thread 0 "runner" crashed:
+
+        0                  0x00007f closure #1 in _assertionFailure(_:) + 623 in libswiftCore.so
+        3 [ra]             0x000055 State.first() + 152 in runner at /a b/Chapters/01-Tasks/State.swift:32:44
+      """
+    let result = makeResult([checking], text: text, end: .signaled(4))
+    #expect(result.status == .crashed)
+    #expect(result.position == SourcePosition(file: file, line: 32))
+    #expect(result.violation?.summary == "first() crashed: Index out of range.")
+    #expect(result.violation?.rule == rule)
+    #expect(result.printed == ["before"])
+  }
+
+  @Test func `a crash in the grader's code is attributed to the grader`() {
+    func crash(in frames: String...) -> StepResult {
+      let lines = frames.map { "  0   0x0000 x() + 1 in runner at /a/b/\($0):12:3" }
+      let text = "Swift/x.swift:1: Fatal error: Range requires lowerBound <= upperBound\n"
+      return makeResult([checking], text: text + lines.joined(separator: "\n"), end: .signaled(4))
+    }
+    let inGrader = crash(in: "Sources/Grading/Checks/X.swift", "Chapters/01-Tasks/State.swift")
+    #expect(inGrader.status == .crashed)
+    #expect(inGrader.position == SourcePosition(file: "Sources/Grading/Checks/X.swift", line: 12))
+    #expect(inGrader.violation?.rule.id == "grader.crashed")
+    #expect(
+      inGrader.violation?.summary.hasPrefix(
+        "The grader crashed at Sources/Grading/Checks/X.swift:12: Range") == true)
+    // If a learner's code passes a bad value to a Raft type, the bug is in the learner's code.
+    for first in ["Chapters/01-Tasks/State.swift", "Sources/Raft/Log.swift"] {
+      let inLearnerCode = crash(
+        in: first, "Chapters/01-Tasks/State.swift", "Sources/Grading/X.swift")
+      #expect(inLearnerCode.violation?.rule == rule)
+      #expect(
+        inLearnerCode.position == SourcePosition(file: "Chapters/01-Tasks/State.swift", line: 12))
+    }
+  }
+
+  @Test func `a stack overflow is recognized`() {
+    let text = """
+      *** Signal 11: Backtracing from 0x561e2173246a... done ***
+        0   0x0000561e State.first() + 10 in runner at /x/Chapters/01-Tasks/State.swift:28
+      """
+    let result = makeResult([checking], text: text, end: .signaled(SIGSEGV))
+    #expect(
+      result.violation?.summary
+        == "first() crashed: the stack overflowed (infinite recursion?).")
+    #expect(result.position?.line == 28)
+  }
+
+  @Test func `an infinite loop is reported as a timeout, not a crash`() {
+    let text = """
+      watchdog: this job computes on and on and never suspends
+        0   0x0000 State.first() + 125 in runner at /x/Chapters/01-Tasks/State.swift:33:27
+      """
+    let result = makeResult([checking], text: text, end: .signaled(5))
+    #expect(result.status == .timeout)
+    #expect(
+      result.violation?.summary
+        == "first() never returned: it keeps running without ever suspending (an infinite loop?)."
+    )
+    #expect(result.position?.line == 33)
+  }
+
+  @Test func `exiting the process is reported with the exit code`() {
+    let result = makeResult([checking], end: .exited(0))
+    #expect(result.status == .crashed)
+    #expect(result.violation?.summary == "first() terminated the process with exit code 0.")
+  }
+
+  @Test func `a process that's killed at the time limit is reported as a timeout`() {
+    let result = makeResult([checking], end: .timedOut)
+    #expect(result.status == .timeout)
+    #expect(
+      result.violation?.summary
+        == "first() never returned: the check was still running after 60 s."
+    )
+  }
+
+  @Test func `unbounded output is reported as a timeout`() {
+    let result = FinishedProcess(
+      report: [checking], output: "hello\nhello\nhel", exitStatus: .signaled(4),
+      isOutputTruncated: true
+    ).result(for: step, file: file, source: source)
+    #expect(result.status == .timeout)
+    #expect(result.violation?.summary == "first() never returned: it printed more than 16 MB.")
+  }
+
+  @Test func `long output keeps its tail and the watchdog's message`() throws {
+    let log = FileManager.default.temporaryDirectory
+      .appendingPathComponent("workbook-\(UUID().uuidString)")
+    defer { try? FileManager.default.removeItem(at: log) }
+    let hello = String(repeating: "hello\n", count: 100_000)
+    try (hello + "watchdog: this job computes\n" + hello + "end").write(
+      to: log, atomically: true, encoding: .utf8)
+    let (text, size) = StepRunner.tail(of: log)
+    #expect(size == 1_200_031)
+    #expect(text.hasPrefix("watchdog: this job computes\n"))
+    #expect(text.hasSuffix("hello\nend"))
+    #expect(text.count < 300_000)
+  }
+
+  @Test func `a failed precondition is shown once`() {
+    let text = "mine\nChapter01/State.swift:9: Precondition failed: a vote\n"
+    let result = makeResult([checking], text: text, end: .signaled(4))
+    #expect(result.violation?.summary == "first() crashed: a vote.")
+    #expect(result.printed == ["mine"])
+  }
+
+  @Test func `a truncated report is read up to its last complete line`() throws {
+    let complete = try JSONEncoder().encode(ReportLine.passed(peakMemory: 7))
+    let truncated = try JSONEncoder().encode(checking).dropLast(5)
+    #expect(ReportLine.read(complete + Data("\n".utf8) + truncated) == [.passed(peakMemory: 7)])
+  }
+}
