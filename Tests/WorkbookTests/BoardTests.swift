@@ -1,6 +1,7 @@
 import Curriculum
 import Foundation
 import Grading
+import Platform
 import SwiftSource
 import Testing
 
@@ -24,7 +25,8 @@ import Testing
     let chapters = Array(Curriculum.chapters.prefix(4))
     let violation = RuleViolation(
       Rule("2.4.fair", "The lock is handed on in the order of arrival.", section: "chapter 2"),
-      "Task 3 had the lock before task 2, which had waited longer for it.")
+      "Task 3 had the lock before task 2, which had waited longer for it.", expected: "task 2",
+      actual: "task 3")
     let position = SourcePosition(file: chapters[1].statePath, line: 7)
     return [
       LearnerProgress(name: "ada", results: chapters.map { graded($0, passing: 0) }),

@@ -2,6 +2,8 @@ import Foundation
 import Grading
 import Testing
 
+@testable import CLI
+
 /// The functions that `carry` skips, and how other commands treat carried code.
 @Suite(.concurrent) struct CarrySkippedTests {
   private let elections = CarryFixture.elections

@@ -13,7 +13,8 @@ import Testing
       let rule = Rule("\(step.number).rule", "The rule.", section: "§1")
       return StepResult(
         step: step, status: status,
-        violation: [.passed, .todo].contains(status) ? nil : RuleViolation(rule, "It happened."),
+        violation: [.passed, .todo].contains(status)
+          ? nil : RuleViolation(rule, "It happened.", expected: "right", actual: "wrong"),
         position: status == .passed ? nil : SourcePosition(file: tasks.statePath, line: 32),
         unimplementedStep: status == .todo ? step.heading : nil)
     }
@@ -36,7 +37,8 @@ import Testing
 
   @Test func `a one-line failure is truncated between words`() {
     let long = RuleViolation(
-      Rule("1.3.rule", "The rule.", section: "§1"), "This sentence is longer than the line.")
+      Rule("1.3.rule", "The rule.", section: "§1"), "This sentence is longer than the line.",
+      expected: "right", actual: "wrong")
     let stepResults =
       stepResults([.passed, .failed]) + [
         StepResult(
@@ -154,7 +156,9 @@ import Testing
         return StepResult(
           step: step, status: status,
           violation: status == .failed
-            ? RuleViolation(Rule("4.11.rule", "The rule.", section: "§1"), "It happened.") : nil,
+            ? RuleViolation(
+              Rule("4.11.rule", "The rule.", section: "§1"), "It happened.", expected: "right",
+              actual: "wrong") : nil,
           unimplementedStep: status == .todo ? step.heading : nil)
       }
       return ChapterBoard(

@@ -1,6 +1,7 @@
 import Curriculum
 import Foundation
 import Grading
+import Platform
 import Testing
 
 @testable import CLI

@@ -17,7 +17,7 @@ import Testing
   private func stepResults(facts: Int) -> [StepResult] {
     let violation = RuleViolation(
       Rule("1.1.rule", "The rule.", section: "§1"), "It happened.",
-      facts: (0..<facts).map { Fact("\($0)", "value") })
+      facts: (0..<facts).map { Fact("\($0)", "value") }, expected: "right", actual: "wrong")
     return tasks.steps.enumerated().map { index, step in
       index == 0
         ? StepResult(step: step, status: .failed, violation: violation)

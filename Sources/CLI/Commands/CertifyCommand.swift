@@ -17,8 +17,7 @@ extension Subcommand {
     options: [
       .init(
         "--only <name>",
-        "Grade only this mutant or variant, or the generated mutant with this "
-          + "ID."),
+        "Grade only this mutant or variant, or the generated mutant with this ID."),
       .init("--sample <n>", "Grade a random sample of this many entries."),
       .init("--seed <seed>", "The random seed for the sample. (default: 1)"),
       .init("--changed", "Grade the sample, then each step that changed since the last full run."),

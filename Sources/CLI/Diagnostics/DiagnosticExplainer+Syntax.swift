@@ -80,8 +80,7 @@ extension DiagnosticExplainer {
         "The actor already runs one task at a time. To synchronize threads, use "
           + "`tickets.withLock { … }`."
       default:
-        "The actor already runs one task at a time, so you don't need a thread or a lock "
-          + "here."
+        "The actor already runs one task at a time, so you don't need a thread or a lock here."
       }
     }
     return nil
@@ -119,8 +118,8 @@ extension DiagnosticExplainer {
       return "There's an extra `\(nextToken)`."
     }
     if mentions("can only be used in a non-local scope") {
-      return "This declaration is nested inside another function. Move it out, or keep only its "
-        + "body."
+      return
+        "This declaration is nested inside another function. Move it out, or keep only its body."
     }
     if message.hasPrefix("expected "), nextToken == "in" {
       return "Write `names.contains(name)`, or `values[key] != nil` to test for a dictionary key."
@@ -135,11 +134,10 @@ extension DiagnosticExplainer {
     if isComprehension,
       message.hasPrefix("expected ")
         || message.hasPrefix(
-          "consecutive "
-            + "statements")
+          "consecutive statements")
     {
-      return "Swift has no list comprehensions. Start with an empty array and append to it in a "
-        + "loop."
+      return
+        "Swift has no list comprehensions. Start with an empty array and append to it in a loop."
     }
     if message.hasPrefix("expected '{'") {
       return "Swift requires `{ … }` around the body, even if it's a single line."
@@ -190,8 +188,7 @@ extension DiagnosticExplainer {
         return "To test whether a dictionary has a key, write `values[key] != nil`."
       }
       if lineContains("remove") {
-        return "To remove a key from a dictionary, write `values[key] = "
-          + "nil`."
+        return "To remove a key from a dictionary, write `values[key] = nil`."
       }
       let labels = (quoted.first ?? "").split(separator: ":").map { "\($0): …" }
       return "Add the argument labels: `\(labels.joined(separator: ", "))`."
@@ -218,8 +215,7 @@ extension DiagnosticExplainer {
       return "Modify the log with `append(…)` and `truncate(after: …)`."
     }
     if mentions("get-only"), lineContains("votes") {
-      return "`votes` is a set. Use "
-        + "`votes.insert(…)`."
+      return "`votes` is a set. Use `votes.insert(…)`."
     }
     if mentions("function is unused") { return "Add `()` to call the function." }
     return nil
@@ -261,8 +257,8 @@ extension DiagnosticExplainer {
       return "The real error is inside this closure, where a value has the wrong type."
     }
     if mentions("type annotation missing in pattern"), line.contains(",") {
-      return "Swift functions throw errors instead of returning them. Write `let text = try await "
-        + "…`."
+      return
+        "Swift functions throw errors instead of returning them. Write `let text = try await …`."
     }
     if mentions("type annotation missing in pattern") {
       return "Give the variable an initial value: `var total = 0`."

@@ -78,8 +78,8 @@ extension DiagnosticExplainer {
     }
     if from.hasPrefix("Task<") {
       let keywords = from.hasSuffix("Never>") ? "await" : "try await"
-      return "This is the task, not its result. Use `\(keywords) task.value` to wait for the "
-        + "result."
+      return
+        "This is the task, not its result. Use `\(keywords) task.value` to wait for the result."
     }
     if mentions("closure result type"), enclosingClosures.first?.contains("addTask") == true {
       return "The child tasks return a different type than the one you passed to `of:`."
@@ -167,8 +167,8 @@ extension DiagnosticExplainer {
       return "Use `clock.measure { … }` to time an operation."
     }
     if mentions("binary operator", "cannot be applied to two") {
-      return "Values of this type can't be compared directly. Compare one of their properties "
-        + "instead."
+      return
+        "Values of this type can't be compared directly. Compare one of their properties instead."
     }
     if mentions("cannot conform to 'Comparable'")
       || mentions("key path") && lineContains("sorted", "min", "max")

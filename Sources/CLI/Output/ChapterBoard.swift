@@ -120,8 +120,7 @@ struct ChapterBoard {
       rows.append(
         first.status == .passed
           ? "  \(style.success("✓")) \(numbers)"
-          : "  \(style.dim("○")) \(numbers): not "
-            + "implemented yet"
+          : "  \(style.dim("○")) \(numbers): not implemented yet"
       )
     }
     return rows
@@ -150,9 +149,7 @@ struct ChapterBoard {
     let required = stepResults.count { !$0.step.isOptional }
     let optional = passed(isOptional: true)
     return "\(passed(isOptional: false)) of \(required) steps"
-      + (optional > 0
-        ? ", \(optional) "
-          + "optional" : "")
+      + (optional > 0 ? ", \(optional) optional" : "")
   }
 
   /// Returns a short row for a step that's blocked by another step on this board.
@@ -207,13 +204,8 @@ struct ChapterBoard {
         "Next:",
         then: [(problem.remedy(for: chapter), "restore \(isState ? "the skeleton" : "the file")")])
     case .graded(let stepResults):
-      guard
-        let stepResult = stepResults.first(where: {
-          isSingleStep ? $0.status != .passed : !$0.isComplete
-        }
-        )
-      else { return chapterDoneAdvice }
-      return advice(for: stepResult)
+      let unfinished = stepResults.first { isSingleStep ? $0.status != .passed : !$0.isComplete }
+      return unfinished.map(advice(for:)) ?? chapterDoneAdvice
     }
   }
 
