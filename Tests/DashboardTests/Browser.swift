@@ -5,10 +5,10 @@ import Synchronization
 import Testing
 import Tracing
 
-/// A browser without a window, where this machine has one.
+/// Runs pages in headless Chromium, if it's installed.
 enum Browser {
   static let isAvailable = ConditionTrait.enabled(
-    if: program != nil, "There is no Chromium on the PATH: its package is called chromium.")
+    if: program != nil, "Chromium isn't on the PATH. Install the chromium package.")
 
   private static let program: URL? = {
     let folders = (ProcessInfo.processInfo.environment["PATH"] ?? "").split(separator: ":")
@@ -19,17 +19,17 @@ enum Browser {
     }.first { FileManager.default.isExecutableFile(atPath: $0.path) }
   }()
 
-  /// The page of a trace as it is once `script` has run in it; the script's `note` writes lines,
-  /// which come back. Times in the page are the browser's own, and pass at once.
+  /// Runs `script` in a trace's page and returns the lines that it passed to `note`. The browser
+  /// uses virtual time, so timers fire immediately.
   static func run(
-    in trace: Trace, at moment: String = "", dark: Bool = false, _ script: String
+    in trace: Trace, at fragment: String = "", dark: Bool = false, _ script: String
   ) async throws -> [String] {
-    try await run(in: TracePage(of: trace).html, at: moment, dark: dark, script)
+    try await run(in: TracePage(of: trace).html, at: fragment, dark: dark, script)
   }
 
-  /// The same for any page.
+  /// Runs `script` in any page and returns the lines that it passed to `note`.
   static func run(
-    in html: Data, at moment: String = "", dark: Bool = false, _ script: String
+    in html: Data, at fragment: String = "", dark: Bool = false, _ script: String
   ) async throws -> [String] {
     let folder = FileManager.default.temporaryDirectory
       .appendingPathComponent("workbook-browser-\(UUID().uuidString)")
@@ -41,12 +41,12 @@ enum Browser {
       const note = (line) => document.body.append("\\nnoted: " + line + "\\n");
       const press = (key) => document.dispatchEvent(new KeyboardEvent("keydown", { key }));
       window.addEventListener("error", (event) => note("error " + event.message));
-      const words = (id) => document.getElementById(id).textContent;
+      const textOf = (id) => document.getElementById(id).textContent;
       const frame = () => new Promise((done) => setTimeout(done, 40));
       (async () => { await frame(); \(script) })().catch((error) => note("error " + error));
       </script></body>
       """
-    // Without a window no frame is ever due: here, time brings them.
+    // A headless browser doesn't schedule animation frames, so drive them from a timer.
     let frames = """
       <head><script>
       window.requestAnimationFrame = (draw) => setTimeout(() => draw(performance.now()), 16);
@@ -56,11 +56,11 @@ enum Browser {
     try page.replacingOccurrences(of: "<head>", with: frames)
       .replacingOccurrences(of: "</body>", with: driver)
       .write(to: file, atomically: true, encoding: .utf8)
-    return try await dumpDOM(of: file.absoluteString + moment, in: folder, dark: dark)
+    return try await dumpDOM(of: file.absoluteString + fragment, in: folder, dark: dark)
       .filter { $0.hasPrefix("noted: ") }.map { String($0.dropFirst(7)) }
   }
 
-  /// Keeps a page open in a browser until the task is cancelled.
+  /// Keeps a page open in the browser until the task is canceled.
   static func open(_ address: String) async throws {
     let program = try #require(program)
     let folder = FileManager.default.temporaryDirectory
@@ -86,10 +86,10 @@ enum Browser {
         "--headless", "--no-sandbox", "--disable-gpu", "--no-first-run", "--window-size=1200,900",
         "--user-data-dir=\(folder.path)/profile", "--virtual-time-budget=5000", "--dump-dom",
       ] + (dark ? ["--force-dark-mode"] : []) + [address])
-    let end = try await child.run(timeout: .seconds(600)) { line in
+    let status = try await child.run(timeout: .seconds(600)) { line in
       lines.withLock { $0.append(line) }
     }
-    #expect(end == .exited(0))
+    #expect(status == .exited(0))
     return lines.withLock { $0 }
   }
 }

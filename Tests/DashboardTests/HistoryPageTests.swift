@@ -4,14 +4,14 @@ import Dashboard
 import Foundation
 import Testing
 
-/// The page on which the ends of operations can be moved, in a real browser.
+/// Tests the interactive history page in a real browser.
 @Suite(.concurrent, Browser.isAvailable) struct HistoryPageTests {
-  @Test func `an answer is possible again when its operation overlaps the put`() async throws {
+  @Test func `a stale read becomes linearizable once it overlaps the put`() async throws {
     let history = [ClientOperation]().then([.put(1, "x", 1), .get(2, "x", 0)])
-    let noted = try await Browser.run(
+    let notes = try await Browser.run(
       in: HistoryPage(history).html,
       """
-      const verdict = () => note(words("linearizable") + " " + words("sequential"));
+      const verdict = () => note(textOf("linearizable") + " " + textOf("sequential"));
       verdict();
       const call = document.querySelectorAll(".end")[2];
       for (let times = 0; times < 2; times += 1) {
@@ -21,15 +21,15 @@ import Testing
       note([...document.querySelectorAll(".bar")].map((bar) => bar.textContent).join());
       """)
     #expect(
-      noted == [
+      notes == [
         "Linearizable: no. No order explains client 2's get x → no value. "
-          + "Sequentially consistent: yes. The numbers show an order.",
-        "Linearizable: yes. The numbers show an order that explains the answers. "
+          + "Sequentially consistent: yes. The numbers show a valid order.",
+        "Linearizable: yes. The numbers show an order that explains every response. "
           + "Sequentially consistent: yes.", "2,1",
       ])
   }
 
-  @Test func `the page judges every small history rightly`() async throws {
+  @Test func `the page agrees with the oracle on every small history`() async throws {
     let histories =
       HistoryEnumerator.overlapping(upTo: 3)
       + HistoryEnumerator.serial(upTo: 3, isSingleWriter: false)
@@ -37,18 +37,18 @@ import Testing
     let verdicts = histories.map {
       [ConsistencyOracle.isLinearizable($0), ConsistencyOracle.isSequential($0)]
     }
-    let noted = try await Browser.run(
+    let notes = try await Browser.run(
       in: HistoryPage(histories[0]).html,
       """
       const histories = [\(pages.joined(separator: ","))];
       const verdicts = \(verdicts);
-      const wrong = histories.filter((history, place) =>
-        (linearization(history) !== null) !== verdicts[place][0]
-          || (sequentialOrder(history) !== null) !== verdicts[place][1]);
+      const wrong = histories.filter((history, index) =>
+        (linearization(history) !== null) !== verdicts[index][0]
+          || (sequentialOrder(history) !== null) !== verdicts[index][1]);
       note(histories.length);
       note(JSON.stringify(wrong.slice(0, 1)));
       """)
     #expect(histories.count > 500)
-    #expect(noted == ["\(histories.count)", "[]"])
+    #expect(notes == ["\(histories.count)", "[]"])
   }
 }

@@ -6,82 +6,84 @@ import Testing
 @testable import ClusterTools
 @testable import Dashboard
 
-/// The live page in a real browser, on real processes of the reference.
+/// Tests the dashboard in a real browser, against processes that run the reference solution.
 @Suite(.exclusive, Browser.isAvailable) struct LiveBrowserTests {
   private static let script = """
-    const leader = () => drawn("leader").length === 1 ? drawn("leader")[0] : 0;
+    const leader = () => serversWithRole("leader").length === 1 ? serversWithRole("leader")[0] : 0;
     const follows = () => document.querySelectorAll("#ring .follows").length;
-    await see("a leader", () => leader() && follows() === 4);
+    await waitFor("a leader", () => leader() && follows() === 4);
     const first = leader();
     press("l");
-    await see("the leader down", () => drawn("down").includes(first) && said("Killed: S" + first));
-    await see("a new leader", () => leader() && leader() !== first && follows() === 3);
+    await waitFor("the leader down", () => serversWithRole("down").includes(first) && resultContains("Killed: S" + first));
+    await waitFor("a new leader", () => leader() && leader() !== first && follows() === 3);
     press("k");
-    await see("advice", () => said("Choose servers first"));
-    at("key").value = "colour";
-    at("value").value = "dark blue";
-    at("put").click();
-    await see("the write", () => said("Acknowledged"));
-    await see("the store", () => at("store").textContent.includes("colourdark blue"));
-    await see("committed cells", () => document.querySelectorAll(".cell.committed").length >= 4);
-    at("get").click();
-    await see("the value", () => said("get colour: dark blue"));
+    await waitFor("a selection hint", () => resultContains("Select servers first"));
+    byId("key").value = "color";
+    byId("value").value = "dark blue";
+    byId("put").click();
+    await waitFor("the write", () => resultContains("Acknowledged"));
+    await waitFor("the store", () => byId("store").textContent.includes("colordark blue"));
+    await waitFor("committed cells", () => document.querySelectorAll(".cell.committed").length >= 4);
+    byId("get").click();
+    await waitFor("the value", () => resultContains("get color: dark blue"));
     press(String(first));
     press("r");
-    await see("all five", () => drawn("down").length === 0 && follows() === 4);
+    await waitFor("all five", () => serversWithRole("down").length === 0 && follows() === 4);
     press(String(first));
-    const cut = leader();
-    press(String(cut));
-    press(String(cut % 5 + 1));
+    const isolated = leader();
+    press(String(isolated));
+    press(String(isolated % 5 + 1));
     press("c");
-    await see("a cut", () => document.querySelectorAll("#ring .cut").length === 6);
-    await see("a leader of the majority", () => drawn("leader").some((one) => one !== cut));
-    await see("messages", () => document.querySelector("#messages .message"));
+    await waitFor("a partition", () => document.querySelectorAll("#ring .cut").length === 6);
+    await waitFor("a leader in the majority", () => serversWithRole("leader").some((server) => server !== isolated));
+    await waitFor("messages", () => document.querySelector("#messages .message"));
     press("h");
-    await see("a whole network", () => document.querySelectorAll("#ring .cut").length === 0
+    await waitFor("a healed network", () => document.querySelectorAll("#ring .cut").length === 0
       && leader() && follows() === 4);
     press("Escape");
-    const stands = leader() % 5 + 1;
-    press(String(stands));
+    const candidate = leader() % 5 + 1;
+    press(String(candidate));
     press("s");
-    await see("it slow", () => said("Slow by 200 ms: S" + stands)
-      && seats[stands - 1].group.getAttribute("aria-label").includes("slow by 200 ms"));
+    await waitFor("a delay", () => resultContains("Delayed by 200 ms: S" + candidate)
+      && serverElements[candidate - 1].group.getAttribute("aria-label").includes("delayed by 200 ms"));
     press("h");
-    await see("it quick", () => !seats[stands - 1].group.getAttribute("aria-label").includes("slow"));
-    const term = seen.servers[stands - 1].view.term;
+    await waitFor("no delay", () => !serverElements[candidate - 1].group.getAttribute("aria-label").includes("delayed"));
+    const term = cluster.servers[candidate - 1].view.term;
     press("e");
-    await see("an election", () => said("The election timer has run out: S" + stands)
-      && seen.servers[stands - 1].view.term > term);
+    await waitFor("an election", () => resultContains("Election timer fired: S" + candidate)
+      && cluster.servers[candidate - 1].view.term > term);
     """
 
-  @Test func `the page breaks a cluster, and shows it come back`() async throws {
+  @Test func `the dashboard injects faults and shows the cluster recovering`() async throws {
     let folder = FileManager.default.temporaryDirectory
       .appendingPathComponent("workbook-page-\(UUID().uuidString)")
     defer { try? FileManager.default.removeItem(at: folder) }
-    let plan = LocalCluster.Plan(
-      chapter: try #require(Curriculum.chapter(4)), subject: .solution,
-      servers: 5, folder: folder, root: StepRunner.root(), startLimit: .seconds(600))
-    let fleet = try LocalCluster(plan, runner: Anchor.runner)
-    let session = ClusterSession(fleet: fleet, style: .plain)
-    let visit = try LivePageDriver(.cluster, Self.script) { await session.handle($0) }
-    let watch = ClusterMonitor(fleet, page: visit.page)
-    let seen = try await fleet.run {
-      watch.start()
-      return try await visit.run()
+    var plan = LocalCluster.Plan(
+      chapter: try #require(Curriculum.chapter(4)), target: .solution,
+      servers: 5, folder: folder, root: StepRunner.root())
+    plan.startTimeout = .seconds(600)
+    let cluster = try LocalCluster(plan, runner: Anchor.runner)
+    let session = ClusterSession(cluster: cluster, style: .plain)
+    let driver = try LivePageDriver(.cluster, Self.script) { await session.handle($0) }
+    let monitor = ClusterMonitor(cluster, page: driver.page)
+    let seen = try await cluster.run {
+      monitor.start()
+      return try await driver.run()
     }
-    watch.stop()
-    visit.page.stop()
+    monitor.stop()
+    driver.page.stop()
     #expect(
       seen == [
-        "saw a leader", "saw the leader down", "saw a new leader", "saw advice", "saw the write",
-        "saw the store", "saw committed cells", "saw the value", "saw all five", "saw a cut",
-        "saw a leader of the majority", "saw messages", "saw a whole network", "saw it slow",
-        "saw it quick", "saw an election",
+        "saw a leader", "saw the leader down", "saw a new leader", "saw a selection hint",
+        "saw the write",
+        "saw the store", "saw committed cells", "saw the value", "saw all five", "saw a partition",
+        "saw a leader in the majority", "saw messages", "saw a healed network", "saw a delay",
+        "saw no delay", "saw an election",
       ])
   }
 }
 
-/// Where the products of the build are.
+/// Locates the build products.
 final class Anchor {
   static let runner = runner(ofChapter: "4")
 

@@ -2,60 +2,60 @@ import Testing
 
 @testable import Dashboard
 
-/// A live page, and a browser in which a script drives it from within. What the script notes goes
-/// out as a command that the visit keeps to itself.
+/// Drives a live page by injecting a script and opening it in a browser. The script's notes arrive
+/// as commands, which the driver intercepts.
 struct LivePageDriver {
   let page: LivePage
   private let notes: AsyncStream<String>
-  private let noted: AsyncStream<String>.Continuation
+  private let continuation: AsyncStream<String>.Continuation
 
   private static let scriptHelpers = """
 
     const send = (line) => fetch("/command", { method: "POST", body: JSON.stringify({ line }),
       headers: { "X-Workbook-Token": token } });
-    const note = (words) => send("note " + words);
+    const note = (text) => send("note " + text);
     window.addEventListener("error", (event) => note("error " + event.message));
     document.addEventListener("securitypolicyviolation", (event) => note("error " + event.blockedURI));
     const press = (key) => document.dispatchEvent(new KeyboardEvent("keydown", { key }));
     const pause = () => new Promise((done) => setTimeout(done, 20));
-    async function see(what, isThere) {
+    async function waitFor(what, condition) {
       for (let tries = 0; tries < 9000; tries += 1) {
-        if (isThere()) return note("saw " + what);
+        if (condition()) return note("saw " + what);
         await pause();
       }
-      note("error: did not see " + what + ": " + at("line").textContent + at("said").textContent);
+      note("error: did not see " + what + ": " + byId("status").textContent + byId("result").textContent);
     }
-    const drawn = (role) => [...document.querySelectorAll("#ring g." + role)]
+    const serversWithRole = (role) => [...document.querySelectorAll("#ring g." + role)]
       .map((group) => Number(group.getAttribute("aria-label").slice(1, 2)));
-    const said = (words) => at("said").textContent.includes(words);
+    const resultContains = (text) => byId("result").textContent.includes(text);
 
     """
 
   init(
-    _ scene: LivePage.Mode, _ script: String,
+    _ mode: LivePage.Mode, _ script: String,
     command: @escaping LivePage.CommandHandler = { _ in LivePage.CommandResult(succeeded: true, [])
     }
   ) throws {
-    let (notes, noted) = AsyncStream<String>.makeStream()
+    let (notes, continuation) = AsyncStream<String>.makeStream()
     self.notes = notes
-    self.noted = noted
-    let driver =
+    self.continuation = continuation
+    let wrappedScript =
       Self.scriptHelpers + "(async () => {\n\(script)\nawait note(\"end\");\n})()"
       + ".catch((error) => note(\"error \" + error).then(() => note(\"end\")));"
     page = try LivePage(
-      scene, port: 0, rng: SystemRandomNumberGenerator(), script: driver
+      mode, port: 0, rng: SystemRandomNumberGenerator(), script: wrappedScript
     ) { line in
       guard line.hasPrefix("note ") else { return await command(line) }
-      noted.yield(String(line.dropFirst(5)))
+      continuation.yield(String(line.dropFirst(5)))
       return LivePage.CommandResult(succeeded: true, [])
     }
   }
 
-  /// Opens the page, and returns what its script noted once it has ended.
+  /// Opens the page, waits for the script to finish, and returns its notes.
   func run() async throws -> [String] {
-    let browser = Task { [page, noted] in
+    let browser = Task { [page, continuation] in
       try await Browser.open(page.address)
-      noted.finish()
+      continuation.finish()
     }
     var lines: [String] = []
     for await line in notes where line != "end" || !browser.isCancelled {

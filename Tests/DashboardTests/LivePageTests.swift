@@ -6,14 +6,14 @@ import Testing
 
 @testable import Dashboard
 
-/// Who may look at the live page, and who may do something with it.
+/// Tests the dashboard's HTTP server and its access control.
 @Suite(.concurrent) struct LivePageTests {
   private func withPage(
-    _ scene: LivePage.Mode = .cluster, _ body: (LivePage, Int) async throws -> Void
+    _ mode: LivePage.Mode = .cluster, _ body: (LivePage, Int) async throws -> Void
   ) async throws {
-    // Beside other tests, the pool of threads may be busy for longer than a person waits.
+    // Other tests can keep the thread pool busy for a long time, so use a generous timeout.
     let page = try LivePage(
-      scene, port: 0, rng: SeededGenerator(seed: 7), script: "", commandTimeout: 3_600
+      mode, port: 0, rng: SeededGenerator(seed: 7), script: "", commandTimeout: 3_600
     ) { line in
       LivePage.CommandResult(succeeded: line != "bad", ["did \(line)"])
     }
@@ -23,14 +23,15 @@ import Testing
     try await body(page, port)
   }
 
-  /// Everything that comes back, up to the end of the connection. Waiting for it is left to a thread:
-  /// a command's answer comes from a task, and needs a place where tasks run.
+  /// Sends a request and returns everything received until the connection closes. It blocks a
+  /// separate thread, because the command handler needs the cooperative pool.
   private func request(
-    _ first: String, _ headers: [String] = [], host: String? = nil, body: String = "",
+    _ requestLine: String, _ headers: [String] = [], host: String? = nil, body: String = "",
     length: Int? = nil, port: Int
   ) async throws -> String {
     let head =
-      ["\(first) HTTP/1.1", "Host: \(host ?? "127.0.0.1:\(port)")", "Connection: close"] + headers
+      ["\(requestLine) HTTP/1.1", "Host: \(host ?? "127.0.0.1:\(port)")", "Connection: close"]
+      + headers
       + ["Content-Length: \(length ?? body.utf8.count)"]
     let text = head.joined(separator: "\r\n") + "\r\n\r\n" + body
     return try await withCheckedThrowingContinuation { continuation in
@@ -43,8 +44,9 @@ import Testing
     let connection = try LoopbackConnection(port: port, until: deadline)
     try connection.send(Array(text.utf8), until: deadline)
     var bytes: [UInt8] = []
-    while case let more = try connection.receive(atMost: 64 << 10, until: deadline), !more.isEmpty {
-      bytes += more
+    while case let chunk = try connection.receive(atMost: 64 << 10, until: deadline), !chunk.isEmpty
+    {
+      bytes += chunk
     }
     return String(decoding: bytes, as: UTF8.self)
   }
@@ -58,10 +60,10 @@ import Testing
   }
 
   @Test(arguments: [LivePage.Mode.cluster, .simulation])
-  func `the page runs its own script alone, and no other page shows it`(
-    _ scene: LivePage.Mode
+  func `the page runs only its own script and can't be framed`(
+    _ mode: LivePage.Mode
   ) async throws {
-    try await withPage(scene) { _, port in
+    try await withPage(mode) { _, port in
       let page = try await request("GET /", port: port)
       #expect(page.hasPrefix("HTTP/1.1 200 OK\r\n"))
       let marked = try #require(page.components(separatedBy: "<script nonce=\"").last)
@@ -77,40 +79,40 @@ import Testing
       {
         #expect(!page.contains(word), "\(word)")
       }
-      // A nonce is for one time, and the token for as long as the cluster runs.
+      // Each response gets a new nonce, but the token stays the same.
       #expect(try await !request("GET /", port: port).contains(nonce))
       #expect(try await token(port: port) == token(port: port))
     }
   }
 
-  @Test func `a foreign host or origin is shown out`() async throws {
+  @Test func `a foreign host or origin is rejected`() async throws {
     try await withPage { _, port in
       for target in ["GET /", "GET /events", "GET /trace", "POST /command"] {
         for host in ["evil.example:\(port)", "127.0.0.1", "127.0.0.1:1", "localhost.evil:\(port)"] {
-          let answer = try await request(target, host: host, port: port)
-          #expect(answer.hasPrefix("HTTP/1.1 403 Forbidden\r\n"), "\(target) \(host)")
-          #expect(answer.contains("The page is for browsers on this machine"))
+          let response = try await request(target, host: host, port: port)
+          #expect(response.hasPrefix("HTTP/1.1 403 Forbidden\r\n"), "\(target) \(host)")
+          #expect(response.contains("The dashboard is available only at"))
         }
         for origin in [
           "http://evil.example", "null", "https://127.0.0.1:\(port)", "http://127.0.0.1",
         ] {
-          let answer = try await request(target, ["Origin: \(origin)"], port: port)
-          #expect(answer.hasPrefix("HTTP/1.1 403 Forbidden\r\n"), "\(target) \(origin)")
-          #expect(answer.contains("Pages of other sites may not ask for anything here."))
+          let response = try await request(target, ["Origin: \(origin)"], port: port)
+          #expect(response.hasPrefix("HTTP/1.1 403 Forbidden\r\n"), "\(target) \(origin)")
+          #expect(response.contains("Cross-origin requests aren't allowed."))
         }
       }
-      let own = try await request(
+      let sameOrigin = try await request(
         "GET /", ["Origin: http://localhost:\(port)"], host: "localhost:\(port)", port: port)
-      #expect(own.hasPrefix("HTTP/1.1 200 OK\r\n"))
+      #expect(sameOrigin.hasPrefix("HTTP/1.1 200 OK\r\n"))
     }
   }
 
-  @Test func `a command needs the token, POST, and a body of some size`() async throws {
+  @Test func `a command requires the token, POST, and a body within the limit`() async throws {
     try await withPage { _, port in
       let token = try await "X-Workbook-Token: " + token(port: port)
       let body = #"{"line":"kill 3"}"#
-      func send(_ first: String, _ headers: [String], _ body: String) async throws -> String {
-        try await request(first, headers, body: body, port: port)
+      func send(_ requestLine: String, _ headers: [String], _ body: String) async throws -> String {
+        try await request(requestLine, headers, body: body, port: port)
       }
       #expect(
         try await send("POST /command", [token], body).hasSuffix(
@@ -119,9 +121,9 @@ import Testing
         try await send("POST /command", [token], #"{"line":"bad"}"#).hasSuffix(
           #"{"ok":false,"said":["did bad"]}"# + "\n"))
       for wrong in [[], ["X-Workbook-Token: \(String(repeating: "0", count: 32))"]] {
-        let answer = try await send("POST /command", wrong, body)
-        #expect(answer.hasPrefix("HTTP/1.1 403 Forbidden\r\n"))
-        #expect(answer.contains("reload the page"))
+        let response = try await send("POST /command", wrong, body)
+        #expect(response.hasPrefix("HTTP/1.1 403 Forbidden\r\n"))
+        #expect(response.contains("Reload the page"))
       }
       let read = try await send("GET /command", [token], body)
       #expect(read.hasPrefix("HTTP/1.1 405 Method Not Allowed\r\n"))
@@ -137,7 +139,7 @@ import Testing
     }
   }
 
-  /// The next event of a stream.
+  /// Reads the next server-sent event.
   private func nextEvent(_ connection: LoopbackConnection, _ rest: inout String) throws -> String {
     while true {
       if let end = rest.firstRange(of: "\n\n") {
@@ -145,25 +147,25 @@ import Testing
         rest = String(rest[end.upperBound...])
         return String(event.components(separatedBy: "data: ").last ?? "")
       }
-      let more = try connection.receive(atMost: 64 << 10, until: Self.deadline)
-      guard !more.isEmpty else { return "(the end)" }
-      rest += String(decoding: more, as: UTF8.self)
+      let chunk = try connection.receive(atMost: 64 << 10, until: Self.deadline)
+      guard !chunk.isEmpty else { return "(the end)" }
+      rest += String(decoding: chunk, as: UTF8.self)
     }
   }
 
-  @Test func `a trace is there once it is offered`() async throws {
+  @Test func `a trace is served once it's published`() async throws {
     try await withPage { page, port in
       #expect(try await request("GET /trace", port: port).hasPrefix("HTTP/1.1 404 Not Found\r\n"))
       page.publish(trace: Data("{\"seed\":1}\n".utf8))
-      let answer = try await request("GET /trace", port: port)
-      #expect(answer.hasPrefix("HTTP/1.1 200 OK\r\n"))
-      #expect(answer.contains("Cross-Origin-Resource-Policy: same-origin\r\n"))
-      #expect(answer.hasSuffix("\r\n\r\n{\"seed\":1}\n"))
+      let response = try await request("GET /trace", port: port)
+      #expect(response.hasPrefix("HTTP/1.1 200 OK\r\n"))
+      #expect(response.contains("Cross-Origin-Resource-Policy: same-origin\r\n"))
+      #expect(response.hasSuffix("\r\n\r\n{\"seed\":1}\n"))
       #expect(try await request("POST /trace", port: port).contains("Allow: GET\r\n"))
     }
   }
 
-  @Test func `the state comes at once, and again when it has changed`() async throws {
+  @Test func `the state is sent on connection and after every change`() async throws {
     try await withPage { page, port in
       page.show(#"{"a":1}"#)
       let connection = try LoopbackConnection(port: port, until: Self.deadline)
@@ -180,7 +182,7 @@ import Testing
     }
   }
 
-  @Test func `sixteen pages may listen, and another when one has gone`() async throws {
+  @Test func `at most 16 pages can listen at a time`() async throws {
     try await withPage { page, port in
       func listen() throws -> (LoopbackConnection, String) {
         let connection = try LoopbackConnection(port: port, until: Self.deadline)
@@ -191,7 +193,7 @@ import Testing
       }
       var open = try (0..<16).map { _ in try listen() }
       #expect(open.allSatisfy { $0.1.hasPrefix("HTTP/1.1 200 OK\r\n") })
-      #expect(try listen().1.contains("16 pages are open already: close one of them."))
+      #expect(try listen().1.contains("16 pages are already open. Close one and try again."))
       open.removeAll()
       let deadline = Self.deadline
       while page.hasViewers, MonotonicClock.nanoseconds < deadline { await Task.yield() }

@@ -8,104 +8,104 @@ import Testing
 @testable import RaftTesting
 @testable import Tracing
 
-/// The pages of a simulated run, and of messages on their way, in a real browser.
+/// Tests simulation playback and message animation in a real browser.
 @Suite(.concurrent, Browser.isAvailable) struct SimulationBrowserTests {
   private static let script = """
-    const clock = () => at("clock").textContent;
+    const clock = () => byId("clock").textContent;
     const messages = () => document.querySelectorAll("#messages .message");
-    const moments = async (count) => { for (let i = 0; i < count; i += 1) await pause(); };
-    await see("the beginning", () => clock() === "0.000 s" && seats.length === 3);
+    const waitTicks = async (count) => { for (let i = 0; i < count; i += 1) await pause(); };
+    await waitFor("the beginning", () => clock() === "0.000 s" && serverElements.length === 3);
     let steps = 0;
-    while (!messages().length && steps < 50) { press("ArrowRight"); steps += 1; await moments(2); }
-    await see("a message at its sender", () => messages().length === 1
-      && at("now").textContent.includes("sends") && messages()[0].textContent.includes("RequestVote"));
-    const [time, event] = [clock(), at("now").textContent];
+    while (!messages().length && steps < 50) { press("ArrowRight"); steps += 1; await waitTicks(2); }
+    await waitFor("a message at its sender", () => messages().length === 1
+      && byId("now").textContent.includes("sends") && messages()[0].textContent.includes("RequestVote"));
+    const [time, event] = [clock(), byId("now").textContent];
     press("ArrowRight");
-    await see("another step", () => at("now").textContent !== event);
+    await waitFor("another step", () => byId("now").textContent !== event);
     press("ArrowLeft");
-    await see("the step before", () => at("now").textContent === event && clock() === time);
+    await waitFor("the step before", () => byId("now").textContent === event && clock() === time);
     press("-");
-    await see("it slower", () => at("speed").value === "0.02");
+    await waitFor("a lower speed", () => byId("speed").value === "0.02");
     press("+");
     press("+");
-    await see("it faster", () => at("speed").value === "0.1");
+    await waitFor("a higher speed", () => byId("speed").value === "0.1");
     press(" ");
-    await see("time pass", () => view.playing && clock() > time);
+    await waitFor("time pass", () => view.playing && clock() > time);
     press(" ");
-    await moments(5);
+    await waitTicks(5);
     const held = clock();
-    await moments(10);
-    await see("time stand still", () => !view.playing && clock() === held);
-    at("slider").value = trace.end / 2;
-    at("slider").dispatchEvent(new Event("input"));
-    await see("the middle", () => clock() === seconds(trace.end / 2) && drawn("leader").length === 1);
-    await see("a timer", () => document.querySelectorAll("#ring .timer:not(.over)").length === 2);
-    await see("a log", () => document.querySelectorAll(".cell.committed").length > 1
-      && at("store").textContent === "colourblue1");
+    await waitTicks(10);
+    await waitFor("time stand still", () => !view.playing && clock() === held);
+    byId("slider").value = trace.end / 2;
+    byId("slider").dispatchEvent(new Event("input"));
+    await waitFor("the middle", () => clock() === formatSeconds(trace.end / 2) && serversWithRole("leader").length === 1);
+    await waitFor("a timer", () => document.querySelectorAll("#ring .timer:not(.over)").length === 2);
+    await waitFor("a log", () => document.querySelectorAll(".cell.committed").length > 1
+      && byId("store").textContent === "colorblue1");
     const lost = trace.arrows.find((arrow) => arrow.isLost && arrow.start > 0);
     goTo(lost.index);
-    await see("a cross", () => document.querySelectorAll(".message.lost").length > 0);
+    await waitFor("a cross", () => document.querySelectorAll(".message.lost").length > 0);
     press("Home");
-    await see("no message", () => messages().length === 0 && clock() === "0.000 s");
-    at("speed").value = "10";
+    await waitFor("no message", () => messages().length === 0 && clock() === "0.000 s");
+    byId("speed").value = "10";
     press(" ");
-    await see("the end", () => !view.playing && clock() === seconds(trace.end));
-    at("slider").value = trace.end / 2;
-    at("slider").dispatchEvent(new Event("input"));
-    await moments(5);
+    await waitFor("the end", () => !view.playing && clock() === formatSeconds(trace.end));
+    byId("slider").value = trace.end / 2;
+    byId("slider").dispatchEvent(new Event("input"));
+    await waitTicks(5);
     const half = clock();
-    at("seed").value = "7";
-    at("seeds").requestSubmit();
-    await see("another run, at the same time", () => at("title").textContent.endsWith("seed 7")
+    byId("seed").value = "7";
+    byId("seeds").requestSubmit();
+    await waitFor("another run, at the same time", () => byId("title").textContent.endsWith("seed 7")
       && clock() === half);
     press("1");
     press("k");
-    await see("what is done by hand", () => at("by-hand").textContent.endsWith(" kill 1")
-      && drawn("down").join() === "1");
+    await waitFor("a manual fault", () => byId("manual-faults").textContent.endsWith(" kill 1")
+      && serversWithRole("down").join() === "1");
     press("h");
-    await see("both", () => byHand.length === 2 && byHand[1].endsWith(" heal"));
+    await waitFor("both", () => manualFaults.length === 2 && manualFaults[1].endsWith(" heal"));
     goToTime(view.now - 1);
     press("p");
-    await see("another way from there", () => byHand.length === 2 && byHand[1].endsWith(" pause 1"));
+    await waitFor("a replaced fault", () => manualFaults.length === 2 && manualFaults[1].endsWith(" pause 1"));
     press("z");
-    await see("one left", () => byHand.length === 1 && byHand[0].endsWith(" kill 1"));
+    await waitFor("one left", () => manualFaults.length === 1 && manualFaults[0].endsWith(" kill 1"));
     press("z");
-    await see("it undone", () => at("by-hand").hidden && drawn("down").length === 0);
+    await waitFor("it undone", () => byId("manual-faults").hidden && serversWithRole("down").length === 0);
     press("s");
-    await see("it slow", () => byHand.length === 1 && byHand[0].endsWith(" slow 1 200")
-      && seats[0].group.getAttribute("aria-label").includes("slow by 200 ms"));
+    await waitFor("a delay", () => manualFaults.length === 1 && manualFaults[0].endsWith(" slow 1 200")
+      && serverElements[0].group.getAttribute("aria-label").includes("delayed by 200 ms"));
     press("z");
-    await see("it as before", () => byHand.length === 0
-      && !seats[0].group.getAttribute("aria-label").includes("slow by"));
+    await waitFor("no delay", () => manualFaults.length === 0
+      && !serverElements[0].group.getAttribute("aria-label").includes("delayed by"));
     press("1");
-    const leads = drawn("leader")[0], stands = leads % 3 + 1;
-    press(String(leads));
+    const leader = serversWithRole("leader")[0], candidate = leader % 3 + 1;
+    press(String(leader));
     press("e");
-    await see("a leader that has no election timer", () => said("✗ No election timer runs on"));
-    press(String(leads));
-    press(String(stands));
+    await waitFor("a leader that has no election timer", () => resultContains("election timer isn't running"));
+    press(String(leader));
+    press(String(candidate));
     press("e");
-    await see("an election", () => byHand[0]?.endsWith(` elect ${stands}`)
-      && drawn("candidate").join() === String(stands));
+    await waitFor("an election", () => manualFaults[0]?.endsWith(` elect ${candidate}`)
+      && serversWithRole("candidate").join() === String(candidate));
     send("break");
-    await see("trouble", () => said("✗ Your code crashed in this run."));
+    await waitFor("a crash report", () => resultContains("✗ Your code crashed in this run."));
     """
 
-  @Test func `a run is walked through, forwards and back`() async throws {
-    let player = FakeSimulation()
-    let visit = try LivePageDriver(.simulation, Self.script) { player.execute($0) }
-    try player.begin(on: visit.page)
-    let seen = try await visit.run()
-    visit.page.stop()
+  @Test func `a run can be stepped through, played, and altered`() async throws {
+    let simulation = FakeSimulation()
+    let driver = try LivePageDriver(.simulation, Self.script) { simulation.execute($0) }
+    try simulation.begin(on: driver.page)
+    let seen = try await driver.run()
+    driver.page.stop()
     #expect(
       seen == [
         "saw the beginning", "saw a message at its sender", "saw another step",
-        "saw the step before", "saw it slower", "saw it faster", "saw time pass",
+        "saw the step before", "saw a lower speed", "saw a higher speed", "saw time pass",
         "saw time stand still", "saw the middle", "saw a timer", "saw a log", "saw a cross",
         "saw no message", "saw the end", "saw another run, at the same time",
-        "saw what is done by hand", "saw both", "saw another way from there", "saw one left",
-        "saw it undone", "saw it slow", "saw it as before",
-        "saw a leader that has no election timer", "saw an election", "saw trouble",
+        "saw a manual fault", "saw both", "saw a replaced fault", "saw one left",
+        "saw it undone", "saw a delay", "saw no delay",
+        "saw a leader that has no election timer", "saw an election", "saw a crash report",
       ])
   }
 
@@ -120,9 +120,9 @@ import Testing
     return #"{"servers":[\#(servers)],"store":[]\#(messages)}"#
   }
 
-  @Test func `messages of servers fly once, and the lost ones end in a cross`() async throws {
+  @Test func `each message is animated once, and a lost one ends in a cross`() async throws {
     let page = Mutex<LivePage?>(nil)
-    @Sendable func told(upTo number: Int) -> String {
+    @Sendable func stateWithMessages(upTo number: Int) -> String {
       state(
         """
         ,"messages":[{"id":\(number - 1),"from":1,"to":2,"kind":"AppendEntries","reply":false,\
@@ -130,59 +130,60 @@ import Testing
         "kind":"RequestVote","reply":true,"term":2,"lost":true,"progress":null}]
         """)
     }
-    let visit = try LivePageDriver(
+    let driver = try LivePageDriver(
       .cluster,
       """
-      const classes = new Set(), places = new Set();
+      const classes = new Set(), positions = new Set();
       new MutationObserver(() => {
         for (const group of document.querySelectorAll("#messages .message")) {
           classes.add(group.getAttribute("class"));
-          places.add(group.querySelector(".shape").getAttribute("transform"));
+          positions.add(group.querySelector(".shape").getAttribute("transform"));
         }
-      }).observe(at("ring"), { subtree: true, childList: true, attributes: true });
+      }).observe(byId("ring"), { subtree: true, childList: true, attributes: true });
       const timers = () => [...document.querySelectorAll("#ring .timer")]
         .map((timer) => parseInt(timer.getAttribute("stroke-dasharray")));
-      // A browser that is busy may draw nothing while two messages fly. Then two others do.
+      // A busy browser may draw no frames while the messages are in flight. If so, send two more.
       let number = 2;
-      const isOver = () => known.has(number) && underway.length === 0;
-      const flies = (isSeen) => () => {
-        if (isOver()) send("tell " + (number += 2));
+      const haveLanded = () => seenIDs.has(number) && inFlight.length === 0;
+      const retrying = (isSeen) => () => {
+        if (haveLanded()) send("tell " + (number += 2));
         return isSeen();
       };
-      await see("no messages told", () => at("legend").textContent.includes("not drawn"));
+      await waitFor("no reported messages", () => byId("legend").textContent.includes("not drawn"));
       send("tell 2");
-      await see("both kinds", flies(() => classes.has("message AppendEntries")
+      await waitFor("both kinds", retrying(() => classes.has("message AppendEntries")
         && classes.has("message RequestVote reply")));
-      await see("timers run", flies(() => timers()[0] === 0 && timers()[1] > 0));
-      await see("a cross", flies(() => classes.has("message RequestVote reply lost")));
-      await see("them fly", flies(() => places.size > 4));
-      await see("an empty network", () => isOver()
+      await waitFor("timers run", retrying(() => timers()[0] === 0 && timers()[1] > 0));
+      await waitFor("a cross", retrying(() => classes.has("message RequestVote reply lost")));
+      await waitFor("them fly", retrying(() => positions.size > 4));
+      await waitFor("an empty network", () => haveLanded()
         && !document.querySelector("#messages .message"));
       classes.clear();
-      command("late " + number);
-      await see("nothing again", () => said("done") && classes.size === 0);
-      await see("the timers run out", () => timers().join() === "0,0,0");
+      sendCommand("late " + number);
+      await waitFor("no repeated animation", () => resultContains("done") && classes.size === 0);
+      await waitFor("the timers run out", () => timers().join() === "0,0,0");
       """
     ) { line in
       let words = line.split(separator: " ")
-      let messages = told(upTo: words.last.flatMap { Int($0) } ?? 0)
+      let messages = stateWithMessages(upTo: words.last.flatMap { Int($0) } ?? 0)
       let later = messages.replacingOccurrences(of: #""left":1500"#, with: #""left":999"#)
       page.withLock { $0?.show(words.first == "late" ? later : messages) }
       return LivePage.CommandResult(succeeded: true, ["done"])
     }
-    page.withLock { $0 = visit.page }
-    visit.page.show(state(""))
-    let seen = try await visit.run()
-    visit.page.stop()
+    page.withLock { $0 = driver.page }
+    driver.page.show(state(""))
+    let seen = try await driver.run()
+    driver.page.stop()
     #expect(
       seen == [
-        "saw no messages told", "saw both kinds", "saw timers run", "saw a cross",
-        "saw them fly", "saw an empty network", "saw nothing again", "saw the timers run out",
+        "saw no reported messages", "saw both kinds", "saw timers run", "saw a cross",
+        "saw them fly", "saw an empty network", "saw no repeated animation",
+        "saw the timers run out",
       ])
   }
 }
 
-/// Plays what a page asks for, as the command does, on servers that are always there.
+/// Handles a page's commands as `simulate` does, but with the built-in model servers.
 private final class FakeSimulation: Sendable {
   private let state = Mutex<(page: LivePage?, seed: UInt64, runs: Int)>((nil, 1, 0))
 
@@ -205,7 +206,7 @@ private final class FakeSimulation: Sendable {
     return LivePage.CommandResult(succeeded: true, ["done"])
   }
 
-  private func show(_ trace: Trace?, _ said: String, byHand: String = "") {
+  private func show(_ trace: Trace?, _ message: String, byHand: String = "") {
     state.withLock { state in
       if let trace {
         state.runs += 1
@@ -213,7 +214,7 @@ private final class FakeSimulation: Sendable {
       }
       state.page?.show(
         """
-        {"run":\(state.runs),"isTrouble":\(trace == nil),"said":"\(said)","byHand":"\(byHand)"}
+        {"run":\(state.runs),"isTrouble":\(trace == nil),"said":"\(message)","byHand":"\(byHand)"}
         """)
     }
   }

@@ -4,9 +4,10 @@ import Tracing
 
 @testable import Dashboard
 
-/// How pages show logs whose first entries are in a snapshot.
+/// Tests how the pages show compacted logs.
 @Suite(.concurrent, Browser.isAvailable) struct SnapshotPageTests {
-  /// S1 leads with three entries, puts two of them into a snapshot, and S2 installs that.
+  /// A trace in which the leader, S1, compacts two of its three entries, and S2 installs the
+  /// snapshot.
   private var trace: Trace {
     func state(_ role: Role, last: LogIndex, commit: LogIndex, base: LogIndex? = nil) -> Trace.State
     {
@@ -23,12 +24,12 @@ import Tracing
       (event.before, event.after) = (before, after)
       return event
     }
-    let whole = state(.leader, last: 3, commit: 2)
-    let short = state(.leader, last: 3, commit: 2, base: 2)
+    let uncompacted = state(.leader, last: 3, commit: 2)
+    let compacted = state(.leader, last: 3, commit: 2, base: 2)
     let empty = state(.follower, last: 0, commit: 0)
     var events = [
-      event(0, .started, 1, nil, whole), event(0, .started, 2, nil, empty),
-      event(10, .changed, 1, whole, short), event(20, .sent, 1, peer: 2),
+      event(0, .started, 1, nil, uncompacted), event(0, .started, 2, nil, empty),
+      event(10, .changed, 1, uncompacted, compacted), event(20, .sent, 1, peer: 2),
       event(30, .delivered, 2, peer: 1),
       event(30, .called, 2, peer: 1, empty, state(.follower, last: 2, commit: 2, base: 2)),
     ]
@@ -43,51 +44,53 @@ import Tracing
       header: Trace.Header(chapter: 9, servers: 2, seed: 1, scenario: "none"), events: events)
   }
 
-  @Test func `a picture shows a snapshot in front of a log, from its moment on`() async throws {
-    let noted = try await Browser.run(
+  @Test func `the trace page shows a snapshot before the log once it's taken`() async throws {
+    let notes = try await Browser.run(
       in: trace,
       """
-      const say = async () => {
+      const report = async () => {
         await frame();
         note([...document.querySelectorAll(".server")].map((row) =>
           [...row.querySelectorAll(".snapshot, .cell")].map((part) => part.textContent).join("|")).join(" / "));
       };
-      press("End"); await say();
-      note(words("now"));
-      press("Home"); await say();
-      press("ArrowRight"); await say();
-      note(words("now"));
+      press("End"); await report();
+      note(textOf("now"));
+      press("Home"); await report();
+      press("ArrowRight"); await report();
+      note(textOf("now"));
       note(messageLabel(trace.messages.get(1)));
       """)
     #expect(
-      noted == [
+      notes == [
         "snapshot up to 2|3: 1 put key3 3 / snapshot up to 2",
         "S2: InstallSnapshot → InstallSnapshot.Reply(term 1); installs the leader's snapshot up to "
           + "2, commitIndex 0 → 2, lastApplied → 2",
         "1: 1 put key1 1|2: 1 put key2 2|3: 1 put key3 3 / ",
         "snapshot up to 2|3: 1 put key3 3 / ",
-        "S1: puts everything up to 2 into a snapshot", "snapshot up to 2",
+        "S1: takes a snapshot up to 2", "snapshot up to 2",
       ])
   }
 
-  @Test func `so does the page of a run, whose store has what the snapshot has`() async throws {
-    let visit = try LivePageDriver(
+  @Test func `the simulation page shows snapshots and includes their keys in the store`()
+    async throws
+  {
+    let driver = try LivePageDriver(
       .simulation,
       """
       const blocks = () => [...document.querySelectorAll(".snapshot")].map((block) => block.textContent);
-      await see("the beginning", () => seats.length === 2 && blocks().length === 0);
+      await waitFor("the beginning", () => serverElements.length === 2 && blocks().length === 0);
       press("End");
-      await see("two snapshots", () => blocks().join() === "snapshot up to 2,snapshot up to 2");
-      await see("the store", () => at("store").textContent === "key222key111");
+      await waitFor("two snapshots", () => blocks().join() === "snapshot up to 2,snapshot up to 2");
+      await waitFor("the store", () => byId("store").textContent === "key222key111");
       goToTime(25 * MILLISECOND);
-      await see("the message", () => document.querySelector(".InstallSnapshot .letter")?.textContent === "≤2");
+      await waitFor("the message", () => document.querySelector(".InstallSnapshot .letter")?.textContent === "≤2");
       press("Home");
-      await see("no snapshot", () => blocks().length === 0);
+      await waitFor("no snapshot", () => blocks().length === 0);
       """)
-    visit.page.publish(trace: trace.jsonLines)
-    visit.page.show(#"{"run":1}"#)
-    let seen = try await visit.run()
-    visit.page.stop()
+    driver.page.publish(trace: trace.jsonLines)
+    driver.page.show(#"{"run":1}"#)
+    let seen = try await driver.run()
+    driver.page.stop()
     #expect(
       seen == [
         "saw the beginning", "saw two snapshots", "saw the store", "saw the message",

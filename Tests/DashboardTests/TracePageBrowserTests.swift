@@ -3,9 +3,9 @@ import Raft
 import Testing
 import Tracing
 
-/// The page in a real browser, driven by its keys.
+/// Tests the trace page in a real browser, using its keyboard shortcuts.
 @Suite(.concurrent, Browser.isAvailable) struct TracePageBrowserTests {
-  /// S2 votes for S1 and then for S3, in one term.
+  /// A trace in which S2 votes for both S1 and S3 in the same term.
   private var doubleVote: Trace {
     var events: [Trace.Event] = []
     func add(
@@ -24,16 +24,16 @@ import Tracing
     }
     for id in 1...3 { add(0, .started, ServerID(id)) { $0.after = state(.follower, 0) } }
     var before = state(.follower, 0)
-    for (place, candidate) in [ServerID(1), 3].enumerated() {
-      let number = place + 1
+    for (offset, candidate) in [ServerID(1), 3].enumerated() {
+      let number = offset + 1
       let request = RequestVote(term: 1, candidateID: candidate)
       add(100, .changed, candidate) {
         ($0.before, $0.after) = (state(.follower, 0), state(.candidate, 1, for: candidate))
       }
       add(100, .sent, candidate, peer: 2, number: number) { $0.message = .init(request) }
-      add(105 + Int64(place), .delivered, 2, peer: candidate, number: number)
+      add(105 + Int64(offset), .delivered, 2, peer: candidate, number: number)
       let after = state(.follower, 1, for: candidate)
-      add(105 + Int64(place), .called, 2, peer: candidate, number: number) {
+      add(105 + Int64(offset), .called, 2, peer: candidate, number: number) {
         ($0.word, $0.message) = (
           "RequestVote", .init(RequestVote.Reply(term: 1, voteGranted: true))
         )
@@ -55,20 +55,20 @@ import Tracing
       events: events)
   }
 
-  @Test func `the page opens at the broken rule`() async throws {
-    let noted = try await Browser.run(
+  @Test func `the page opens at the violation`() async throws {
+    let notes = try await Browser.run(
       in: doubleVote,
       """
-      note(words("title"));
-      note(words("command"));
-      note(words("finding-text").trim());
-      note(words("now"));
-      note(words("clock"));
+      note(textOf("title"));
+      note(textOf("command"));
+      note(textOf("failure-text").trim());
+      note(textOf("now"));
+      note(textOf("clock"));
       note([...document.querySelectorAll(".server.broken")].map((row) => row.textContent).join());
-      note(trace.messages.get(trace.events[trace.bad].number).from);
+      note(trace.messages.get(trace.events[trace.violationIndex].number).from);
       """)
     #expect(
-      noted == [
+      notes == [
         "Chapter 3: 3 servers, faults: random, seed 5",
         "swift run workbook simulate 3 --servers 3 --seed 5 --faults random",
         "✗ 3.8.safe S2 voted twice in term 1.",
@@ -77,21 +77,21 @@ import Tracing
       ])
   }
 
-  @Test func `keys go through the run`() async throws {
-    let noted = try await Browser.run(
+  @Test func `the keyboard steps through the run`() async throws {
+    let notes = try await Browser.run(
       in: doubleVote,
       """
-      const say = async () => { await frame(); note(words("clock") + " " + words("now")); };
-      press("ArrowLeft"); await say();
-      press("ArrowLeft"); await say();
-      press("Home"); await say();
-      press("ArrowRight"); press("ArrowRight"); press("ArrowRight"); await say();
+      const report = async () => { await frame(); note(textOf("clock") + " " + textOf("now")); };
+      press("ArrowLeft"); await report();
+      press("ArrowLeft"); await report();
+      press("Home"); await report();
+      press("ArrowRight"); press("ArrowRight"); press("ArrowRight"); await report();
       note(location.hash.replace("&", " "));
-      press("v"); await say();
-      press("End"); await say();
+      press("v"); await report();
+      press("End"); await report();
       """)
     #expect(
-      noted == [
+      notes == [
         "0.106 s S2: RequestVote → vote granted (term 1); votedFor S3",
         "0.106 s S2 receives RequestVote(term 1, candidate S3, last log 0 of term 0) from S3",
         "0.000 s S3 starts in term 0, with a log up to 0",
@@ -102,23 +102,23 @@ import Tracing
       ])
   }
 
-  @Test func `an address leads to its moment`() async throws {
-    let noted = try await Browser.run(
+  @Test func `the URL fragment selects a moment`() async throws {
+    let notes = try await Browser.run(
       in: doubleVote, at: "#t=0.1005",
       """
-      note(words("clock"));
+      note(textOf("clock"));
       for (const address of ["#t=0.105000&e=7", "#t=9", "#e=nonsense"]) {
         location.hash = address;
         await frame();
         await frame();
-        note(words("clock"));
+        note(textOf("clock"));
       }
       """)
-    #expect(noted == ["0.101 s", "0.105 s", "0.106 s", "0.000 s"])
+    #expect(notes == ["0.101 s", "0.105 s", "0.106 s", "0.000 s"])
   }
 
-  @Test func `what is not shown is no step`() async throws {
-    let noted = try await Browser.run(
+  @Test func `stepping skips hidden events`() async throws {
+    let notes = try await Browser.run(
       in: doubleVote,
       """
       const boxes = [...document.querySelectorAll("#filters input")];
@@ -128,40 +128,40 @@ import Tracing
       boxes.at(-1).click();
       note(view.steps.length);
       """)
-    #expect(noted == ["13 of 11", "9", "7"])
+    #expect(notes == ["13 of 11", "9", "7"])
   }
 
-  @Test func `play goes on in time, and to the end`() async throws {
-    let noted = try await Browser.run(
+  @Test func `playback runs to the end and stops`() async throws {
+    let notes = try await Browser.run(
       in: doubleVote,
       """
       press("Home");
       document.getElementById("speed").value = "1";
       press(" ");
-      note(words("play").trim());
+      note(textOf("play").trim());
       for (let frames = 0; view.playing && frames < 200; frames += 1) await frame();
       await frame();
-      note(words("play").trim() + " " + words("clock"));
+      note(textOf("play").trim() + " " + textOf("clock"));
       """)
-    #expect(noted == ["pause space", "play space 0.106 s"])
+    #expect(notes == ["pause space", "play space 0.106 s"])
   }
 
   @Test(arguments: [false, true])
-  func `light or dark, everything is drawn`(_ isDark: Bool) async throws {
-    let noted = try await Browser.run(
+  func `every color is drawn in both light and dark mode`(_ isDark: Bool) async throws {
+    let notes = try await Browser.run(
       in: doubleVote, dark: isDark,
       """
       await frame();
-      const pixels = pen.getImageData(0, 0, canvas.width, canvas.height).data;
+      const pixels = context.getImageData(0, 0, canvas.width, canvas.height).data;
       const seen = new Set();
-      for (let at = 0; at < pixels.length; at += 4) {
-        seen.add(pixels[at] + " " + pixels[at + 1] + " " + pixels[at + 2]);
+      for (let i = 0; i < pixels.length; i += 4) {
+        seen.add(pixels[i] + " " + pixels[i + 1] + " " + pixels[i + 2]);
       }
-      const colour = (name) => view.colours[name].match(/[0-9a-f]{2}|[0-9a-f]/gi)
+      const color = (name) => view.colors[name].match(/[0-9a-f]{2}|[0-9a-f]/gi)
         .map((part) => parseInt(part.length === 1 ? part + part : part, 16)).join(" ");
-      note(["follower", "candidate", "vote", "bad", "t0", "t1"].map((name) => seen.has(colour(name))));
+      note(["follower", "candidate", "vote", "error", "t0", "t1"].map((name) => seen.has(color(name))));
       note(matchMedia("(prefers-color-scheme: dark)").matches);
       """)
-    #expect(noted == ["true,true,true,true,true,true", "\(isDark)"])
+    #expect(notes == ["true,true,true,true,true,true", "\(isDark)"])
   }
 }

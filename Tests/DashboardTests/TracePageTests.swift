@@ -7,7 +7,8 @@ import Tracing
 
 @testable import Dashboard
 
-/// A run of servers on a network that loses, repeats and delays, with two commands.
+/// Returns the trace of a run with two commands on a network that drops, duplicates, and delays
+/// messages.
 func trace(
   servers: Int = 3, seconds: Int = 1, seed: UInt64 = 1, plan: FaultPlan = .none
 ) throws -> Trace {
@@ -20,8 +21,8 @@ func trace(
   ).outcome { cluster in
     await cluster.wait(atMost: .seconds(1)) { $0.liveness.agreement != nil }
     if let leader = cluster.liveness.agreement?.leader {
-      _ = await cluster.propose("put colour blue", at: leader)
-      _ = await cluster.propose("get colour", at: leader)
+      _ = await cluster.propose("put color blue", at: leader)
+      _ = await cluster.propose("get color", at: leader)
     }
     await cluster.run(for: .seconds(seconds))
   }
@@ -34,19 +35,19 @@ private func page(of trace: Trace) -> String {
 }
 
 @Suite(.concurrent) struct TracePageTests {
-  @Test func `a page fetches nothing`() throws {
+  @Test func `a page loads no external resources`() throws {
     let page = try page(of: trace())
     for word in [
       "http:", "https:", "src=", "@import", "url(", "import(", "fetch(", "XMLHttpRequest",
       "WebSocket", "EventSource", "<link", "<iframe", "<img", "eval(", "innerHTML",
     ] { #expect(!page.contains(word), "\(word)") }
     #expect(page.contains("http-equiv=\"Content-Security-Policy\" content=\"default-src 'none';"))
-    // The one address is a place in the page itself.
+    // The only link points into the page itself.
     #expect(page.components(separatedBy: "href=").count == 2)
     #expect(page.contains("href=\"#\""))
   }
 
-  @Test func `a page is whole, and has nothing of its template left`() throws {
+  @Test func `a page is complete and has no placeholders left`() throws {
     let page = try page(of: trace())
     #expect(page.hasPrefix("<!doctype html>"))
     #expect(page.hasSuffix("</html>\n"))
@@ -55,12 +56,12 @@ private func page(of trace: Trace) -> String {
     #expect(page.components(separatedBy: "</style>").count == 2)
   }
 
-  @Test func `the trace can be taken from the page again`() throws {
+  @Test func `the trace can be extracted from the page`() throws {
     let trace = try trace()
     #expect(try embeddedTrace(in: page(of: trace)) == trace)
   }
 
-  @Test func `a command cannot leave its place`() throws {
+  @Test func `a command can't inject a script`() throws {
     var trace = try trace()
     var event = Trace.Event(at: 0, .submitted, 1)
     event.command = "</script><script>alert(1)//<!--"
@@ -71,7 +72,7 @@ private func page(of trace: Trace) -> String {
     #expect(try embeddedTrace(in: page) == trace)
   }
 
-  @Test func `fifty thousand events take less than ten megabytes`() throws {
+  @Test func `a page with 50,000 events is smaller than 10 MB`() throws {
     var trace = try trace(servers: 5, seconds: 100)
     #expect(trace.events.count > 50_000)
     trace.events = Array(trace.events.prefix(50_000))

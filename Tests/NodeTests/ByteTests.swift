@@ -1,27 +1,27 @@
 import Contracts
 import Testing
 
-/// Numbers and texts come out as they went in, and nothing else does.
+/// Tests checksums and the encoding of integers and strings.
 @Suite(.concurrent) struct ByteTests {
   @Test func `the checksum is CRC-32C`() {
-    // The check value of the catalogue of parametrised CRC algorithms, and those of RFC 3720, B.4.
+    // The standard CRC-32C check value, followed by the test vectors from RFC 3720, B.4.
     #expect(Checksum.of(Array("123456789".utf8)[...]) == 0xE306_9283)
     #expect(Checksum.of([UInt8](repeating: 0, count: 32)[...]) == 0x8A91_36AA)
     #expect(Checksum.of([UInt8](repeating: 255, count: 32)[...]) == 0x62A8_AB43)
     #expect(Checksum.of(Array(0..<32)[...]) == 0x46DD_794E)
   }
 
-  @Test func `a checksum may be taken in parts`() {
+  @Test func `a checksum can be computed incrementally`() {
     let bytes = (0..<100).map { UInt8($0 * 7 % 256) }
-    for cut in bytes.indices {
+    for split in bytes.indices {
       var checksum = Checksum()
-      checksum.add(bytes[..<cut])
-      checksum.add(bytes[cut...])
+      checksum.add(bytes[..<split])
+      checksum.add(bytes[split...])
       #expect(checksum.value == Checksum.of(bytes[...]))
     }
   }
 
-  @Test func `numbers of either sign and any size`() throws {
+  @Test func `integers of any sign and size survive a round trip`() throws {
     var numbers = [0, 1, -1, 63, 64, -64, -65, 8191, 8192, ByteReader.maxMagnitude]
     numbers.append(-ByteReader.maxMagnitude)
     var writer = ByteWriter()
@@ -34,18 +34,18 @@ import Testing
     #expect(small.count == 5)
   }
 
-  @Test func `a number that is too large is refused`() {
+  @Test func `an integer that's too large is rejected`() {
     for number in [Int.max, Int.min, ByteReader.maxMagnitude + 1, -ByteReader.maxMagnitude - 1] {
       var writer = ByteWriter()
       writer.put(number)
       var reader = ByteReader(writer.bytes[...])
-      #expect(throws: MalformedDataError("a number is too large")) { try reader.readInt() }
+      #expect(throws: MalformedDataError("integer is out of range")) { try reader.readInt() }
     }
     var endless = ByteReader([UInt8](repeating: 0xFF, count: 30)[...])
-    #expect(throws: MalformedDataError("a number is too long")) { try endless.readInt() }
+    #expect(throws: MalformedDataError("varint is too long")) { try endless.readInt() }
   }
 
-  @Test func `texts of any language, and no others`() throws {
+  @Test func `any Unicode string survives a round trip, and invalid ones are rejected`() throws {
     let texts = ["", "put x 1", "zwölf", "日本語", "👩‍👩‍👧", "a\0b"]
     var writer = ByteWriter()
     for text in texts { writer.put(text) }
@@ -53,9 +53,9 @@ import Testing
     for text in texts { #expect(try reader.readString() == text) }
     try reader.expectEnd()
     var broken = ByteReader([2, 0xC3, 0x28])
-    #expect(throws: MalformedDataError("a text is not UTF-8")) { try broken.readString() }
+    #expect(throws: MalformedDataError("string is not valid UTF-8")) { try broken.readString() }
     var short = ByteReader([200, 1, 0x61])
-    #expect(throws: MalformedDataError("it says that more follows than there is")) {
+    #expect(throws: MalformedDataError("length exceeds the remaining data")) {
       try short.readString()
     }
   }

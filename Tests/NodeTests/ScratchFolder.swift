@@ -1,7 +1,7 @@
 import Foundation
 import Synchronization
 
-/// A folder of a test's own, gone when the test is.
+/// A temporary folder that's deleted when the test ends.
 final class ScratchFolder {
   let folder: URL
 
@@ -20,7 +20,7 @@ final class ScratchFolder {
   func write(_ bytes: some Collection<UInt8>) throws { try Data(bytes).write(to: log) }
 }
 
-/// A value that several tasks may look at.
+/// A value that several tasks can share.
 final class Locked<Value: Sendable>: Sendable {
   private let value: Mutex<Value>
 
@@ -33,7 +33,7 @@ final class Locked<Value: Sendable>: Sendable {
   }
 }
 
-/// Chance with a seed, so that a failure can be had again (SplitMix64).
+/// A seeded random number generator, which makes failures reproducible.
 struct SplitMix64: RandomNumberGenerator {
   private var state: UInt64
 

@@ -79,7 +79,7 @@ private struct UnkeyedContainer: UnkeyedDecodingContainer {
     self.decoder = decoder
     let count = Int(try decoder.reader.readFixed())
     guard count <= decoder.reader.count else {
-      throw MalformedDataError("a length exceeds the remaining data")
+      throw MalformedDataError("length exceeds the remaining data")
     }
     self.count = count
   }

@@ -2,37 +2,37 @@ import Contracts
 
 @testable import Server
 
-/// What a test looks at in an answer.
+/// The parts of an HTTP response that tests inspect.
 struct ReceivedResponse: Hashable {
   let status: Int
   let body: [UInt8]
 }
 
-/// Cuts what a node answers into answers: as much of HTTP/1.1 as `HTTPResponse` writes.
+/// An incremental parser for the responses that `HTTPResponse` writes.
 struct HTTPResponseReader {
   private var bytes: [UInt8] = []
   private var start = 0
 
-  mutating func add(_ more: some Collection<UInt8>) {
+  mutating func add(_ chunk: some Collection<UInt8>) {
     if start == bytes.count {
       bytes.removeAll(keepingCapacity: true)
       start = 0
     }
-    bytes.append(contentsOf: more)
+    bytes.append(contentsOf: chunk)
   }
 
-  /// The next answer, or nil where its end has not come yet.
+  /// Returns the next response, or nil if it's incomplete.
   mutating func next() throws(MalformedDataError) -> ReceivedResponse? {
     guard let end = endOfHead() else {
       guard bytes.count - start <= HTTPParser.maxHeadSize else {
-        throw MalformedDataError("a long head")
+        throw MalformedDataError("the response head is too long")
       }
       return nil
     }
     let lines = bytes[start..<end].split(separator: 10)
     let words = (lines.first ?? []).split(separator: 32)
     guard words.count >= 2, let status = Self.number(words[1]) else {
-      throw MalformedDataError("no answer of HTTP/1.1")
+      throw MalformedDataError("invalid status line")
     }
     var length = 0
     for line in lines.dropFirst() {
@@ -41,24 +41,26 @@ struct HTTPResponseReader {
       }
     }
     guard (0...HTTPParser.maxBodySize * 8).contains(length) else {
-      throw MalformedDataError("an answer of \(length) bytes")
+      throw MalformedDataError("invalid content length \(length)")
     }
     guard bytes.count - end >= length else { return nil }
     start = end + length
     return ReceivedResponse(status: status, body: Array(bytes[end..<start]))
   }
 
-  /// Where the body begins.
+  /// Returns the offset at which the body starts.
   private func endOfHead() -> Int? {
-    var place = start
-    while place + 4 <= bytes.count {
-      // Every fourth byte tells whether the empty line can be near.
-      switch bytes[place + 3] {
+    var offset = start
+    while offset + 4 <= bytes.count {
+      // The fourth byte ahead determines how far it's safe to skip.
+      switch bytes[offset + 3] {
       case 10:
-        if bytes[place] == 13, bytes[place + 1] == 10, bytes[place + 2] == 13 { return place + 4 }
-        place += 2
-      case 13: place += 1
-      default: place += 4
+        if bytes[offset] == 13, bytes[offset + 1] == 10, bytes[offset + 2] == 13 {
+          return offset + 4
+        }
+        offset += 2
+      case 13: offset += 1
+      default: offset += 4
       }
     }
     return nil
@@ -71,7 +73,7 @@ struct HTTPResponseReader {
     return bytes.reduce(0) { $0 * 10 + Int($1) - 48 }
   }
 
-  /// What stands behind `name`, which is in small letters, in the line of a header.
+  /// Returns the value of a header line if it starts with `name`, ignoring case.
   private static func value(of name: StaticString, in line: ArraySlice<UInt8>) -> ArraySlice<UInt8>?
   {
     guard line.count > name.utf8CodeUnitCount else { return nil }

@@ -2,7 +2,7 @@ import Testing
 
 @testable import Server
 
-/// As much of HTTP/1.1 as `curl` speaks, and a sentence for everything else.
+/// Tests HTTP parsing and serialization.
 @Suite(.concurrent) struct HTTPTests {
   private func parse(_ text: String, chunkSize: Int = .max) throws -> [HTTPRequest] {
     var parser = HTTPParser()
@@ -21,7 +21,7 @@ import Testing
     + "\r\nDELETE /kv/z HTTP/1.0\nConnection: close\n\n"
 
   @Test(arguments: [1, 2, 3, 7, 50, 1000])
-  func `requests come out whole, in whatever pieces they come`(_ size: Int) throws {
+  func `requests are parsed regardless of chunk size`(_ size: Int) throws {
     let requests = try parse(Self.threeRequests, chunkSize: size)
     try #require(requests.count == 3)
     #expect(requests[0].method == "PUT")
@@ -34,7 +34,7 @@ import Testing
     #expect(requests[2].method == "DELETE" && !requests[2].keepsAlive)
   }
 
-  @Test func `a connection stays open as the client wishes`() throws {
+  @Test func `keep-alive follows the version and the Connection header`() throws {
     let cases: [(String, Bool)] = [
       ("1.1\r\nHost: a", true), ("1.1\r\nHost: a\r\nConnection: Close", false),
       ("1.0", false), ("1.0\r\nConnection: Keep-Alive", true),
@@ -44,20 +44,20 @@ import Testing
     }
   }
 
-  @Test func `a client that waits before it sends the body is asked to go on, once`() throws {
+  @Test func `a client that expects 100 Continue gets it once`() throws {
     var parser = HTTPParser()
-    /// Whether a request comes out, and whether the client is to be told to go on.
-    func see(after text: String) throws -> (HTTPRequest?, Bool) {
+    /// Feeds the parser, and returns any complete request and whether to send "100 Continue".
+    func feed(_ text: String) throws -> (HTTPRequest?, Bool) {
       parser.add(Array(text.utf8))
       return (try parser.next(), parser.takeContinue())
     }
     let head = "PUT /kv/x HTTP/1.1\r\nHost: a\r\nExpect: 100-continue\r\nContent-Length: 3\r\n\r\n"
-    #expect(try see(after: head) == (nil, true))
-    #expect(try see(after: "ab") == (nil, false))
-    let (request, isToldAgain) = try see(after: "c")
-    #expect(request?.body == Array("abc".utf8) && !isToldAgain)
-    let (atOnce, isTold) = try see(after: head + "abc")
-    #expect(atOnce != nil && !isTold)
+    #expect(try feed(head) == (nil, true))
+    #expect(try feed("ab") == (nil, false))
+    let (request, continuesAgain) = try feed("c")
+    #expect(request?.body == Array("abc".utf8) && !continuesAgain)
+    let (complete, continues) = try feed(head + "abc")
+    #expect(complete != nil && !continues)
   }
 
   private static let invalidRequests: [(String, HTTPStatus)] = [
@@ -97,23 +97,23 @@ import Testing
   ]
 
   @Test(arguments: invalidRequests.indices)
-  func `what is wrong is shown with its status`(_ number: Int) {
-    let (text, status) = Self.invalidRequests[number]
-    for pieces in [1, 1_000_000] {
+  func `an invalid request gets the right status`(_ index: Int) {
+    let (text, status) = Self.invalidRequests[index]
+    for chunkSize in [1, 1_000_000] {
       let error = #expect(throws: HTTPResponse.self, "\(text.prefix(60))") {
-        try parse(text, chunkSize: pieces)
+        try parse(text, chunkSize: chunkSize)
       }
       #expect(error?.status == status, "\(text.prefix(60))")
     }
   }
 
   @Test(arguments: 1...8 as ClosedRange<UInt64>)
-  func `no bytes make the parser trap, and what it holds is bounded`(_ seed: UInt64) {
-    var chance = SplitMix64(seed)
+  func `no input crashes the parser or grows its buffer without bound`(_ seed: UInt64) {
+    var rng = SplitMix64(seed)
     for _ in 0..<Fuzz.inputs / 8 {
       var parser = HTTPParser()
-      for _ in 0...chance.int(below: 3) {
-        parser.add(Self.fuzz(&chance))
+      for _ in 0...rng.int(below: 3) {
+        parser.add(Self.fuzz(&rng))
         while let request = try? parser.next() { #expect(!request.method.isEmpty) }
         _ = parser.takeContinue()
       }
@@ -121,21 +121,21 @@ import Testing
     }
   }
 
-  static func fuzz(_ chance: inout SplitMix64) -> [UInt8] {
+  static func fuzz(_ rng: inout SplitMix64) -> [UInt8] {
     var bytes = Array(threeRequests.utf8)
-    switch chance.int(below: 4) {
-    case 0: bytes = (0..<chance.int(below: 200)).map { _ in UInt8(chance.int(below: 256)) }
-    case 1: bytes.removeLast(chance.int(below: bytes.count))
-    case 2: bytes.insert(UInt8(chance.int(below: 256)), at: chance.int(below: bytes.count))
+    switch rng.int(below: 4) {
+    case 0: bytes = (0..<rng.int(below: 200)).map { _ in UInt8(rng.int(below: 256)) }
+    case 1: bytes.removeLast(rng.int(below: bytes.count))
+    case 2: bytes.insert(UInt8(rng.int(below: 256)), at: rng.int(below: bytes.count))
     default:
-      for _ in 0...chance.int(below: 6) {
-        bytes[chance.int(below: bytes.count)] ^= 1 << chance.int(below: 8)
+      for _ in 0...rng.int(below: 6) {
+        bytes[rng.int(below: bytes.count)] ^= 1 << rng.int(below: 8)
       }
     }
     return bytes
   }
 
-  @Test func `an answer`() {
+  @Test func `a response is serialized with and without its body`() {
     let response = HTTPResponse(
       .notFound, .object([("error", .string("There is no \"x\"."))]), headers: ["X-Term: 3"])
     #expect(
@@ -147,7 +147,7 @@ import Testing
         .hasSuffix("Content-Length: 31\r\nX-Term: 3\r\nConnection: close\r\n\r\n"))
   }
 
-  @Test func `JSON`() {
+  @Test func `JSON preserves member order and escapes strings`() {
     let value: JSON = .object([
       ("role", .string("leader")), ("term", .number(-3)), ("up", .bool(true)), ("none", .null),
       ("log", .array([.string("a\nb\u{1}\\"), .string("zwölf 👩‍👩‍👧")])),

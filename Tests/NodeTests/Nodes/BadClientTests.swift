@@ -4,7 +4,8 @@ import Testing
 
 @testable import Server
 
-/// Whatever clients send, they get an answer or are cut off, and other clients notice nothing.
+/// Tests that a misbehaving client gets an error or is disconnected without affecting other
+/// clients.
 @Suite(.concurrent) struct BadClientTests {
   private func singleServerCluster(_ limits: NodeLimits = .relaxed) async throws -> TestCluster {
     let cluster = try TestCluster.replication(1, limits)
@@ -14,25 +15,27 @@ import Testing
   }
 
   private static let invalidRequests: [(String, Int, String)] = [
-    ("GET /", 404, "There is nothing here: try /status. The store is for redis-cli."),
-    ("PUT /kv/x", 404, "There is nothing here: try /status. The store is for redis-cli."),
-    ("PATCH /status", 405, "The status can only be read: GET /status."),
-    ("GET /status?entries=x", 400, "entries is a number from 0 to 1000."),
-    ("GET /status?entries=1001", 400, "entries is a number from 0 to 1000."),
-    ("GET /status?size=1", 400, "The status takes ?entries=N, ?from=INDEX and ?since=PLACE."),
+    ("GET /", 404, "Not found. Try /status, or use redis-cli to access the store."),
+    ("PUT /kv/x", 404, "Not found. Try /status, or use redis-cli to access the store."),
+    ("PATCH /status", 405, "/status supports only GET and HEAD."),
+    ("GET /status?entries=x", 400, "entries must be a number from 0 to 1000."),
+    ("GET /status?entries=1001", 400, "entries must be a number from 0 to 1000."),
+    (
+      "GET /status?size=1", 400,
+      "/status accepts only ?entries=N, ?from=INDEX, and ?since=SEQUENCE."
+    ),
     (
       "GET /status\r\nOrigin: https://example.org", 403,
-      "Pages of other sites may not ask this server."
+      "Cross-origin requests aren't allowed."
     ),
   ]
 
-  @Test func `what cannot be done is shown in a sentence, and the connection goes on`() async throws
-  {
+  @Test func `an invalid request gets an error and the connection stays open`() async throws {
     let cluster = try await singleServerCluster()
     let client = try await RawClient(cluster.address(1))
-    for (head, status, sentence) in Self.invalidRequests {
-      let answer = try await client.request(head)
-      #expect(answer.status == status && answer.error == sentence, "\(head.prefix(60))")
+    for (head, status, message) in Self.invalidRequests {
+      let response = try await client.request(head)
+      #expect(response.status == status && response.error == message, "\(head.prefix(60))")
     }
     #expect(try await client.request("GET /status\r\nOrigin: http://127.0.0.1:9000").status == 200)
   }
@@ -47,19 +50,19 @@ import Testing
     ("\u{0}\u{1}\u{2}\u{3}\r\n\r\n", 400),
   ]
 
-  @Test func `what is no request is answered, and the connection ends`() async throws {
+  @Test func `a malformed request gets an error and the connection closes`() async throws {
     let cluster = try await singleServerCluster()
     for (text, status) in Self.malformedRequests {
       let client = try await RawClient(cluster.address(1))
       client.send(text)
-      let answer = try await client.nextResponse()
-      #expect(answer.status == status && answer.error != nil, "\(text.prefix(40))")
+      let response = try await client.nextResponse()
+      #expect(response.status == status && response.error != nil, "\(text.prefix(40))")
       #expect(await client.readToEnd().isEmpty)
     }
     #expect(try await cluster.get("x") == "1")
   }
 
-  @Test func `requests that do not wait for answers are answered in order`() async throws {
+  @Test func `pipelined requests are answered in order`() async throws {
     let cluster = try await singleServerCluster()
     let client = try await RawClient(cluster.address(1))
     let both = ["/status?entries=0", "/nothing"].map { "GET \($0) HTTP/1.1\r\nHost: a\r\n\r\n" }
@@ -70,7 +73,7 @@ import Testing
     }
   }
 
-  @Test func `who has said his last is still answered`() async throws {
+  @Test func `a request that asks to close the connection still gets a response`() async throws {
     let cluster = try await singleServerCluster()
     let client = try await RawClient(cluster.address(1))
     client.send("GET /status HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n")
@@ -78,7 +81,7 @@ import Testing
     #expect(await client.readToEnd().isEmpty)
   }
 
-  @Test func `HEAD has the head of GET and no body, and OPTIONS says no`() async throws {
+  @Test func `HEAD returns only headers, and OPTIONS is rejected`() async throws {
     let cluster = try await singleServerCluster()
     let client = try await RawClient(cluster.address(1))
     client.send("HEAD /status HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n")
@@ -87,11 +90,11 @@ import Testing
     #expect(head.contains("\r\nContent-Length: ") && !head.contains("\r\nContent-Length: 0\r\n"))
     let other = try await RawClient(cluster.address(1))
     other.send("OPTIONS /status HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n")
-    let answer = String(decoding: await other.readToEnd(), as: UTF8.self)
-    #expect(answer.hasPrefix("HTTP/1.1 405 ") && answer.contains("\r\nAllow: GET, HEAD\r\n"))
+    let response = String(decoding: await other.readToEnd(), as: UTF8.self)
+    #expect(response.hasPrefix("HTTP/1.1 405 ") && response.contains("\r\nAllow: GET, HEAD\r\n"))
   }
 
-  @Test func `a request that does not end is ended`() async throws {
+  @Test func `an incomplete request times out`() async throws {
     var limits = NodeLimits.relaxed
     limits.requestTimeout = 300_000_000
     let cluster = try await singleServerCluster(limits)
@@ -102,9 +105,9 @@ import Testing
     #expect(try await cluster.get("x") == "1")
   }
 
-  @Test func `a connection that is not used is ended`() async throws {
+  @Test func `an idle connection is closed`() async throws {
     var limits = NodeLimits.relaxed
-    // Long enough for a client on a busy machine, which has to write "x" first.
+    // Long enough for the initial write of "x" to finish on a busy machine.
     limits.idleTimeout = 3_000_000_000
     let cluster = try await singleServerCluster(limits)
     let idle = try await RawClient(cluster.address(1))
@@ -112,7 +115,7 @@ import Testing
     #expect(try await cluster.get("x") == "1")
   }
 
-  @Test func `who reads no answers is shown out`() async throws {
+  @Test func `a client that doesn't read its responses is disconnected`() async throws {
     var limits = NodeLimits.relaxed
     limits.stallTimeout = 3_000_000_000
     let cluster = try await singleServerCluster(limits)
@@ -121,19 +124,19 @@ import Testing
     client.stopReading()
     let request = RedisValue.command([Array("GET".utf8), Array("large".utf8)]).bytes
     client.send((1...1_000).flatMap { _ in request })
-    try await eventually("the end of the connection") {
+    try await eventually("the connection to close") {
       try await cluster.status(1)["clients"] as? Int == 1 ? true : nil
     }
-    // Not all thousand were carried out, since the client did not read the answers.
+    // Backpressure kept the server from executing all 1,000 commands.
     #expect(try await cluster.status(1)["lastApplied"] as? Int ?? .max < 900)
   }
 
-  @Test func `a hundred idle clients are in no other client's way`() async throws {
+  @Test func `a hundred idle clients don't block other clients`() async throws {
     let cluster = try await singleServerCluster()
     var idle: [RawClient] = []
-    // Both ends are in this process, which also starts children. With more than 1,350 descriptors
-    // open, Foundation of Swift 6.3 reads beyond the end of their list there, and may crash
-    // (swift-corelibs-foundation, pull request 5472).
+    // Both ends of each connection are in this process, which also spawns children. With more than
+    // 1,350 open descriptors, Foundation in Swift 6.3 overreads a buffer while spawning and may
+    // crash (swift-corelibs-foundation pull request 5472).
     for _ in 0..<100 { idle.append(try await RawClient(cluster.address(1))) }
     try await cluster.put("y", "2")
     #expect(try await cluster.get("y") == "2")
@@ -141,13 +144,13 @@ import Testing
     for client in idle { client.close() }
   }
 
-  @Test func `more clients than there may be are refused`() async throws {
+  @Test func `clients beyond the limit are rejected`() async throws {
     var limits = NodeLimits.relaxed
     limits.maxClients = 2
     let cluster = try await singleServerCluster(limits)
-    // The connections of earlier clients may take a moment to be gone.
+    // Earlier connections may take a moment to close.
     func client() async throws -> RawClient {
-      try await eventually("a place") {
+      try await eventually("a free client slot") {
         let client = try await RawClient(cluster.address(1))
         return try await client.execute("PING") == .simpleString("PONG") ? client : nil
       }
@@ -157,7 +160,8 @@ import Testing
     let third = try await RawClient(cluster.address(1))
     #expect(
       try await third.nextValue()
-        == .error("ERR max number of clients reached: 2 clients are connected: try later."))
+        == .error(
+          "ERR max number of clients reached: 2 clients are already connected. Try again later."))
     first.close()
     _ = try await client()
     second.close()

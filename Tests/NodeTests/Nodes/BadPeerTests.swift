@@ -5,10 +5,9 @@ import Testing
 
 @testable import Server
 
-/// A program that connects to the servers' port is let in, refused with the reason, or cut off; and
-/// the other servers notice nothing.
+/// Tests that a misbehaving connection to the peer port is rejected without harming the server.
 @Suite(.concurrent) struct BadPeerTests {
-  /// A cluster of two of which only S1 runs, and a connection to its port for peers.
+  /// Starts S1 of a two-server cluster and connects to its peer port.
   private func connectToPeerPort(_ limits: NodeLimits = .relaxed) async throws -> (
     TestCluster, RawClient
   ) {
@@ -21,31 +20,31 @@ import Testing
     try await RawClient(cluster.settings[1]!.servers[1]!.peer)
   }
 
-  private static let hello = PeerMessage.hello(Hello(from: 2, to: 1, servers: 2)).frame!
+  private static let hello = PeerMessage.hello(Hello(from: 2, to: 1, serverCount: 2)).frame!
 
   private func expectHealthy(_ cluster: TestCluster) async throws {
     #expect(try await cluster.status(1)["server"] as? Int == 1)
     try await eventually("a welcome") {
-      let friend = try await client(of: cluster)
-      friend.send(Self.hello)
-      return try await friend.messages(1) == [.welcome] ? true : nil
+      let validPeer = try await client(of: cluster)
+      validPeer.send(Self.hello)
+      return try await validPeer.messages(1) == [.welcome] ? true : nil
     }
   }
 
   private static let rejectedHellos: [(Hello, String)] = [
     (
-      Hello(version: 9, from: 2, to: 1, servers: 2),
-      "it speaks version 3 of the protocol, and you speak version 9."
+      Hello(version: 9, from: 2, to: 1, serverCount: 2),
+      "it uses protocol version 3, not 9."
     ),
-    (Hello(from: 2, to: 3, servers: 2), "it is S1, and you look for S3."),
-    (Hello(from: 2, to: 1, servers: 5), "its cluster has 2 servers, and yours 5."),
-    (Hello(from: 1, to: 1, servers: 2), "it is itself S1, and so you are not."),
-    (Hello(from: 7, to: 1, servers: 2), "no S7 is in its cluster."),
+    (Hello(from: 2, to: 3, serverCount: 2), "it is S1, not S3."),
+    (Hello(from: 2, to: 1, serverCount: 5), "its cluster has 2 servers, not 5."),
+    (Hello(from: 1, to: 1, serverCount: 2), "both servers claim to be S1."),
+    (Hello(from: 7, to: 1, serverCount: 2), "S7 is not in its cluster."),
   ]
 
   @Test(arguments: rejectedHellos.indices)
-  func `a server that does not belong here is refused with the reason`(_ number: Int) async throws {
-    let (hello, reason) = Self.rejectedHellos[number]
+  func `a hello from the wrong cluster is rejected with a reason`(_ index: Int) async throws {
+    let (hello, reason) = Self.rejectedHellos[index]
     let (cluster, stranger) = try await connectToPeerPort()
     stranger.send(PeerMessage.hello(hello).frame!)
     let bytes = await stranger.readToEnd()
@@ -60,49 +59,49 @@ import Testing
     ("random bytes", (0..<200).map { UInt8($0 * 73 % 251) }),
     ("HTTP", Array("GET / HTTP/1.1\r\nHost: a\r\n\r\n".utf8)),
     ("a frame that is too long for a hello", [0, 2, 0, 0, 1]),
-    ("a question before the hello", vote),
+    ("a request before the hello", vote),
     ("a welcome", PeerMessage.welcome.frame!),
     ("an empty frame", [0, 0, 0, 0]),
   ]
 
   @Test(arguments: invalidHandshakes.indices)
-  func `who says what has no place there is shown out`(_ number: Int) async throws {
+  func `an invalid handshake closes the connection`(_ index: Int) async throws {
     let (cluster, stranger) = try await connectToPeerPort()
-    stranger.send(Self.invalidHandshakes[number].1)
-    #expect(await stranger.readToEnd().isEmpty, "\(Self.invalidHandshakes[number].0)")
+    stranger.send(Self.invalidHandshakes[index].1)
+    #expect(await stranger.readToEnd().isEmpty, "\(Self.invalidHandshakes[index].0)")
     try await expectHealthy(cluster)
   }
 
   private static let invalidMessages: [([UInt8], String)] = [
-    (hello, "it said what has no place there."),
+    (hello, "received an unexpected message."),
     (
       [0xFF, 0xFF, 0xFF, 0x7F],
-      "a message of 2147483647 bytes, and 268435456 are allowed."
+      "a message of 2147483647 bytes exceeds the limit of 268435456."
     ),
-    ([1, 0, 0, 0, 99], "a message of an unknown kind."),
+    ([1, 0, 0, 0, 99], "unknown message kind."),
     (
       PeerMessage.raft(number: 1, AnyMessage(RequestVote(term: 1, candidateID: 1))).frame!,
-      "it sent a message in the name of S1."
+      "received a message that claims to be from S1."
     ),
     (
       PeerMessage.raft(number: 1, AnyMessage(AppendEntries(term: 1, leaderID: 5))).frame!,
-      "it sent a message in the name of S5."
+      "received a message that claims to be from S5."
     ),
   ]
 
   @Test(arguments: invalidMessages.indices)
-  func `a peer that sends something wrong is refused with the reason`(_ number: Int) async throws {
-    let (bytes, complaint) = Self.invalidMessages[number]
+  func `an invalid message from a peer is rejected with a reason`(_ index: Int) async throws {
+    let (bytes, reason) = Self.invalidMessages[index]
     let (cluster, peer) = try await connectToPeerPort()
     peer.send(Self.hello + bytes)
-    let answer = await peer.readToEnd()
-    #expect(answer == PeerMessage.welcome.frame! + PeerMessage.rejection(complaint).frame!)
+    let response = await peer.readToEnd()
+    #expect(response == PeerMessage.welcome.frame! + PeerMessage.rejection(reason).frame!)
     #expect(
-      cluster.notices.withLock { $0 } == ["S2 was shown the door: \(complaint)"])
+      cluster.notices.withLock { $0 } == ["Closed the connection from S2: \(reason)"])
     try await expectHealthy(cluster)
   }
 
-  @Test func `a peer's questions are answered, and its numbers come back`() async throws {
+  @Test func `a reply carries its request's ID`() async throws {
     let (cluster, peer) = try await connectToPeerPort()
     peer.send(Self.hello + Self.vote)
     let messages = try await peer.messages(2)
@@ -114,18 +113,18 @@ import Testing
     try await expectHealthy(cluster)
   }
 
-  @Test func `extreme numbers are numbers`() async throws {
+  @Test func `extreme values in a request are handled`() async throws {
     let (cluster, peer) = try await connectToPeerPort()
-    let most = ByteReader.maxMagnitude
+    let largest = ByteReader.maxMagnitude
     let request = AppendEntries(
-      term: 0, leaderID: 2, prevLogIndex: LogIndex(most), prevLogTerm: Term(most),
-      leaderCommit: LogIndex(most))
-    peer.send(Self.hello + PeerMessage.raft(number: most, AnyMessage(request)).frame!)
+      term: 0, leaderID: 2, prevLogIndex: LogIndex(largest), prevLogTerm: Term(largest),
+      leaderCommit: LogIndex(largest))
+    peer.send(Self.hello + PeerMessage.raft(number: largest, AnyMessage(request)).frame!)
     #expect(try await peer.messages(2).count == 2)
     try await expectHealthy(cluster)
   }
 
-  @Test func `who connects and says nothing is shown out, and does not keep others out`()
+  @Test func `a connection that never completes its hello is closed`()
     async throws
   {
     var limits = NodeLimits.relaxed
@@ -138,7 +137,7 @@ import Testing
     try await expectHealthy(cluster)
   }
 
-  @Test func `more strangers than may wait are not let in`() async throws {
+  @Test func `pending handshakes beyond the limit are rejected`() async throws {
     var limits = NodeLimits.relaxed
     limits.maxPendingHandshakes = 3
     let (cluster, first) = try await connectToPeerPort(limits)
@@ -148,14 +147,14 @@ import Testing
     first.send(Self.hello)
     #expect(try await first.messages(1) == [.welcome])
     for other in others { other.close() }
-    try await eventually("room at the door") {
-      let friend = try await client(of: cluster)
-      friend.send(Self.hello)
-      return try await friend.messages(1) == [.welcome] ? true : nil
+    try await eventually("a free handshake slot") {
+      let validPeer = try await client(of: cluster)
+      validPeer.send(Self.hello)
+      return try await validPeer.messages(1) == [.welcome] ? true : nil
     }
   }
 
-  @Test func `a peer that connects again takes the place of its earlier connection`() async throws {
+  @Test func `a peer's new connection replaces its old one`() async throws {
     let (cluster, first) = try await connectToPeerPort()
     first.send(Self.hello)
     #expect(try await first.messages(1) == [.welcome])
@@ -163,7 +162,7 @@ import Testing
     #expect(await first.readToEnd().isEmpty)
   }
 
-  @Test func `a peer that reads no replies is shown out, and memory stays where it was`()
+  @Test func `a peer that doesn't read its replies is disconnected`()
     async throws
   {
     var limits = NodeLimits.relaxed
@@ -173,11 +172,11 @@ import Testing
     peer.send(Self.hello)
     #expect(try await peer.messages(1) == [.welcome])
     peer.stopReading()
-    // Each reply has eleven bytes and more; together more than the system and the node keep.
+    // At 11 bytes or more each, the replies overflow both the socket's buffer and the node's.
     let requests = Array(repeating: Self.vote, count: 5_000).flatMap { $0 }
     for _ in 0..<400 { peer.send(requests) }
-    try await eventually("the end of the connection") {
-      cluster.notices.withLock { $0.contains { $0.contains("does not read its replies") } }
+    try await eventually("the connection to close") {
+      cluster.notices.withLock { $0.contains { $0.contains("stopped reading its replies") } }
         ? true : nil
     }
     try await expectHealthy(cluster)

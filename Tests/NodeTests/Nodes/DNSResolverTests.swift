@@ -6,27 +6,27 @@ import Testing
 @testable import Platform
 
 @Suite(.concurrent) struct DNSResolverTests {
-  @Test func `a name that takes long holds up no other, and is looked up once`() async throws {
+  @Test func `a slow lookup blocks no others and is shared by its callers`() async throws {
     let (slow, quick) = (SocketAddress("slow:1")!, SocketAddress("quick:1")!)
     let gate = DispatchSemaphore(value: 0)
-    let asked = Mutex<[SocketAddress]>([])
-    let search = DNSResolver { address in
-      asked.withLock { $0.append(address) }
+    let lookups = Mutex<[SocketAddress]>([])
+    let resolver = DNSResolver { address in
+      lookups.withLock { $0.append(address) }
       if address == slow { gate.wait() }
       return .failure(SystemError("finding \(address)", code: 7))
     }
-    let (answers, telling) = AsyncStream<SocketAddress>.makeStream()
-    for _ in 1...50 { search.resolve(slow) { _ in telling.yield(slow) } }
-    search.resolve(quick) { _ in telling.yield(quick) }
-    var iterator = answers.makeAsyncIterator()
+    let (results, continuation) = AsyncStream<SocketAddress>.makeStream()
+    for _ in 1...50 { resolver.resolve(slow) { _ in continuation.yield(slow) } }
+    resolver.resolve(quick) { _ in continuation.yield(quick) }
+    var iterator = results.makeAsyncIterator()
     #expect(await iterator.next() == quick)
     gate.signal()
     for _ in 1...50 { #expect(await iterator.next() == slow) }
-    #expect(asked.withLock { $0.count } == 2)
-    // Later it is looked up anew: the container may be up by then.
+    #expect(lookups.withLock { $0.count } == 2)
+    // Results aren't cached, because the container may have come up in the meantime.
     gate.signal()
-    search.resolve(slow) { _ in telling.yield(slow) }
+    resolver.resolve(slow) { _ in continuation.yield(slow) }
     #expect(await iterator.next() == slow)
-    #expect(asked.withLock { $0.count } == 3)
+    #expect(lookups.withLock { $0.count } == 3)
   }
 }

@@ -4,14 +4,14 @@ import Platform
 import Synchronization
 import Testing
 
-/// One thread, one thing at a time, in order.
+/// Tests the event loop and its sockets.
 @Suite(.concurrent) struct EventLoopTests {
-  /// Runs `body` on a loop, and waits until it says that it is done.
+  /// Runs `body` on a new loop and waits until it calls its completion handler.
   private func run(
     _ body: @escaping @Sendable (EventLoop, @escaping @Sendable () -> Void) -> Void
   ) async throws {
     let loop = try EventLoop()
-    loop.start("loop of a test")
+    loop.start("test loop")
     await withCheckedContinuation { continuation in
       loop.execute { body(loop) { continuation.resume() } }
     }
@@ -19,7 +19,7 @@ import Testing
   }
 
   @Test(.exclusive)
-  func `timers elapse in the order of their times, and then of the asking`() async throws {
+  func `timers fire in deadline order, with ties in the order they were set`() async throws {
     let order = Mutex<[Int]>([])
     try await run { loop, done in
       for (number, delay) in [40, 10, 30, 10, 20, 0, 40].enumerated() {
@@ -30,10 +30,9 @@ import Testing
     #expect(order.withLock { $0 } == [5, 1, 3, 4, 2, 0, 6])
   }
 
-  @Test func `what other threads hand over comes in their order, and wakes the loop`() async throws
-  {
+  @Test func `work from another thread wakes the loop and runs in order`() async throws {
     let loop = try EventLoop()
-    loop.start("loop of a test")
+    loop.start("test loop")
     let order = Mutex<[Int]>([])
     for number in 0..<1_000 {
       loop.execute { order.withLock { $0.append(number) } }
@@ -43,19 +42,19 @@ import Testing
     loop.stop()
   }
 
-  @Test func `what comes after the end is let go`() throws {
+  @Test func `work submitted after the loop stops is released`() throws {
     final class Held: Sendable {}
     let loop = try EventLoop()
     loop.stop()
     loop.run()
     var held: Held? = Held()
-    weak let left = held
+    weak let reference = held
     loop.execute { [held] in _ = held }
     held = nil
-    #expect(left == nil)
+    #expect(reference == nil)
   }
 
-  @Test func `the end of a turn comes after all that is ready`() async throws {
+  @Test func `end-of-turn callbacks run after all ready work`() async throws {
     let order = Mutex<[String]>([])
     try await run { loop, done in
       loop.atEndOfTurn { order.withLock { $0.append("end") } }
@@ -75,9 +74,9 @@ import Testing
 
   @Test func `tasks and actors that prefer the loop run on its thread`() async throws {
     let loop = try EventLoop()
-    loop.start("loop of a test")
+    loop.start("test loop")
     let counter = Counter()
-    let isHere = await withTaskGroup { group in
+    let ranOnLoop = await withTaskGroup { group in
       for _ in 0..<100 {
         group.addTask(executorPreference: loop) {
           await counter.add()
@@ -87,12 +86,12 @@ import Testing
       }
       return await group.reduce(true) { $0 && $1 }
     }
-    #expect(isHere)
+    #expect(ranOnLoop)
     #expect(await counter.count == 100)
     loop.stop()
   }
 
-  @Test func `addresses are read as they are written`() {
+  @Test func `addresses are parsed and validated`() {
     #expect(SocketAddress("127.0.0.1:7101")?.description == "127.0.0.1:7101")
     #expect(SocketAddress("[::1]:7101")?.description == "[::1]:7101")
     #expect(SocketAddress("localhost:1")?.host == "127.0.0.1")
@@ -107,11 +106,11 @@ import Testing
     }
   }
 
-  @Test func `a port that is taken is shown as that`() throws {
+  @Test func `binding a port that's in use reports a clear error`() throws {
     let loop = try EventLoop()
     let first = try Listener(at: SocketAddress("127.0.0.1:0")!, on: loop)
     let error = #expect(throws: SystemError.self) { try Listener(at: first.address, on: loop) }
     #expect(error?.isAddressInUse == true)
-    #expect(error?.description == "Another program uses this port (listening at \(first.address)).")
+    #expect(error?.description == "The port is already in use (listening on \(first.address)).")
   }
 }

@@ -5,17 +5,16 @@ import Testing
 
 @testable import Server
 
-/// Clients of others go on when the leader is gone. They follow MOVED, and repeat a command after
-/// CLUSTERDOWN.
+/// Tests the MOVED and CLUSTERDOWN responses that let standard Redis clients survive a failover.
 @Suite(.concurrent) struct FailoverTests {
-  /// A leader notices soon that it is cut off, and never waits for an answer by itself.
+  /// Limits under which a leader quickly notices a partition, but client requests never time out.
   private static let fastDetectionLimits: NodeLimits = {
     var limits = NodeLimits.relaxed
     limits.unreachableTimeout = 500_000_000
     return limits
   }()
 
-  /// The server that `id` names as the master of all slots.
+  /// Returns the port of the server that `id` reports as the master of every slot.
   private func masterPort(_ cluster: TestCluster, reportedBy id: ServerID) async throws
     -> RedisValue?
   {
@@ -31,34 +30,34 @@ import Testing
     return info?.split(separator: "\r\n").first.map(String.init)
   }
 
-  @Test func `a leader that is cut off takes nothing, and sends its clients to the others`()
+  @Test func `an isolated leader accepts no commands and redirects its clients`()
     async throws
   {
     let cluster = try await TestCluster.withStableLeader(3, Self.fastDetectionLimits)
     try await cluster.put("x", "before")
     try await cluster.partition(1, from: [2, 3])
-    try await eventually("a server that knows that it is alone") {
+    try await eventually("the server to notice that it has no quorum") {
       try await clusterState(cluster, reportedBy: 1) == "cluster_state:fail" ? true : nil
     }
     let last = try #require(try await cluster.status(1)["lastIndex"] as? Int)
     let others = cluster.ids.dropFirst().map { cluster.address($0) }
-    for words in [["SET", "colour", "lost"], ["GET", "colour"]] {
+    for arguments in [["SET", "colour", "lost"], ["GET", "colour"]] {
       let client = try await RawClient(cluster.address(1))
-      client.send(RedisValue.command(words.map { Array($0.utf8) }).bytes)
-      let answer = try await client.nextValue()
-      #expect(others.map { RedisValue.error("MOVED 9502 \($0)") }.contains(answer))
+      client.send(RedisValue.command(arguments.map { Array($0.utf8) }).bytes)
+      let response = try await client.nextValue()
+      #expect(others.map { RedisValue.error("MOVED 9502 \($0)") }.contains(response))
     }
     let named = try await masterPort(cluster, reportedBy: 1)
     #expect(others.contains { named == .integer($0.port) })
     #expect(try await cluster.status(1)["lastIndex"] as? Int == last)
     try await cluster.partition(1, from: [])
-    try await eventually("a server that is no longer alone") {
+    try await eventually("the server to regain its quorum") {
       try await cluster.execute(1, "SET", "x", "after") == .ok ? true : nil
     }
     #expect(try await clusterState(cluster, reportedBy: 1) == "cluster_state:ok")
   }
 
-  @Test func `without a majority on any side, no client is sent to and fro without end`()
+  @Test func `without a quorum on any side, redirects eventually stop`()
     async throws
   {
     var limits = Self.fastDetectionLimits
@@ -66,31 +65,31 @@ import Testing
     let cluster = try await TestCluster.withStableLeader(3, limits)
     for id in cluster.ids { try await cluster.partition(id, from: cluster.ids.filter { $0 != id }) }
     let client = try await RawClient(cluster.address(1))
-    try await eventually("the end of the way") {
+    try await eventually("an end to the redirects") {
       try await client.execute("GET", "x").code == "CLUSTERDOWN" ? true : nil
     }
   }
 
-  @Test func `where the others are down, no client is sent to them`() async throws {
+  @Test func `clients aren't redirected to servers that are down`() async throws {
     let cluster = try await TestCluster.withStableLeader(3, Self.fastDetectionLimits)
     for id in cluster.ids.dropFirst() { cluster.stop(id) }
-    try await eventually("a server that knows that it is alone") {
+    try await eventually("the server to notice that it has no quorum") {
       try await clusterState(cluster, reportedBy: 1) == "cluster_state:fail" ? true : nil
     }
     #expect(
       try await cluster.execute(1, "SET", "x", "lost")
-        == .error("CLUSTERDOWN No leader is known at the moment: try again soon."))
+        == .error("CLUSTERDOWN There is no known leader. Try again shortly."))
   }
 
-  @Test func `what a leader without a majority has in its log is unknown, and a read is not`()
+  @Test func `when a leader loses its quorum, a pending write is unknown and a read is redirected`()
     async throws
   {
-    // Long enough that both commands are in the log before the leader notices.
+    // Long enough for both commands to enter the log before the leader notices.
     var limits = NodeLimits.relaxed
     limits.unreachableTimeout = 2_000_000_000
     limits.isolatedResponseTimeout = 1_000_000
     let cluster = try await TestCluster.withStableLeader(3, limits)
-    try await eventually("both answers") { () async throws -> Bool? in
+    try await eventually("both responses") { () async throws -> Bool? in
       try await cluster.partition(1, from: [])
       try await cluster.put("x", "before", among: [1])
       try await cluster.partition(1, from: [2, 3])
@@ -99,7 +98,7 @@ import Testing
       async let write = RawClient(address).execute("SET", "x", "lost?")
       async let read = RawClient(address).execute("GET", "x")
       let codes = (try await write.code, try await read.code)
-      // On a busy machine the leader may have been quicker than a client.
+      // On a busy machine, the leader may notice the partition before a command arrives.
       guard try await cluster.status(1)["lastIndex"] as? Int == last + 2 else { return nil }
       #expect(codes.0 == "UNKNOWN")
       #expect(codes.1 == "MOVED")
@@ -107,17 +106,16 @@ import Testing
     }
   }
 
-  @Test func `a command waits for the next leader where the last one has fallen`() async throws {
+  @Test func `after the leader crashes, a command waits for the next one`() async throws {
     var limits = NodeLimits.relaxed
     limits.leaderWaitTimeout = 300_000_000_000
     let cluster = try await TestCluster.withStableLeader(3, limits)
     cluster.stop(1)
-    try await eventually("a server that notices") {
+    try await eventually("S2 to notice the crash") {
       try await clusterState(cluster, reportedBy: 2) == "cluster_state:fail" ? true : nil
     }
     #expect(try await masterPort(cluster, reportedBy: 2) == .integer(cluster.address(3).port))
-    // The next leader, and its follower. Neither is asked to send its clients to S1, which both of
-    // them still take for the leader.
+    // Both servers still believe that S1 is the leader, but neither may redirect clients to it.
     var clients: [RawClient] = []
     for id in [2, 3] as [ServerID] {
       let client = try await RawClient(cluster.address(id))

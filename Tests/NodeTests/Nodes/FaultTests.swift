@@ -4,9 +4,9 @@ import Testing
 
 @testable import Server
 
-/// What a cluster promises holds while connections are cut and servers fall.
+/// Tests that a real cluster keeps its guarantees under partitions, delays, and crashes.
 @Suite(.concurrent) struct FaultTests {
-  @Test func `the majority goes on without a leader that is cut off`() async throws {
+  @Test func `the majority makes progress without an isolated leader`() async throws {
     var limits = NodeLimits.relaxed
     limits.responseTimeout = 300_000_000
     let cluster = try await TestCluster.withStableLeader(3, limits)
@@ -39,15 +39,15 @@ import Testing
     }
   }
 
-  @Test func `a client of a leader that falls hears "unknown"`() async throws {
+  @Test func `a deposed leader reports a pending write as unknown`() async throws {
     var limits = NodeLimits.relaxed
     limits.responseTimeout = 300_000_000_000
     let cluster = try await TestCluster.withStableLeader(3, limits)
     let old = try await cluster.leader()
     let others = cluster.ids.filter { $0 != old }
     try await cluster.partition(old, from: others)
-    // No majority confirms it. When the old leader hears of the later term, it answers that the
-    // outcome is unknown.
+    // The write can't reach a quorum. Its outcome becomes unknown when the old leader sees the
+    // higher term.
     let last = try #require(try await cluster.status(old)["lastIndex"] as? Int)
     let waiting = Task { [address = cluster.address(old)] in
       try await RawClient(address).execute("SET", "x", "1")
@@ -61,12 +61,12 @@ import Testing
     #expect(
       try await waiting.value
         == .error(
-          "UNKNOWN Leadership was lost before the commit was seen: the command may still be "
-            + "carried out, or never be."))
+          "UNKNOWN The leader stepped down before confirming the commit. The command may or "
+            + "may not take effect."))
     #expect(try await cluster.get("y") == "2")
   }
 
-  @Test func `a follower that was down is caught up`() async throws {
+  @Test func `a follower catches up after a restart`() async throws {
     let cluster = try TestCluster.replication(3)
     try cluster.start()
     let leader = try await cluster.leader()
@@ -76,23 +76,24 @@ import Testing
       try await cluster.put("k\(number)", "v", among: cluster.ids.filter { $0 != down })
     }
     try await cluster.restart(down)
-    try await eventually("all that is committed") {
+    try await eventually("the follower to catch up") {
       try await cluster.status(down)["lastApplied"] as? Int ?? 0 >= 10 ? true : nil
     }
   }
 
-  @Test func `whose timer runs out stands for election, and a leader has none`() async throws {
-    // A heartbeat is always under way, and takes nothing back.
+  @Test func `the elect fault starts an election on a follower and fails on a leader`() async throws
+  {
+    // A heartbeat is always in flight, and it must not cancel the forced election.
     let cluster = try await TestCluster.withStableLeader(3, heartbeatInterval: 1)
     for _ in 1...100 {
       let old = try await cluster.leader()
       let term = try #require(try await cluster.status(old)["term"] as? Int)
-      let answer = try await cluster.elect(old)
-      #expect(answer.status == 409)
-      #expect(answer.error == "The election timer of \(old) does not run.")
+      let response = try await cluster.elect(old)
+      #expect(response.status == 409)
+      #expect(response.error == "\(old)'s election timer isn't running.")
       let other = try #require(cluster.ids.first { $0 != old })
       #expect(try await cluster.elect(other).status == 200)
-      try await eventually("a later term") {
+      try await eventually("a higher term") {
         try await cluster.status(other)["term"] as? Int ?? 0 > term ? true : nil
       }
     }
@@ -100,54 +101,55 @@ import Testing
   }
 
   @Test(.exclusive)
-  func `what a slow server sends comes late, in its order, and none is lost`() async throws {
+  func `delayed messages arrive in order and none are lost`() async throws {
     let cluster = try await TestCluster.withStableLeader(2)
     let leader = try await cluster.leader()
     func slow(_ milliseconds: Int) async throws {
-      let answer = try await cluster.request(
+      let response = try await cluster.request(
         leader, "POST /faults/slow\r\nX-Workbook: cut", #"{"milliseconds":\#(milliseconds)}"#)
-      #expect(answer.status == 200)
+      #expect(response.status == 200)
     }
     let follower = cluster.ids.first { $0 != leader }!
-    // Longer than the test may take: nothing arrives before `heal` lets it go.
+    // The delay is long enough that nothing arrives until `heal` releases it.
     try await slow(10_000)
     let waiting = Task { [address = cluster.address(leader)] in
       try await RawClient(address).execute("SET", "x", "late")
     }
-    try await eventually("a write that waits") {
+    try await eventually("a pending write") {
       try await cluster.status(leader)["lastIndex"] as? Int == 1 ? true : nil
     }
     #expect(try await cluster.status(follower)["lastIndex"] as? Int == 0)
-    let answer = try await cluster.request(leader, "POST /faults/heal\r\nX-Workbook: cut")
-    #expect(answer.status == 200)
+    let response = try await cluster.request(leader, "POST /faults/heal\r\nX-Workbook: cut")
+    #expect(response.status == 200)
     #expect(try await waiting.value == .ok)
     try await cluster.put("x", "1")
     #expect(try await cluster.get("x") == "1")
   }
 
-  @Test func `faults are for those who ask as they should`() async throws {
+  @Test func `invalid fault requests are rejected`() async throws {
     let cluster = try TestCluster.replication(2)
     try cluster.start()
-    func ask(_ head: String, _ body: String) async throws -> String {
-      let answer = try await cluster.request(1, head, body)
-      return "\(answer.status) \(answer.error ?? "")"
+    func send(_ head: String, _ body: String) async throws -> String {
+      let response = try await cluster.request(1, head, body)
+      return "\(response.status) \(response.error ?? "")"
     }
-    let own = "\r\nX-Workbook: cut"
-    let forbidden = "403 Faults come from this machine, with the header X-Workbook: cut."
-    #expect(try await ask("POST /faults/cut", #"{"peers":[2]}"#) == forbidden)
+    let header = "\r\nX-Workbook: cut"
+    let forbidden = "403 Fault requests must be local and include X-Workbook: cut."
+    #expect(try await send("POST /faults/cut", #"{"peers":[2]}"#) == forbidden)
     #expect(
-      try await ask("POST /faults/cut\(own)", "{")
-        == #"400 The body should be like: {"peers":[2,3]}"#)
+      try await send("POST /faults/cut\(header)", "{")
+        == #"400 Expected a body like {"peers":[2,3]}."#)
     #expect(
-      try await ask("POST /faults/cut\(own)", #"{"peers":[1]}"#) == "400 S1 is no peer of S1.")
-    #expect(try await ask("GET /faults/cut\(own)", "") == "405 A fault is asked for with POST.")
+      try await send("POST /faults/cut\(header)", #"{"peers":[1]}"#)
+        == "400 S1 is not a peer of S1.")
+    #expect(try await send("GET /faults/cut\(header)", "") == "405 Fault requests must use POST.")
     #expect(
-      try await ask("POST /faults/x\(own)", "")
-        == "404 The faults are cut, slow, sync, elect and heal, behind /faults/.")
+      try await send("POST /faults/x\(header)", "")
+        == "404 Unknown fault. Use cut, slow, sync, elect, or heal.")
     for body in ["{", #"{"milliseconds":-1}"#, #"{"milliseconds":10001}"#] {
       #expect(
-        try await ask("POST /faults/slow\(own)", body)
-          == #"400 The body should be like {"milliseconds":200}, and at most 10000."#)
+        try await send("POST /faults/slow\(header)", body)
+          == #"400 Expected a body like {"milliseconds":200}, with a value from 0 to 10000."#)
     }
     let client = try await RawClient(cluster.address(1))
     client.send("POST /faults/heal HTTP/1.1\r\nHost: example.org\r\nX-Workbook: cut\r\n\r\n")

@@ -5,34 +5,34 @@ import Testing
 
 @testable import Server
 
-/// A node as a process of its own.
+/// A node that runs as a child process.
 final class NodeProcess: Sendable {
   private final class Anchor {}
 
-  /// The program of the chapter whose number stands behind the first word.
-  private static func runner(for words: [String]) -> URL {
+  /// Returns the runner for the chapter that the second argument names.
+  private static func runner(for arguments: [String]) -> URL {
     #if os(macOS)
       let products = Bundle(for: Anchor.self).bundleURL.deletingLastPathComponent()
     #else
       let products = Bundle.main.bundleURL
     #endif
-    return products.appendingPathComponent("Runner" + "0\(words[1])".suffix(2))
+    return products.appendingPathComponent("Runner" + "0\(arguments[1])".suffix(2))
   }
 
   private let child = Locked<RunningChild?>(nil)
   private let lines = Locked<[String]>([])
   private let hasEnded = Locked(false)
-  private let running: Task<ExitStatus, any Error>
+  private let running: Task<Platform.ExitStatus, any Error>
 
-  /// - Parameter fileSize: the most that a file of it may hold, in the shell's blocks.
-  init(_ words: [String], fileSize: Int? = nil) {
-    let runner = Self.runner(for: words)
+  /// - Parameter fileSize: The file size limit, in the blocks that `ulimit -f` uses.
+  init(_ arguments: [String], fileSize: Int? = nil) {
+    let runner = Self.runner(for: arguments)
     let program =
       fileSize.map { blocks in
         ChildProcess(
           executable: URL(fileURLWithPath: "/bin/sh"),
-          arguments: ["-c", "ulimit -f \(blocks); exec \"$@\"", "sh", runner.path] + words)
-      } ?? ChildProcess(executable: runner, arguments: words)
+          arguments: ["-c", "ulimit -f \(blocks); exec \"$@\"", "sh", runner.path] + arguments)
+      } ?? ChildProcess(executable: runner, arguments: arguments)
     running = Task { [child, lines, hasEnded] in
       defer { hasEnded.withLock { $0 = true } }
       return try await program.run { started in
@@ -45,28 +45,27 @@ final class NodeProcess: Sendable {
 
   deinit { running.cancel() }
 
-  /// What it has printed, and said.
+  /// The lines written to standard output and standard error.
   var output: [String] { lines.withLock { $0 } }
 
-  /// Waits until it serves.
   func waitUntilReady() async throws {
-    try await eventually("a node that is ready") {
+    try await eventually("the node to be ready") {
       if output.contains(where: { $0.hasPrefix(#"{"ready":1,"#) }) { return true }
       if hasEnded.withLock({ $0 }) {
-        throw TestFailure(description: "a node ended, and said \(output)")
+        throw TestFailure(description: "the node exited with output \(output)")
       }
       return nil
     }
   }
 
-  /// Ends it as `kill -9` does.
+  /// Sends SIGKILL and waits for the process to exit.
   func kill() async throws {
     child.withLock { $0 }?.kill()
     _ = try await running.value
   }
 
-  /// Asks it to end.
-  func terminate() async throws -> ExitStatus {
+  /// Sends SIGTERM and waits for the process to exit.
+  func terminate() async throws -> Platform.ExitStatus {
     let process = child.withLock { $0 }?.pid ?? 0
     _ = try await ChildProcess(
       executable: URL(fileURLWithPath: "/bin/kill"), arguments: ["-TERM", "\(process)"]
@@ -74,13 +73,13 @@ final class NodeProcess: Sendable {
     return try await running.value
   }
 
-  var exitStatus: ExitStatus {
+  var exitStatus: Platform.ExitStatus {
     get async throws { try await running.value }
   }
 }
 
 extension TestCluster {
-  /// What starts one of the servers as a process.
+  /// Returns the runner arguments that start a server as a process.
   func arguments(for id: ServerID, chapter: Int = 4) -> [String] {
     let peers = ids.map { id in
       let addresses = settings[id]!.servers[id]!

@@ -4,12 +4,12 @@ import Testing
 
 @testable import Server
 
-/// What ran in the simulator runs on sockets, a clock and a disk.
+/// Tests servers on real sockets, with a real clock and a real disk.
 @Suite(.concurrent) struct NodeTests {
-  @Test func `servers of chapter 3 elect one leader, and keep no store`() async throws {
+  @Test func `chapter 3 servers elect one leader and have no store`() async throws {
     let cluster = try TestCluster.elections(3)
     try cluster.start()
-    try await eventually("one leader, and two who follow") {
+    try await eventually("a leader and two followers") {
       var roles: [String] = []
       for id in cluster.ids {
         let status = try await cluster.status(id)
@@ -21,10 +21,10 @@ import Testing
     #expect(
       try await cluster.execute(1, "GET", "x")
         == .error(
-          "ERR Servers of chapter 3 elect leaders and keep no store: that is chapter 4."))
+          "ERR Chapter 3 servers only elect a leader. The store is added in chapter 4."))
   }
 
-  @Test func `a server alone commits its commands`() async throws {
+  @Test func `a single server commits its commands`() async throws {
     let cluster = try TestCluster.replication(1)
     try cluster.start()
     try await cluster.put("x", "1")
@@ -33,7 +33,7 @@ import Testing
     #expect(try await cluster.get("x") == "1")
   }
 
-  @Test func `what was acknowledged is there after every server has been down`() async throws {
+  @Test func `acknowledged writes survive a restart of every server`() async throws {
     let cluster = try TestCluster.replication(3)
     try cluster.start()
     for number in 1...20 { try await cluster.put("key\(number)", "value \(number)") }
@@ -44,7 +44,7 @@ import Testing
     }
   }
 
-  @Test func `the status shows the log, as much of it as is asked for`() async throws {
+  @Test func `the status includes the requested part of the log`() async throws {
     let cluster = try TestCluster.replication(1)
     try cluster.start()
     for number in 1...12 { try await cluster.put("k", "\(number)") }

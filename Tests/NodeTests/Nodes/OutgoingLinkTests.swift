@@ -5,9 +5,10 @@ import Testing
 
 @testable import Server
 
-/// What leaves for a peer that is slow to answer.
+/// Tests what is sent to a peer that's slow to reply.
 @Suite(.concurrent) struct OutgoingLinkTests {
-  @Test func `a peer that has a snapshot to install gets heartbeats, and no copy`() async throws {
+  @Test func `a peer that's installing a snapshot gets heartbeats instead of copies`() async throws
+  {
     let scratch = try ScratchFolder()
     let loop = try EventLoop()
     let listener = try Listener(at: SocketAddress("127.0.0.1:0")!, on: loop)
@@ -19,7 +20,7 @@ import Testing
     }
     loop.start("S1 and S2")
     defer { loop.stop() }
-    func ask(_ request: some RaftRequest) {
+    func send(_ request: some RaftRequest) {
       loop.perform { link.sendRPC(PendingRPC(AnyMessage(request), to: 2)) }
     }
     func snapshot(upTo last: LogIndex) -> InstallSnapshot {
@@ -28,12 +29,12 @@ import Testing
       return InstallSnapshot(term: 1, leaderID: 1, snapshot: snapshot)
     }
     try await eventually("a connection") { peer.isEstablished.withLock { $0 } ? true : nil }
-    for last in [1, 2, 3] as [LogIndex] { ask(snapshot(upTo: last)) }
+    for last in [1, 2, 3] as [LogIndex] { send(snapshot(upTo: last)) }
     try await eventually("two heartbeats") { peer.kinds.count == 3 ? true : nil }
     #expect(peer.kinds == ["InstallSnapshot", "AppendEntries", "AppendEntries"])
     loop.perform { peer.replyToSnapshot() }
     try await eventually("the next snapshot") {
-      ask(snapshot(upTo: 4))
+      send(snapshot(upTo: 4))
       return peer.kinds.count(where: { $0 == "InstallSnapshot" }) > 1 ? true : nil
     }
   }
@@ -46,14 +47,14 @@ import Testing
       client: address, folder: scratch.folder)
     var limits = NodeLimits.relaxed
     limits.replyTimeout = 300_000_000_000
-    let world = try HostEnvironment(
+    let environment = try HostEnvironment(
       settings, limits, on: loop, chapter: 9, rng: SplitMix64(1), log: { _ in }, fail: { _ in })
-    return OutgoingLink(to: 2, at: address, world)
+    return OutgoingLink(to: 2, at: address, environment)
   }
 }
 
-/// A program in the place of S2. It takes requests, and replies to the first one when the test
-/// calls `answerSnapshot`. On the loop's thread.
+/// A fake S2 that records requests and replies only when the test calls `replyToSnapshot`. Its
+/// connection is used only on the event loop's thread.
 private final class SlowPeer: @unchecked Sendable {
   let isEstablished = Locked(false)
   private let requests = Locked<[(number: Int, AnyMessage)]>([])

@@ -5,18 +5,18 @@ import Testing
 
 @testable import Server
 
-/// Servers as processes, which can be killed.
+/// Tests servers that run as processes and can be killed.
 @Suite(.exclusive) struct ProcessTests {
-  /// Servers whose host saves for them; servers that save by themselves; and the same, where each
-  /// `kill -9` is a power cut.
+  /// Covers state persisted by the host, by the server itself, and by the server with power
+  /// failures.
   @Test(arguments: [(4, []), (5, []), (5, ["--power-cuts"])])
-  func `whatever was acknowledged outlives kill -9 of every server`(
-    _ chapter: Int, _ more: [String]
+  func `acknowledged writes survive kill -9 of every server`(
+    _ chapter: Int, _ options: [String]
   ) async throws {
     let cluster = try TestCluster.replication(3)
     var nodes: [ServerID: NodeProcess] = [:]
     func start(_ id: ServerID) async throws {
-      let node = NodeProcess(cluster.arguments(for: id, chapter: chapter) + more)
+      let node = NodeProcess(cluster.arguments(for: id, chapter: chapter) + options)
       try await node.waitUntilReady()
       nodes[id] = node
     }
@@ -42,12 +42,12 @@ import Testing
     }
     for node in nodes.values {
       #expect(try await node.terminate() == .exited(0))
-      let said = node.output.filter { !$0.hasPrefix("A power cut took ") }
-      #expect(said.count == 1, "\(said)")
+      let output = node.output.filter { !$0.hasPrefix("A power failure lost ") }
+      #expect(output.count == 1, "\(output)")
     }
   }
 
-  @Test func `a server that starts late gets what is in no log any more`() async throws {
+  @Test func `a server that starts late gets compacted entries in a snapshot`() async throws {
     let cluster = try TestCluster.replication(3)
     func start(_ id: ServerID) async throws -> NodeProcess {
       let node = NodeProcess(cluster.arguments(for: id, chapter: 9) + ["--faults"])
@@ -55,15 +55,15 @@ import Testing
       return node
     }
     let first = [try await start(1), try await start(2)]
-    // More than may wait for a peer, so that the snapshot has to leave alone.
+    // Make the snapshot larger than the send buffer's limit.
     let long = String(repeating: "x", count: 1_000_000)
     for number in 1...5 { try await cluster.put("long\(number)", long, among: [1, 2]) }
     for number in 1...300 { try await cluster.put("key", "\(number)", among: [1, 2]) }
     func slow(by milliseconds: Int) async throws {
       for id in cluster.ids.prefix(2) {
-        let answer = try await cluster.request(
+        let response = try await cluster.request(
           id, "POST /faults/slow\r\nX-Workbook: cut", #"{"milliseconds":\#(milliseconds)}"#)
-        #expect(answer.status == 200)
+        #expect(response.status == 200)
       }
     }
     for id in cluster.ids.prefix(2) { #expect(try await cluster.status(id)["snapshot"] != nil) }
@@ -75,7 +75,7 @@ import Testing
       let last = try #require(try await cluster.status(1)["lastIndex"] as? Int)
       return try await cluster.status(3)["lastApplied"] as? Int == last ? true : nil
     }
-    // A leader answers from its own store.
+    // Make S3 the leader so that reads come from its own store.
     try await eventually("S3 to lead") {
       if try await cluster.leader() == 3 { return true }
       _ = try await cluster.elect(3)
@@ -87,40 +87,40 @@ import Testing
     let folder = cluster.settings[3]!.folder
     let listing = NodeProcess(["records", "9", "--subject", "solution", "--in", folder.path])
     #expect(try await listing.exitStatus == .exited(0))
-    #expect(listing.output.contains { $0.hasPrefix("  All that the entries up to ") })
+    #expect(listing.output.contains { $0.hasPrefix("  A snapshot through index ") })
     #expect(listing.output.contains { $0.hasSuffix(" after the snapshot.") })
     let snapshot = folder.appendingPathComponent("snapshot")
     var bytes = try Data(contentsOf: snapshot)
     bytes[bytes.count / 2] ^= 1
     try bytes.write(to: snapshot)
-    let damaged = NodeProcess(["records", "9", "--subject", "solution", "--in", folder.path])
-    #expect(try await damaged.exitStatus == .exited(1))
-    #expect(damaged.output.contains { $0.hasPrefix("         0  damaged: ") })
+    let corrupted = NodeProcess(["records", "9", "--subject", "solution", "--in", folder.path])
+    #expect(try await corrupted.exitStatus == .exited(1))
+    #expect(corrupted.output.contains { $0.hasPrefix("         0  corrupt: ") })
   }
 
-  @Test func `what a node cannot go on with is shown in a sentence`() async throws {
+  @Test func `startup errors have a clear message and exit code`() async throws {
     let cluster = try TestCluster.replication(1)
     let first = NodeProcess(cluster.arguments(for: 1))
     try await first.waitUntilReady()
-    // The same folder, and the same ports.
+    // This one uses the same folder and ports.
     let second = NodeProcess(cluster.arguments(for: 1))
     #expect(try await second.exitStatus == .exited(74))
     let folder = cluster.settings[1]!.folder.path
     #expect(
       second.output == [
-        "Another server is running in \(folder). A folder belongs to one process at a time."
+        "Another server is running in \(folder). Only one process can use a folder at a time."
       ])
     let third = NodeProcess(cluster.arguments(for: 1).map { $0 == folder ? folder + "-other" : $0 })
     #expect(try await third.exitStatus == .exited(73))
     let port = cluster.settings[1]!.servers[1]!.peer
-    #expect(third.output == ["Another program uses this port (listening at \(port))."])
+    #expect(third.output == ["The port is already in use (listening on \(port))."])
     #expect(try await first.terminate() == .exited(0))
     let fourth = NodeProcess(["node", "4", "--id", "1"])
     #expect(try await fourth.exitStatus == .exited(64))
-    #expect(fourth.output.first == "--peers is missing.")
+    #expect(fourth.output.first == "--peers is required.")
   }
 
-  @Test func `a log that is damaged is refused, one that is torn is put right`() async throws {
+  @Test func `a torn write is repaired and a corrupt log is rejected`() async throws {
     let cluster = try TestCluster.replication(1)
     let first = NodeProcess(cluster.arguments(for: 1))
     try await first.waitUntilReady()
@@ -131,18 +131,18 @@ import Testing
     try (bytes + [9, 9, 9]).write(to: log)
     let torn = NodeProcess(cluster.arguments(for: 1))
     try await torn.waitUntilReady()
-    #expect(torn.output.contains { $0.hasPrefix("The last write to ") })
+    #expect(torn.output.contains { $0.hasPrefix("Discarded a torn write of ") })
     #expect(try await cluster.get("k5") == "value")
     try await torn.kill()
-    var damaged = bytes
-    damaged[bytes.count / 2] ^= 1
-    try damaged.write(to: log)
+    var corrupted = bytes
+    corrupted[bytes.count / 2] ^= 1
+    try corrupted.write(to: log)
     let last = NodeProcess(cluster.arguments(for: 1))
     #expect(try await last.exitStatus == .exited(74))
-    #expect(last.output.first?.contains("is damaged at byte") == true)
+    #expect(last.output.first?.contains("is corrupt at byte") == true)
   }
 
-  @Test func `files that the server's own code finds damaged are told with path, place and reason`()
+  @Test func `corruption found by the server's code is reported with the path, offset, and reason`()
     async throws
   {
     let cluster = try TestCluster.replication(1)
@@ -153,30 +153,30 @@ import Testing
     try await first.kill()
     let log = folder.appendingPathComponent("log")
     let bytes = Array(try Data(contentsOf: log))
-    let damaged = [bytes[0] ^ 1] + bytes.dropFirst()
-    try Data(damaged).write(to: log)
+    let corrupted = [bytes[0] ^ 1] + bytes.dropFirst()
+    try Data(corrupted).write(to: log)
     let second = NodeProcess(cluster.arguments(for: 1, chapter: 5))
     #expect(try await second.exitStatus == .exited(74))
     #expect(second.output.count == 1)
-    #expect(second.output.first?.hasPrefix("\(log.path) is damaged at byte 0: ") == true)
-    #expect(Array(try Data(contentsOf: log)) == damaged)
+    #expect(second.output.first?.hasPrefix("\(log.path) is corrupt at byte 0: ") == true)
+    #expect(Array(try Data(contentsOf: log)) == corrupted)
     let listing = NodeProcess(["records", "5", "--subject", "solution", "--in", folder.path])
     #expect(try await listing.exitStatus == .exited(1))
-    #expect(listing.output.contains { $0.hasPrefix("         0  damaged: ") })
-    // Put right, and with the beginning of a record that never came.
+    #expect(listing.output.contains { $0.hasPrefix("         0  corrupt: ") })
+    // Restore the log and append the start of an unfinished record.
     try Data(bytes + bytes[..<7]).write(to: log)
     let torn = NodeProcess(["records", "5", "--subject", "solution", "--in", folder.path])
     #expect(try await torn.exitStatus == .exited(0))
     #expect(torn.output.contains { $0.hasSuffix("  after 4: put k5 value (term 1)") })
     #expect(
       torn.output.contains {
-        $0.hasSuffix("\(bytes.count)  a torn end of 7 bytes, which `open` cuts off")
+        $0.hasSuffix("\(bytes.count)  a torn write of 7 bytes, which `open` truncates")
       })
     let other = NodeProcess(cluster.arguments(for: 1))
     #expect(try await other.exitStatus == .exited(74))
   }
 
-  @Test func `a log that can grow no more ends the server, and what it confirmed is there`()
+  @Test func `a server exits at the file size limit without losing acknowledged writes`()
     async throws
   {
     let cluster = try TestCluster.replication(1)
@@ -185,12 +185,12 @@ import Testing
     try await cluster.put("k0", "value")
     var acknowledged = 0
     let value = String(repeating: "x", count: 1_000)
-    while let answer = try? await cluster.execute(1, "SET", "k\(acknowledged + 1)", value) {
-      guard answer == .ok else { continue }
+    while let response = try? await cluster.execute(1, "SET", "k\(acknowledged + 1)", value) {
+      guard response == .ok else { continue }
       acknowledged += 1
     }
     #expect(try await node.exitStatus == .exited(74))
-    #expect(node.output.last?.hasPrefix("A file has grown as large as it may") == true)
+    #expect(node.output.last?.hasPrefix("The file has reached its size limit") == true)
     #expect(acknowledged > 5)
     let again = NodeProcess(cluster.arguments(for: 1))
     try await again.waitUntilReady()
@@ -198,7 +198,7 @@ import Testing
   }
 
   #if os(Linux)
-    @Test func `a server whose disk is full confirms nothing, and ends with a sentence`()
+    @Test func `a server with a full disk exits with a clear message`()
       async throws
     {
       let cluster = try TestCluster.replication(1)
@@ -209,7 +209,7 @@ import Testing
         withDestinationPath: "/dev/full")
       let node = NodeProcess(cluster.arguments(for: 1))
       #expect(try await node.exitStatus == .exited(74))
-      #expect(node.output.first?.hasPrefix("There is no room left on the disk") == true)
+      #expect(node.output.first?.hasPrefix("The disk is full") == true)
     }
   #endif
 }

@@ -3,11 +3,12 @@ import Networking
 
 @testable import Server
 
-/// A connection that a test sends whatever it likes over.
+/// A connection over which a test can send arbitrary bytes. The socket is used only on the event
+/// loop's thread, and the parsers only by the test's task.
 final class RawClient: @unchecked Sendable {
   private static let loop: EventLoop = {
     guard let loop = try? EventLoop() else { fatalError("no descriptors are left") }
-    loop.start("clients of tests")
+    loop.start("test clients")
     return loop
   }()
 
@@ -17,33 +18,34 @@ final class RawClient: @unchecked Sendable {
   private var reader = HTTPResponseReader()
   private var redisReader = RedisReader()
 
-  /// Connects; five minutes later whatever has not been answered by then ends.
+  /// Connects to `address`. The connection closes after five minutes, so no test can hang on it.
   init(_ address: SocketAddress) async throws {
     self.address = address
-    let (arrivals, arrived) = AsyncStream<[UInt8]>.makeStream()
+    let (arrivals, sink) = AsyncStream<[UInt8]>.makeStream()
     self.arrivals = arrivals
-    connection = try await withCheckedThrowingContinuation { opening in
+    connection = try await withCheckedThrowingContinuation { continuation in
       Self.loop.execute {
         Connection.connect(to: address, on: Self.loop) { result in
           guard case .success(let connection) = result else {
-            return opening.resume(with: result)
+            return continuation.resume(with: result)
           }
-          connection.onBytes = { arrived.yield(Array($0)) }
+          connection.onBytes = { sink.yield(Array($0)) }
           connection.onEnd = { _ in
-            arrived.finish()
+            sink.finish()
             connection.close()
-            opening.resume(throwing: TestFailure(description: "\(address) does not answer"))
+            continuation.resume(
+              throwing: TestFailure(description: "couldn't connect to \(address)"))
           }
           connection.onOpen = {
             connection.onEnd = { _ in
-              arrived.finish()
+              sink.finish()
               connection.close()
             }
-            opening.resume(returning: connection)
+            continuation.resume(returning: connection)
           }
           Self.loop.after(300_000_000_000) {
             connection.close()
-            arrived.finish()
+            sink.finish()
           }
         }
       }
@@ -55,27 +57,26 @@ final class RawClient: @unchecked Sendable {
   func send(_ bytes: [UInt8]) { Self.loop.execute { [connection] in connection.send(bytes) } }
   func send(_ text: String) { send(Array(text.utf8)) }
 
-  /// Reads nothing of what comes from now on.
   func stopReading() { Self.loop.execute { [connection] in connection.isReading = false } }
 
-  /// Everything that has come and still comes, up to the end of the connection.
+  /// Reads until the connection closes.
   func readToEnd() async -> [UInt8] {
     var bytes: [UInt8] = []
-    for await more in arrivals { bytes += more }
+    for await chunk in arrivals { bytes += chunk }
     return bytes
   }
 
-  /// The next answer of HTTP; throws where the connection ends before.
+  /// Reads the next HTTP response, or throws if the connection closes first.
   func nextResponse() async throws -> ReceivedResponse {
-    if let answer = try reader.next() { return answer }
-    for await more in arrivals {
-      reader.add(more)
-      if let answer = try reader.next() { return answer }
+    if let response = try reader.next() { return response }
+    for await chunk in arrivals {
+      reader.add(chunk)
+      if let response = try reader.next() { return response }
     }
-    throw TestFailure(description: "\(address) has ended the connection")
+    throw TestFailure(description: "\(address) closed the connection")
   }
 
-  /// Sends a request; `head` is its first line without the version, and may go on with headers.
+  /// Sends an HTTP request. `head` is the request line without its version, plus any headers.
   func request(_ head: String, _ body: String = "") async throws -> ReceivedResponse {
     let lines = head.components(separatedBy: "\r\n")
     let headers = lines.dropFirst().map { $0 + "\r\n" }.joined()
@@ -85,28 +86,28 @@ final class RawClient: @unchecked Sendable {
     return try await nextResponse()
   }
 
-  /// The next answer in the protocol of Redis; throws where the connection ends before.
+  /// Reads the next Redis response, or throws if the connection closes first.
   func nextValue() async throws -> RedisValue {
     if let value = try redisReader.next() { return value }
-    for await more in arrivals {
-      redisReader.add(more)
+    for await chunk in arrivals {
+      redisReader.add(chunk)
       if let value = try redisReader.next() { return value }
     }
-    throw TestFailure(description: "\(address) has ended the connection")
+    throw TestFailure(description: "\(address) closed the connection")
   }
 
-  /// Sends a command of Redis.
-  func execute(_ words: String...) async throws -> RedisValue {
-    send(RedisValue.command(words.map { Array($0.utf8) }).bytes)
+  /// Sends a Redis command and returns its response.
+  func execute(_ arguments: String...) async throws -> RedisValue {
+    send(RedisValue.command(arguments.map { Array($0.utf8) }).bytes)
     return try await nextValue()
   }
 
-  /// The next messages of a server, until so many have come or the connection has ended.
+  /// Reads peer messages until at least `count` have arrived or the connection closes.
   func messages(_ count: Int) async throws -> [PeerMessage] {
     var reader = FrameReader()
     var messages: [PeerMessage] = []
-    for await more in arrivals {
-      reader.add(more)
+    for await chunk in arrivals {
+      reader.add(chunk)
       while let message = try reader.next() { messages.append(message) }
       if messages.count >= count { break }
     }

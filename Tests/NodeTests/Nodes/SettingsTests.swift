@@ -1,30 +1,30 @@
 import Foundation
-import Grading
 import Networking
+import Platform
 import Raft
 import Testing
 
 @testable import Server
 
-/// The words that a node is started with.
+/// Tests the parsing of a node's command-line arguments.
 @Suite(.concurrent) struct SettingsTests {
   private static let peers = "1=127.0.0.1:7101/127.0.0.1:8101,2=127.0.0.1:7102"
   private static let required = [
     "--id", "1", "--data", "/tmp/x", "--peers", peers, "--client", "127.0.0.1:0",
   ]
 
-  /// The usual words, one of them with another value.
+  /// Returns the required arguments with one option added or replaced.
   private func arguments(_ name: String, _ value: String) -> [String] {
-    var words = Self.required
-    if let place = words.firstIndex(of: name) {
-      words[place + 1] = value
+    var arguments = Self.required
+    if let offset = arguments.firstIndex(of: name) {
+      arguments[offset + 1] = value
     } else {
-      words += [name, value]
+      arguments += [name, value]
     }
-    return words
+    return arguments
   }
 
-  @Test func `all that a node needs`() throws {
+  @Test func `valid arguments are parsed`() throws {
     let settings = try NodeSettings(
       arguments: Self.required + [
         "--heartbeat", "20", "--election-timeout", "100-200", "--faults",
@@ -38,73 +38,77 @@ import Testing
   }
 
   private static let invalidOptions: [(String, String, String)] = [
-    ("--id", "x", "--id is a server's number, from 1 to 99."),
-    ("--id", "3", "--peers names all servers, this one (3) included."),
-    ("--peers", "1:7", "--peers is like 1=127.0.0.1:7101/127.0.0.1:8101,2=…, not 1:7."),
-    ("--peers", "1=127.0.0.1:7,1=127.0.0.1:8", "--peers names server 1 twice."),
-    ("--peers", "1=127.0.0.1:0", "Server 1 needs a port that the others know, and not 0."),
-    ("--peers", "1=here", "--peers: here is no address like 127.0.0.1:7101."),
-    ("--client", "127.0.0.1:99999", "--client: 127.0.0.1:99999 is no address like 127.0.0.1:7101."),
-    ("--heartbeat", "0", "0 is no number of milliseconds from 1 to 600000."),
+    ("--id", "x", "--id must be a server number from 1 to 99."),
+    ("--id", "3", "--peers must list every server, including this one (3)."),
+    ("--peers", "1:7", "--peers must look like 1=127.0.0.1:7101/127.0.0.1:8101,2=…, but got 1:7."),
+    ("--peers", "1=127.0.0.1:7,1=127.0.0.1:8", "--peers lists server 1 twice."),
+    ("--peers", "1=127.0.0.1:0", "Server 1 needs a fixed peer port, not 0."),
+    ("--peers", "1=here", "--peers: here is not an address like 127.0.0.1:7101."),
     (
-      "--election-timeout", "300", "--election-timeout is like 300-600, in milliseconds, not 300."
+      "--client", "127.0.0.1:99999",
+      "--client: 127.0.0.1:99999 is not an address like 127.0.0.1:7101."
     ),
-    ("--election-timeout", "9-3", "--election-timeout: 9 is more than 3."),
-    ("--trace-start", "7", "--trace-start is for --trace."),
-    ("--size", "3", "--size is not known here."),
+    ("--heartbeat", "0", "0 is not a number of milliseconds from 1 to 600000."),
+    (
+      "--election-timeout", "300",
+      "--election-timeout must be a range of milliseconds like 300-600, but got 300."
+    ),
+    ("--election-timeout", "9-3", "--election-timeout: 9 is greater than 3."),
+    ("--trace-start", "7", "--trace-start requires --trace."),
+    ("--size", "3", "Unknown option --size."),
     (
       "--client", "0.0.0.0:8101",
-      "0.0.0.0:8101 is not of this machine alone (127.0.0.1). Every program that reaches it can "
-        + "read and write everything: there are no passwords. If you want that, add --open."
+      "0.0.0.0:8101 is not a loopback address. There are no passwords, so anyone who can reach "
+        + "it can read and write all data. To allow this, add --open."
     ),
   ]
 
   @Test(arguments: invalidOptions.indices)
-  func `what is wrong is shown in a sentence`(_ number: Int) {
-    let (name, value, sentence) = Self.invalidOptions[number]
-    let problem = #expect(throws: WorkbookError.self) {
+  func `an invalid option gets a clear error`(_ index: Int) {
+    let (name, value, message) = Self.invalidOptions[index]
+    let error = #expect(throws: WorkbookError.self) {
       try NodeSettings(arguments: arguments(name, value))
     }
-    #expect(problem?.description == sentence)
+    #expect(error?.description == message)
   }
 
-  @Test func `a trace has a file, and may be told its time 0`() throws {
+  @Test func `a trace has a file and an optional start time`() throws {
     let file = URL(fileURLWithPath: "/tmp/trace")
     #expect(try NodeSettings(arguments: Self.required).trace == nil)
-    let alone = try NodeSettings(arguments: arguments("--trace", file.path)).trace
-    #expect(alone?.file == file && alone?.start == nil)
-    let shared = try NodeSettings(
+    let withoutStart = try NodeSettings(arguments: arguments("--trace", file.path)).trace
+    #expect(withoutStart?.file == file && withoutStart?.start == nil)
+    let withStart = try NodeSettings(
       arguments: arguments("--trace", file.path) + ["--trace-start", "70"]
     ).trace
-    #expect(shared?.file == file && shared?.start == 70)
+    #expect(withStart?.file == file && withStart?.start == 70)
     for start in ["x", "-1"] {
       #expect(
-        throws: WorkbookError("--trace-start: \(start) is no number of nanoseconds.")
+        throws: WorkbookError("--trace-start: \(start) is not a number of nanoseconds.")
       ) {
         try NodeSettings(arguments: arguments("--trace", file.path) + ["--trace-start", start])
       }
     }
   }
 
-  @Test func `what is missing is named`() {
-    for place in stride(from: 0, to: Self.required.count, by: 2) {
-      var words = Self.required
-      words.removeSubrange(place...place + 1)
-      #expect(throws: WorkbookError("\(Self.required[place]) is missing.")) {
-        try NodeSettings(arguments: words)
+  @Test func `a missing option or value is named in the error`() {
+    for offset in stride(from: 0, to: Self.required.count, by: 2) {
+      var arguments = Self.required
+      arguments.removeSubrange(offset...offset + 1)
+      #expect(throws: WorkbookError("\(Self.required[offset]) is required.")) {
+        try NodeSettings(arguments: arguments)
       }
     }
-    #expect(throws: WorkbookError("--id lacks its value.")) {
+    #expect(throws: WorkbookError("--id requires a value.")) {
       try NodeSettings(arguments: ["--id"])
     }
   }
 
-  @Test func `a node that is open says so`() throws {
+  @Test func `an open node warns that it has no passwords`() throws {
     let settings = try NodeSettings(arguments: arguments("--client", "0.0.0.0:8101") + ["--open"])
     #expect(
       settings.warning
-        == "S1 is open to other machines: every program that reaches 0.0.0.0:8101 "
-        + "can read and write everything, and there are no passwords.")
+        == "S1 is open to other machines. There are no passwords, so anyone who can reach "
+        + "0.0.0.0:8101 can read and write all data.")
     #expect(!settings.logsRoleChanges)
     let named = try NodeSettings(
       arguments: arguments("--peers", "1=node-1:7101,2=node-2:7101") + ["--open", "--tell"])

@@ -7,26 +7,26 @@ import Testing
 
 @testable import Server
 
-/// Something that a test has waited for long enough.
+/// An error that fails a test, such as a timeout.
 struct TestFailure: Error, CustomStringConvertible {
   let description: String
 }
 
-/// Waits until `condition` gives a value; five minutes are longer than any busy machine needs.
+/// Polls until `condition` returns a value. The five-minute timeout allows for a very busy machine.
 @discardableResult
 func eventually<Value>(
-  _ what: String, _ condition: () async throws -> Value?
+  _ description: String, _ condition: () async throws -> Value?
 ) async throws -> Value {
-  let end = ContinuousClock.now + .seconds(300)
-  while ContinuousClock.now < end {
+  let deadline = ContinuousClock.now + .seconds(300)
+  while ContinuousClock.now < deadline {
     if let value = try await condition() { return value }
     try await Task.sleep(for: .milliseconds(5))
   }
-  throw TestFailure(description: "\(what): not within five minutes")
+  throw TestFailure(description: "timed out waiting for \(description)")
 }
 
 extension NodeLimits {
-  /// For a machine that is busy with other tests: what is not tried is never in the way.
+  /// Limits with timeouts so long that they never fire by accident on a busy machine.
   static let relaxed: NodeLimits = {
     var limits = NodeLimits()
     limits.handshakeTimeout = 300_000_000_000
@@ -38,24 +38,24 @@ extension NodeLimits {
   }()
 }
 
-/// Servers on loopback in this process, each with an event loop and a folder of its own.
+/// An in-process cluster on loopback. Each server has its own event loop and folder.
 final class TestCluster {
   let scratch: ScratchFolder
   var limits: NodeLimits
   let ids: [ServerID]
   private(set) var settings: [ServerID: NodeSettings] = [:]
-  /// What the nodes have said.
+  /// The messages that the nodes have logged.
   let notices = Locked<[String]>([])
   private var running: [ServerID: (node: RaftNode, loop: EventLoop)] = [:]
   private let chapter: Int
 
-  /// Servers of chapter 4.
+  /// Creates a cluster of chapter 4 servers.
   static func replication(_ servers: Int, _ limits: NodeLimits = .relaxed) throws -> TestCluster {
     try TestCluster(servers, limits, chapter: 4)
   }
 
-  /// Servers of chapter 4 that run, led by S1 as long as the test may take: no timer runs out by
-  /// itself, however busy the machine is.
+  /// Starts a chapter 4 cluster and elects S1. The election timeout outlasts any test, so
+  /// leadership changes only when the test asks.
   static func withStableLeader(
     _ servers: Int, _ limits: NodeLimits = .relaxed, heartbeatInterval: Int = 30
   ) async throws -> TestCluster {
@@ -74,7 +74,7 @@ final class TestCluster {
     return cluster
   }
 
-  /// Servers of chapter 3.
+  /// Creates a cluster of chapter 3 servers.
   static func elections(_ servers: Int) throws -> TestCluster {
     try TestCluster(servers, .relaxed, chapter: 3)
   }
@@ -87,28 +87,27 @@ final class TestCluster {
     let ports = try Self.freePorts(2 * servers)
     let addresses = Dictionary(
       uniqueKeysWithValues: ids.map { id in
-        let place = id.number - 1
-        let client = ports[servers + place]
-        return (id, NodeSettings.Addresses(peer: ports[place], client: client))
+        let offset = id.number - 1
+        let client = ports[servers + offset]
+        return (id, NodeSettings.Addresses(peer: ports[offset], client: client))
       })
     for id in ids {
-      var own = NodeSettings(
+      var nodeSettings = NodeSettings(
         id: id, servers: addresses, client: addresses[id]!.client!,
         folder: scratch.folder.appendingPathComponent("\(id)"))
-      own.heartbeatInterval = 30
-      own.allowsFaultInjection = true
-      settings[id] = own
+      nodeSettings.heartbeatInterval = 30
+      nodeSettings.allowsFaultInjection = true
+      settings[id] = nodeSettings
     }
   }
 
   deinit { for id in ids { stop(id) } }
 
-  /// The port that the next cluster looks at first: no two clusters get the same.
+  /// The next port to try, which is shared so that no two clusters get the same one.
   private static let nextPort = Locked(Int.random(in: 10_000..<18_000))
 
-  /// Ports below those that the system gives to connections on their way out, and those that
-  /// `cluster` takes: a server that was down must find its port free, whatever a thousand other
-  /// connections and servers do meanwhile.
+  /// Returns free ports below both the ephemeral range and the range that the `cluster` command
+  /// uses, so a restarted server finds its port still free.
   private static func freePorts(_ count: Int) throws -> [SocketAddress] {
     let loop = try EventLoop()
     return nextPort.withLock { next in
@@ -122,34 +121,35 @@ final class TestCluster {
     }
   }
 
-  /// Has the servers that start from now on say what becomes of them.
+  /// Turns on role logging for servers that start after this call.
   func enableRoleLogging() { for id in ids { settings[id]?.logsRoleChanges = true } }
 
   func start(_ ids: [ServerID]? = nil) throws {
     for id in ids ?? self.ids where running[id] == nil {
       let loop = try EventLoop()
-      let say = { @Sendable [notices] (line: String) in notices.withLock { $0.append(line) } }
-      let world = try HostEnvironment(
+      let log = { @Sendable [notices] (line: String) in notices.withLock { $0.append(line) } }
+      let environment = try HostEnvironment(
         settings[id]!, limits, on: loop, chapter: chapter, rng: SplitMix64(UInt64(id.number)),
-        log: say, fail: { say("\($0)") })
+        log: log, fail: { log("\($0)") })
       let commands: Commands<ModelNode>? = chapter > 3 ? Commands() : nil
-      let node = try RaftNode(ModelNode.self, of: chapter, commands, nil, in: world) { _, _ in }
+      let node = try RaftNode(ModelNode.self, of: chapter, commands, nil, in: environment) { _, _ in
+      }
       running[id] = (node, loop)
       loop.start("\(id)")
     }
   }
 
-  /// Ends a server, as far as that goes within a process: nothing of it moves any more.
+  /// Stops a server's event loop, which is as close to a crash as one process can get.
   func stop(_ id: ServerID) {
     guard let (node, loop) = running.removeValue(forKey: id) else { return }
     node.stop()
     loop.stop()
   }
 
-  /// Starts a server again on what it has saved; its ports and its folder have to be let go first.
+  /// Restarts a server from its saved state, retrying until its ports and folder are released.
   func restart(_ id: ServerID) async throws {
     stop(id)
-    try await eventually("a new start of \(id)") { try? start([id]) }
+    try await eventually("\(id) to restart") { try? start([id]) }
   }
 
   func address(_ id: ServerID) -> SocketAddress { settings[id]!.client }
@@ -161,11 +161,11 @@ final class TestCluster {
     return try await client.request(head, body)
   }
 
-  /// Sends a command of Redis to one server.
-  func execute(_ id: ServerID, _ words: String...) async throws -> RedisValue {
+  /// Sends a Redis command to one server.
+  func execute(_ id: ServerID, _ arguments: String...) async throws -> RedisValue {
     let client = try await RawClient(address(id))
     defer { client.close() }
-    client.send(RedisValue.command(words.map { Array($0.utf8) }).bytes)
+    client.send(RedisValue.command(arguments.map { Array($0.utf8) }).bytes)
     return try await client.nextValue()
   }
 
@@ -173,7 +173,7 @@ final class TestCluster {
     try await request(id, "GET /status").object
   }
 
-  /// The leader that these servers agree on.
+  /// Waits until these servers agree on a leader, and returns it.
   func leader(among ids: [ServerID]? = nil) async throws -> ServerID {
     try await eventually("a leader") {
       var roles: [(ServerID, role: String?, leader: Int?, term: Int?)] = []
@@ -189,7 +189,7 @@ final class TestCluster {
     }
   }
 
-  /// Writes, at whichever of these servers leads, until it is acknowledged.
+  /// Tries the write on each of these servers until one acknowledges it.
   func put(_ key: String, _ value: String, among ids: [ServerID]? = nil) async throws {
     try await eventually("a write of \(key)") {
       for id in ids ?? self.ids {
@@ -200,37 +200,37 @@ final class TestCluster {
   }
 
   func get(_ key: String, among ids: [ServerID]? = nil) async throws -> String? {
-    let answer = try await eventually("a read of \(key)") {
+    let response = try await eventually("a read of \(key)") {
       for id in ids ?? self.ids {
-        let answer = try? await execute(id, "GET", key)
-        if let answer, answer.code == nil { return answer }
+        let response = try? await execute(id, "GET", key)
+        if let response, response.code == nil { return response }
       }
       return nil as RedisValue?
     }
-    return answer.text
+    return response.text
   }
 
-  /// Lets the election timer of a server run out.
+  /// Fires a server's election timer.
   func elect(_ id: ServerID) async throws -> ReceivedResponse {
     try await request(id, "POST /faults/elect\r\nX-Workbook: cut")
   }
 
-  /// Cuts the connections of `id` to `peers`, in both directions; heals them for no peers.
+  /// Partitions `id` from `peers` in both directions, or heals it if `peers` is empty.
   func partition(_ id: ServerID, from peers: [ServerID]) async throws {
     let body = peers.isEmpty ? "" : #"{"peers":\#(peers.map(\.number))}"#
     let path = peers.isEmpty ? "heal" : "cut"
-    let answer = try await request(id, "POST /faults/\(path)\r\nX-Workbook: cut", body)
-    #expect(answer.status == 200)
+    let response = try await request(id, "POST /faults/\(path)\r\nX-Workbook: cut", body)
+    #expect(response.status == 200)
   }
 }
 
 extension RedisValue {
-  /// The text of a value; nil for all others.
+  /// The value as a string if it's a bulk string, or nil otherwise.
   var text: String? {
     if case .bytes(let bytes) = self { String(decoding: bytes, as: UTF8.self) } else { nil }
   }
 
-  /// The first word of an error, by which clients know what to do; nil for all others.
+  /// The error code if this is an error, or nil otherwise.
   var code: String? {
     if case .error(let text) = self { String(text.prefix { $0 != " " }) } else { nil }
   }

@@ -6,12 +6,12 @@ import Tracing
 
 @testable import Server
 
-/// What a node reports of its messages and of its election timer, for pages that show them.
+/// Tests the message and timer information that a node reports to the dashboard.
 @Suite(.concurrent) struct TrafficTests {
   private static let vote = AnyMessage(RequestVote(term: 3, candidateID: 1))
 
   @Test(arguments: [0, 123_456_789, 86_400_000_000_000])
-  func `the last messages are kept, in order`(_ start: Int64) {
+  func `the most recent messages are kept in order`(_ start: Int64) {
     let traffic = TrafficRecorder(of: 1, since: start)
     let first = traffic.lastSequence
     for _ in 1...150 { traffic.recordSent(Self.vote, traffic.nextRequestID(), to: 2, nil) }
@@ -23,22 +23,24 @@ import Tracing
     #expect(traffic.messages(after: first + 150).isEmpty)
   }
 
-  @Test func `a message has one number for both ends, and a reply another`() {
-    let (asker, asked) = (TrafficRecorder(of: 1, since: 0), TrafficRecorder(of: 2, since: 0))
-    asker.recordSent(Self.vote, 7, to: 2, .cut)
+  @Test func `both ends compute the same message ID, and a reply gets its own`() {
+    let (requester, responder) = (
+      TrafficRecorder(of: 1, since: 0), TrafficRecorder(of: 2, since: 0)
+    )
+    requester.recordSent(Self.vote, 7, to: 2, .cut)
     let reply = AnyMessage(RequestVote.Reply(term: 3, voteGranted: true))
-    asked.recordSent(reply, 7, to: 1, nil)
-    let question = asker.messages(after: 0)[0]
-    #expect(question.number == TrafficRecorder.messageID(7, from: 1, isReply: false))
-    #expect(question.loss == .cut && !question.kind.isReply)
-    let answer = asked.messages(after: 0)[0]
-    #expect(answer.number == TrafficRecorder.messageID(7, from: 1, isReply: true))
-    #expect(answer.loss == nil && answer.kind.isReply && answer.term == 3)
+    responder.recordSent(reply, 7, to: 1, nil)
+    let sentRequest = requester.messages(after: 0)[0]
+    #expect(sentRequest.number == TrafficRecorder.messageID(7, from: 1, isReply: false))
+    #expect(sentRequest.loss == .cut && !sentRequest.kind.isReply)
+    let sentReply = responder.messages(after: 0)[0]
+    #expect(sentReply.number == TrafficRecorder.messageID(7, from: 1, isReply: true))
+    #expect(sentReply.loss == nil && sentReply.kind.isReply && sentReply.term == 3)
     let later = TrafficRecorder(of: 1, since: 1_000_000_000)
     #expect(later.nextRequestID() > 7)
   }
 
-  @Test func `the status tells what was sent since, and what was lost`() async throws {
+  @Test func `the status lists sent and lost messages`() async throws {
     let cluster = try await TestCluster.withStableLeader(3)
     let leader = try await cluster.leader()
     let others = cluster.ids.filter { $0 != leader }
@@ -51,9 +53,9 @@ import Tracing
     let sent = try #require(try await cluster.status(leader)["sent"] as? Int)
     try await eventually("heartbeats to both") {
       let messages = try await messages("?since=\(sent)")
-      let beats = messages.filter { $0["kind"] as? String == "AppendEntries" }
+      let heartbeats = messages.filter { $0["kind"] as? String == "AppendEntries" }
       #expect(messages.allSatisfy { $0["from"] as? Int == leader.number })
-      let peers = Set(beats.compactMap { $0["to"] as? Int })
+      let peers = Set(heartbeats.compactMap { $0["to"] as? Int })
       return peers == Set(others.map(\.number)) ? true : nil
     }
     #expect(try await messages("?since=0").count <= 64)
@@ -63,11 +65,11 @@ import Tracing
         message["to"] as? Int == others[0].number && message["lost"] as? Bool == true
       } ? true : nil
     }
-    let answer = try await cluster.request(leader, "GET /status?since=x")
-    #expect(answer.error == "since is a number from 0 to \(1 << 60).")
+    let response = try await cluster.request(leader, "GET /status?since=x")
+    #expect(response.error == "since must be a number from 0 to \(1 << 60).")
   }
 
-  @Test func `the election timer is reported where it runs`() async throws {
+  @Test func `the status includes the election timer only while it's running`() async throws {
     let cluster = try TestCluster.replication(3)
     try cluster.start()
     try await eventually("followers with a timer, and a leader without") {
@@ -81,9 +83,10 @@ import Tracing
           #expect((300_000_000...600_000_000).contains(period))
           #expect(due <= MonotonicClock.nanoseconds + Int64(period))
         }
-        kinds.append("\(status["role"] ?? "") \(timer == nil ? "rests" : "runs")")
+        kinds.append("\(status["role"] ?? "") \(timer == nil ? "stopped" : "running")")
       }
-      return kinds.sorted() == ["follower runs", "follower runs", "leader rests"] ? true : nil
+      return kinds.sorted() == ["follower running", "follower running", "leader stopped"]
+        ? true : nil
     }
   }
 }

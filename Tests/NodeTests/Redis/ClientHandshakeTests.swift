@@ -3,7 +3,7 @@ import Testing
 
 @testable import Server
 
-/// What clients of Redis ask when they connect, and what people type.
+/// Tests inline commands and the commands that Redis clients send when they connect.
 @Suite(.concurrent) struct ClientHandshakeTests {
   private func singleServerCluster() async throws -> TestCluster {
     let cluster = try TestCluster.replication(1)
@@ -39,17 +39,16 @@ import Testing
     ("COMMAND COUNT", .integer(RedisCommand.all.count)),
   ]
 
-  @Test func `what is asked about the connection has its answer`() async throws {
+  @Test func `connection commands get the expected responses`() async throws {
     let cluster = try await singleServerCluster()
     let client = try await RawClient(cluster.address(1))
-    for (line, answer) in Self.commands {
+    for (line, response) in Self.commands {
       client.send(line + "\r\n")
-      #expect(try await client.nextValue() == answer, "\(line)")
+      #expect(try await client.nextValue() == response, "\(line)")
     }
   }
 
-  @Test func `a person may type commands, and a page in a browser may not send them`() async throws
-  {
+  @Test func `inline commands work, but a web page can't send them`() async throws {
     let cluster = try await singleServerCluster()
     let client = try await RawClient(cluster.address(1))
     client.send("\r\nset x 'a b'\r\n\r\nGET x\n")
@@ -59,9 +58,9 @@ import Testing
     #expect(try await client.nextValue() == .text("1"))
     client.send("get \"x")
     client.send("\nGET x\n")
-    let said = String(decoding: await client.readToEnd(), as: UTF8.self)
-    #expect(said == "-ERR Protocol error: unbalanced quotes in request\r\n")
-    // A method is any word, and the body of a form may have lines.
+    let output = String(decoding: await client.readToEnd(), as: UTF8.self)
+    #expect(output == "-ERR Protocol error: unbalanced quotes in request\r\n")
+    // A page can choose any method, and a form's body can contain line breaks.
     for method in ["POST", "SET"] {
       let page = try await RawClient(cluster.address(1))
       page.send("\(method) /x HTTP/1.1\r\nHost: a\r\nContent-Length: 9\r\n\r\nSET x 2\r\n")
@@ -70,8 +69,8 @@ import Testing
     #expect(try await cluster.get("x") == "a b")
   }
 
-  /// What libraries read when they connect: a part that is missing ends some of them.
-  @Test func `a greeting and the list of commands have the parts of Redis 7`() async throws {
+  /// Client libraries parse these responses on connecting, and some fail if a field is missing.
+  @Test func `HELLO and COMMAND return the same fields as Redis 7`() async throws {
     let cluster = try await singleServerCluster()
     let client = try await RawClient(cluster.address(1))
     guard case .array(let greeting) = try await client.execute("HELLO", "2", "SETNAME", "me") else {

@@ -3,27 +3,28 @@ import Testing
 
 @testable import Server
 
-/// Commands of clients arrive as they were meant, whatever way they are written.
+/// Tests the parsing of commands in both array and inline form.
 @Suite(.concurrent) struct CommandReaderTests {
-  /// What came of some bytes: the commands, and the error that ended the connection.
+  /// The commands parsed from some input, and the error that stopped the parser, if any.
   private struct Outcome: Hashable {
     var commands: [[[UInt8]]] = []
     var error: MalformedDataError?
   }
 
-  /// Reads bytes that come in pieces of random sizes; nil for all at once.
-  private static func read(_ bytes: [UInt8], chunking chance: inout SplitMix64?) -> Outcome {
+  /// Parses `bytes` in chunks of random size, or all at once if `rng` is nil.
+  private static func read(_ bytes: [UInt8], chunking rng: inout SplitMix64?) -> Outcome {
     var reader = RedisReader()
     var outcome = Outcome()
     var start = 0
     while start < bytes.count, outcome.error == nil {
-      let most = chance?.int(below: 4) == 0 ? 5_000 : 20
+      let maxChunkSize = rng?.int(below: 4) == 0 ? 5_000 : 20
       let end = min(
-        bytes.count, start + (chance.map { _ in 1 + (chance?.int(below: most) ?? 0) } ?? .max >> 1))
+        bytes.count,
+        start + (rng.map { _ in 1 + (rng?.int(below: maxChunkSize) ?? 0) } ?? .max >> 1))
       reader.add(bytes[start..<end])
       start = end
-      do throws(Malformed) {
-        while let words = try reader.nextCommand() { outcome.commands.append(words) }
+      do throws(MalformedDataError) {
+        while let arguments = try reader.nextCommand() { outcome.commands.append(arguments) }
       } catch {
         outcome.error = error
       }
@@ -31,21 +32,22 @@ import Testing
     return outcome
   }
 
-  private static func randomArgument(_ chance: inout SplitMix64) -> [UInt8] {
-    let size = chance.int(below: 50) == 0 ? 3_000 : chance.int(below: 12)
+  private static func randomArgument(_ rng: inout SplitMix64) -> [UInt8] {
+    let size = rng.int(below: 50) == 0 ? 3_000 : rng.int(below: 12)
     let letters = Array(#"ab "'\x4n$*"#.utf8) + [0, 9, 10, 13, 200]
-    return (0..<size).map { _ in letters[chance.int(below: letters.count)] }
+    return (0..<size).map { _ in letters[rng.int(below: letters.count)] }
   }
 
-  /// A word as a person may type it.
-  private static func inlineForm(_ word: [UInt8], _ chance: inout SplitMix64) -> [UInt8] {
+  /// Returns an argument as it would be typed in an inline command.
+  private static func inlineForm(_ argument: [UInt8], _ rng: inout SplitMix64) -> [UInt8] {
     let special = Array(#" "'\"#.utf8) + [0, 9, 10, 13]
-    // A star at the beginning would be that of a list.
-    let isPlain = !word.isEmpty && word[0] != 42 && !word.contains(where: special.contains)
-    if isPlain, chance.int(below: 2) == 0 { return word }
+    // A leading asterisk would start an array.
+    let isPlain =
+      !argument.isEmpty && argument[0] != 42 && !argument.contains(where: special.contains)
+    if isPlain, rng.int(below: 2) == 0 { return argument }
     var text = Array("\"".utf8)
-    for byte in word {
-      if byte == 10 || special.contains(byte) || chance.int(below: 8) == 0 {
+    for byte in argument {
+      if byte == 10 || special.contains(byte) || rng.int(below: 8) == 0 {
         let digits = String(byte, radix: 16)
         text += Array("\\x\(digits.count == 1 ? "0" : "")\(digits)".utf8)
       } else {
@@ -56,41 +58,41 @@ import Testing
   }
 
   @Test(arguments: 1...8 as ClosedRange<UInt64>)
-  func `any commands arrive as they were sent, typed or not, in whatever pieces`(_ seed: UInt64) {
-    var chance = SplitMix64(seed)
+  func `random commands survive a round trip in either form and any chunking`(_ seed: UInt64) {
+    var rng = SplitMix64(seed)
     for _ in 0..<Fuzz.inputs / 400 {
       var bytes: [UInt8] = []
       var commands: [[[UInt8]]] = []
-      for _ in 0...chance.int(below: 8) {
-        let words = (0...chance.int(below: 5)).map { _ in Self.randomArgument(&chance) }
-        switch chance.int(below: 5) {
+      for _ in 0...rng.int(below: 8) {
+        let arguments = (0...rng.int(below: 5)).map { _ in Self.randomArgument(&rng) }
+        switch rng.int(below: 5) {
         case 0:
-          bytes += Array(["\r\n", "\n", " \t\r\n", "*0\r\n", "*-1\r\n"][chance.int(below: 5)].utf8)
+          bytes += Array(["\r\n", "\n", " \t\r\n", "*0\r\n", "*-1\r\n"][rng.int(below: 5)].utf8)
         case 1, 2:
-          for word in words {
-            bytes += Self.inlineForm(word, &chance) + [[32, 9][chance.int(below: 2)]]
+          for argument in arguments {
+            bytes += Self.inlineForm(argument, &rng) + [[32, 9][rng.int(below: 2)]]
           }
-          bytes += chance.int(below: 2) == 0 ? [13, 10] : [10]
-          commands.append(words)
+          bytes += rng.int(below: 2) == 0 ? [13, 10] : [10]
+          commands.append(arguments)
         default:
-          bytes += RedisValue.command(words).bytes
-          commands.append(words)
+          bytes += RedisValue.command(arguments).bytes
+          commands.append(arguments)
         }
       }
-      var pieces: SplitMix64? = SplitMix64(seed &+ UInt64(bytes.count))
-      #expect(Self.read(bytes, chunking: &pieces) == Outcome(commands: commands))
+      var chunking: SplitMix64? = SplitMix64(seed &+ UInt64(bytes.count))
+      #expect(Self.read(bytes, chunking: &chunking) == Outcome(commands: commands))
     }
   }
 
   @Test(arguments: 1...8 as ClosedRange<UInt64>)
-  func `any bytes are commands or one error, the same in whatever pieces`(_ seed: UInt64) {
-    var chance = SplitMix64(seed)
+  func `chunking doesn't affect how arbitrary bytes are parsed`(_ seed: UInt64) {
+    var rng = SplitMix64(seed)
     let start = RedisValue.command([Array("SET".utf8), [], [0, 13, 10, 255]]).bytes
-    let whole = start + Array("set a \"b\\x00\" 'c'\r\n\r\n*1\r\n$4\r\nPING\r\n".utf8) + start
+    let valid = start + Array("set a \"b\\x00\" 'c'\r\n\r\n*1\r\n$4\r\nPING\r\n".utf8) + start
     for _ in 0..<Fuzz.inputs / 8 {
-      let bytes = FuzzTests.mutate(whole, &chance) + FuzzTests.mutate(whole, &chance)
-      var (pieces, none): (SplitMix64?, SplitMix64?) = (SplitMix64(seed), nil)
-      #expect(Self.read(bytes, chunking: &pieces) == Self.read(bytes, chunking: &none))
+      let bytes = FuzzTests.mutate(valid, &rng) + FuzzTests.mutate(valid, &rng)
+      var (chunking, none): (SplitMix64?, SplitMix64?) = (SplitMix64(seed), nil)
+      #expect(Self.read(bytes, chunking: &chunking) == Self.read(bytes, chunking: &none))
     }
   }
 
@@ -102,43 +104,44 @@ import Testing
   ]
 
   @Test(arguments: typed.indices)
-  func `a line is read as Redis reads it`(_ number: Int) throws {
-    let (line, words) = Self.typed[number]
+  func `an inline command is split as Redis splits it`(_ index: Int) throws {
+    let (line, arguments) = Self.typed[index]
     #expect(
-      try RedisReader.inlineArguments(in: Array(line.utf8)[...]) == words.map { Array($0.utf8) })
+      try RedisReader.inlineArguments(in: Array(line.utf8)[...]) == arguments.map { Array($0.utf8) }
+    )
   }
 
   private static let tooManyArguments = String(repeating: "a ", count: 1_025) + "\n"
   private static let invalidInputs: [(String, String)] = [
     ("set a \"b\n", "unbalanced quotes in request"), ("'a'b\n", "unbalanced quotes in request"),
     ("\"a\\\"\n", "unbalanced quotes in request"),
-    (tooManyArguments, "a command has at most 1024 words"),
+    (tooManyArguments, "a command can't exceed 1024 arguments"),
     (String(repeating: "x", count: 65_537), "too big inline request"),
     ("*x\r\n", "invalid multibulk length"), ("*1\n", "a line ends without CR"),
-    ("*1025\r\n", "invalid multibulk length: a command has at most 1024 words"),
+    ("*1025\r\n", "invalid multibulk length: a command can't exceed 1024 arguments"),
     ("*1\r\n:5\r\n", "expected '$', got ':'"), ("*1\r\n$x\r\n", "invalid bulk length"),
-    ("*1\r\n$-1\r\n", "invalid bulk length: a value has at most 1048576 bytes"),
-    ("*1\r\n$1048577\r\n", "invalid bulk length: a value has at most 1048576 bytes"),
-    ("*1\r\n$1\r\nabc", "a value is longer than its length says"),
+    ("*1\r\n$-1\r\n", "invalid bulk length: a value can't exceed 1048576 bytes"),
+    ("*1\r\n$1048577\r\n", "invalid bulk length: a value can't exceed 1048576 bytes"),
+    ("*1\r\n$1\r\nabc", "a value is longer than its declared length"),
     ("*" + String(repeating: "1", count: 5_000), "a line is too long"),
   ]
 
   @Test(arguments: invalidInputs.indices)
-  func `what is no command has one error`(_ number: Int) {
-    let (text, reason) = Self.invalidInputs[number]
-    var (pieces, none): (SplitMix64?, SplitMix64?) = (SplitMix64(1), nil)
+  func `a malformed command produces one error`(_ index: Int) {
+    let (text, reason) = Self.invalidInputs[index]
+    var (chunking, none): (SplitMix64?, SplitMix64?) = (SplitMix64(1), nil)
     let outcome = Outcome(error: MalformedDataError(reason))
-    #expect(Self.read(Array(text.utf8), chunking: &pieces) == outcome)
+    #expect(Self.read(Array(text.utf8), chunking: &chunking) == outcome)
     #expect(Self.read(Array(text.utf8), chunking: &none) == outcome)
   }
 
-  @Test func `a command may have a key and two large values, and no more`() throws {
+  @Test func `a command can hold a key and two large values, but not three`() throws {
     let large = [UInt8](repeating: 32, count: 1 << 20)
     var reader = RedisReader()
     reader.add(RedisValue.command([[1], large, large]).bytes)
     #expect(try reader.nextCommand() == [[1], large, large])
     #expect(reader.count == 0)
-    // The third one is refused before it has come.
+    // The third value is rejected from its header alone.
     reader.add(RedisValue.command([large, large]).bytes)
     reader.add(Array("*3\r\n$1048576\r\n".utf8) + large + [13, 10])
     reader.add(Array("$1048576\r\n".utf8) + large + Array("\r\n$1048576\r\n".utf8))

@@ -5,7 +5,7 @@ import Testing
 
 @testable import Server
 
-/// Servers answer clients of Redis as a server of a Redis cluster would.
+/// Tests that servers respond to clients as Redis Cluster nodes would.
 @Suite(.concurrent) struct RedisPortTests {
   private func singleServerCluster(_ limits: NodeLimits = .relaxed) async throws -> TestCluster {
     let cluster = try TestCluster.replication(1, limits)
@@ -16,48 +16,47 @@ import Testing
 
   private static let longKey = String(repeating: "k", count: 4_097)
 
-  /// In this order, at a store where "x" is "1".
+  /// Commands to run in order, starting from a store in which "x" is "1".
   private static let storeCommands: [(String, RedisValue)] = [
     ("GET x", .text("1")), ("get y", .null), ("EXISTS x", .integer(1)), ("EXISTS y", .integer(0)),
     ("SET x 2", .ok), ("SET x 3 NX", .null), ("SET y 3 nx", .ok), ("GET x", .text("2")),
     ("SET x 4 IFEQ 1", .null), ("SET x 4 IFEQ 2", .ok), ("GET x", .text("4")),
     ("SET z 1 IFEQ 1", .null), ("DEL x", .integer(1)), ("DEL x", .integer(0)), ("GET x", .null),
-    ("SET x 5 EX 10", .error("ERR syntax error: it is SET key value [NX | IFEQ value]")),
-    ("SET x 5 XX", .error("ERR syntax error: it is SET key value [NX | IFEQ value]")),
+    ("SET x 5 EX 10", .error("ERR syntax error: expected SET key value [NX | IFEQ value]")),
+    ("SET x 5 XX", .error("ERR syntax error: expected SET key value [NX | IFEQ value]")),
     ("SET x", arityError("set", "SET key value [NX | IFEQ value]")),
     ("GET", arityError("get", "GET key")), ("DEL", arityError("del", "DEL key [key ...]")),
     ("SET {t}a 1", .ok), ("SET {t}b 1", .ok), ("EXISTS {t}a {t}b {t}c {t}a", .integer(3)),
     ("DEL {t}a {t}b {t}c {t}a", .integer(2)), ("EXISTS {t}a {t}b", .integer(0)),
     ("DEL x y", .error("CROSSSLOT Keys in request don't hash to the same slot")),
-    ("DEL {k}x {k}\(longKey)", .error("ERR A key has at most 4096 bytes.")),
-    ("GET \(longKey)", .error("ERR A key has at most 4096 bytes.")), ("GET x", .null),
+    ("DEL {k}x {k}\(longKey)", .error("ERR A key can't exceed 4096 bytes.")),
+    ("GET \(longKey)", .error("ERR A key can't exceed 4096 bytes.")), ("GET x", .null),
   ]
 
   private static func arityError(_ name: String, _ usage: String) -> RedisValue {
-    .error("ERR wrong number of arguments for '\(name)' command: it is \(usage)")
+    .error("ERR wrong number of arguments for '\(name)' command: expected \(usage)")
   }
 
   private static func bytes(_ line: String) -> [UInt8] {
     RedisValue.command(line.split(separator: " ").map { Array($0.utf8) }).bytes
   }
 
-  @Test func `every command has its answer, also where none waits for another`() async throws {
+  @Test func `pipelined store commands get the expected responses`() async throws {
     let cluster = try await singleServerCluster()
     let client = try await RawClient(cluster.address(1))
     client.send(Self.storeCommands.flatMap { Self.bytes($0.0) })
-    for (line, answer) in Self.storeCommands {
-      #expect(try await client.nextValue() == answer, "\(line.prefix(40))")
+    for (line, response) in Self.storeCommands {
+      #expect(try await client.nextValue() == response, "\(line.prefix(40))")
     }
     let unknown = try await client.execute("INCR", "x")
     guard case .error(let text) = unknown else { return #expect(unknown.code != nil) }
-    #expect(text.hasPrefix("ERR unknown command 'INCR': this server knows GET, SET, DEL, "))
+    #expect(text.hasPrefix("ERR unknown command 'INCR': this server supports GET, SET, DEL, "))
   }
 
   private static let expired = RedisValue.error(
-    "EXPIRED The servers do not know this client or its command any more. They have done nothing "
-      + "now.")
+    "EXPIRED The session or command number has expired. This request had no effect.")
 
-  /// In this order, at servers of chapter 7.
+  /// Commands to run in order against a chapter 7 server.
   private static let sessionCommands: [(String, RedisValue)] = [
     ("REGISTER", .integer(1)), ("ONCE 1 1 1 SET x 1", .ok), ("GET x", .text("1")),
     ("SET x 2", .ok), ("once 1 1 1 set x 1", .ok), ("GET x", .text("2")),
@@ -69,40 +68,39 @@ import Testing
     (
       "ONCE 1 x 1 SET x 1",
       .error(
-        "ERR Behind ONCE stand three numbers: the client's, the command's, and that of the first "
-          + "command whose answer the client awaits.")
+        "ERR ONCE requires three positive numbers: the client ID, the command number, and the "
+          + "lowest command number still awaiting a response.")
     ),
-    ("ONCE 1 6 6 PING x", .error("ERR ONCE is for GET, SET, DEL, EXISTS")),
-    ("ONCE 1 6 6 DEL x x", .error("ERR ONCE is for one key: each has a number of its own.")),
+    ("ONCE 1 6 6 PING x", .error("ERR ONCE supports only GET, SET, DEL, EXISTS")),
+    ("ONCE 1 6 6 DEL x x", .error("ERR ONCE supports only one key per command.")),
     ("ONCE 1 6 6 SET x", arityError("set", "SET key value [NX | IFEQ value]")),
     ("ONCE 1 6 6 GET", arityError("once", "ONCE client number awaited command key [word ...]")),
   ]
 
-  @Test func `a command with a number is carried out once, however often it comes`() async throws {
+  @Test func `a command in a session is applied only once`() async throws {
     let cluster = try TestCluster.replication(1)
     let node = NodeProcess(cluster.arguments(for: 1, chapter: 7))
     try await node.waitUntilReady()
     _ = try await cluster.leader()
     let client = try await RawClient(cluster.address(1))
     client.send(Self.sessionCommands.flatMap { Self.bytes($0.0) })
-    for (line, answer) in Self.sessionCommands {
-      #expect(try await client.nextValue() == answer, "\(line)")
+    for (line, response) in Self.sessionCommands {
+      #expect(try await client.nextValue() == response, "\(line)")
     }
     try await node.kill()
   }
 
-  @Test func `servers without sessions say which ones have them`() async throws {
+  @Test func `a server without sessions points to chapter 7`() async throws {
     let cluster = try await singleServerCluster()
     let client = try await RawClient(cluster.address(1))
-    let answer = RedisValue.error(
-      "ERR This store does not know the command. REGISTER and ONCE are for chapter 7.")
-    #expect(try await client.execute("REGISTER") == answer)
-    #expect(try await client.execute("ONCE", "1", "1", "1", "SET", "x", "5") == answer)
+    let response = RedisValue.error(
+      "ERR This store doesn't support the command. REGISTER and ONCE require chapter 7.")
+    #expect(try await client.execute("REGISTER") == response)
+    #expect(try await client.execute("ONCE", "1", "1", "1", "SET", "x", "5") == response)
     #expect(try await client.execute("GET", "x") == .text("1"))
   }
 
-  @Test func `commands that do not wait for each other enter the log in their order`() async throws
-  {
+  @Test func `pipelined commands enter the log in order`() async throws {
     let cluster = try await TestCluster.withStableLeader(3)
     let client = try await RawClient(cluster.address(1))
     client.send((1...2_000).flatMap { Self.bytes("SET n \($0)") + Self.bytes("GET n") })
@@ -112,7 +110,7 @@ import Testing
     }
   }
 
-  @Test func `clients with more than the server takes at once wait in line`() async throws {
+  @Test func `clients wait their turn when too many commands are in flight`() async throws {
     var limits = NodeLimits.relaxed
     limits.maxCommandsInFlight = 2
     let cluster = try await singleServerCluster(limits)
@@ -123,7 +121,7 @@ import Testing
           let client = try await RawClient(address)
           client.send(
             (1...300).flatMap { Self.bytes("SET \(name) \($0)") + Self.bytes("GET \(name)") })
-          // A client that is gone leaves no place taken.
+          // A client that disconnects must release its capacity.
           if name % 4 == 0 { return client.close() }
           for number in 1...300 {
             #expect(try await client.nextValue() == .ok)
@@ -136,7 +134,7 @@ import Testing
     #expect(try await cluster.get("1") == "300")
   }
 
-  @Test func `a read without an entry in the log keeps its place among a client's commands`()
+  @Test func `a read that bypasses the log keeps its order in the pipeline`()
     async throws
   {
     let cluster = try TestCluster.replication(1)
@@ -152,33 +150,32 @@ import Testing
     try await node.kill()
   }
 
-  @Test func `in chapter 8, every server answers a read, and never with an old value`() async throws
-  {
+  @Test func `in chapter 8, every server serves reads and none is stale`() async throws {
     let cluster = try TestCluster.replication(3)
     let nodes = cluster.ids.map { NodeProcess(cluster.arguments(for: $0, chapter: 8)) }
     for node in nodes { try await node.waitUntilReady() }
     try await cluster.put("n", "0")
     for id in cluster.ids {
-      // Until it has heard a leader, it cannot know.
-      try await eventually("\(id) answers") {
+      // A server can't serve reads until it has heard from a leader.
+      try await eventually("a response from \(id)") {
         try await cluster.execute(id, "GET", "n") == .text("0") ? true : nil
       }
     }
     for number in 1...100 {
       try await cluster.put("n", "\(number)")
       for id in cluster.ids {
-        // On a busy machine there may be an election meanwhile.
-        let answer = try await eventually("\(id) answers") {
-          let answer = try await cluster.execute(id, "GET", "n")
-          return answer.code == nil ? answer : nil
+        // A busy machine may trigger an election in the meantime.
+        let response = try await eventually("a response from \(id)") {
+          let response = try await cluster.execute(id, "GET", "n")
+          return response.code == nil ? response : nil
         }
-        #expect(answer == .text("\(number)"))
+        #expect(response == .text("\(number)"))
       }
     }
     for node in nodes { try await node.kill() }
   }
 
-  @Test func `where answers wait to be read, no more commands are`() async throws {
+  @Test func `the server stops reading commands while responses are backed up`() async throws {
     var limits = NodeLimits.relaxed
     limits.maxUnsentBytes = 10_000
     let loop = try EventLoop()
@@ -186,9 +183,10 @@ import Testing
     let (clients, isReading) = (Locked<[RedisClient]>([]), Locked<Bool?>(nil))
     listener.onConnection = { [limits] connection in
       let client = RedisClient(connection, limits, AdmissionLimiter(maxCount: 1_000)) {
-        words, _, answer in
-        answer(.bytes(words[1]))
-        // This runs when all that has arrived is taken, and before the answers leave.
+        arguments, _, respond in
+        respond(.bytes(arguments[1]))
+        // This runs after the buffered commands are dispatched and before the responses are
+        // written.
         loop.execute {
           guard connection.unsentByteCount >= limits.maxUnsentBytes else { return }
           isReading.withLock { $0 = $0 ?? connection.isReading }
@@ -199,16 +197,16 @@ import Testing
       client.start()
     }
     listener.start()
-    loop.start("a port of Redis")
+    loop.start("Redis port")
     defer { loop.stop() }
     let client = try await RawClient(listener.address)
     let command = Self.bytes("ECHO " + String(repeating: "x", count: 1_000))
     client.send((1...1_000).flatMap { _ in command })
-    let isRead = try await eventually("more answers than may wait") { isReading.withLock { $0 } }
-    #expect(!isRead)
+    let wasReading = try await eventually("the send buffer to fill") { isReading.withLock { $0 } }
+    #expect(!wasReading)
   }
 
-  @Test func `bytes that are no text come back, and are keys of their own`() async throws {
+  @Test func `binary keys and values survive a round trip and stay distinct`() async throws {
     let cluster = try await singleServerCluster()
     let client = try await RawClient(cluster.address(1))
     let keys: [[UInt8]] = [
@@ -218,7 +216,7 @@ import Testing
       client.send(RedisValue.command([Array("SET".utf8), key, key + [37, 0]]).bytes)
       #expect(try await client.nextValue() == .ok)
     }
-    // What they are in the log outlives the server.
+    // Their encoding in the log must survive a restart.
     try await cluster.restart(1)
     #expect(try await cluster.get("x") == "1")
     let again = try await RawClient(cluster.address(1))
@@ -228,12 +226,12 @@ import Testing
     }
   }
 
-  @Test func `a value of a megabyte is kept, whatever its bytes are`() async throws {
+  @Test func `a 1 MB value is stored regardless of its contents`() async throws {
     var limits = NodeLimits.relaxed
     limits.replyTimeout = 30_000_000_000
     let cluster = try await TestCluster.withStableLeader(3, limits)
     let client = try await RawClient(cluster.address(1))
-    // Blanks take three bytes each in a command, and what is no text takes four.
+    // In a log entry, each space takes three bytes and each non-UTF-8 byte takes four.
     for byte in [32, 255] as [UInt8] {
       let value = [UInt8](repeating: byte, count: 1 << 20)
       for condition in [[], [Array("IFEQ".utf8), value]] {
@@ -244,24 +242,25 @@ import Testing
     }
   }
 
-  @Test func `what is no command is answered after those before it, and the connection ends`()
+  @Test func `a protocol error follows the earlier responses and closes the connection`()
     async throws
   {
     let cluster = try await singleServerCluster()
     let client = try await RawClient(cluster.address(1))
     client.send(Self.bytes("GET x") + Array("*1\r\n:5\r\n".utf8) + Self.bytes("GET x"))
-    let said = String(decoding: await client.readToEnd(), as: UTF8.self)
-    #expect(said == "$1\r\n1\r\n-ERR Protocol error: expected '$', got ':'\r\n")
+    let output = String(decoding: await client.readToEnd(), as: UTF8.self)
+    #expect(output == "$1\r\n1\r\n-ERR Protocol error: expected '$', got ':'\r\n")
   }
 
-  @Test func `who says goodbye gets the answers to what came before`() async throws {
+  @Test func `QUIT closes the connection after the earlier responses`() async throws {
     let cluster = try await singleServerCluster()
     let client = try await RawClient(cluster.address(1))
     client.send(Self.bytes("GET x") + Self.bytes("QUIT") + Self.bytes("GET x"))
     #expect(String(decoding: await client.readToEnd(), as: UTF8.self) == "$1\r\n1\r\n+OK\r\n")
   }
 
-  @Test func `who does not lead names the leader, and all name the same`() async throws {
+  @Test func `followers redirect to the leader, and every server names the same one`() async throws
+  {
     let cluster = try await TestCluster.withStableLeader(3)
     let leader = cluster.address(1)
     for id in cluster.ids.dropFirst() {
@@ -284,12 +283,12 @@ import Testing
     }
   }
 
-  @Test func `as long as no leader is known, clients are asked to come again`() async throws {
+  @Test func `without a leader, clients are told to retry`() async throws {
     let cluster = try TestCluster.replication(3)
     try cluster.start([1])
     #expect(
       try await cluster.execute(1, "SET", "x", "1")
-        == .error("CLUSTERDOWN No leader is known at the moment: try again soon."))
+        == .error("CLUSTERDOWN There is no known leader. Try again shortly."))
     let info = try #require(try await cluster.execute(1, "CLUSTER", "INFO").text)
     #expect(info.hasPrefix("cluster_state:fail\r\n"))
     let status = try await cluster.status(1)

@@ -3,7 +3,7 @@ import Testing
 
 @testable import Server
 
-/// A value in the protocol of Redis arrives as it was sent, and what is none is refused.
+/// Tests RESP encoding and parsing.
 @Suite(.concurrent) struct RedisReaderTests {
   private static let values: [RedisValue] = [
     .command([Array("SET".utf8), [], [0, 13, 10, 255]]), .ok, .error("ERR it is so"), .integer(-7),
@@ -13,7 +13,7 @@ import Testing
   private static let stream = values.flatMap(\.bytes)
 
   @Test(arguments: 1...stream.count)
-  func `values arrive whole, in whatever pieces they come`(_ size: Int) throws {
+  func `values are parsed regardless of chunk size`(_ size: Int) throws {
     var reader = RedisReader()
     var values: [RedisValue] = []
     for start in stride(from: 0, to: Self.stream.count, by: size) {
@@ -27,22 +27,22 @@ import Testing
   private static let invalidInputs: [(String, String)] = [
     ("PING\r\n", "expected '*', got 'P'"), ("\r\n", "expected '*', got ''"),
     ("*x\r\n", "invalid multibulk length"), ("*\r\n", "invalid multibulk length"),
-    ("*1025\r\n", "invalid multibulk length: a command has at most 1024 words"),
+    ("*1025\r\n", "invalid multibulk length: a command can't exceed 1024 arguments"),
     ("*99999999999999999999\r\n", "invalid multibulk length"),
-    ("*1\r\n$1048577\r\n", "invalid bulk length: a value has at most 1048576 bytes"),
-    ("*1\r\n$-2\r\n", "invalid bulk length: a value has at most 1048576 bytes"),
-    ("$1 \r\n", "invalid bulk length"), ("$1\r\nabc", "a value is longer than its length says"),
+    ("*1\r\n$1048577\r\n", "invalid bulk length: a value can't exceed 1048576 bytes"),
+    ("*1\r\n$-2\r\n", "invalid bulk length: a value can't exceed 1048576 bytes"),
+    ("$1 \r\n", "invalid bulk length"), ("$1\r\nabc", "a value is longer than its declared length"),
     ("*1\n", "a line ends without CR"),
     (
       String(repeating: "*1\r\n", count: 9),
-      "invalid multibulk length: a command has at most 1024 words"
+      "invalid multibulk length: a command can't exceed 1024 arguments"
     ),
     ("+" + String(repeating: "x", count: 5_000), "a line is too long"),
   ]
 
   @Test(arguments: invalidInputs.indices)
-  func `what is wrong is refused with its reason, as soon as it is seen`(_ number: Int) {
-    let (text, reason) = Self.invalidInputs[number]
+  func `malformed input is rejected as soon as it's detected`(_ index: Int) {
+    let (text, reason) = Self.invalidInputs[index]
     for size in [1, text.utf8.count] {
       #expect(throws: MalformedDataError(reason)) {
         var reader = RedisReader()
@@ -54,91 +54,91 @@ import Testing
     }
   }
 
-  @Test func `a command may have a key and two large values, and no more`() throws {
+  @Test func `a command can hold a key and two large values, but not three`() throws {
     let large = [UInt8](repeating: 32, count: 1 << 20)
-    let whole = RedisValue.command([[1], large, large])
+    let command = RedisValue.command([[1], large, large])
     var reader = RedisReader()
-    for start in stride(from: 0, to: whole.bytes.count, by: 1 << 18) {
-      reader.add(whole.bytes[start...].prefix(1 << 18))
+    for start in stride(from: 0, to: command.bytes.count, by: 1 << 18) {
+      reader.add(command.bytes[start...].prefix(1 << 18))
     }
-    #expect(try reader.next() == whole)
+    #expect(try reader.next() == command)
     reader.add(RedisValue.command([large, large, large]).bytes)
-    #expect(throws: MalformedDataError("invalid bulk length: a command has at most 2162688 bytes"))
+    #expect(throws: MalformedDataError("invalid bulk length: a command can't exceed 2162688 bytes"))
     {
       try reader.next()
     }
   }
 
   @Test(arguments: 1...8 as ClosedRange<UInt64>)
-  func `no bytes make the reader trap`(_ seed: UInt64) {
-    var chance = SplitMix64(seed)
+  func `no input crashes the reader`(_ seed: UInt64) {
+    var rng = SplitMix64(seed)
     for _ in 0..<Fuzz.inputs / 8 {
       var reader = RedisReader()
-      for _ in 0...chance.int(below: 3) {
-        reader.add(FuzzTests.mutate(Self.stream, &chance))
+      for _ in 0...rng.int(below: 3) {
+        reader.add(FuzzTests.mutate(Self.stream, &rng))
         while let value = try? reader.next() { #expect(value.bytes.count > 2) }
       }
     }
   }
 
-  @Test func `clients of version 3 get maps, and their own sign for no value`() {
+  @Test func `RESP3 has its own encodings for maps and null`() {
     let value = RedisValue.map([.text("a"), .null])
-    var three: [UInt8] = []
-    value.write(to: &three, version: 3)
-    #expect(String(decoding: three, as: UTF8.self) == "%1\r\n$1\r\na\r\n_\r\n")
+    var resp3: [UInt8] = []
+    value.write(to: &resp3, version: 3)
+    #expect(String(decoding: resp3, as: UTF8.self) == "%1\r\n$1\r\na\r\n_\r\n")
     #expect(String(decoding: value.bytes, as: UTF8.self) == "*2\r\n$1\r\na\r\n$-1\r\n")
   }
 
-  @Test func `an error stays on its line, whatever a client has sent`() {
+  @Test func `client input can't add line breaks to an error`() {
     let value = RedisValue.error("ERR unknown command 'a\r\n+OK\n'")
     #expect(String(decoding: value.bytes, as: UTF8.self) == "-ERR unknown command 'a +OK '\r\n")
   }
 
-  /// From the specification of Redis clusters, and from a real server.
+  /// The expected slots come from the Redis Cluster specification and from a real server.
   @Test(arguments: [
     ("123456789", 0x31C3), ("colour", 9_502), ("a{colour}b", 9_502), ("{colour}{x}", 9_502),
   ])
-  func `a key is in the slot in which every client looks for it`(_ key: String, _ slot: Int) {
+  func `keys hash to the same slots as in Redis`(_ key: String, _ slot: Int) {
     #expect(HashSlot.slot(forKey: Array(key.utf8)) == slot)
   }
 
-  @Test func `braces without anything between them are no tag`() {
+  @Test func `empty or unmatched braces aren't a hash tag`() {
     let slots = ["{}a", "{}b", "{a", "}{b"].map { HashSlot.slot(forKey: Array($0.utf8)) }
     #expect(Set(slots).count == 4)
   }
 }
 
-/// Keys and values are bytes to clients, and texts to the store.
+/// Tests the encoding of arbitrary bytes as strings.
 @Suite(.concurrent) struct BinarySafeStringTests {
-  /// Each of these is another key to a client.
+  /// Keys that a Redis client considers distinct.
   private static let distinctKeys: [[UInt8]] = [
     [], Array("colour".utf8), Array("zwölf 日本語 🎈".utf8), [0], [13, 10], [255], [254],
     [0xC3], [0xC3, 0x28], [0xE2, 0x82], [0xED, 0xA0, 0x80], [0xC0, 0x80],
-    // "é" as one sign and as two; the sign for Ångström, and the letter.
+    // "é" composed and decomposed, then the angstrom sign and the letter Å.
     Array("\u{E9}".utf8), Array("e\u{301}".utf8), Array("\u{212B}".utf8), Array("\u{C5}".utf8),
-    // What stands for bytes here, sent by a client.
+    // The escape scalars themselves.
     Array("\u{10FEFF}".utf8), Array("\u{10FEC3}".utf8), Array("a\u{10FE80}".utf8),
   ]
 
-  @Test func `bytes come back as they were, and other bytes are another text`() {
+  @Test func `distinct keys stay distinct and survive a round trip`() {
     for bytes in Self.distinctKeys {
       #expect(BinarySafeString.decode(BinarySafeString.encode(bytes)) == bytes)
     }
     #expect(Set(Self.distinctKeys.map(BinarySafeString.encode)).count == Self.distinctKeys.count)
   }
 
-  @Test func `a text stays as a person can read it`() {
+  @Test func `ordinary text is stored unchanged`() {
     for text in ["colour", "zwölf 日本語 🎈", "100 %"] {
       #expect(BinarySafeString.encode(Array(text.utf8)) == text)
     }
   }
 
   @Test(arguments: 1...8 as ClosedRange<UInt64>)
-  func `whatever a client sends comes back`(_ seed: UInt64) {
-    var chance = SplitMix64(seed)
+  func `random bytes survive a round trip`(_ seed: UInt64) {
+    var rng = SplitMix64(seed)
     for _ in 0..<Fuzz.inputs / 80 {
-      let start = Self.distinctKeys[chance.int(below: Self.distinctKeys.count)]
-      let bytes = start + (0..<chance.int(below: 6)).map { _ in UInt8(chance.int(below: 256)) }
+      let start = Self.distinctKeys[rng.int(below: Self.distinctKeys.count)]
+      let bytes = start + (0..<rng.int(below: 6)).map { _ in UInt8(rng.int(below: 256)) }
       #expect(BinarySafeString.decode(BinarySafeString.encode(bytes)) == bytes)
     }
   }

@@ -4,7 +4,7 @@ import Testing
 
 @testable import Server
 
-/// The host's own files keep a log that begins after a snapshot.
+/// Tests the write-ahead log together with its snapshot file.
 @Suite(.concurrent) struct CompactedLogTests {
   private let scratch: ScratchFolder
 
@@ -12,7 +12,7 @@ import Testing
 
   private func open() throws -> WriteAheadLog { try WriteAheadLog(scratch.folder, of: 1) }
 
-  /// A snapshot that ends with an entry of term 2, unless `base` is 0, and entries of these terms.
+  /// Returns a state with entries of these terms, after a term 2 snapshot unless `base` is 0.
   private func state(after base: LogIndex, _ terms: [Term]) -> PersistentState {
     let entries = terms.map { LogEntry(term: $0, command: "put x 1") }
     let snapshot = Snapshot(
@@ -22,7 +22,7 @@ import Testing
       snapshot: base == 0 ? nil : snapshot)
   }
 
-  @Test(arguments: 1...5) func `what was saved is found again`(saves: Int) throws {
+  @Test(arguments: 1...5) func `the saved state is recovered`(saves: Int) throws {
     let states = [
       state(after: 0, [1, 2, 2]), state(after: 2, [2]), state(after: 2, [3, 3]),
       state(after: 100, []), state(after: 100, [4]),
@@ -35,18 +35,18 @@ import Testing
   }
 
   @Test(arguments: [([1, 2, 3], [3]), ([1, 1, 1], []), ([1], [])] as [([Term], [Term])])
-  func `after a crash between the two files, what fits the snapshot is left`(
-    old: [Term], left: [Term]
+  func `after a crash between the two writes, only entries that match the snapshot remain`(
+    old: [Term], left remaining: [Term]
   ) throws {
     try open().save(state(after: 0, old))
     try state(after: 2, []).snapshot?.store(in: scratch.folder)
-    #expect(try open().state == state(after: 2, left))
-    try open().save(state(after: 2, left + [4]))
-    #expect(try open().state == state(after: 2, left + [4]))
+    #expect(try open().state == state(after: 2, remaining))
+    try open().save(state(after: 2, remaining + [4]))
+    #expect(try open().state == state(after: 2, remaining + [4]))
   }
 
   @Test(arguments: ["snapshot", "log"], [true, false])
-  func `a file that is lost or damaged is an error`(name: String, isLost: Bool) throws {
+  func `a missing or corrupt file is an error`(name: String, isLost: Bool) throws {
     try open().save(state(after: 100, []))
     let file = scratch.folder.appendingPathComponent(name)
     var bytes = try Data(contentsOf: file)

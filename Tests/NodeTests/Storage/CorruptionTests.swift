@@ -5,11 +5,11 @@ import Testing
 
 @testable import Server
 
-/// A crash may cut the last write short; nothing else may be wrong with a log file.
+/// Tests that recovery tolerates a torn final write and rejects every other kind of corruption.
 @Suite(.concurrent) struct CorruptionTests {
   private let scratch: ScratchFolder
   private let bytes: [UInt8]
-  /// How long the file was after each save.
+  /// The file's size after each save.
   private let ends: [Int]
   private let history = StateHistory.small
 
@@ -20,23 +20,23 @@ import Testing
     #expect(bytes.count == ends.last)
   }
 
-  /// What had been saved when the file was so long.
+  /// Returns the state that was durable when the file had this size.
   private func state(at size: Int) -> PersistentState {
     let saves = ends.prefix { $0 <= size }.count
     return saves == 0 ? PersistentState() : history.states[saves - 1]
   }
 
-  @Test func `cut at every byte, the file holds all saves that were over by then`() throws {
+  @Test func `a file truncated at any byte keeps every completed save`() throws {
     for size in 0...bytes.count {
       try scratch.write(bytes[..<size])
       let file = try WriteAheadLog(scratch.folder, of: 1)
-      #expect(file.state == state(at: size), "cut at \(size)")
-      let isWhole = size <= ParsedLog.headerSize || ends.contains(size)
-      #expect((file.repairNotice == nil) == isWhole, "cut at \(size)")
+      #expect(file.state == state(at: size), "truncated at \(size)")
+      let isComplete = size <= ParsedLog.headerSize || ends.contains(size)
+      #expect((file.repairNotice == nil) == isComplete, "truncated at \(size)")
     }
   }
 
-  @Test func `after a repair the server goes on, and the repair is reported once`() throws {
+  @Test func `a repaired log accepts new saves, and the repair is reported once`() throws {
     let end = ends[4]
     for size in [end - 1, end - 20, ends[3] + 1] {
       try scratch.write(bytes[..<size])
@@ -45,9 +45,8 @@ import Testing
         let file = try WriteAheadLog(scratch.folder, of: 1)
         #expect(
           file.repairNotice
-            == "The last write to \(scratch.log.path) was cut short by a crash; its "
-            + "\(size - ends[3]) bytes were removed. No message that depends on them had left the "
-            + "server.")
+            == "Discarded a torn write of \(size - ends[3]) bytes at the end of "
+            + "\(scratch.log.path). The server never sent a message that depended on it.")
         state.log.append(contentsOf: entries(9, "after the repair"))
         try file.save(state)
       }
@@ -57,7 +56,7 @@ import Testing
     }
   }
 
-  @Test func `sectors of the last write that never reached the disk are a torn tail`() throws {
+  @Test func `an unwritten sector in the last frame counts as a torn write`() throws {
     var state = PersistentState(currentTerm: 3, votedFor: 1)
     state.log.append(contentsOf: entries(3, "before"))
     let long = Command(String(repeating: "abcdefgh", count: 500))
@@ -75,7 +74,7 @@ import Testing
     for sector in 0...(after.count / 512) {
       let range = max(before, sector * 512)..<min(after.count, (sector + 1) * 512)
       var torn = after
-      for place in range { torn[place] = 0 }
+      for offset in range { torn[offset] = 0 }
       try scratch.write(torn)
       let file = try WriteAheadLog(scratch.folder, of: 1)
       #expect(file.state == state, "sector \(sector)")
@@ -83,38 +82,40 @@ import Testing
     }
   }
 
-  @Test func `a flipped bit is found, wherever it is`() throws {
-    for place in bytes.indices {
+  @Test func `a flipped bit is detected anywhere in the file`() throws {
+    for offset in bytes.indices {
       for bit in 0..<8 {
         var flipped = bytes
-        flipped[place] ^= 1 << UInt8(bit)
-        #expect(throws: StorageError.self, "byte \(place), bit \(bit)") {
+        flipped[offset] ^= 1 << UInt8(bit)
+        #expect(throws: StorageError.self, "byte \(offset), bit \(bit)") {
           try ParsedLog(flipped, of: 1, path: "log")
         }
       }
     }
   }
 
-  @Test func `damage is named with its file and its place, and nothing is changed`() throws {
-    let place = ends[2] + 3
-    var damaged = bytes
-    damaged[place] ^= 0x10
-    try scratch.write(damaged)
+  @Test func `corruption is reported with the path and offset, and the file is left unchanged`()
+    throws
+  {
+    let offset = ends[2] + 3
+    var corrupted = bytes
+    corrupted[offset] ^= 0x10
+    try scratch.write(corrupted)
     #expect(
       throws: StorageError.corrupt(
-        file: scratch.log.path, offset: ends[2], reason: "a checksum is wrong")
+        file: scratch.log.path, offset: ends[2], reason: "checksum mismatch")
     ) { try WriteAheadLog(scratch.folder, of: 1) }
-    #expect(try scratch.bytes() == damaged)
+    #expect(try scratch.bytes() == corrupted)
   }
 
-  @Test func `a frame in another's place is damage`() throws {
+  @Test func `a frame at the wrong offset counts as corruption`() throws {
     let swapped = bytes[..<ends[0]] + bytes[ends[1]..<ends[2]] + bytes[ends[0]..<ends[1]]
     #expect(throws: StorageError.self) {
       try ParsedLog(Array(swapped), of: 1, path: "log")
     }
   }
 
-  @Test func `right checksums do not make nonsense right`() throws {
+  @Test func `invalid changes are rejected even if their checksums match`() throws {
     let header = ParsedLog.header(of: 1)
     let nonsense: [[Change]] = [
       [.entries([], after: 1)], [.entries([], after: -1)], [.entries(entries(1, "a"), after: 1)],
@@ -125,41 +126,41 @@ import Testing
     }
   }
 
-  @Test func `a client's command that looks like a frame is none`() throws {
-    // A frame as it would stand further down, inside a command whose own frame is then torn.
+  @Test func `a client's command can't pass for a frame`() throws {
+    // A frame embedded in a command ends up at a different offset than it was encoded for.
     let inner = WALFrame.encode([.entries([], after: 0)], at: 0)
     #expect(inner.count < 40)
     guard case .valid = WALFrame.parse(at: 0, in: inner) else {
-      Issue.record("a frame is whole where it was written")
+      Issue.record("a frame must be valid at its own offset")
       return
     }
     let moved = [0] + inner
     guard case .invalidHeader = WALFrame.parse(at: 1, in: moved) else {
-      Issue.record("and nowhere else")
+      Issue.record("a frame must be invalid at any other offset")
       return
     }
   }
 
   @Test(arguments: 1...10 as ClosedRange<UInt64>)
-  func `no file makes the reader trap`(_ seed: UInt64) {
-    var chance = SplitMix64(seed)
+  func `no file crashes the parser`(_ seed: UInt64) {
+    var rng = SplitMix64(seed)
     for _ in 0..<2_000 {
       var file = bytes
-      switch chance.int(below: 3) {
+      switch rng.int(below: 3) {
       case 0: file = ParsedLog.header(of: 1)
-      case 1: file.removeLast(chance.int(below: file.count))
+      case 1: file.removeLast(rng.int(below: file.count))
       default: break
       }
-      for _ in 0...chance.int(below: 8) where !file.isEmpty {
-        switch chance.int(below: 3) {
-        case 0: file[chance.int(below: file.count)] = UInt8(chance.int(below: 256))
-        case 1: file.insert(UInt8(chance.int(below: 256)), at: chance.int(below: file.count))
-        default: file += (0..<chance.int(below: 40)).map { _ in UInt8(chance.int(below: 256)) }
+      for _ in 0...rng.int(below: 8) where !file.isEmpty {
+        switch rng.int(below: 3) {
+        case 0: file[rng.int(below: file.count)] = UInt8(rng.int(below: 256))
+        case 1: file.insert(UInt8(rng.int(below: 256)), at: rng.int(below: file.count))
+        default: file += (0..<rng.int(below: 40)).map { _ in UInt8(rng.int(below: 256)) }
         }
       }
-      // Either it is read, and then as one of the states that were saved, or it is refused.
-      guard let reading = try? ParsedLog(file, of: 1, path: "log") else { continue }
-      #expect(([PersistentState()] + history.states).contains(reading.state))
+      // The file must either be rejected or yield one of the saved states.
+      guard let parsed = try? ParsedLog(file, of: 1, path: "log") else { continue }
+      #expect(([PersistentState()] + history.states).contains(parsed.state))
     }
   }
 }

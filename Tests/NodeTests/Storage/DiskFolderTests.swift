@@ -5,7 +5,7 @@ import Testing
 
 @testable import Server
 
-/// The folder of a server that saves by itself.
+/// Tests the folder of a server that manages its own files.
 @Suite(.concurrent) struct DiskFolderTests {
   private let scratch: ScratchFolder
   private let losses = Locked<[String]>([])
@@ -14,15 +14,15 @@ import Testing
   init() throws { scratch = try ScratchFolder() }
 
   private func open(_ owner: String = "S1", losesPower: Bool = false) throws -> DiskFolder {
-    let tell = { [losses] (sentence: String) in losses.withLock { $0.append(sentence) } }
-    return try DiskFolder(scratch.folder, of: owner, onDataLoss: losesPower ? tell : nil) {
+    let onDataLoss = { [losses] (message: String) in losses.withLock { $0.append(message) } }
+    return try DiskFolder(scratch.folder, of: owner, onDataLoss: losesPower ? onDataLoss : nil) {
       [failures] error in failures.withLock { $0.append("\(error)") }
     }
   }
 
-  /// Opens the folder again. The thread that served it last may hold it for another moment.
+  /// Reopens the folder, waiting for the previous worker thread to release its lock.
   private func reopen(_ owner: String = "S1", losesPower: Bool = false) async throws -> DiskFolder {
-    try await eventually("a folder that is let go") {
+    try await eventually("the folder to be unlocked") {
       do {
         return try open(owner, losesPower: losesPower)
       } catch StorageError.inUse {
@@ -31,7 +31,7 @@ import Testing
     }
   }
 
-  /// What is in each file, once the power has failed on all that `body` did.
+  /// Runs `body`, simulates a power failure, and returns the contents of each file.
   private func filesAfterPowerFailure(
     _ body: (DiskFolder) async throws -> Void
   ) async throws -> [String: String] {
@@ -45,7 +45,7 @@ import Testing
     return files
   }
 
-  @Test func `a file is written at its end, cut and replaced`() async throws {
+  @Test func `files can be appended to, truncated, and replaced`() async throws {
     let folder = try open()
     #expect(try await folder.read("log") == nil)
     try await folder.append([1, 2, 3], to: "log")
@@ -67,7 +67,7 @@ import Testing
     #expect(folder.statistics.fsyncs == 1)
   }
 
-  /// Calls as a server makes them that does not wait for one before the next.
+  /// Issues appends without waiting for earlier ones, as a server may.
   private actor Caller {
     var calls: UInt8 = 0
 
@@ -82,7 +82,7 @@ import Testing
     }
   }
 
-  @Test func `calls take effect in their order, also where none waits for another`() async throws {
+  @Test func `concurrent operations take effect in call order`() async throws {
     let folder = try open()
     for _ in 1...20 {
       try await folder.cut("log", to: 0)
@@ -92,7 +92,7 @@ import Testing
   }
 
   @Test(arguments: ["", "a/b", "..", ".", ".owner", "/etc/hosts", "a\0b"])
-  func `a name is a plain name`(_ name: String) async throws {
+  func `invalid file names are rejected`(_ name: String) async throws {
     let folder = try open()
     await #expect(throws: StorageError.invalidFileName(name)) {
       try await folder.append([1], to: name)
@@ -100,7 +100,7 @@ import Testing
     #expect(folder.hasFailed)
   }
 
-  @Test func `after a failure the folder does nothing any more, and the host knows`() async throws {
+  @Test func `after a failure, every operation fails and the host is notified once`() async throws {
     let folder = try open()
     try await folder.append([1], to: "log")
     let path = scratch.folder.appendingPathComponent("none").path
@@ -112,10 +112,10 @@ import Testing
       try await folder.append([2], to: "log")
     }
     #expect(try scratch.bytes() == [1])
-    #expect(failures.withLock { $0 } == ["There is no file \(path)."])
+    #expect(failures.withLock { $0 } == ["\(path) doesn't exist."])
   }
 
-  @Test func `a server has so many files and no more`() async throws {
+  @Test func `the number of files is limited`() async throws {
     let folder = try open()
     for number in 1...DiskFolder.maxFileCount { try await folder.cut("\(number)", to: 0) }
     await #expect(throws: StorageError.tooManyFiles(folder: scratch.folder.path)) {
@@ -123,7 +123,7 @@ import Testing
     }
   }
 
-  @Test func `a folder has one server, and nothing else in it`() async throws {
+  @Test func `a folder belongs to one server and must start out empty`() async throws {
     do {
       let folder = try open()
       try await folder.append([1], to: "log")
@@ -131,35 +131,35 @@ import Testing
     }
     _ = try await reopen()
     await #expect(
-      throws: StorageError.wrongFolderOwner(folder: scratch.folder.path, owner: "S1", asked: "S2")
+      throws: StorageError.wrongFolderOwner(folder: scratch.folder.path, owner: "S1", opener: "S2")
     ) { try await reopen("S2") }
     let other = try ScratchFolder()
     _ = try WriteAheadLog(other.folder, of: 1)
     let bytes = try other.bytes()
-    #expect(throws: StorageError.foreignFile(file: other.log.path, asked: "S1")) {
+    #expect(throws: StorageError.foreignFile(file: other.log.path, opener: "S1")) {
       try DiskFolder(other.folder, of: "S1") { _ in }
     }
     #expect(try other.bytes() == bytes)
   }
 
   @Test(arguments: [
-    (Damage(at: 7, "a reason") as any Error, "is damaged at byte 7: a reason."),
-    (Gap(after: 3, before: 5), "the log ends at index 3, and goes on at index 5."),
+    (Damage(at: 7, "a reason") as any Error, "is corrupt at byte 7: a reason."),
+    (Gap(after: 3, before: 5), "the log ends at index 3 but resumes at index 5."),
   ])
-  func `what the server's code found wrong is told with the file`(
-    _ error: any Error, _ sentence: String
+  func `an error from the server's code is reported with the file's path`(
+    _ error: any Error, _ message: String
   ) async throws {
     let folder = try open()
     try await folder.append([1], to: "log")
     _ = try await folder.read("log")
     folder.fail(error)
-    let told = try #require(failures.withLock { $0.first })
-    #expect(told.contains(scratch.log.path) && told.contains(sentence), "\(told)")
+    let logged = try #require(failures.withLock { $0.first })
+    #expect(logged.contains(scratch.log.path) && logged.contains(message), "\(logged)")
   }
 
-  // MARK: - Power cuts
+  // MARK: - Power failures
 
-  @Test func `a power cut keeps what was synced, and tears what was not`() async throws {
+  @Test func `a power failure keeps synced data and tears the rest`() async throws {
     let files = try await filesAfterPowerFailure { folder in
       try await folder.append(Array("synced".utf8), to: "log")
       try await folder.sync("log")
@@ -168,10 +168,10 @@ import Testing
     }
     #expect(files == ["log": "syncedlo"])
     #expect(
-      losses.withLock { $0 } == ["A power cut took 2 bytes of log that were not synced."])
+      losses.withLock { $0 } == ["A power failure lost 2 unsynced bytes of log."])
   }
 
-  @Test func `what was cut off does not come back`() async throws {
+  @Test func `truncated data doesn't reappear after a power failure`() async throws {
     let files = try await filesAfterPowerFailure { folder in
       try await folder.append(Array("synced".utf8), to: "log")
       try await folder.sync("log")
@@ -182,7 +182,7 @@ import Testing
     #expect(files == ["log": "sy12"])
   }
 
-  @Test func `a new file needs its folder synced`() async throws {
+  @Test func `a new file is lost unless its folder is synced`() async throws {
     let files = try await filesAfterPowerFailure { folder in
       try await folder.append(Array("old".utf8), to: "log")
       try await folder.sync("log")
@@ -194,7 +194,7 @@ import Testing
   }
 
   @Test(arguments: [false, true])
-  func `a new name needs its folder synced`(_ isSynced: Bool) async throws {
+  func `a rename is lost unless its folder is synced`(_ isSynced: Bool) async throws {
     let files = try await filesAfterPowerFailure { folder in
       try await folder.append(Array("old".utf8), to: "log")
       try await folder.sync("log")

@@ -5,7 +5,7 @@ import Testing
 
 @testable import Server
 
-/// Many saves share one fsync, and none is reported as done that is not on the disk.
+/// Tests that saves share fsyncs and complete only once they're durable.
 @Suite(.concurrent) struct GroupCommitterTests {
   private let scratch: ScratchFolder
 
@@ -15,52 +15,52 @@ import Testing
     GroupCommitter(try WriteAheadLog(scratch.folder, of: 1))
   }
 
-  /// What the file holds at this moment.
+  /// Returns the state that's currently in the file.
   private func read() throws -> PersistentState {
     try ParsedLog(scratch.bytes(), of: 1, path: "log").state
   }
 
-  @Test func `when a save returns, the file holds it`() async throws {
-    let saver = try makeCommitter()
+  @Test func `a save is in the file when it completes`() async throws {
+    let committer = try makeCommitter()
     for state in StateHistory.random(50, seed: 4).states {
-      try await saver.save(state)
+      try await committer.save(state)
       #expect(try read() == state)
     }
   }
 
-  @Test func `a state that is on the disk costs nothing`() async throws {
-    let saver = try makeCommitter()
+  @Test func `saving an unchanged state completes immediately without an fsync`() async throws {
+    let committer = try makeCommitter()
     let state = StateHistory.small.states[3]
-    try await saver.save(state)
-    #expect(saver.statistics.fsyncs == 1)
-    try await saver.save(state)
-    #expect(saver.statistics.fsyncs == 1)
+    try await committer.save(state)
+    #expect(committer.statistics.fsyncs == 1)
+    try await committer.save(state)
+    #expect(committer.statistics.fsyncs == 1)
     let isDone = Locked(false)
-    saver.save(state) { _ in isDone.withLock { $0 = true } }
+    committer.save(state) { _ in isDone.withLock { $0 = true } }
     #expect(isDone.withLock { $0 })
   }
 
-  @Test func `many savers share an fsync, and each finds its entries in the file`() async throws {
-    let saver = try makeCommitter()
+  @Test func `concurrent saves share fsyncs, and each is durable when it completes`() async throws {
+    let committer = try makeCommitter()
     let count = 2_000
     let states = Locked(PersistentState(currentTerm: 1))
     let path = scratch.log.path
     await withTaskGroup(of: Void.self) { group in
       for number in 1...count {
         group.addTask {
-          await withCheckedContinuation { (waiting: CheckedContinuation<Void, Never>) in
-            // The lock stands for the visit of a server: states are saved in their order.
+          await withCheckedContinuation { (continuation: CheckedContinuation<Void, Never>) in
+            // The lock stands in for the server's actor isolation, which keeps saves in order.
             states.withLock { state in
               state.log.append(LogEntry(term: 1, command: Command("\(number)")))
               let last = state.log.lastIndex
-              saver.save(state) { error in
+              committer.save(state) { error in
                 #expect(error == nil)
                 if number % 200 == 0 {
                   let bytes = FileManager.default.contents(atPath: path).map(Array.init) ?? []
                   let saved = try? ParsedLog(bytes, of: 1, path: path).state.log.lastIndex
                   #expect(saved ?? 0 >= last)
                 }
-                waiting.resume()
+                continuation.resume()
               }
             }
           }
@@ -68,28 +68,27 @@ import Testing
       }
     }
     #expect(try read().log.lastIndex == LogIndex(count))
-    #expect(saver.statistics.fsyncs < count)
-    #expect(saver.statistics.saves == count)
+    #expect(committer.statistics.fsyncs < count)
+    #expect(committer.statistics.saves == count)
   }
 
   #if os(Linux)
-    /// A log on a disk that has no room left.
     private func logOnFullDisk() throws -> sending WriteAheadLog {
       let lock = try #require(try FileLock(scratch.folder.appendingPathComponent("lock")))
       let disk = try DurableFile(URL(fileURLWithPath: "/dev/full"))
       return WriteAheadLog(disk, size: 20, holding: PersistentState(), lock: lock)
     }
 
-    @Test func `a full disk fails every save from then on, with a sentence`() async throws {
-      let saver = GroupCommitter(try logOnFullDisk())
+    @Test func `a full disk fails every save with a clear message`() async throws {
+      let committer = GroupCommitter(try logOnFullDisk())
       for state in StateHistory.small.states.prefix(3) {
-        let error = await #expect(throws: SystemError.self) { try await saver.save(state) }
-        #expect("\(error!)" == "There is no room left on the disk (writing /dev/full).")
+        let error = await #expect(throws: SystemError.self) { try await committer.save(state) }
+        #expect("\(error!)" == "The disk is full (writing /dev/full).")
       }
-      #expect(saver.statistics.fsyncs == 0)
+      #expect(committer.statistics.fsyncs == 0)
     }
 
-    @Test func `a log on a full disk is not begun`() throws {
+    @Test func `a log can't be created on a full disk`() throws {
       try FileManager.default.createSymbolicLink(
         atPath: scratch.folder.appendingPathComponent("log.new").path,
         withDestinationPath: "/dev/full")
@@ -100,11 +99,12 @@ import Testing
 }
 
 extension GroupCommitter {
-  /// Saves `state`, and returns once it is on the disk.
+  /// Saves `state` and returns once it's durable.
   fileprivate func save(_ state: PersistentState) async throws {
-    try await withCheckedThrowingContinuation { (waiting: CheckedContinuation<Void, any Error>) in
+    try await withCheckedThrowingContinuation {
+      (continuation: CheckedContinuation<Void, any Error>) in
       save(state) { error in
-        if let error { waiting.resume(throwing: error) } else { waiting.resume() }
+        if let error { continuation.resume(throwing: error) } else { continuation.resume() }
       }
     }
   }

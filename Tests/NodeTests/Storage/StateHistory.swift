@@ -3,16 +3,16 @@ import Raft
 
 @testable import Server
 
-/// Entries of `term` with these commands.
+/// Returns one entry in `term` for each command.
 func entries(_ term: Int, _ commands: String...) -> [LogEntry] {
   commands.map { LogEntry(term: Term(term), command: Command($0)) }
 }
 
-/// What a server's persistent state was, save by save.
+/// A sequence of persistent states, one per save.
 struct StateHistory {
   var states: [PersistentState] = []
 
-  /// Promises, entries, truncations and several of them in one save, long commands and short ones.
+  /// A short history with votes, appends, truncations, and a save that combines all three.
   static let small: StateHistory = {
     var history = StateHistory()
     var state = PersistentState()
@@ -39,21 +39,21 @@ struct StateHistory {
     return history
   }()
 
-  /// As many saves, drawn by chance.
+  /// Returns a history of random saves.
   static func random(_ saves: Int, seed: UInt64) -> StateHistory {
-    var chance = SplitMix64(seed)
+    var rng = SplitMix64(seed)
     var history = StateHistory()
     var state = PersistentState()
     for _ in 0..<saves {
-      switch chance.int(below: 6) {
+      switch rng.int(below: 6) {
       case 0:
-        state.currentTerm = Term(state.currentTerm.number + 1 + chance.int(below: 3))
-        state.votedFor = chance.int(below: 2) == 0 ? nil : ServerID(1 + chance.int(below: 5))
+        state.currentTerm = Term(state.currentTerm.number + 1 + rng.int(below: 3))
+        state.votedFor = rng.int(below: 2) == 0 ? nil : ServerID(1 + rng.int(below: 5))
       case 1:
-        state.log.truncate(after: LogIndex(chance.int(below: state.log.lastIndex.number + 1)))
+        state.log.truncate(after: LogIndex(rng.int(below: state.log.lastIndex.number + 1)))
       default:
-        for _ in 0...chance.int(below: 5) {
-          let text = String(repeating: "\(chance.int(below: 10))", count: chance.int(below: 60))
+        for _ in 0...rng.int(below: 5) {
+          let text = String(repeating: "\(rng.int(below: 10))", count: rng.int(below: 60))
           state.log.append(LogEntry(term: state.currentTerm, command: Command(text)))
         }
       }
@@ -62,7 +62,7 @@ struct StateHistory {
     return history
   }
 
-  /// Saves everything in a folder, and tells how long the file was after each save.
+  /// Saves every state in `folder` and returns the file's size after each save.
   func save(in folder: URL) throws -> [Int] {
     let file = try WriteAheadLog(folder, of: 1)
     return try states.map { state in

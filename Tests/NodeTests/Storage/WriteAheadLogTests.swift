@@ -4,7 +4,6 @@ import Testing
 
 @testable import Server
 
-/// What a server has saved, it finds again.
 @Suite(.concurrent) struct WriteAheadLogTests {
   private let scratch: ScratchFolder
 
@@ -14,13 +13,13 @@ import Testing
     try WriteAheadLog(scratch.folder, of: id)
   }
 
-  @Test func `a new folder holds the state of a new server`() throws {
+  @Test func `a new folder yields the initial state`() throws {
     let folder = scratch.folder.appendingPathComponent("a/b")
     #expect(try WriteAheadLog(folder, of: 1).state == PersistentState())
     #expect(try WriteAheadLog(folder, of: 1).state == PersistentState())
   }
 
-  @Test func `after every save the file holds the state`() throws {
+  @Test func `the state can be recovered after every save`() throws {
     for state in StateHistory.small.states {
       #expect(try open().save(state))
       #expect(try open().state == state)
@@ -28,7 +27,7 @@ import Testing
     }
   }
 
-  @Test func `nothing is written where nothing changed`() throws {
+  @Test func `nothing is written if nothing changed`() throws {
     let file = try open()
     let state = try #require(StateHistory.small.states.last)
     #expect(try file.save(state))
@@ -38,7 +37,7 @@ import Testing
     #expect(try scratch.bytes().count == size)
   }
 
-  @Test func `a save costs what has changed, not what the log holds`() throws {
+  @Test func `a save writes only the changes`() throws {
     let file = try open()
     var state = PersistentState(currentTerm: 1)
     state.log.append(contentsOf: (0..<1000).flatMap { entries(1, "put x \($0)") })
@@ -50,7 +49,7 @@ import Testing
   }
 
   @Test(arguments: 1...20 as ClosedRange<UInt64>)
-  func `truncations across many records, by chance`(_ seed: UInt64) throws {
+  func `random appends and truncations are recovered`(_ seed: UInt64) throws {
     let history = StateHistory.random(60, seed: seed)
     let file = try open()
     for (number, state) in history.states.enumerated() {
@@ -59,12 +58,12 @@ import Testing
     }
   }
 
-  /// What a copy of the file says: the folder itself is in use.
+  /// Parses the file directly, since the folder is locked.
   private func read() throws -> PersistentState {
     try ParsedLog(scratch.bytes(), of: 1, path: "log").state
   }
 
-  @Test func `a save too long for one frame is several`() throws {
+  @Test func `a large save is split into several frames`() throws {
     let long = Command(String(repeating: "x", count: 1_500_000))
     var state = PersistentState(currentTerm: 1)
     state.log.append(contentsOf: (0..<9).map { _ in LogEntry(term: 1, command: long) })
@@ -74,7 +73,7 @@ import Testing
     #expect(try open().state == state)
   }
 
-  @Test func `a file full of what is gone is written anew`() throws {
+  @Test func `a file that's mostly obsolete is rewritten`() throws {
     var state = PersistentState(currentTerm: 1)
     let long = Command(String(repeating: "x", count: 1_000_000))
     do {
@@ -96,52 +95,52 @@ import Testing
     #expect(try open().state == state)
   }
 
-  @Test func `a folder has one process at a time`() throws {
+  @Test func `only one process can open a folder at a time`() throws {
     let file = try open()
     #expect(throws: StorageError.inUse(folder: scratch.folder.path)) { try open() }
     withExtendedLifetime(file) {}
   }
 
-  @Test func `a folder has one server`() throws {
+  @Test func `another server's log is rejected`() throws {
     try open().save(StateHistory.small.states[1])
     #expect(
-      throws: StorageError.wrongLogOwner(file: scratch.log.path, owner: 1, asked: 2)
+      throws: StorageError.wrongLogOwner(file: scratch.log.path, owner: 1, opener: 2)
     ) { try open(2) }
   }
 
-  @Test func `another version's file is left alone`() throws {
+  @Test func `a log with an unknown version is rejected and left unchanged`() throws {
     let bytes = ParsedLog.header(of: 1, version: 7) + [1, 2, 3]
     try scratch.write(bytes)
     #expect(throws: StorageError.unknownVersion(file: scratch.log.path, version: 7)) { try open() }
     #expect(try scratch.bytes() == bytes)
   }
 
-  @Test func `what is no log is left alone`() throws {
+  @Test func `a file that isn't a log is rejected`() throws {
     try scratch.write(Array("Dear diary, today I have lost a leader.".utf8))
     #expect(throws: StorageError.notALog(file: scratch.log.path)) { try open() }
     try scratch.write(Array("Dear".utf8))
     #expect(throws: StorageError.notALog(file: scratch.log.path)) { try open() }
   }
 
-  @Test func `a folder that cannot be made is shown in a sentence`() throws {
+  @Test func `a folder that can't be created gets a clear error`() throws {
     try scratch.write([])
     let folder = scratch.log.appendingPathComponent("below")
     let error = #expect(throws: (any Error).self) { try WriteAheadLog(folder, of: 1) }
-    #expect("\(error!)" == "Not a directory (making the folder \(folder.path)).")
+    #expect("\(error!)" == "Not a directory (creating directory \(folder.path)).")
   }
 
-  @Test func `the sentences`() {
-    let damaged = StorageError.corrupt(file: "log", offset: 77, reason: "a checksum is wrong")
+  @Test func `storage errors have clear messages`() {
+    let corrupt = StorageError.corrupt(file: "log", offset: 77, reason: "checksum mismatch")
     #expect(
-      damaged.description
-        == "log is damaged at byte 77: a checksum is wrong. This is not the end of a write that a "
-        + "crash cut short, so the server does not start: it may have promised what it cannot "
-        + "read. Restore the file from a copy.")
+      corrupt.description
+        == "log is corrupt at byte 77: checksum mismatch. A torn write can't explain this, so the "
+        + "server won't start: it may have acknowledged data that it can no longer read. "
+        + "Restore the file from a backup.")
     #expect(
       StorageError.inUse(folder: "node-1").description
-        == "Another server is running in node-1. A folder belongs to one process at a time.")
+        == "Another server is running in node-1. Only one process can use a folder at a time.")
     #expect(
-      StorageError.wrongLogOwner(file: "log", owner: 1, asked: 2).description
-        == "log is the log of S1, and this server is S2. Give each server its own folder.")
+      StorageError.wrongLogOwner(file: "log", owner: 1, opener: 2).description
+        == "log belongs to S1, but this server is S2. Give each server its own folder.")
   }
 }

@@ -5,7 +5,6 @@ import Tracing
 
 @testable import Server
 
-/// A trace that is written while a node runs.
 @Suite(.concurrent) struct TraceFileTests {
   private let header = Trace.Header(chapter: 4, servers: 3, seed: nil, scenario: "S2")
 
@@ -14,7 +13,7 @@ import Tracing
 
   init() throws { scratch = try ScratchFolder() }
 
-  /// What stands there once so many events do.
+  /// Waits until the file holds at least `count` events, and returns the trace.
   private func trace(_ url: URL, of count: Int) async throws -> Trace {
     try await eventually("\(count) events") {
       let trace = try Trace(jsonLines: try Data(contentsOf: url))
@@ -22,7 +21,7 @@ import Tracing
     }
   }
 
-  @Test func `events stand there in the order of their times`() async throws {
+  @Test func `events are written in time order`() async throws {
     let file = try TraceFile(url, of: 2, header: header, since: 0)
     for number in 1...500 { file.add { Trace.Event(at: $0, .sent, 2, peer: 1, number: number) } }
     let trace = try await trace(url, of: 500)
@@ -32,31 +31,34 @@ import Tracing
     #expect(times == times.sorted() && times[0] > 0)
   }
 
-  @Test func `a trace that is full says so, and takes no more`() async throws {
+  @Test func `a trace that reaches its size limit ends with a notice`() async throws {
     let file = try TraceFile(url, of: 2, header: header, since: 0, maxBytes: 1_000)
     for _ in 1...100 { file.add { Trace.Event(at: $0, .crashed, 2) } }
-    let last = try await eventually("an end") {
+    let last = try await eventually("the final event") {
       let trace = try Trace(jsonLines: try Data(contentsOf: url))
       return trace.events.last.flatMap { $0.kind == .untold ? $0 : nil }
     }
-    #expect(last.sentence == "S2 tells no more of itself: its trace is 1000 bytes long")
+    #expect(last.sentence == "S2's trace ends here: it reached the limit of 1000 bytes")
     #expect(try Data(contentsOf: url).count < 1_200)
   }
 
-  @Test func `what the disk cannot keep up with ends a trace`() async throws {
+  @Test func `a trace ends if the disk can't keep up`() async throws {
     let file = try TraceFile(url, of: 2, header: header, since: 0, maxPendingEvents: 0)
     for _ in 1...3 { file.add { Trace.Event(at: $0, .crashed, 2) } }
     let trace = try await trace(url, of: 1)
     #expect(trace.events.map(\.kind) == [.untold])
     #expect(
-      trace.events[0].sentence == "S2 tells no more of itself: more happens than can be written")
+      trace.events[0].sentence
+        == "S2's trace ends here: events arrive faster than they can be written")
   }
 
-  @Test func `where no trace can be written, that is reported`() {
+  @Test func `an unwritable trace file is an error`() {
     let nowhere = URL(fileURLWithPath: "/nowhere/trace")
     #expect(
       throws: StorageError.failed(
-        "The trace /nowhere/trace cannot be written: the folder may be missing, or the disk full.")
+        "Couldn't write the trace /nowhere/trace. "
+          + "The folder may be missing or the disk may be full."
+      )
     ) { try TraceFile(nowhere, of: 2, header: header, since: 0) }
   }
 }

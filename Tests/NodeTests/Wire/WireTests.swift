@@ -5,10 +5,10 @@ import Testing
 
 @testable import Server
 
-/// A message arrives as it was sent, and bytes that are no message are refused.
+/// Tests the encoding and framing of peer messages.
 @Suite(.concurrent) struct WireTests {
   static let messages: [PeerMessage] = [
-    .hello(Hello(from: 1, to: 2, servers: 3)), .welcome, .rejection("S2 is not S3."),
+    .hello(Hello(from: 1, to: 2, serverCount: 3)), .welcome, .rejection("S2 is not S3."),
     .raft(
       number: 7,
       AnyMessage(RequestVote(term: 3, candidateID: 2, lastLogIndex: 900, lastLogTerm: 2))),
@@ -48,7 +48,7 @@ import Testing
   static let stream = messages.flatMap { $0.frame ?? [] }
 
   @Test(arguments: 1...64)
-  func `messages arrive whole, in whatever pieces they come`(_ size: Int) throws {
+  func `messages are parsed regardless of chunk size`(_ size: Int) throws {
     var reader = FrameReader()
     var arrived: [PeerMessage] = []
     for start in stride(from: 0, to: Self.stream.count, by: size) {
@@ -59,23 +59,25 @@ import Testing
     #expect(reader.count == 0)
   }
 
-  /// What a later chapter may put into a message.
+  /// A message with the kinds of fields that future messages might use.
   private struct SampleMessage: Codable, Equatable {
     struct Inner: Codable, Equatable { var servers: [ServerID] }
     var number: Int?, flag: Bool?, text: String?, term: Term?
     var lists: [[Inner]]
   }
 
-  @Test(arguments: [nil, 7]) func `whatever a message is made of arrives`(_ number: Int?) throws {
-    let parts = SampleMessage(
+  @Test(arguments: [nil, 7]) func `optional and nested fields survive a round trip`(_ number: Int?)
+    throws
+  {
+    let sample = SampleMessage(
       number: number, flag: number.map { $0 > 3 }, text: number.map { "\($0)" },
       term: number.map { Term($0) },
       lists: [[], [SampleMessage.Inner(servers: [1, 2]), SampleMessage.Inner(servers: [])]])
     let encoder = BinaryEncoder()
-    try parts.encode(to: encoder)
+    try sample.encode(to: encoder)
     let bytes = encoder.writer.bytes
     let decoder = BinaryDecoder(ByteReader(bytes[...]))
-    #expect(try SampleMessage(from: decoder) == parts)
+    #expect(try SampleMessage(from: decoder) == sample)
     #expect(decoder.reader.count == 0)
     for count in bytes.indices {
       #expect(throws: MalformedDataError.self) {
@@ -84,7 +86,7 @@ import Testing
     }
   }
 
-  @Test func `small messages are small`() {
+  @Test func `heartbeats and their replies are compact`() {
     let heartbeat = AppendEntries(
       term: 3, leaderID: 2, prevLogIndex: 40, prevLogTerm: 3, leaderCommit: 40)
     #expect(PeerMessage.raft(number: 60, AnyMessage(heartbeat)).frame?.count == 12)
@@ -92,33 +94,33 @@ import Testing
     #expect(PeerMessage.raft(number: 60, AnyMessage(reply)).frame?.count == 9)
   }
 
-  @Test func `every message that is cut short is refused`() {
+  @Test func `a truncated or padded message is rejected`() {
     for message in Self.messages {
       let body = message.frame!.dropFirst(PeerMessage.lengthSize)
       for count in 0..<body.count {
         #expect(throws: MalformedDataError.self) { try PeerMessage(body.prefix(count)) }
       }
-      #expect(throws: MalformedDataError("1 bytes too many")) { try PeerMessage(body + [0]) }
+      #expect(throws: MalformedDataError("1 trailing byte")) { try PeerMessage(body + [0]) }
     }
   }
 
-  @Test func `a length that is too large is refused before the message comes`() throws {
+  @Test func `an oversized length is rejected before the body arrives`() throws {
     var reader = FrameReader(limit: PeerMessage.maxHelloSize)
     reader.add([1, 1, 0])
     let unfinished = try reader.next()
     #expect(unfinished == nil)
     reader.add([0])
-    #expect(throws: MalformedDataError("a message of 257 bytes, and 256 are allowed")) {
+    #expect(throws: MalformedDataError("a message of 257 bytes exceeds the limit of 256")) {
       try reader.next()
     }
   }
 
-  @Test func `a message that is too long has no frame`() {
+  @Test func `an oversized message has no frame`() {
     let long = Self.snapshot([UInt8](repeating: 7, count: PeerMessage.maxSize))
     #expect(PeerMessage.raft(number: 1, long).frame == nil)
   }
 
-  @Test func `a snapshot has as many bytes on the wire as it has contents, and a few`() throws {
+  @Test func `a snapshot adds only a few bytes of overhead`() throws {
     let message = PeerMessage.raft(
       number: 1, Self.snapshot([UInt8](repeating: 200, count: 10_000_000)))
     let frame = try #require(message.frame)
@@ -130,33 +132,33 @@ import Testing
     #expect(try reader.next() == message)
   }
 
-  @Test func `of another version only the version is read`() throws {
-    var frame = PeerMessage.hello(Hello(version: 9, from: 1, to: 2, servers: 3)).frame!
+  @Test func `only the version is decoded from another version's hello`() throws {
+    var frame = PeerMessage.hello(Hello(version: 9, from: 1, to: 2, serverCount: 3)).frame!
     frame += [1, 2, 3]
     #expect(
       try PeerMessage(frame[PeerMessage.lengthSize...])
-        == .hello(Hello(version: 9, from: 0, to: 0, servers: 0)))
-    #expect(throws: MalformedDataError("it is no server of this workbook")) {
+        == .hello(Hello(version: 9, from: 0, to: 0, serverCount: 0)))
+    #expect(throws: MalformedDataError("the sender is not a workbook server")) {
       try PeerMessage([1] + Array("raff".utf8) + [2, 2, 4, 6])
     }
   }
 
-  @Test func `more entries than there are bytes are refused before there is room for them`() {
-    // The kind, five small numbers, and a count of two to the sixtieth.
+  @Test func `an impossible entry count is rejected before allocating`() {
+    // The kind, five small integers, and a count of 2^60.
     let claim: [UInt8] = [6, 0, 0, 0, 0, 0] + [UInt8](repeating: 0x80, count: 8) + [0x10]
-    #expect(throws: MalformedDataError("it says that more follows than there is")) {
+    #expect(throws: MalformedDataError("length exceeds the remaining data")) {
       try PeerMessage(claim[...])
     }
   }
 
-  /// Random bytes, cut frames, flipped bits, wrong lengths: refused, or read as some message.
+  /// Feeds the reader random bytes, truncated frames, flipped bits, and wrong lengths.
   @Test(arguments: 1...8 as ClosedRange<UInt64>)
-  func `no bytes make the reader trap, or take more room than they have`(_ seed: UInt64) {
-    var chance = SplitMix64(seed)
+  func `no input crashes the reader or grows its buffer without bound`(_ seed: UInt64) {
+    var rng = SplitMix64(seed)
     for _ in 0..<Fuzz.inputs / 8 {
       var reader = FrameReader()
-      for _ in 0...chance.int(below: 3) {
-        reader.add(Fuzz.frame(Self.messages, &chance))
+      for _ in 0...rng.int(below: 3) {
+        reader.add(Fuzz.frame(Self.messages, &rng))
         while let message = try? reader.next() { #expect(message.frame != nil) }
       }
       #expect(reader.count <= 2_000)
@@ -164,22 +166,22 @@ import Testing
   }
 }
 
-/// Bytes that are nearly a message.
+/// Generates slightly corrupted frames.
 enum Fuzz {
-  /// How many inputs each decoder is given: 50,000, or as many as the environment's FUZZ says.
+  /// The number of inputs per decoder: the `FUZZ` environment variable, or 50,000 by default.
   static let inputs =
     ProcessInfo.processInfo.environment["FUZZ"].flatMap(Int.init) ?? 50_000
 
-  static func frame(_ messages: [PeerMessage], _ chance: inout SplitMix64) -> [UInt8] {
-    var bytes = messages[chance.int(below: messages.count)].frame ?? []
-    switch chance.int(below: 5) {
-    case 0: bytes = (0..<chance.int(below: 64)).map { _ in UInt8(chance.int(below: 256)) }
-    case 1: bytes.removeLast(chance.int(below: bytes.count))
-    case 2: bytes[chance.int(below: 4)] = UInt8(chance.int(below: 256))
-    case 3: bytes.insert(UInt8(chance.int(below: 256)), at: chance.int(below: bytes.count))
+  static func frame(_ messages: [PeerMessage], _ rng: inout SplitMix64) -> [UInt8] {
+    var bytes = messages[rng.int(below: messages.count)].frame ?? []
+    switch rng.int(below: 5) {
+    case 0: bytes = (0..<rng.int(below: 64)).map { _ in UInt8(rng.int(below: 256)) }
+    case 1: bytes.removeLast(rng.int(below: bytes.count))
+    case 2: bytes[rng.int(below: 4)] = UInt8(rng.int(below: 256))
+    case 3: bytes.insert(UInt8(rng.int(below: 256)), at: rng.int(below: bytes.count))
     default:
-      for _ in 0...chance.int(below: 4) {
-        bytes[chance.int(below: bytes.count)] ^= 1 << chance.int(below: 8)
+      for _ in 0...rng.int(below: 4) {
+        bytes[rng.int(below: bytes.count)] ^= 1 << rng.int(below: 8)
       }
     }
     return bytes
