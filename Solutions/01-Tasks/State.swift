@@ -29,7 +29,7 @@ public actor State: TasksChapter {
 
   /// Reads the files one at a time, in order, and returns their contents.
   public func readInTurn(_ names: [String]) async throws -> [String] {
-    // BEGIN 1.1 In turn
+    // BEGIN 1.1 Sequential awaits
     var contents: [String] = []
     for name in names {
       contents.append(try await files.read(name))
@@ -42,7 +42,7 @@ public actor State: TasksChapter {
   public func readAtOnce(
     _ first: String, _ second: String, _ third: String
   ) async throws -> [String] {
-    // BEGIN 1.2 At once
+    // BEGIN 1.2 Concurrent reads
     async let one = files.read(first)
     async let two = files.read(second)
     async let three = files.read(third)
@@ -52,7 +52,7 @@ public actor State: TasksChapter {
 
   /// Reads any number of files concurrently. The first error cancels the rest and propagates.
   public func readAll(_ names: [String]) async throws -> [String] {
-    // BEGIN 1.3 Many
+    // BEGIN 1.3 Task groups
     try await withThrowingTaskGroup(of: (Int, String).self) { group in
       for (index, name) in names.enumerated() {
         group.addTask { (index, try await self.files.read(name)) }
@@ -70,7 +70,7 @@ public actor State: TasksChapter {
 
   /// Reads a file through the disk's blocking API without holding up other tasks.
   public func load(_ name: String) async throws -> String {
-    // BEGIN 1.4 Never block
+    // BEGIN 1.4 Wrapping blocking calls
     let disk = disk
     return try await threads.run { try disk.readBlocking(name) }
     // END 1.4
@@ -78,7 +78,7 @@ public actor State: TasksChapter {
 
   /// Returns the sum of the chunks, yielding to other tasks and stopping if it's cancelled.
   public func sum(_ chunks: [any Chunk]) async throws -> Int {
-    // BEGIN 1.5 Give way
+    // BEGIN 1.5 Yielding
     var total = 0
     for chunk in chunks {
       try Task.checkCancellation()
@@ -93,7 +93,7 @@ public actor State: TasksChapter {
 
   /// Sets the value and resumes every waiting task. Returns false if the value was already set.
   public func fulfill(with value: Int) -> Bool {
-    // BEGIN 1.6 A value handed over
+    // BEGIN 1.6 Continuations
     guard fulfilled == nil else { return false }
     fulfilled = value
     for waiter in waiters { waiter.resume(returning: value) }
@@ -104,7 +104,7 @@ public actor State: TasksChapter {
 
   /// Returns the value, suspending until it's set.
   public func value() async -> Int {
-    // BEGIN 1.6 A value handed over
+    // BEGIN 1.6 Continuations
     if let fulfilled { return fulfilled }
     return await withCheckedContinuation { waiters.append($0) }
     // END 1.6
@@ -112,7 +112,7 @@ public actor State: TasksChapter {
 
   /// Counts down from `start` to 0. The first number is immediate, then one comes per `interval`.
   public func countdown(from start: Int, every interval: Duration) -> AsyncStream<Int> {
-    // BEGIN 1.7 A stream of values
+    // BEGIN 1.7 Async streams
     let clock = clock
     return AsyncStream { continuation in
       let counting = Task {
@@ -136,7 +136,7 @@ public actor State: TasksChapter {
   public func withDeadline<Value: Sendable>(
     _ limit: Duration, _ operation: @escaping @Sendable () async throws -> Value
   ) async throws -> Value {
-    // BEGIN 1.8 A deadline
+    // BEGIN 1.8 Deadlines
     try await withThrowingTaskGroup(of: Value.self) { group in
       let clock = clock
       group.addTask { try await operation() }

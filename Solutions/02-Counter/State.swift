@@ -32,14 +32,14 @@ public actor State: CounterChapter {
   /// Returns the range of possible final values when `tasks` tasks each read the counter, wait, and
   /// then write the value they read plus one.
   public func finalValues(tasks: Int) -> ClosedRange<Int> {
-    // BEGIN 2.1 Predict
+    // BEGIN 2.1 Predicting a race
     min(tasks, 1)...tasks
     // END 2.1
   }
 
   /// Returns an interleaving of two tasks that loses one of their increments.
   public func losingSchedule() -> [CounterEvent] {
-    // BEGIN 2.1 Predict
+    // BEGIN 2.1 Predicting a race
     [.read(1), .read(2), .write(1), .write(2)]
     // END 2.1
   }
@@ -47,7 +47,7 @@ public actor State: CounterChapter {
   /// Increments the counter, awaits `pause` once (in either order), and returns the value that this
   /// call produced. One task's pause must not delay another task.
   public func increment(pausing pause: any Pause) async -> Int {
-    // BEGIN 2.2 No suspension inside
+    // BEGIN 2.2 Atomic updates
     await pause()
     value += 1
     return value
@@ -70,7 +70,7 @@ public actor State: CounterChapter {
   ///
   /// Throws `CancellationError`, without holding the lock, if the task is cancelled while waiting.
   public func acquire() async throws {
-    // BEGIN 2.4 A lock that suspends
+    // BEGIN 2.4 An async lock
     try Task.checkCancellation()
     guard isHeld else {
       isHeld = true
@@ -88,7 +88,7 @@ public actor State: CounterChapter {
 
   /// Releases the lock, handing it to the task that has waited longest, if there is one.
   public func release() {
-    // BEGIN 2.4 A lock that suspends
+    // BEGIN 2.4 An async lock
     if queue.isEmpty {
       isHeld = false
     } else {
@@ -99,7 +99,7 @@ public actor State: CounterChapter {
 
   /// Ends a cancelled task's wait, unless the lock has already been handed to that task.
   func leaveQueue(_ ticket: Int) {
-    // BEGIN 2.4 A lock that suspends
+    // BEGIN 2.4 An async lock
     guard let index = queue.firstIndex(where: { $0.ticket == ticket }) else { return }
     queue.remove(at: index).continuation.resume(throwing: CancellationError())
     // END 2.4
@@ -109,7 +109,7 @@ public actor State: CounterChapter {
   ///
   /// `tickets` holds the last number issued and may be shared with other servers.
   public nonisolated func nextTicket() -> Int {
-    // BEGIN 2.5 Tickets for threads
+    // BEGIN 2.5 A thread-safe counter
     tickets.withLock { last in
       last += 1
       return last
@@ -122,7 +122,7 @@ public actor State: CounterChapter {
   public nonisolated func transfer(
     _ amount: Int, from source: any Account, to target: any Account
   ) async throws -> Bool {
-    // BEGIN 2.6 A transfer
+    // BEGIN 2.6 Lock ordering
     guard source.id != target.id else {
       try await source.acquire()
       defer { source.release() }
@@ -189,7 +189,7 @@ public actor State: CounterChapter {
   /// Evaluates a sample and adds the result to `total`, holding the lock as briefly as possible.
   /// Errors from `evaluate` propagate to the caller.
   public nonisolated func add(_ sample: any Sample, to total: any Account) async throws {
-    // BEGIN 2.8 Amdahl again
+    // BEGIN 2.8 Lock contention
     let result = try await sample.evaluate()
     try await total.acquire()
     defer { total.release() }

@@ -1,12 +1,12 @@
 public import Raft
 
-// This file keeps answers working that were written for the first editions of chapters 9 and 10.
-// New answers need none of it.
+// This file supports solutions written for the first editions of chapters 9 and 10. New solutions
+// don't need any of it.
 
-/// Stand-ins for the members that chapter 10's first skeleton didn't declare.
+/// Defaults for the members that chapter 10's first skeleton didn't declare.
 ///
-/// The given files refer to them. A `State` that has its own hides these, and one that doesn't
-/// never reaches code that depends on them, because its `readsAside` is false.
+/// The provided files refer to these members. A `State` that declares its own shadows the defaults.
+/// One that doesn't has `readsAside` set to false, so it never runs the code that depends on them.
 extension MembershipChapter {
   public var termStart: LogIndex {
     get { 0 }
@@ -32,10 +32,10 @@ extension MembershipChapter {
   public func newcomerReplied() {}
 }
 
-/// Converts between a session of chapter 7 and a row of `SessionStore.last`.
+/// Converts between a chapter 7 session and a row of `SessionStore.last`.
 ///
-/// The first edition of step 9.1 saved one row per client: the number of its last command, and the
-/// answer. A session holds more, so it's packed into the answer of a row whose number is 0.
+/// The first edition of step 9.1 stored one row per client: its last sequence number and response.
+/// A session holds more than that, so it's packed into the response of a row numbered 0.
 public struct SessionRow {
   public typealias Row = (number: Int, answer: KeyValue.Answer)
 
@@ -52,13 +52,14 @@ public struct SessionRow {
   /// The packed row.
   public var row: Row {
     let pairs = answers.sorted { $0.key < $1.key }.flatMap { ["\($0)", $1.text] }
-    return (0, .value(KeyValue.Operation.line(["\(firstAwaited)", "\(lastRequest)"] + pairs).text))
+    let fields = ["\(firstAwaited)", "\(lastRequest)"] + pairs
+    return (0, .value(KeyValue.Operation.encodeWords(fields).text))
   }
 
-  /// Returns the sessions that a snapshot's rows stand for, by client.
+  /// Returns the sessions stored in a snapshot's rows, keyed by client.
   ///
-  /// A snapshot of the first edition has no row for a client that has only registered, and doesn't
-  /// say who was heard from last. Its `most` newest clients get sessions, in order of registration.
+  /// A first-edition snapshot has no row for a client that has only registered, and doesn't record
+  /// recency. In that case, the `most` newest clients get sessions, in order of registration.
   public static func sessions(in rows: [Int: Row], registered: Int, most: Int) -> [Int: Self] {
     let packed = rows.compactMapValues(Self.init(packed:))
     guard packed.isEmpty, registered > 0 else { return packed }

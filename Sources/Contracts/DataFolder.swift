@@ -1,48 +1,48 @@
-/// A server's folder on the disk.
+/// The directory where a server stores its files.
 ///
-/// What was written is in the machine's memory first. A power cut forgets it, or keeps the
-/// beginning of it, up to any byte. Only `sync` makes it last; for the name of a file that is new
-/// or replaced, `syncFolder`.
+/// Writes go to the operating system's page cache first. A power failure can lose them entirely or
+/// keep just a prefix, cut off at any byte. Call `sync` to make a file's contents durable, and
+/// `syncFolder` to make the name of a new or replaced file durable.
 ///
-/// The operations take effect in the order of the calls, also where one is called before another
-/// has returned. All of them throw when the disk does not do its part.
+/// Operations take effect in the order they're called, even if one starts before another returns.
+/// They all throw if the disk fails.
 ///
-/// The name of a file has no slash, and does not begin with a dot.
+/// A file name can't contain a slash or start with a dot.
 public protocol DataFolder: Sendable {
-  /// Everything in the file; nil where there is no such file.
+  /// Returns the contents of a file, or nil if it doesn't exist.
   nonisolated(nonsending) func read(_ file: String) async throws -> [UInt8]?
 
-  /// Writes behind the last byte. Without such a file it begins one.
+  /// Appends bytes to a file, creating the file if necessary.
   nonisolated(nonsending) func append(_ bytes: [UInt8], to file: String) async throws
 
-  /// Drops all but the first `length` bytes.
+  /// Truncates a file to its first `length` bytes.
   nonisolated(nonsending) func cut(_ file: String, to length: Int) async throws
 
-  /// Returns once the disk has everything that was written to the file before this call.
+  /// Makes all earlier writes to a file durable, like `fsync`.
   ///
-  /// Where it throws, some of that may be lost for good. Another `sync` does not bring it back,
-  /// even if it succeeds.
+  /// If this throws, some of those writes may be lost permanently. Calling `sync` again doesn't
+  /// recover them, even if it succeeds.
   nonisolated(nonsending) func sync(_ file: String) async throws
 
-  /// Gives `draft` the name of `file`, in place of the file that had it.
+  /// Renames the temporary file `draft` to `file`, replacing any existing file with that name.
   ///
-  /// After a power cut the name belongs to one of the two.
+  /// The rename is atomic: after a power failure, `file` is either the old file or the new one.
   nonisolated(nonsending) func replace(_ file: String, with draft: String) async throws
 
-  /// Returns once the disk knows which file has which name.
+  /// Makes the directory's file names durable, like calling `fsync` on the directory.
   nonisolated(nonsending) func syncFolder() async throws
 }
 
-/// For the servers of chapters 3 and 4, whose host saves for them.
+/// A placeholder for chapters 3 and 4, where the host persists the server's state.
 struct NoFolder: DataFolder {
-  struct NotThere: Error, CustomStringConvertible {
-    var description: String { "This server has no folder: its host saves for it." }
+  struct UnavailableError: Error, CustomStringConvertible {
+    var description: String { "This server has no data folder. Its host persists its state." }
   }
 
-  func read(_ file: String) async throws -> [UInt8]? { throw NotThere() }
-  func append(_ bytes: [UInt8], to file: String) async throws { throw NotThere() }
-  func cut(_ file: String, to length: Int) async throws { throw NotThere() }
-  func sync(_ file: String) async throws { throw NotThere() }
-  func replace(_ file: String, with draft: String) async throws { throw NotThere() }
-  func syncFolder() async throws { throw NotThere() }
+  func read(_ file: String) async throws -> [UInt8]? { throw UnavailableError() }
+  func append(_ bytes: [UInt8], to file: String) async throws { throw UnavailableError() }
+  func cut(_ file: String, to length: Int) async throws { throw UnavailableError() }
+  func sync(_ file: String) async throws { throw UnavailableError() }
+  func replace(_ file: String, with draft: String) async throws { throw UnavailableError() }
+  func syncFolder() async throws { throw UnavailableError() }
 }

@@ -1,46 +1,46 @@
 public import Raft
 
-/// The key-value store that the servers replicate: what clients may ask of it, and what it answers.
+/// The operations and responses of the key-value store that the servers replicate.
 ///
-/// Raft never looks into a command, so this stands beside it and not inside (Raft, §2). `Command`
-/// says what else may stand in one.
+/// Raft never interprets commands, so the store is separate from it (Raft, §2). See `Command` for
+/// the other kinds of commands that can appear in the log.
 public enum KeyValue {
   public enum Operation: Hashable, Codable, Sendable {
     case put(key: String, value: String)
     case get(key: String)
     case delete(key: String)
-    /// Puts `value` where the key has the value `expected`; nil expects that it has none.
+    /// Sets the key to `value` if its current value is `expected`, where nil means absent.
     case compareAndSet(key: String, expected: String?, value: String)
   }
 
   public enum Answer: Hashable, Codable, Sendable {
-    /// Put.
+    /// The response to a put.
     case done
-    /// What a get found; nil where the key has no value.
+    /// The response to a get, or nil if the key has no value.
     case value(String?)
-    /// Whether the key of a delete had a value.
+    /// The response to a delete: whether the key had a value.
     case deleted(Bool)
-    /// Whether a compareAndSet found what it expected, and put its value.
+    /// The response to a compare-and-set: whether the value matched and was replaced.
     case swapped(Bool)
-    /// The command is none of this store's. It changes nothing.
+    /// The store didn't recognize the command, so nothing changed.
     case notUnderstood
-    /// A client is known from now on, by this number (chapter 7).
+    /// The client has been registered with this ID (chapter 7).
     case registered(Int)
-    /// The client, or its command, is forgotten, and nothing was done now (chapter 7).
+    /// The client's session or this command's record is gone, so nothing was applied (chapter 7).
     case expired
   }
 }
 
-/// What is replicated: commands go in, the same in the same order on every server (Raft, §2).
+/// A replicated state machine: every server applies the same commands in the same order (Raft, §2).
 ///
-/// So it must be deterministic: no time, no chance, nothing but the commands themselves.
+/// It must be deterministic: its state depends only on the commands, not on time or randomness.
 public protocol StateMachine: Sendable {
   init()
 
-  /// Carries out one operation, and answers it.
+  /// Applies an operation and returns the response.
   mutating func apply(_ operation: KeyValue.Operation) -> KeyValue.Answer
 
-  /// Carries out what stands in a command: an operation, unless the state machine says otherwise.
+  /// Applies a log command. By default, this decodes the command as an operation.
   mutating func apply(_ command: Command) -> KeyValue.Answer
 }
 
@@ -50,17 +50,17 @@ extension StateMachine {
   }
 }
 
-/// A state machine that can go into a snapshot, and come out of it again (Raft, §7).
+/// A state machine that can be saved to a snapshot and restored from one (Raft, §7).
 public protocol SnapshotMachine: StateMachine {
-  /// All that later answers depend on.
+  /// The serialized state, including everything that future responses depend on.
   var contents: [UInt8] { get }
 
-  /// - Throws: where these are not the contents of such a state machine.
+  /// Restores a state machine from its serialized state, or throws if the bytes aren't valid.
   init(contents: [UInt8]) throws
 }
 
 extension KeyValue {
-  /// The store as it is meant, for comparison.
+  /// A reference implementation of the store, used to compute expected results.
   public struct Store: StateMachine, Hashable {
     private var values: [String: String] = [:]
 
@@ -81,7 +81,7 @@ extension KeyValue {
   }
 }
 
-/// The contents are the puts that would lead to the store, one on each line.
+/// The store is serialized as the put commands that would rebuild it, one per line.
 extension KeyValue.Store: SnapshotMachine {
   public struct NotAStore: Error {}
 
@@ -99,33 +99,33 @@ extension KeyValue.Store: SnapshotMachine {
   }
 }
 
-/// What became of a client's command.
+/// The outcome of a client's command.
 public enum Outcome: Hashable, Codable, Sendable {
-  /// Committed, and applied; the state machine's answer.
+  /// The command was committed and applied, and this is the state machine's response.
   case applied(KeyValue.Answer)
-  /// In no log, since this server does not lead; with the server that it takes for the leader, if
-  /// it knows one.
+  /// This server isn't the leader, so it didn't append the command. `leader` is the server it
+  /// believes is the leader, if it knows of one.
   case refused(leader: ServerID?)
-  /// Leadership was lost before the commit was seen: it may still be applied, or never be.
+  /// The server lost leadership before it saw the commit. The command may or may not be applied.
   case unknown
 }
 
-// MARK: - An operation as a command
+// MARK: - Encoding operations as commands
 
 extension KeyValue.Operation {
-  /// The operation in words that a person can read in a log: "put colour dark%20blue".
+  /// The operation encoded as a human-readable command, such as "put color dark%20blue".
   public var command: Command {
     switch self {
-    case .put(let key, let value): Self.line(["put", key, value])
-    case .get(let key): Self.line(["get", key])
-    case .delete(let key): Self.line(["delete", key])
-    case .compareAndSet(let key, nil, let value): Self.line(["create", key, value])
+    case .put(let key, let value): Self.encodeWords(["put", key, value])
+    case .get(let key): Self.encodeWords(["get", key])
+    case .delete(let key): Self.encodeWords(["delete", key])
+    case .compareAndSet(let key, nil, let value): Self.encodeWords(["create", key, value])
     case .compareAndSet(let key, let expected?, let value):
-      Self.line(["swap", key, expected, value])
+      Self.encodeWords(["swap", key, expected, value])
     }
   }
 
-  /// The operation that a command stands for, or nil if it is none.
+  /// Decodes an operation from a command, or returns nil if the command isn't an operation.
   public init?(_ command: Command) {
     var text = command.text
     guard let words = text.withUTF8(Self.words(in:)), let verb = words.first else { return nil }
@@ -140,41 +140,41 @@ extension KeyValue.Operation {
     }
   }
 
-  /// The words between single blanks, at most four; nil where there are more, or one is no word.
+  /// Splits a command into at most four unescaped words, or returns nil if it's invalid.
   ///
-  /// On bytes and in one pass: a server that starts again applies its whole log at once.
+  /// This makes a single pass over the bytes, because a restarting server applies its whole log.
   private static func words(in bytes: UnsafeBufferPointer<UInt8>) -> [String]? {
     var words: [String] = []
     var start = 0
-    for place in 0...bytes.count where place == bytes.count || bytes[place] == 0x20 {
-      let field = UnsafeBufferPointer(rebasing: bytes[start..<place])
-      // The verb is one of a few, none of which has anything to escape.
+    for offset in 0...bytes.count where offset == bytes.count || bytes[offset] == 0x20 {
+      let field = UnsafeBufferPointer(rebasing: bytes[start..<offset])
+      // None of the verbs needs escaping.
       guard words.count < 4,
         let word = words.isEmpty ? String(decoding: field, as: UTF8.self) : unescape(field)
       else { return nil }
       words.append(word)
-      start = place + 1
+      start = offset + 1
     }
     return words
   }
 
-  /// The words with single blanks between them. Blanks, line ends and the sign for an escape become
-  /// a percent sign and two digits.
+  /// Joins words with spaces, percent-encoding any spaces, control characters, and percent signs.
   ///
-  /// On bytes and in one piece: a leader sends no heartbeat while it writes a value of a megabyte.
-  static func line(_ words: [String]) -> Command {
+  /// This fills a single buffer, because a leader can't send heartbeats while it's encoding a
+  /// one-megabyte value.
+  static func encodeWords(_ words: [String]) -> Command {
     var words = words
-    let count = words.indices.reduce(words.count - 1) { count, place in
-      words[place].withUTF8 { count + $0.count + 2 * $0.count(where: needsEscaping) }
+    let count = words.indices.reduce(words.count - 1) { count, index in
+      words[index].withUTF8 { count + $0.count + 2 * $0.count(where: needsEscaping) }
     }
     let text = String(unsafeUninitializedCapacity: count) { line in
       var end = 0
-      for place in words.indices {
-        if place > 0 {
+      for index in words.indices {
+        if index > 0 {
           line[end] = 0x20
           end += 1
         }
-        words[place].withUTF8 { escape($0, into: line, &end) }
+        words[index].withUTF8 { escape($0, into: line, &end) }
       }
       return end
     }
@@ -202,34 +202,34 @@ extension KeyValue.Operation {
     }
   }
 
-  /// The text again; nil where a percent sign is not followed by two digits.
+  /// Decodes a percent-encoded word, or returns nil if a "%" isn't followed by two hex digits.
   static func unescape(_ field: UnsafeBufferPointer<UInt8>) -> String? {
     guard field.contains(0x25) else { return String(decoding: field, as: UTF8.self) }
-    var isWhole = true
+    var isValid = true
     let text = String(unsafeUninitializedCapacity: field.count) { text in
-      var place = 0
+      var offset = 0
       var end = 0
-      while place < field.count {
-        if field[place] != 0x25 {
-          text[end] = field[place]
-          place += 1
-        } else if place + 2 < field.count, let high = hexValue(field[place + 1]),
-          let low = hexValue(field[place + 2])
+      while offset < field.count {
+        if field[offset] != 0x25 {
+          text[end] = field[offset]
+          offset += 1
+        } else if offset + 2 < field.count, let high = hexValue(field[offset + 1]),
+          let low = hexValue(field[offset + 2])
         {
           text[end] = high << 4 | low
-          place += 3
+          offset += 3
         } else {
-          isWhole = false
+          isValid = false
           return 0
         }
         end += 1
       }
       return end
     }
-    return isWhole ? text : nil
+    return isValid ? text : nil
   }
 
-  /// A digit of a number to the base of 16, in capitals.
+  /// Returns the uppercase hexadecimal digit for a number from 0 to 15.
   private static func hexDigit(_ number: UInt8) -> UInt8 {
     number < 10 ? UInt8(ascii: "0") + number : UInt8(ascii: "A") - 10 + number
   }

@@ -1,7 +1,6 @@
 public import Raft
 
-/// The requirements for your `State` in chapter 4: a server that replicates its log (Raft, §5.3 and
-/// §5.4).
+/// The requirements for your `State` in chapter 4: a server that replicates its log (§5.3, §5.4).
 public protocol ReplicationChapter: RaftServer {
   associatedtype Store: StateMachine
 

@@ -1,33 +1,34 @@
 public import Raft
 
-/// What chapter 9 asks of your `State`: it keeps a snapshot in place of its oldest entries (§7).
+/// The requirements for your `State` in chapter 9: a server that compacts its log by replacing the
+/// oldest entries with a snapshot (Raft, §7).
 ///
-/// `report.persistent` has the snapshot, and the log after it.
+/// `report.persistent` contains the snapshot and the log entries after it.
 public protocol SnapshotsChapter: DisksChapter where Store: SnapshotMachine {
-  // Rules.
-
-  /// Puts everything that is applied into a snapshot, and takes these entries out of the log.
+  /// Takes a snapshot of everything applied so far, and removes those entries from the log.
   ///
-  /// A host may call it at any time. It calls `save` right after that.
+  /// The host may call this at any time, and calls `save` immediately afterward.
   func takeSnapshot()
 
-  /// Whether the log is so long by now that a snapshot is worth the work.
+  /// Returns whether the log has grown enough to make a snapshot worthwhile.
   func isSnapshotDue() -> Bool
 
-  /// The snapshot that stands in a file.
+  /// Decodes the snapshot stored in a file.
   ///
-  /// - Throws: `Damage` where it is not as it was written.
+  /// - Throws: `Damage` if the file is corrupt.
   func snapshot(in bytes: [UInt8]) throws -> Snapshot
 
-  /// The same message, without the entries that are in this server's snapshot already. Called where
-  /// the message begins before the log does.
+  /// Returns the request without the entries that this server's snapshot already covers.
+  ///
+  /// This is called when the request starts before the first entry in the log.
   func withoutCompacted(_ request: AppendEntries) -> AppendEntries
 
-  /// The snapshot for a peer that lacks entries which this log has no longer; nil where the log has
-  /// all that the peer lacks.
+  /// Returns a request to install the snapshot if `peer` needs compacted entries, or nil otherwise.
   func snapshot(for peer: ServerID) -> InstallSnapshot?
 
-  /// - Throws: where the store cannot read what is in the snapshot. Then nothing has changed.
+  /// Installs a snapshot from the leader.
+  ///
+  /// - Throws: An error if the store can't decode the snapshot. In that case, nothing changes.
   func receive(_ request: InstallSnapshot) throws -> InstallSnapshot.Reply
   func receive(_ reply: InstallSnapshot.Reply, from peer: ServerID, to request: InstallSnapshot)
 }
@@ -35,15 +36,15 @@ public protocol SnapshotsChapter: DisksChapter where Store: SnapshotMachine {
 extension SnapshotsChapter {
   public func deliver(_ request: AnyMessage) -> AnyMessage? { deliverOfSnapshots(request) }
 
-  /// Hands a request to its rule. A snapshot that cannot be read is not answered.
+  /// Passes a request to its handler. A snapshot that can't be decoded gets no reply.
   public func deliverOfSnapshots(_ request: AnyMessage) -> AnyMessage? {
     switch request.base {
     case let request as AppendEntries:
-      // After a power cut, a snapshot may be of a later term than the server knows. The entries of
-      // a leader from before that term may be others, so its message is not made to fit.
+      // After a power failure, the snapshot's term can be higher than the server's current term. A
+      // leader from before that term may have different entries, so its request isn't trimmed.
       let log = report.log
-      let isKnown = request.prevLogIndex < log.baseIndex && request.term >= log.baseTerm
-      return AnyMessage(receive(isKnown ? withoutCompacted(request) : request))
+      let canTrim = request.prevLogIndex < log.baseIndex && request.term >= log.baseTerm
+      return AnyMessage(receive(canTrim ? withoutCompacted(request) : request))
     case let request as InstallSnapshot: return (try? receive(request)).map { AnyMessage($0) }
     default: return deliverOfFigure2(request)
     }
@@ -57,21 +58,21 @@ extension SnapshotsChapter {
   }
 }
 
-/// A server has a snapshot, but its log file is gone.
+/// An error indicating that a server has a snapshot but no log file.
 public struct MissingLog: Error, Hashable, Sendable, CustomStringConvertible {
   public let file: String
 
   public init(_ file: String) { self.file = file }
 
   public var description: String {
-    "there is a snapshot, but the file \"\(file)\" with the term, the vote and the log is missing"
+    "a snapshot exists, but the file \"\(file)\" that holds the term, vote, and log is missing"
   }
 }
 
-// MARK: - Bytes, for files and snapshots
+// MARK: - Encoding snapshots
 
 extension Snapshot {
-  /// The snapshot as bytes, for a file.
+  /// The snapshot encoded as bytes.
   public var bytes: [UInt8] {
     var writer = ByteWriter()
     writer.reserve(contents.count + 64)
@@ -83,9 +84,9 @@ extension Snapshot {
     return writer.bytes
   }
 
-  /// The snapshot that these bytes stand for.
+  /// Decodes a snapshot.
   ///
-  /// - Throws: where they stand for none: they were not made by `bytes`.
+  /// - Throws: An error if the input isn't a valid encoding produced by `bytes`.
   public init(_ bytes: ArraySlice<UInt8>) throws {
     var reader = ByteReader(bytes)
     let (index, term) = (LogIndex(try reader.readInt()), Term(try reader.readInt()))
@@ -99,7 +100,7 @@ extension Snapshot {
   }
 }
 
-/// Texts as bytes, each behind its length: for a snapshot, or for a file.
+/// Encodes an array of strings as bytes, prefixing each string with its length.
 public func bytes(of texts: [String]) -> [UInt8] {
   var writer = ByteWriter()
   writer.reserve(texts.reduce(0) { $0 + $1.utf8.count + 3 })
@@ -107,9 +108,9 @@ public func bytes(of texts: [String]) -> [UInt8] {
   return writer.bytes
 }
 
-/// The texts that `bytes(of:)` has made these bytes of.
+/// Decodes the strings encoded by `bytes(of:)`.
 ///
-/// - Throws: where they were made in another way, or not all of them are there.
+/// - Throws: An error if the bytes are truncated or weren't produced by `bytes(of:)`.
 public func texts(in bytes: some Collection<UInt8>) throws -> [String] {
   var reader = ByteReader(Array(bytes)[...])
   var texts: [String] = []
@@ -118,7 +119,7 @@ public func texts(in bytes: some Collection<UInt8>) throws -> [String] {
 }
 
 extension KeyValue.Answer {
-  /// The answer as a text, for a snapshot: "value 3", or "done".
+  /// The response encoded as a string for a snapshot, such as "value 3" or "done".
   public var text: String {
     switch self {
     case .done: "done"
@@ -131,9 +132,9 @@ extension KeyValue.Answer {
     }
   }
 
-  /// The answer that a text stands for; nil where it stands for none.
+  /// Decodes a response from its `text`, or returns nil if the string isn't valid.
   public init?(text: String) {
-    // By bytes: a blank and an accent at the beginning of the value would be one character.
+    // Split on bytes, because a space followed by a combining accent is a single `Character`.
     let parts = text.utf8.split(separator: 0x20, maxSplits: 1, omittingEmptySubsequences: false)
       .map { String(decoding: $0, as: UTF8.self) }
     let (word, value) = (parts[0], parts.dropFirst().first)

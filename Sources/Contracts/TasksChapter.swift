@@ -15,8 +15,7 @@ public protocol TasksChapter: Actor {
   /// No reads are still in flight when this method returns or throws.
   func readAtOnce(_ first: String, _ second: String, _ third: String) async throws -> [String]
 
-  /// Reads all the files concurrently and returns their contents in the order of `names` (step
-  /// 1.3).
+  /// Reads all the files concurrently and returns their contents in order (step 1.3).
   ///
   /// If a read fails, this method cancels the others, waits for them, and throws the first error.
   func readAll(_ names: [String]) async throws -> [String]
@@ -55,8 +54,7 @@ public protocol TasksChapter: Actor {
     _ limit: Duration, _ operation: @escaping @Sendable () async throws -> Value
   ) async throws -> Value
 
-  /// Starts or replaces the timer, which runs `action` once on this actor after `period` (step
-  /// 1.9).
+  /// Starts or replaces the timer, to run `action` once on this actor after `period` (step 1.9).
   ///
   /// The action may start the timer again.
   func startTimer(_ period: Duration, _ action: @escaping @Sendable () -> Void)

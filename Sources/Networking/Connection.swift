@@ -1,22 +1,22 @@
 internal import Foundation
 public import Platform
 
-/// A connection of TCP that belongs to an event loop.
+/// A nonblocking TCP connection owned by an event loop.
 ///
-/// What is sent gathers until the end of the loop's turn and leaves in one piece. It may gather
-/// without bound, so the caller looks at `unsent` before it sends more. Used on the loop's thread
-/// only.
+/// Outgoing bytes are buffered until the end of the loop's turn and then written together. The
+/// buffer is unbounded, so check `unsentByteCount` before sending more. Use a connection only on
+/// its loop's thread.
 public final class Connection: Pollable, @unchecked Sendable {
   private enum Phase { case connecting, open, closing, closed }
 
-  /// Called once the connection is open, where this side has asked for it.
+  /// Called when an outgoing connection has been established.
   public var onOpen: (() -> Void)?
-  /// Called with bytes that have arrived. They are valid only until it returns.
+  /// Called with received bytes, which are valid only for the duration of the call.
   public var onBytes: ((UnsafeRawBufferPointer) -> Void)?
-  /// Called when the connection ends, unless `close` ended it.
+  /// Called when the connection ends for any reason other than `close()`.
   ///
-  /// Nil where the other side will send nothing more. It may still read, so the connection stays
-  /// open until this side calls `end` or `close`.
+  /// The error is nil if the peer has finished sending. It may still be reading, so the connection
+  /// stays open until you call `closeAfterSending()` or `close()`.
   public var onEnd: ((SystemError?) -> Void)?
 
   let descriptor: Int32
@@ -29,13 +29,12 @@ public final class Connection: Pollable, @unchecked Sendable {
   private var isBlocked = false
   private var hasReachedEOF = false
 
-  /// How many bytes the other side has not taken yet.
+  /// The number of buffered bytes that haven't been written to the socket.
   public var unsentByteCount: Int { outputBuffer.count - writeOffset }
-  /// When the other side last took something, or there was nothing for it to take; as
-  /// `MonotonicClock` counts.
+  /// The `MonotonicClock` time when a write last succeeded or the buffer was last empty.
   private var lastProgressTime = MonotonicClock.nanoseconds
 
-  /// Whether what comes is read. Otherwise it waits on the other side, which sees itself slowed.
+  /// Whether to read incoming bytes. Turning this off applies backpressure to the peer.
   public var isReading = true {
     didSet { if isReading != oldValue { loop.update(self) } }
   }
@@ -45,9 +44,7 @@ public final class Connection: Pollable, @unchecked Sendable {
   }
   var wantsToWrite: Bool { phase == .connecting || isBlocked }
 
-  /// Begins to connect.
-  ///
-  /// - Throws: where that cannot even be tried.
+  /// Starts connecting, or throws if the attempt can't be started.
   init(to address: SocketAddress.Resolved, on loop: EventLoop) throws(SystemError) {
     descriptor = try Socket.connecting(to: address)
     self.loop = loop
@@ -55,7 +52,7 @@ public final class Connection: Pollable, @unchecked Sendable {
     loop.register(self)
   }
 
-  /// A connection that has been accepted.
+  /// Wraps an accepted socket.
   init(accepted descriptor: Int32, on loop: EventLoop) {
     self.descriptor = descriptor
     self.loop = loop
@@ -69,12 +66,12 @@ public final class Connection: Pollable, @unchecked Sendable {
     if phase != .closed { Foundation.close(descriptor) }
   }
 
-  /// Whether the other side has taken nothing of what waits for longer than so many nanoseconds.
+  /// Returns whether buffered bytes have made no progress for more than `time` nanoseconds.
   public func isStalled(for time: Int64, at now: Int64) -> Bool {
     unsentByteCount > 0 && now - lastProgressTime > time
   }
 
-  /// Sends `bytes` at the end of the turn, behind what waits already.
+  /// Queues `bytes` to be sent at the end of the turn.
   public func send(_ bytes: [UInt8]) {
     guard phase == .open, !bytes.isEmpty else { return }
     if outputBuffer.isEmpty {
@@ -86,10 +83,10 @@ public final class Connection: Pollable, @unchecked Sendable {
     scheduleWrite()
   }
 
-  /// Sends what waits, and closes when the other side has it, or a second later.
+  /// Flushes the buffer, then closes when the peer does or after one second.
   ///
-  /// What still arrives is read and dropped: closing with unread bytes would reset the connection,
-  /// and the other side could lose the last bytes sent to it.
+  /// Incoming bytes are read and discarded in the meantime. Closing with unread bytes would reset
+  /// the connection, and the peer could lose the last bytes sent to it.
   public func closeAfterSending() {
     guard phase == .open else { return close() }
     phase = .closing
@@ -99,7 +96,7 @@ public final class Connection: Pollable, @unchecked Sendable {
     loop.after(1_000_000_000) { [weak self] in self?.close() }
   }
 
-  /// Closes at once, without calling `onEnd`.
+  /// Closes the connection immediately, without calling `onEnd`.
   public func close() {
     guard phase != .closed else { return }
     phase = .closed
@@ -116,26 +113,25 @@ public final class Connection: Pollable, @unchecked Sendable {
   }
 
   private func fail(with error: SystemError) {
-    let tell = onEnd
+    let callback = onEnd
     close()
-    tell?(error)
+    callback?(error)
   }
 }
 
-// MARK: - What the loop calls
+// MARK: - Event loop callbacks
 
 extension Connection {
   func handleReadiness(readable: Bool, writable: Bool) {
     if phase == .connecting { return finishConnecting() }
     if writable { write() }
     guard readable, phase != .closed else { return }
-    // There is nothing to read and yet an event: the other side has closed the connection
-    // altogether.
+    // A read event that wasn't requested means that the peer has closed the connection completely.
     if wantsToRead { read() } else { fail(with: SystemError("reading", code: ECONNRESET)) }
   }
 
   private func finishConnecting() {
-    if let problem = Socket.connectError(of: descriptor) { return fail(with: problem) }
+    if let error = Socket.connectError(of: descriptor) { return fail(with: error) }
     phase = .open
     Socket.disableNagle(descriptor)
     loop.update(self)
@@ -143,14 +139,14 @@ extension Connection {
   }
 
   private func read() {
-    let scratch = loop.readBuffer
+    let buffer = loop.readBuffer
     do {
       let count = try Socket.performIO("reading") {
-        Foundation.read(descriptor, scratch.baseAddress!, scratch.count)
+        Foundation.read(descriptor, buffer.baseAddress!, buffer.count)
       }
       guard let count else { return }
       if count == 0 { return handleEOF() }
-      onBytes?(UnsafeRawBufferPointer(rebasing: scratch[..<count]))
+      onBytes?(UnsafeRawBufferPointer(rebasing: buffer[..<count]))
     } catch {
       fail(with: error)
     }
@@ -163,7 +159,7 @@ extension Connection {
     onEnd?(nil)
   }
 
-  /// Writes as much of what waits as the system takes.
+  /// Writes as much of the buffer as the socket will accept.
   func write() {
     isWriteScheduled = false
     guard phase == .open || phase == .closing else { return }
@@ -180,7 +176,7 @@ extension Connection {
     }
     isBlocked = unsentByteCount > 0
     if unsentByteCount == 0 {
-      // A buffer that was large once is not kept for ever.
+      // Don't keep a large buffer around forever.
       outputBuffer.removeAll(keepingCapacity: outputBuffer.capacity <= 64 << 10)
       writeOffset = 0
       if phase == .closing { shutdown(descriptor, Int32(SHUT_WR)) }

@@ -2,25 +2,24 @@ internal import Foundation
 public import Platform
 internal import Synchronization
 
-/// Looks up the names of servers.
+/// Resolves host names in the background.
 ///
-/// One may take half a minute, such as that of a container that is down, and no other must wait for
-/// it: so each has a thread of its own. Who asks for a name that is being looked up gets that
-/// answer, and there are never more threads than names.
+/// A lookup can take half a minute, such as for a container that's down, so each name gets its own
+/// thread. Concurrent requests for one name share a lookup, so there's at most one thread per name.
 final class DNSResolver: Sendable {
   typealias Resolution = Result<SocketAddress.Resolved, SystemError>
 
   private let waiting = Mutex<[SocketAddress: [@Sendable (Resolution) -> Void]]>([:])
   private let lookup: @Sendable (SocketAddress) -> Resolution
 
-  /// - Parameter find: asks the system, and may take long.
+  /// Creates a resolver that uses `lookup`, which may block for a long time.
   init(
-    lookup find: @escaping @Sendable (SocketAddress) -> Resolution = { address in
+    lookup: @escaping @Sendable (SocketAddress) -> Resolution = { address in
       Result { () throws(SystemError) in try address.resolved(allowingDNS: true) }
     }
-  ) { self.lookup = find }
+  ) { self.lookup = lookup }
 
-  /// Calls `then` on another thread.
+  /// Resolves `address` and calls `completion` on another thread.
   func resolve(
     _ address: SocketAddress, completion: @escaping @Sendable (Resolution) -> Void
   ) {
@@ -30,9 +29,9 @@ final class DNSResolver: Sendable {
     }
     guard isFirst else { return }
     Thread { [self] in
-      let answer = lookup(address)
+      let resolution = lookup(address)
       for completion in waiting.withLock({ $0.removeValue(forKey: address) }) ?? [] {
-        completion(answer)
+        completion(resolution)
       }
     }.start()
   }
@@ -41,8 +40,9 @@ final class DNSResolver: Sendable {
 extension Connection {
   private static let resolver = DNSResolver()
 
-  /// Begins to connect to a server that may be known by a name, and calls `then` on the loop's
-  /// thread. The connection is not open yet: `onOpen` or `onEnd` follows.
+  /// Starts connecting to an IP address or host name, and calls `completion` on the loop's thread.
+  ///
+  /// The connection isn't open yet at that point. Either `onOpen` or `onEnd` will follow.
   public static func connect(
     to address: SocketAddress, on loop: EventLoop,
     completion: @escaping @Sendable (Result<Connection, SystemError>) -> Void
@@ -50,9 +50,9 @@ extension Connection {
     if let resolved = try? address.resolved(allowingDNS: false) {
       return completion(startConnecting(resolved, loop))
     }
-    // Looking up a name may take long, and the loop's other connections must not wait for it.
-    resolver.resolve(address) { answer in
-      loop.execute { completion(answer.flatMap { startConnecting($0, loop) }) }
+    // A DNS lookup can be slow, and it must not hold up the loop's other connections.
+    resolver.resolve(address) { resolution in
+      loop.execute { completion(resolution.flatMap { startConnecting($0, loop) }) }
     }
   }
 

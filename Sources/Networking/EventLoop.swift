@@ -2,13 +2,13 @@ internal import Foundation
 public import Platform
 internal import Synchronization
 
-/// One thread that waits for sockets, for the time, and for what other threads hand over.
+/// A single-threaded event loop for sockets, timers, and work submitted by other threads.
 ///
-/// It does one thing at a time, so what belongs to the loop needs no lock. It is a task executor as
-/// well: tasks that prefer it run on its thread, between two looks at the sockets.
+/// Everything except `inbox` is confined to the loop's thread and needs no lock. The loop is also a
+/// task executor: tasks that prefer it run on its thread between polls.
 ///
-/// A turn runs what is ready, then what was left for the turn's end, then writes what has gathered
-/// in connections: much that happens at once costs one write and one fsync.
+/// Each turn runs the ready work, then the end-of-turn callbacks, and then flushes the connections.
+/// A burst of requests therefore costs one write and one fsync.
 public final class EventLoop: TaskExecutor, @unchecked Sendable {
   private enum Work: Sendable {
     case job(UnownedJob)
@@ -17,22 +17,21 @@ public final class EventLoop: TaskExecutor, @unchecked Sendable {
 
   private static let current = ThreadLocal<EventLoop>()
 
-  /// What other threads have handed over; nil once the loop has run to its end.
+  /// The work submitted by other threads, or nil once the loop has finished.
   private let inbox = Mutex<[Work]?>([])
   private var ready: [Work] = []
   private var endOfTurnCallbacks: [() -> Void] = []
   private var pendingWriters: [Connection] = []
-  private var timers = TimerHeap()
+  private var timers = TimerHeap<() -> Void>()
   private var poller = Poller()
   private let wakePipe: WakePipe
   private var isRunning = false
-  /// The buffer into which connections read, before they hand the bytes on.
+  /// A scratch buffer that all the loop's connections read into.
   let readBuffer = UnsafeMutableRawBufferPointer.allocate(byteCount: 256 << 10, alignment: 16)
 
-  /// - Throws: where the system has no more descriptors.
+  /// Creates a loop, or throws if the process is out of file descriptors.
   public init() throws(SystemError) {
-    // Writing to a connection that the other side has closed then fails with an error, and does not
-    // end the process.
+    // Make a write to a closed connection fail with an error instead of killing the process.
     signal(SIGPIPE) { _ in }
     wakePipe = try WakePipe()
     poller.add(wakePipe)
@@ -40,41 +39,41 @@ public final class EventLoop: TaskExecutor, @unchecked Sendable {
 
   deinit { readBuffer.deallocate() }
 
-  /// Whether the calling thread is this loop's.
+  /// Whether the caller is running on this loop's thread.
   public var isCurrent: Bool { Self.current.value === self }
 
-  /// Runs on the calling thread until `stop` is called.
+  /// Runs the loop on the calling thread until `stop()` is called.
   public func run() {
     Self.current.value = self
     isRunning = true
     while isRunning { turn(mayWait: true) }
-    // Runs or releases, in order, what had arrived by now. What arrives later is dropped.
+    // Run or release, in order, the work that has already arrived. Later work is dropped.
     turn(mayWait: false)
-    // Sockets and timers that still wait here refer to this loop, and would keep it alive for ever.
+    // Any remaining sockets and timers refer to this loop and would keep it alive forever.
     poller.removeAll()
     (timers, endOfTurnCallbacks, pendingWriters, ready) = (TimerHeap(), [], [], [])
     Self.current.value = nil
     let late = inbox.withLock { $0.take() }
-    // Released outside of the lock: a deinit may call this loop.
+    // Release the work outside the lock, because a deinitializer may call back into this loop.
     _ = late
   }
 
-  /// Runs on a thread of its own.
+  /// Runs the loop on a new thread.
   public func start(_ name: String) {
     let thread = Thread { self.run() }
     thread.name = name
-    // A learner's recursion, and the release of what it built, need room.
+    // Leave room for deep recursion in a learner's code, including recursive deallocation.
     thread.stackSize = 8 << 20
     thread.start()
   }
 
-  /// Lets `run` return, after what is ready by now.
+  /// Makes `run()` return after the work that's already queued.
   public func stop() { execute { [self] in isRunning = false } }
 
-  /// Runs `body` on the loop's thread, after what is ready by now. From any thread.
+  /// Queues `body` to run on the loop's thread. You can call this from any thread.
   public func execute(_ body: @escaping @Sendable () -> Void) { add(.closure(body)) }
 
-  /// Runs `body` on the loop's thread: now, where this is it.
+  /// Runs `body` immediately if called on the loop's thread, and queues it otherwise.
   public func perform(_ body: @escaping @Sendable () -> Void) {
     if isCurrent { body() } else { add(.closure(body)) }
   }
@@ -83,22 +82,21 @@ public final class EventLoop: TaskExecutor, @unchecked Sendable {
 
   private func add(_ work: Work) {
     if isCurrent { return ready.append(work) }
-    let mustTell = inbox.withLock { arrivals in
-      // A loop that has ended must keep nothing: it would stay alive itself, with any file it had
-      // open.
-      arrivals?.append(work)
-      // The first arrival wakes the loop for all that follow.
-      return arrivals?.count == 1
+    let needsWakeup = inbox.withLock { inbox in
+      // A finished loop must not retain work, which would keep the loop and its open files alive.
+      inbox?.append(work)
+      // Only the first item needs to wake the loop.
+      return inbox?.count == 1
     }
-    if mustTell { wakePipe.write() }
+    if needsWakeup { wakePipe.write() }
   }
 
-  /// Runs `body` after so many nanoseconds. On the loop's thread only.
+  /// Runs `body` after a delay. Call this only on the loop's thread.
   public func after(_ nanoseconds: Int64, _ body: @escaping () -> Void) {
-    timers.add(due: MonotonicClock.nanoseconds + nanoseconds, body)
+    timers.insert(body, due: MonotonicClock.nanoseconds + nanoseconds)
   }
 
-  /// Runs `body` again and again, until the loop ends. On the loop's thread only.
+  /// Runs `body` repeatedly until the loop stops. Call this only on the loop's thread.
   public func every(_ nanoseconds: Int64, _ body: @escaping () -> Void) {
     after(nanoseconds) { [self] in
       body()
@@ -106,23 +104,23 @@ public final class EventLoop: TaskExecutor, @unchecked Sendable {
     }
   }
 
-  /// Runs `body` once at the end of this turn. On the loop's thread only.
+  /// Runs `body` once at the end of the current turn. Call this only on the loop's thread.
   public func atEndOfTurn(_ body: @escaping () -> Void) { endOfTurnCallbacks.append(body) }
 }
 
-// MARK: - What connections need
+// MARK: - Socket registration
 
 extension EventLoop {
-  func register(_ watched: any Pollable) { poller.add(watched) }
-  func unregister(_ watched: any Pollable) { poller.remove(watched) }
-  func update(_ watched: any Pollable) { poller.update(watched) }
+  func register(_ pollable: any Pollable) { poller.add(pollable) }
+  func unregister(_ pollable: any Pollable) { poller.remove(pollable) }
+  func update(_ pollable: any Pollable) { poller.update(pollable) }
   func scheduleWrite(_ connection: Connection) { pendingWriters.append(connection) }
 }
 
-// MARK: - A turn
+// MARK: - Running a turn
 
 extension EventLoop {
-  /// So many times what is ready may bring about more before the sockets have their turn.
+  /// A limit that keeps work that schedules more work from starving the sockets.
   private static let maxBatchesPerTurn = 64
 
   private func turn(mayWait: Bool) {
@@ -131,19 +129,30 @@ extension EventLoop {
     runEndOfTurnCallbacks()
     flushWrites()
     let isIdle = ready.isEmpty && endOfTurnCallbacks.isEmpty && pendingWriters.isEmpty
-    let found = poller.wait(nanoseconds: mayWait && isRunning && isIdle ? pollTimeout : 0)
-    for (watched, events) in found { Poller.dispatch(watched, events) }
-    for body in timers.removeDue(at: MonotonicClock.nanoseconds) { body() }
+    let readySockets = poller.wait(nanoseconds: mayWait && isRunning && isIdle ? pollTimeout : 0)
+    for (pollable, events) in readySockets { Poller.dispatch(pollable, events) }
+    runDueTimers()
+  }
+
+  private func runDueTimers() {
+    // Collect them first, so that a timer added by a callback waits for the next turn.
+    let now = MonotonicClock.nanoseconds
+    var due: [() -> Void] = []
+    while let timer = timers.first, timer.due <= now {
+      due.append(timer.action)
+      _ = timers.popFirst()
+    }
+    for body in due { body() }
   }
 
   private var pollTimeout: Int64? {
-    timers.nextDue.map { max(0, $0 - MonotonicClock.nanoseconds) }
+    timers.first.map { max(0, $0.due - MonotonicClock.nanoseconds) }
   }
 
   private func drainInbox() {
-    ready += inbox.withLock { arrivals in
-      defer { arrivals?.removeAll() }
-      return arrivals ?? []
+    ready += inbox.withLock { inbox in
+      defer { inbox?.removeAll() }
+      return inbox ?? []
     }
   }
 

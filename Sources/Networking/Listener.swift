@@ -1,9 +1,9 @@
 internal import Foundation
 public import Platform
 
-/// A port at which an event loop takes connections. Used on the loop's thread, once it is made.
+/// A listening socket owned by an event loop. After creating it, use it only on the loop's thread.
 public final class Listener: Pollable, @unchecked Sendable {
-  /// Where it listens, with the port that it has been given where 0 was asked for.
+  /// The bound address. If port 0 was requested, this has the port that the system assigned.
   public let address: SocketAddress
   public var onConnection: ((Connection) -> Void)?
   let descriptor: Int32
@@ -15,9 +15,9 @@ public final class Listener: Pollable, @unchecked Sendable {
   var wantsToRead: Bool { !isPaused }
   let wantsToWrite = false
 
-  /// Takes the port; connections wait until `start`.
+  /// Binds to the address. Incoming connections wait in the backlog until `start()`.
   ///
-  /// - Throws: where the port is taken, or the address is none of this machine's.
+  /// - Throws: An error if the port is in use or the address doesn't belong to this machine.
   public init(at address: SocketAddress, on loop: EventLoop) throws(SystemError) {
     let (descriptor, port) = try Socket.listening(at: address)
     self.descriptor = descriptor
@@ -41,7 +41,7 @@ public final class Listener: Pollable, @unchecked Sendable {
     Foundation.close(descriptor)
   }
 
-  /// Accepts some of the waiting connections; the loop calls again for the others.
+  /// Accepts a batch of pending connections. The loop calls again if there are more.
   func handleReadiness(readable: Bool, writable: Bool) {
     do {
       for _ in 0..<128 where !isClosed {
@@ -55,7 +55,7 @@ public final class Listener: Pollable, @unchecked Sendable {
     }
   }
 
-  /// Accepting failed, for example because no descriptors are left: tries again a little later.
+  /// Backs off briefly after `accept` fails, such as when the process is out of descriptors.
   private func pauseAccepting() {
     isPaused = true
     loop.update(self)

@@ -2,24 +2,25 @@ internal import Foundation
 internal import Platform
 internal import Synchronization
 
-/// A connection to a port of this machine whose calls wait, but never for longer than they may.
+/// A blocking connection to a local port, with a deadline on every call.
 ///
-/// For one thread that asks and waits for the answer. What serves many at once is an event loop.
+/// It suits one thread that sends a request and waits for the response. To serve many connections
+/// at once, use an `EventLoop`.
 public final class LoopbackConnection: Sendable {
-  /// How an attempt failed, as far as it matters to the caller.
+  /// A failure, classified by whether the request could have been delivered.
   public enum Failure: Error, Hashable {
-    /// No program listens at that port: nothing has been sent.
+    /// Nothing is listening on the port, so nothing was sent.
     case refused
-    /// The other side did not answer in time, or is gone; it may have received the request.
+    /// The peer timed out or disconnected. It may have received the request.
     case lost
   }
 
   private let descriptor: Int32
 
-  /// Has sending to a closed connection fail with an error, instead of ending the process.
+  /// Makes a write to a closed connection fail with an error instead of killing the process.
   private static let ignoreSIGPIPE: Void = { _ = signal(SIGPIPE) { _ in } }()
 
-  /// - Parameter deadline: when to give up, in the monotonic clock's nanoseconds.
+  /// Connects to a port, giving up at `deadline` on the `MonotonicClock`.
   public init(port: Int, until deadline: Int64) throws(Failure) {
     guard let address = SocketAddress("127.0.0.1:\(port)"),
       let resolved = try? address.resolved(allowingDNS: false),
@@ -35,7 +36,7 @@ public final class LoopbackConnection: Sendable {
 
   deinit { close(descriptor) }
 
-  /// Whether another request may be sent: the other side has not closed it, and owes no answer.
+  /// Whether the connection can be reused: it's still open and has no unread bytes.
   public var isIdle: Bool { !Self.wait(descriptor, for: Int16(POLLIN), until: 0) }
 
   /// Sends all of `bytes`.
@@ -48,7 +49,7 @@ public final class LoopbackConnection: Sendable {
     }
   }
 
-  /// What has come in, once something has; empty where the other side has ended.
+  /// Waits for bytes to arrive and returns them, or returns an empty array at end of file.
   public func receive(atMost count: Int, until deadline: Int64) throws(Failure) -> [UInt8] {
     var bytes = [UInt8](repeating: 0, count: count)
     let received = try retry(when: POLLIN, until: deadline) {
@@ -57,7 +58,7 @@ public final class LoopbackConnection: Sendable {
     return Array(bytes.prefix(received))
   }
 
-  /// Repeats `attempt` whenever `events` come, until it has read or written something.
+  /// Retries `attempt` each time `events` occur, until it reads or writes something.
   private func retry(
     when events: Int32, until deadline: Int64, _ attempt: () throws -> Int?
   ) throws(Failure) -> Int {
@@ -67,46 +68,43 @@ public final class LoopbackConnection: Sendable {
     throw .lost
   }
 
-  /// Whether `events`, or an end, came before the deadline.
+  /// Returns whether `events` or a disconnection occurred before the deadline.
   private static func wait(_ descriptor: Int32, for events: Int16, until deadline: Int64) -> Bool {
     while true {
-      let left = max(0, (deadline - MonotonicClock.nanoseconds + 999_999) / 1_000_000)
+      let millisecondsLeft = max(0, (deadline - MonotonicClock.nanoseconds + 999_999) / 1_000_000)
       var entry = pollfd(fd: descriptor, events: events, revents: 0)
-      let count = poll(&entry, 1, Int32(min(left, 60_000)))
+      let count = poll(&entry, 1, Int32(min(millisecondsLeft, 60_000)))
       if count > 0 { return true }
       if count < 0, errno != EINTR { return false }
-      if count == 0, left == 0 { return false }
+      if count == 0, millisecondsLeft == 0 { return false }
     }
   }
 }
 
-/// Ports of this machine for programs that it starts.
+/// Allocates local ports for child processes.
 public enum LoopbackPort {
-  /// Ports that this process has handed out: the program that gets one may not have opened it yet.
+  /// The ports already handed out, which their recipients may not have bound yet.
   private static let allocated = Mutex<Set<Int>>([])
 
-  /// So many free ports, the first ones at or after a place that chance chooses; never the same
-  /// twice.
+  /// Returns `count` free ports, starting from a random one, or nil if there aren't enough.
   ///
-  /// They lie below the ports that the system gives to outgoing connections. Otherwise a server
-  /// that restarts could find its port taken, and a client that connects to a server that is down
-  /// could be given that server's port, and connect to itself.
-  ///
-  /// - Returns: nil where there are not so many.
-  public static func allocate(_ count: Int, using generator: inout some RandomNumberGenerator)
+  /// No port is returned twice. They're all below the ephemeral range, because otherwise a
+  /// restarting server could find its port taken, and a client dialing a server that's down could
+  /// be assigned that server's port and connect to itself.
+  public static func allocate(_ count: Int, using rng: inout some RandomNumberGenerator)
     -> [Int]?
   {
     let range = 20_000..<32_000
-    let start = Int.random(in: range, using: &generator)
-    return allocated.withLock { given in
+    let start = Int.random(in: range, using: &rng)
+    return allocated.withLock { allocated in
       var found: [Int] = []
       for port in Array(start..<range.upperBound) + Array(range.lowerBound..<start)
-      where !given.contains(port) {
+      where !allocated.contains(port) {
         if found.count == count { break }
         if isFree(port) { found.append(port) }
       }
       guard found.count == count else { return nil }
-      given.formUnion(found)
+      allocated.formUnion(found)
       return found
     }
   }

@@ -1,37 +1,37 @@
 internal import Foundation
 internal import Platform
 
-/// Something with a descriptor that a loop waits for.
+/// An object whose file descriptor an event loop can poll.
 protocol Pollable: AnyObject {
   var descriptor: Int32 { get }
-  /// Where the poller keeps it; nil while it does not.
+  /// The object's index in the poller, or nil if it isn't registered.
   var pollIndex: Int? { get set }
   var wantsToRead: Bool { get }
   var wantsToWrite: Bool { get }
-  /// Called when there is something to read (an end or an error included), or room to write.
+  /// Called when the descriptor is ready. End of file and errors count as readable.
   func handleReadiness(readable: Bool, writable: Bool)
 }
 
-/// The descriptors that a loop waits for. `poll` serves every system alike.
+/// The set of descriptors that a loop waits on. It uses `poll`, which works on every platform.
 struct Poller {
   private var entries: [pollfd] = []
   private var owners: [any Pollable] = []
 
-  mutating func add(_ watched: any Pollable) {
-    watched.pollIndex = entries.count
-    entries.append(Self.pollEntry(for: watched))
-    owners.append(watched)
+  mutating func add(_ pollable: any Pollable) {
+    pollable.pollIndex = entries.count
+    entries.append(Self.pollEntry(for: pollable))
+    owners.append(pollable)
   }
 
-  mutating func remove(_ watched: any Pollable) {
-    guard let place = watched.pollIndex else { return }
-    watched.pollIndex = nil
+  mutating func remove(_ pollable: any Pollable) {
+    guard let index = pollable.pollIndex else { return }
+    pollable.pollIndex = nil
     let last = entries.removeLast()
     let owner = owners.removeLast()
-    guard place < entries.count else { return }
-    entries[place] = last
-    owners[place] = owner
-    owner.pollIndex = place
+    guard index < entries.count else { return }
+    entries[index] = last
+    owners[index] = owner
+    owner.pollIndex = index
   }
 
   mutating func removeAll() {
@@ -39,46 +39,48 @@ struct Poller {
     (entries, owners) = ([], [])
   }
 
-  mutating func update(_ watched: any Pollable) {
-    guard let place = watched.pollIndex else { return }
-    entries[place] = Self.pollEntry(for: watched)
+  mutating func update(_ pollable: any Pollable) {
+    guard let index = pollable.pollIndex else { return }
+    entries[index] = Self.pollEntry(for: pollable)
   }
 
-  /// What `poll` is asked. A descriptor for which nothing is wanted is left out, which is what -1
-  /// says: to look at a thousand of them takes longer than to serve a client.
-  private static func pollEntry(for watched: any Pollable) -> pollfd {
+  /// Returns the `poll` entry for an object.
+  ///
+  /// An object that wants no events gets the descriptor -1, which `poll` skips. Checking a thousand
+  /// idle descriptors would take longer than serving a client.
+  private static func pollEntry(for pollable: any Pollable) -> pollfd {
     let events =
-      (watched.wantsToRead ? Int16(POLLIN) : 0) | (watched.wantsToWrite ? Int16(POLLOUT) : 0)
-    return pollfd(fd: events == 0 ? -1 : watched.descriptor, events: events, revents: 0)
+      (pollable.wantsToRead ? Int16(POLLIN) : 0) | (pollable.wantsToWrite ? Int16(POLLOUT) : 0)
+    return pollfd(fd: events == 0 ? -1 : pollable.descriptor, events: events, revents: 0)
   }
 
-  /// Waits until something is ready, for at most so many nanoseconds, and returns who is.
+  /// Waits up to the given time, or indefinitely if it's nil, and returns the ready objects.
   mutating func wait(nanoseconds: Int64?) -> [(any Pollable, Int16)] {
-    // Rounded up, so that the timer is due when the wait is over.
+    // Round up, so that the timer is due when the wait ends.
     let milliseconds = nanoseconds.map { Int32(clamping: ($0 + 999_999) / 1_000_000) } ?? -1
-    var left = poll(&entries, nfds_t(entries.count), milliseconds)
-    guard left > 0 else { return [] }
-    var found: [(any Pollable, Int16)] = []
-    found.reserveCapacity(Int(left))
-    for place in entries.indices where entries[place].revents != 0 {
-      found.append((owners[place], entries[place].revents))
-      left -= 1
-      if left == 0 { break }
+    var remaining = poll(&entries, nfds_t(entries.count), milliseconds)
+    guard remaining > 0 else { return [] }
+    var ready: [(any Pollable, Int16)] = []
+    ready.reserveCapacity(Int(remaining))
+    for index in entries.indices where entries[index].revents != 0 {
+      ready.append((owners[index], entries[index].revents))
+      remaining -= 1
+      if remaining == 0 { break }
     }
-    return found
+    return ready
   }
 
-  /// Calls an object that `wait` has found, unless it has been removed meanwhile.
-  static func dispatch(_ watched: any Pollable, _ events: Int16) {
-    guard watched.pollIndex != nil else { return }
-    let broken = events & Int16(POLLERR | POLLHUP | POLLNVAL) != 0
-    watched.handleReadiness(
-      readable: broken || events & Int16(POLLIN) != 0,
+  /// Notifies an object that `wait` returned, unless it has been removed since.
+  static func dispatch(_ pollable: any Pollable, _ events: Int16) {
+    guard pollable.pollIndex != nil else { return }
+    let hasFailed = events & Int16(POLLERR | POLLHUP | POLLNVAL) != 0
+    pollable.handleReadiness(
+      readable: hasFailed || events & Int16(POLLIN) != 0,
       writable: events & Int16(POLLOUT) != 0)
   }
 }
 
-/// How another thread wakes a loop that waits.
+/// A pipe that other threads write to in order to wake a waiting loop.
 final class WakePipe: Pollable {
   let descriptor: Int32
   private let writeDescriptor: Int32
@@ -88,7 +90,7 @@ final class WakePipe: Pollable {
 
   init() throws(SystemError) {
     var ends: [Int32] = [0, 0]
-    guard pipe(&ends) == 0 else { throw .last("making a pipe") }
+    guard pipe(&ends) == 0 else { throw .last("creating a pipe") }
     (descriptor, writeDescriptor) = (ends[0], ends[1])
     for end in ends { Socket.configure(end) }
   }
@@ -98,7 +100,7 @@ final class WakePipe: Pollable {
     close(writeDescriptor)
   }
 
-  /// A full pipe needs no further byte: it wakes the loop anyway.
+  /// Wakes the loop. A failed write is harmless, because a full pipe wakes the loop anyway.
   func write() {
     var byte: UInt8 = 1
     _ = Foundation.write(writeDescriptor, &byte, 1)

@@ -1,9 +1,9 @@
 internal import Foundation
 internal import Platform
 
-/// The system calls of sockets that never wait, with the systems' differences in this one place.
+/// Wrappers for nonblocking socket calls that hide the differences between platforms.
 enum Socket {
-  /// No call on the descriptor waits, and no child inherits it.
+  /// Makes a descriptor nonblocking and close-on-exec.
   static func configure(_ descriptor: Int32) {
     _ = fcntl(descriptor, F_SETFL, fcntl(descriptor, F_GETFL) | O_NONBLOCK)
     _ = fcntl(descriptor, F_SETFD, FD_CLOEXEC)
@@ -15,7 +15,7 @@ enum Socket {
     #else
       let descriptor = socket(family, SOCK_STREAM, 0)
     #endif
-    guard descriptor >= 0 else { throw .last("making a socket") }
+    guard descriptor >= 0 else { throw .last("creating a socket") }
     configure(descriptor)
     return descriptor
   }
@@ -25,22 +25,21 @@ enum Socket {
     setsockopt(descriptor, level, option, &on, socklen_t(MemoryLayout<Int32>.size))
   }
 
-  /// Has the system send small pieces at once: this process has already gathered what belongs
-  /// together.
+  /// Sends small writes immediately, since the event loop already batches them.
   static func disableNagle(_ descriptor: Int32) {
     enableOption(descriptor, Int32(IPPROTO_TCP), TCP_NODELAY)
   }
 
-  /// A socket that waits for connections, and the port that it has been given.
+  /// Returns a listening socket and the port it's bound to.
   static func listening(at address: SocketAddress) throws(SystemError) -> (Int32, port: Int) {
     let resolved = try address.resolved(allowingDNS: true)
     let descriptor = try make(resolved.family)
     enableOption(descriptor, SOL_SOCKET, SO_REUSEADDR)
-    let isBound = resolved.bytes.withUnsafeBytes {
+    let bindResult = resolved.bytes.withUnsafeBytes {
       bind(descriptor, $0.baseAddress!.assumingMemoryBound(to: sockaddr.self), socklen_t($0.count))
     }
-    guard isBound == 0, listen(descriptor, 1024) == 0 else {
-      let error = SystemError.last("listening at \(address)")
+    guard bindResult == 0, listen(descriptor, 1024) == 0 else {
+      let error = SystemError.last("listening on \(address)")
       close(descriptor)
       throw error
     }
@@ -53,12 +52,12 @@ enum Socket {
     return withUnsafeMutableBytes(of: &storage) { bytes in
       let start = bytes.baseAddress!.assumingMemoryBound(to: sockaddr.self)
       guard getsockname(descriptor, start, &length) == 0 else { return 0 }
-      // In both families the port is the two bytes behind the family.
+      // In both IPv4 and IPv6 addresses, the port is at byte offset 2.
       return Int(bytes[2]) << 8 | Int(bytes[3])
     }
   }
 
-  /// Begins to connect; whether it has come about is known when the socket can be written.
+  /// Starts connecting. The outcome is known once the socket becomes writable.
   static func connecting(to address: SocketAddress.Resolved) throws(SystemError) -> Int32 {
     let descriptor = try make(address.family)
     let result = address.bytes.withUnsafeBytes {
@@ -73,7 +72,7 @@ enum Socket {
     return descriptor
   }
 
-  /// What became of an attempt to connect: nil if it has come about.
+  /// Returns the error from a connection attempt, or nil if it succeeded.
   static func connectError(of descriptor: Int32) -> SystemError? {
     var code: Int32 = 0
     var length = socklen_t(MemoryLayout<Int32>.size)
@@ -83,22 +82,22 @@ enum Socket {
     return code == 0 ? nil : SystemError("connecting", code: code)
   }
 
-  /// Reads, writes or accepts by `call`, again if a signal interrupts it.
+  /// Performs a read, write, or accept, retrying if a signal interrupts it.
   ///
-  /// - Returns: what the call returns, or nil where there is nothing to do for now.
-  static func performIO(_ what: String, _ call: () -> Int) throws(SystemError) -> Int? {
+  /// - Returns: The call's result, or nil if it would block.
+  static func performIO(_ operation: String, _ call: () -> Int) throws(SystemError) -> Int? {
     while true {
       let result = call()
       if result >= 0 { return result }
       switch errno {
       case EINTR: continue
       case EAGAIN, ECONNABORTED: return nil
-      default: throw .last(what)
+      default: throw .last(operation)
       }
     }
   }
 
-  /// Writes what the system takes of the bytes from `start` on, and returns how many that are.
+  /// Writes as many bytes as the socket accepts, beginning at `start`, and returns the count.
   static func write(
     _ bytes: [UInt8], from start: Int, to descriptor: Int32
   ) throws(SystemError) -> Int? {

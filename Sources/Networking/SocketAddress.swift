@@ -1,13 +1,13 @@
 internal import Foundation
 internal import Platform
 
-/// Where a server listens: a host, and a port of it. "127.0.0.1:7101", "[::1]:7101".
+/// A host and port, such as "127.0.0.1:7101" or "[::1]:7101".
 public struct SocketAddress: Hashable, Sendable, CustomStringConvertible {
-  /// An address in digits, or a name.
+  /// An IP address or a host name.
   public let host: String
   public var port: Int
 
-  /// Reads an address as a person writes it; nil where it is none.
+  /// Parses "host:port", or returns nil if the string isn't a valid address.
   public init?(_ text: String) {
     guard let colon = text.lastIndex(of: ":"),
       let port = UInt16(text[text.index(after: colon)...])
@@ -18,19 +18,18 @@ public struct SocketAddress: Hashable, Sendable, CustomStringConvertible {
     } else if host.contains(":") {
       return nil
     }
-    let isName = host.utf8.allSatisfy { byte in
+    let hasValidCharacters = host.utf8.allSatisfy { byte in
       switch byte {
       case 48...57, 65...90, 97...122, 45, 46, 58, 95: true
       default: false
       }
     }
-    guard !host.isEmpty, host.utf8.count <= 253, isName else { return nil }
+    guard !host.isEmpty, host.utf8.count <= 253, hasValidCharacters else { return nil }
     self.host = host == "localhost" ? "127.0.0.1" : host
     self.port = Int(port)
   }
 
-  /// Whether only this machine reaches it: 127.0.0.0/8 or ::1. False for a name, which may mean any
-  /// machine.
+  /// Whether the host is ::1 or in 127.0.0.0/8. Names don't count, as they can resolve anywhere.
   public var isLoopback: Bool {
     let parts = host.split(separator: ".", omittingEmptySubsequences: false)
     return host == "::1"
@@ -41,9 +40,9 @@ public struct SocketAddress: Hashable, Sendable, CustomStringConvertible {
     host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)"
   }
 
-  /// The address as the system calls want it.
+  /// Returns the address in the form that socket calls need.
   ///
-  /// - Parameter asking: whether a name may be looked up, which may take long.
+  /// - Parameter allowingDNS: Whether to look up a host name, which can block for a long time.
   func resolved(allowingDNS: Bool) throws(SystemError) -> Resolved {
     var hints = addrinfo()
     #if canImport(Glibc)
@@ -54,7 +53,7 @@ public struct SocketAddress: Hashable, Sendable, CustomStringConvertible {
     hints.ai_flags = allowingDNS ? 0 : AI_NUMERICHOST
     var list: UnsafeMutablePointer<addrinfo>?
     guard getaddrinfo(host, "\(port)", &hints, &list) == 0, let first = list else {
-      throw SystemError("finding the address \(host)", code: EADDRNOTAVAIL)
+      throw SystemError("resolving \(host)", code: EADDRNOTAVAIL)
     }
     defer { freeaddrinfo(list) }
     let bytes = UnsafeRawBufferPointer(
@@ -62,7 +61,7 @@ public struct SocketAddress: Hashable, Sendable, CustomStringConvertible {
     return Resolved(family: first.pointee.ai_family, bytes: Array(bytes))
   }
 
-  /// A family of addresses, and the bytes of one.
+  /// An address family and the bytes of a `sockaddr`.
   struct Resolved: Sendable {
     let family: Int32
     let bytes: [UInt8]

@@ -4,12 +4,12 @@ internal import Foundation
   internal import Darwin
 #endif
 
-/// The machine that this process runs on, as far as measured times depend on it.
+/// The properties of a machine that affect benchmark results.
 public struct MachineInfo: Hashable, Codable, Sendable {
-  /// The processor's name, or its architecture where it does not say.
+  /// The processor's name, or its architecture if the name is unavailable.
   public let processor: String
   public let cores: Int
-  /// In bytes.
+  /// The physical memory in bytes.
   public let memory: UInt64
   public let system: String
 
@@ -40,10 +40,10 @@ public struct MachineInfo: Hashable, Codable, Sendable {
       guard sysctlbyname("machdep.cpu.brand_string", &bytes, &size, nil, 0) == 0 else { return nil }
       return String(decoding: bytes.prefix { $0 != 0 }, as: UTF8.self)
     #else
-      // Only some architectures give a name here.
+      // Only some architectures report a model name.
       let lines = (try? String(contentsOfFile: "/proc/cpuinfo", encoding: .utf8)) ?? ""
       return lines.split(separator: "\n").first { $0.hasPrefix("model name") }?
-        .split(separator: ":").last.map { $0.trimmingCharacters(in: .whitespaces) }
+        .split(separator: ":").last.map { $0.trimmed }
     #endif
   }
 
@@ -53,7 +53,7 @@ public struct MachineInfo: Hashable, Codable, Sendable {
     #elseif arch(arm64)
       "arm64"
     #else
-      "an architecture without a name"
+      "unknown architecture"
     #endif
   }
 }

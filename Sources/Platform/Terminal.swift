@@ -1,17 +1,17 @@
 internal import Foundation
 
-/// What a process writes to, as far as it matters how text is set there.
+/// A standard output stream, which may or may not be connected to a terminal.
 public enum Terminal: Int32, Sendable {
   case standardOutput = 1
   case standardError = 2
 
-  /// Whether a person may be looking on, rather than a file or another program.
+  /// Whether the stream is a terminal rather than a file or a pipe.
   public var isInteractive: Bool { isatty(rawValue) == 1 }
 
-  /// The columns of the screen, or nil where there is none or it does not tell.
+  /// The number of columns, or nil if it's unknown or the stream isn't a terminal.
   public var width: Int? { size.flatMap { $0.ws_col > 0 ? Int($0.ws_col) : nil } }
 
-  /// The rows of the screen, or nil where there is none or it does not tell.
+  /// The number of rows, or nil if it's unknown or the stream isn't a terminal.
   public var height: Int? { size.flatMap { $0.ws_row > 0 ? Int($0.ws_row) : nil } }
 
   private var size: winsize? {
@@ -19,9 +19,9 @@ public enum Terminal: Int32, Sendable {
     return ioctl(rawValue, UInt(TIOCGWINSZ), &size) == 0 ? size : nil
   }
 
-  /// Writes all of `text` at once, around every buffer.
+  /// Writes all of `text` immediately, without buffering.
   ///
-  /// Where the reader has gone away (`| head`), the rest is dropped: that is no error.
+  /// If the reader has gone away, as with `| head`, the rest is silently dropped.
   public func write(_ text: String) {
     var bytes = Array(text.utf8)[...]
     while !bytes.isEmpty {

@@ -1,15 +1,15 @@
 internal import Platform
 
 extension Actor {
-  /// Whether the code that calls this runs on this actor; nil where the runtime does not tell.
+  /// Whether the calling code is running on this actor, or nil if the runtime can't say.
   ///
-  /// On one thread, code beside an actor and code on it look the same: no other task runs between
-  /// two lines of either. On several threads they are not the same, and this is how to tell.
+  /// On the simulator's single thread, code behaves the same on and off an actor, because no other
+  /// task can run between two lines. This property detects code that would race on real threads.
   public nonisolated var isCurrentExecutor: Bool? {
-    typealias Ask = @convention(thin) (UnownedSerialExecutor, _ flags: UInt64) -> Bool
-    guard let door = RuntimeSymbol.address(of: "swift_task_isCurrentExecutorWithFlags")
+    typealias Query = @convention(thin) (UnownedSerialExecutor, _ flags: UInt64) -> Bool
+    guard let symbol = RuntimeSymbol.address(of: "swift_task_isCurrentExecutorWithFlags")
     else { return nil }
-    // Without a flag the runtime answers. With its flag 8 it would trap instead of saying no.
-    return unsafeBitCast(door, to: Ask.self)(unownedExecutor, 0)
+    // Pass no flags. With flag 8, the runtime would trap instead of returning false.
+    return unsafeBitCast(symbol, to: Query.self)(unownedExecutor, 0)
   }
 }

@@ -1,7 +1,7 @@
 internal import Contracts
 package import Raft
 
-/// A network on which no server can be reached, for the steps that send nothing.
+/// A network where every server is unreachable, for steps that don't send messages.
 package struct NoNetwork: Network {
   package init() {}
 

@@ -1,19 +1,19 @@
 public import Contracts
 internal import Platform
 
-/// Brings the jobs of `Task {}`, `Task.detached` and the main actor into the simulation.
+/// Redirects jobs from `Task {}`, `Task.detached`, and the main actor into the simulation.
 ///
-/// Such jobs do not go to the task's executor: the runtime enqueues them through function pointers
-/// that it exports, its hooks. On a thread that runs a simulation, the functions here keep the job;
-/// on any other, they call the original. The hooks are looked up by name when this runs. One that
-/// is not there is skipped, and a job that then escapes is reported as a leak when it comes back.
+/// These jobs bypass the task executor, but the runtime enqueues them through exported function
+/// pointers called hooks. The replacements capture a job if the current thread is running a
+/// simulation, and call the original otherwise. Hooks are looked up by name at run time. If one is
+/// missing, any job that escapes is reported as a leak when it returns.
 enum RuntimeHooks {
   private typealias Enqueue = @convention(thin) (UnownedJob) -> Void
   private typealias EnqueueHook = @convention(thin) (UnownedJob, Enqueue) -> Void
   private typealias GetMain = @convention(thin) () -> UnownedSerialExecutor
   private typealias GetMainHook = @convention(thin) (GetMain) -> UnownedSerialExecutor
 
-  /// Sets the hooks, once in a process.
+  /// Installs the hooks, once per process.
   static func install() { _ = installed }
 
   private static let installed: Void = {
@@ -50,7 +50,7 @@ enum RuntimeHooks {
   }
 }
 
-/// `Task.yield` and `Task.sleep` have no hooks: `Contracts` declares them again, and asks here.
+/// `Task.yield` and `Task.sleep` have no hooks, so `Contracts` forwards them to these methods.
 extension Simulation: TaskHost {
   nonisolated(nonsending) public func yield() async {
     await withUnsafeContinuation { continuation in
@@ -58,10 +58,10 @@ extension Simulation: TaskHost {
     }
   }
 
-  /// Turns a sleep on a real clock into a virtual one, and notes the leak.
+  /// Turns a sleep on a real clock into a virtual sleep, and records the leak.
   ///
-  /// Rounded up to whole milliseconds, because the real clock has moved on since the sleep was
-  /// asked for, by an amount that differs from run to run.
+  /// The duration is rounded up to whole milliseconds, because the real clock has advanced by an
+  /// unpredictable amount since the sleep was requested.
   nonisolated(nonsending) public func sleep(for duration: Duration) async throws {
     recordLeak(.realSleep)
     let milliseconds = (max(0, duration.nanoseconds) + 999_999) / 1_000_000

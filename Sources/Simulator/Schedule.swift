@@ -1,21 +1,21 @@
-/// Which of several ready jobs runs next.
+/// A policy for choosing which ready job runs next.
 public enum Schedule: Hashable, Sendable {
-  /// Always the one that has waited longest. Hides races: good for showing, not for grading.
+  /// First in, first out. This hides races, so it's better for demonstrations than for grading.
   case inOrder
-  /// Drawn from the seed.
+  /// Pseudorandom choices determined by a seed.
   case seeded(UInt64)
-  /// Decision by decision, as recorded; after the last one, in order.
+  /// A recorded list of choices, followed by first in, first out.
   case replay([Int])
 }
 
-/// A decision that a run took: `pick` of `count` ready jobs, in the order in which they got ready.
+/// A scheduling decision: the job at index `pick` was chosen from `count` ready jobs, oldest first.
 public struct Decision: Hashable, Sendable {
   public let pick: Int
   public let count: Int
 }
 
 extension [Decision] {
-  /// Estimates how much of all schedules a depth-first search has covered when it reaches this one.
+  /// The estimated fraction of all schedules that a depth-first search has covered at this point.
   ///
   /// This is Knuth's estimate, which assumes that the branches of a decision are equally large.
   package var exploredFraction: Double {
@@ -23,10 +23,10 @@ extension [Decision] {
   }
 }
 
-/// How much of what could happen a search has seen.
+/// The number of schedules that a search has explored.
 public struct Coverage: Hashable, Codable, Sendable, CustomStringConvertible {
   public let schedules: Int
-  /// Whether those were all the schedules there are.
+  /// Whether the search covered every possible schedule.
   public let isComplete: Bool
 
   public init(schedules: Int, isComplete: Bool) {
@@ -35,20 +35,19 @@ public struct Coverage: Hashable, Codable, Sendable, CustomStringConvertible {
   }
 
   public var description: String {
-    isComplete ? "all \(schedules) schedules" : "\(schedules) schedules (there are more)"
+    isComplete ? "all \(schedules) schedules" : "\(schedules) schedules (not exhaustive)"
   }
 }
 
 extension Simulation {
-  /// Runs `body` under one schedule after the other, depth first over every decision.
+  /// Runs `body` under one schedule after another, in a depth-first search of all decisions.
   ///
   /// - Parameters:
-  ///   - most: how many schedules to try at the most.
-  ///   - delays: how many ready jobs may be passed over in one run, in all; nil for any number.
-  ///     A small bound keeps large cases affordable: most bugs need few delays.
-  ///   - judge: gets each finished run and its result; false ends the search.
-  /// - Returns: how many schedules were run, and whether that was all of them.
-  /// - Throws: `SimulationError.notReproducible` where the same decisions led elsewhere.
+  ///   - maxSchedules: The maximum number of schedules to try.
+  ///   - maxDelays: The total number of ready jobs that one run may skip over, or nil for no limit.
+  ///     A small bound keeps large searches affordable, and most bugs need only a few delays.
+  ///   - shouldContinue: Receives each finished run and its result. Return false to stop.
+  /// - Throws: `SimulationError.notReproducible` if the same decisions lead to a different run.
   public static func explore<Value: Sendable>(
     maxSchedules: Int = .max, maxDelays: Int? = nil,
     limits: SimulationLimits = SimulationLimits(maxSteps: 100_000),
@@ -79,7 +78,7 @@ extension Simulation {
     return Coverage(schedules: schedules, isComplete: false)
   }
 
-  /// The decisions that lead to the next branch not seen yet; nil when all were.
+  /// Returns the choices that lead to the next unexplored branch, or nil if there isn't one.
   private static func nextPrefix(after decisions: [Decision], maxDelays bound: Int) -> [Int]? {
     var delays = decisions.reduce(0) { $0 + $1.pick }
     for index in decisions.indices.reversed() {

@@ -1,11 +1,11 @@
-/// Work of a known size for the explorer, so that its pace can be measured.
+/// Fixed workloads for measuring the speed of the scheduler and of schedule exploration.
 public enum SchedulerBenchmark {
   private actor Counter {
     private(set) var value = 0
     func increment() { value += 1 }
   }
 
-  /// Runs one task that calls two actors in turn, and says how many jobs that took.
+  /// Runs one task that alternates between two actors, and returns the number of jobs it took.
   public static func jobs(calls: Int) throws -> Int {
     let simulation = Simulation(schedule: .seeded(1), limits: SimulationLimits(maxSteps: .max))
     try simulation.run { _ in
@@ -19,7 +19,7 @@ public enum SchedulerBenchmark {
     return simulation.steps
   }
 
-  /// Runs every schedule of `tasks` tasks that increment one counter, each rightly.
+  /// Explores every schedule of `tasks` tasks that each increment a counter atomically.
   public static func schedules(tasks: Int) throws -> Coverage {
     try Simulation.explore(
       { _ in

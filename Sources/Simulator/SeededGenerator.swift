@@ -1,4 +1,4 @@
-/// Chance from a seed: the same seed gives the same numbers, on every machine (SplitMix64).
+/// A SplitMix64 generator, which produces the same numbers from a given seed on every machine.
 public struct SeededGenerator: RandomNumberGenerator, Sendable {
   private var state: UInt64
 
@@ -12,7 +12,7 @@ public struct SeededGenerator: RandomNumberGenerator, Sendable {
     return mixed ^ (mixed >> 31)
   }
 
-  /// A number from `0..<count`.
+  /// Returns a random number in `0..<count`.
   public mutating func pick(from count: Int) -> Int {
     Int(truncatingIfNeeded: next().multipliedFullWidth(by: UInt64(count)).high)
   }

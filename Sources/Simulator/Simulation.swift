@@ -1,22 +1,23 @@
 internal import Platform
 internal import Synchronization
 
-/// Runs ordinary Swift concurrency on one thread, in virtual time, and exactly again by schedule.
+/// A deterministic simulation that runs ordinary Swift concurrency on one thread, in virtual time.
 ///
-/// Tasks, actors, groups, streams and sleeps inside `run` become jobs in one list. Where several
-/// are ready, the schedule chooses. Nothing waits for real: when no job is ready, the clock jumps
-/// to the next sleeper. So a run depends on its schedule alone, and a failure replays.
+/// Tasks, actors, groups, streams, and sleeps inside `run` all become jobs in one queue, and the
+/// schedule chooses among the ready ones. When no job is ready, the clock jumps to the next sleeper
+/// instead of waiting. A run depends only on its schedule, so any failure can be replayed.
 ///
-/// Confined to the thread that calls `run`: jobs run there and nowhere else, which is why the
-/// class can be `Sendable` without locks. What a foreign thread wakes goes through `inbox`.
+/// The mutable state is confined to the thread that calls `run`, which is where every job runs.
+/// Other threads touch only `inbox` and the atomics.
 public final class Simulation: @unchecked Sendable {
-  /// Draws the decisions of a seeded schedule; nil for any other.
+  /// The source of decisions for a seeded schedule, or nil for any other schedule.
   private var scheduleRNG: SeededGenerator?
-  /// The decisions that are still to be replayed.
   private var remainingPicks: ArraySlice<Int> = []
   private let limits: SimulationLimits
   private let inbox = Mutex<[ReadyJob]>([])
   private let hasForeignJobs = Atomic(false)
+  /// This is atomic because the watchdog reads it from its own thread.
+  private let stepCount = Atomic(0)
   private var ready: ContiguousArray<ReadyJob> = []
   private(set) var taskExecutor: SimulatedTaskExecutor!
   private(set) var mainExecutor: SimulatedSerialExecutor!
@@ -24,27 +25,27 @@ public final class Simulation: @unchecked Sendable {
   var sleepers = SleepQueue()
   package internal(set) var nanoseconds: Int64 = 0
   var isInsideJob = false
-  /// Whether the run is over and only its remaining tasks are being ended: that is no part of the
-  /// trace.
+  /// Whether the run has ended and its leftover tasks are being cancelled, which isn't traced.
   private var isShuttingDown = false
 
-  /// Chance for whatever is handed in, such as network delays. Apart from the schedule's own, so
-  /// that a recorded schedule replays with the same delays.
+  /// The source of randomness for injected dependencies, such as network delays.
+  ///
+  /// It's separate from the schedule's generator, so a replayed schedule gets the same delays.
   public var rng: SeededGenerator
 
-  /// The jobs run so far.
-  public private(set) var steps = 0
+  /// The number of jobs run so far.
+  public var steps: Int { stepCount.load(ordering: .relaxed) }
 
-  /// Every decision taken while the body ran, in order. `Schedule.replay` takes their picks.
+  /// The scheduling decisions so far. Pass their picks to `Schedule.replay` to repeat them.
   public private(set) var decisions: [Decision] = []
 
-  /// What left the simulation, or would have: each once, as a sentence to show.
+  /// The ways in which the code escaped the simulation or tried to, without duplicates.
   public private(set) var leaks: [SimulationLeak] = []
 
-  /// What happened, as recorded by the objects that the simulated code was handed.
+  /// The events recorded by the simulated code's dependencies.
   public private(set) var trace: [TaskEvent] = []
 
-  /// Events of servers, for a picture, where a check noted them. `Lab` knows their type.
+  /// The server events recorded for diagrams. Their type is declared in `Tracing`.
   public private(set) var attachments: [any Sendable] = []
 
   public init(schedule: Schedule, seed: UInt64 = 0, limits: SimulationLimits = SimulationLimits()) {
@@ -56,47 +57,46 @@ public final class Simulation: @unchecked Sendable {
     mainExecutor = SimulatedSerialExecutor(self)
   }
 
-  /// Virtual time since the run began.
+  /// The virtual time since the run started.
   public var now: Duration { .nanoseconds(nanoseconds) }
 
-  /// The clock to hand to the code that runs here.
+  /// The clock to inject into the simulated code.
   public var clock: VirtualClock { VirtualClock(self) }
 
-  /// How many tasks sleep on the virtual clock right now.
+  /// The number of tasks currently sleeping on the virtual clock.
   public var sleepingTaskCount: Int { sleepers.count }
 
-  /// The earliest virtual time at which another task can run: now, if one is ready.
+  /// The earliest virtual time at which another task can run, which is now if one is ready.
   package var nextActivity: Duration { ready.isEmpty ? .nanoseconds(sleepers.nextDue) : now }
 
-  /// Adds an event to the trace; `lane` is whose event it is, such as "task 1" or "S2".
+  /// Adds an event to the trace. `lane` names the event's owner, such as "task 1" or "S2".
   public func record(_ lane: String, _ text: String) {
     guard !isShuttingDown else { return }
     trace.append(TaskEvent(time: now, lane: lane, text: text))
   }
 
-  /// Begins the events of servers anew: one run may play several scenes.
+  /// Discards the server events, so that one run can contain several scenarios.
   public func clearAttachments() { attachments = [] }
 
-  /// Frees the records of a finished run. A task that never ends keeps its simulation alive.
+  /// Frees a finished run's records, because a task that never ends keeps its simulation alive.
   func discardRecords() { (decisions, trace, attachments) = ([], [], []) }
 
-  /// Adds an event of servers, for a picture.
+  /// Records a server event for a diagram.
   public func attach(_ event: any Sendable) {
     guard !isShuttingDown else { return }
     attachments.append(event)
   }
 
-  /// Notes something that a simulation cannot hold; one of each kind is enough.
   func recordLeak(_ leak: SimulationLeak) {
     if !leaks.contains(leak) { leaks.append(leak) }
   }
 
-  /// Calls `wake` at a time to come. Where the run is over before, `isCancelled` is true.
+  /// Calls `wake` at a future virtual time, or with `isCancelled` set if the run ends first.
   package func wake(at nanoseconds: Int64, _ wake: @escaping (_ isCancelled: Bool) -> Void) {
     _ = sleepers.add(due: nanoseconds, wake: wake)
   }
 
-  /// Lets `duration` pass with no other job running, as a call does that blocks its thread.
+  /// Advances the clock without running any other job, to simulate a call that blocks its thread.
   public func block(for duration: Duration) {
     nanoseconds += duration.nanoseconds
   }
@@ -105,11 +105,11 @@ public final class Simulation: @unchecked Sendable {
 // MARK: - Running
 
 extension Simulation {
-  /// Runs `body` to its end and returns what it returns.
+  /// Runs `body` to completion and returns its result.
   ///
-  /// Afterwards every task that still sleeps is cancelled, and runs to its end.
+  /// Any tasks that are still sleeping afterward are cancelled and allowed to finish.
   ///
-  /// - Throws: what `body` throws, or a `SimulationError` where it cannot end.
+  /// - Throws: The error from `body`, or a `SimulationError` if it can't finish.
   public func run<Value: Sendable>(
     _ body: @escaping @Sendable (Simulation) async throws -> Value
   ) throws -> Value {
@@ -133,8 +133,7 @@ extension Simulation {
     throw SimulationError.deadlock(after: now)
   }
 
-  /// Starts a task of its own. The schedule orders its jobs among all others, as it does those of
-  /// a task group.
+  /// Starts an unstructured task whose jobs are scheduled by this simulation.
   @discardableResult
   public func spawn(_ body: @escaping @Sendable () async -> Void) -> Task<Void, Never> {
     Task(executorPreference: taskExecutor, operation: body)
@@ -143,7 +142,7 @@ extension Simulation {
   /// The simulation that the calling thread is running, if any.
   static let running = ThreadLocal<Simulation>()
 
-  /// Takes a job that is ready to run. From a foreign thread it goes through the inbox.
+  /// Adds a job to the ready queue, or to the inbox if it comes from another thread.
   func enqueue(_ job: UnownedJob, on serial: SimulatedSerialExecutor? = nil) {
     guard Simulation.running.value === self else {
       inbox.withLock { $0.append(ReadyJob(job: job, serial: serial)) }
@@ -156,7 +155,7 @@ extension Simulation {
     ready.append(ReadyJob(job: job, serial: serial))
   }
 
-  /// Runs one job, or moves the clock to the next sleeper.
+  /// Runs one job, or advances the clock to the next sleeper.
   private func step() throws {
     if hasForeignJobs.load(ordering: .acquiring) { drainInbox() }
     if sleepers.nextDue <= nanoseconds { wakeSleepers() }
@@ -176,14 +175,15 @@ extension Simulation {
   private func runNext(recording: Bool) {
     var pick = 0
     if ready.count > 1 {
-      // A recorded decision that no longer fits is taken as far as it goes.
+      // Clamp a recorded choice that's out of range for this run.
       pick =
         scheduleRNG?.pick(from: ready.count)
         ?? min(max(remainingPicks.popFirst() ?? 0, 0), ready.count - 1)
       if recording { decisions.append(Decision(pick: pick, count: ready.count)) }
     }
     let next = ready.remove(at: pick)
-    steps &+= 1
+    // Only this thread writes the count, so it doesn't need an atomic increment.
+    stepCount.store(steps &+ 1, ordering: .relaxed)
     isInsideJob = true
     if let serial = next.serial {
       next.job.runSynchronously(
@@ -211,7 +211,7 @@ extension Simulation {
     ready.append(contentsOf: jobs)
   }
 
-  /// Cancels what is left and lets it end, so that one run leaves nothing to the next.
+  /// Cancels the remaining tasks and lets them finish, so that nothing leaks into the next run.
   private func shutDown(_ root: Task<Void, Never>) {
     isShuttingDown = true
     root.cancel()
@@ -223,30 +223,30 @@ extension Simulation {
   }
 }
 
-/// A job, and the serial executor that it asked for; nil for the rest.
+/// A job and the serial executor it must run on, if any.
 struct ReadyJob {
   let job: UnownedJob
   let serial: SimulatedSerialExecutor?
 }
 
-/// Where the body's result is put by its task and found by the loop, both on one thread.
+/// Passes the root task's result to the run loop. It's confined to the simulation's thread.
 private final class ResultBox<Value>: @unchecked Sendable {
   var result: Result<Value, any Error>?
 }
 
-/// Where the tasks of a simulation run: default actors and code without isolation.
+/// The executor for a simulation's default actors and nonisolated code.
 ///
-/// Apart from the serial executor, since the runtime's main-actor checks compare executors by
-/// identity. `simulation` is weak: a foreign thread may wake a task when the run is over and the
-/// simulation gone.
-final class SimulatedTaskExecutor: TaskExecutor, @unchecked Sendable {
-  private weak var simulation: Simulation?
+/// It's separate from the serial executor because the runtime's main-actor checks compare executors
+/// by identity. The reference is weak because another thread may wake a task after the simulation
+/// is gone.
+final class SimulatedTaskExecutor: TaskExecutor {
+  private weak let simulation: Simulation?
 
   init(_ simulation: Simulation) { self.simulation = simulation }
 
   func enqueue(_ job: consuming ExecutorJob) {
-    // The running simulation is found faster than a weak reference is read, and is nearly always
-    // this executor's own.
+    // The thread-local lookup is faster than reading a weak reference, and it almost always finds
+    // this executor's simulation.
     if let running = Simulation.running.value, running.taskExecutor === self {
       running.enqueue(UnownedJob(job))
     } else {
@@ -255,9 +255,9 @@ final class SimulatedTaskExecutor: TaskExecutor, @unchecked Sendable {
   }
 }
 
-/// The main actor of a simulation.
-final class SimulatedSerialExecutor: SerialExecutor, @unchecked Sendable {
-  private weak var simulation: Simulation?
+/// The executor for a simulation's main actor.
+final class SimulatedSerialExecutor: SerialExecutor {
+  private weak let simulation: Simulation?
 
   init(_ simulation: Simulation) { self.simulation = simulation }
 

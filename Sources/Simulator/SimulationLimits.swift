@@ -1,15 +1,15 @@
-/// What a run may cost before it is given up.
+/// The limits beyond which a run is abandoned.
 public struct SimulationLimits: Hashable, Sendable {
-  /// The jobs that a run may take.
+  /// The maximum number of jobs in one run.
   public var maxSteps: Int
 
-  /// Whether to trap, rather than throw, once a run has taken all its steps.
+  /// Whether to trap instead of throwing when a run reaches `maxSteps`.
   ///
-  /// A trap happens inside the code that goes on and on, so its backtrace names the line. Only for
-  /// a process that exists to run this and nothing else.
+  /// The trap happens inside the runaway code, so the backtrace points to it. Enable this only in a
+  /// process that's dedicated to the run.
   public var trapsAtStepLimit: Bool
 
-  /// Seconds that one job may hold the thread before the process traps there; nil for no limit.
+  /// The number of seconds that one job may run before the process traps, or nil for no limit.
   public var jobTimeout: Double?
 
   public init(maxSteps: Int = 1_000_000, trapsAtStepLimit: Bool = false, jobTimeout: Double? = nil)
@@ -20,43 +20,43 @@ public struct SimulationLimits: Hashable, Sendable {
   }
 }
 
-/// Why a run could not come to its end.
+/// A reason why a run couldn't finish.
 public enum SimulationError: Error, Hashable, Sendable, CustomStringConvertible {
-  /// No task is ready, none sleeps, and the body still waits: a deadlock, or a lost continuation.
+  /// The body is suspended but no task is ready or sleeping: a deadlock or a leaked continuation.
   case deadlock(after: Duration)
-  /// The code suspends again and again and never ends.
+  /// The code keeps suspending and resuming without ever finishing.
   case stepLimitExceeded(after: Int)
-  /// The same decisions led somewhere else the second time.
+  /// Replaying the same decisions led to a different run.
   case notReproducible
 
   public var description: String {
     switch self {
     case .deadlock:
-      "Every task waits, and nothing is left that could wake one of them."
+      "Deadlock: every task is waiting, and nothing is left to wake one."
     case .stepLimitExceeded(let steps):
-      "Still not finished after \(steps) steps: it suspends again and again and never ends."
+      "The code is still running after \(steps) steps: it suspends again and again and never ends."
     case .notReproducible:
-      "The same schedule led to different steps: something here draws on chance of its own."
+      "The same schedule produced a different run. The code has its own source of randomness."
     }
   }
 }
 
-/// Something that left the simulation, or tried to.
+/// A way in which code escaped the simulation, or tried to.
 public enum SimulationLeak: Error, Hashable, Sendable, CustomStringConvertible {
-  /// A sleep on a clock that was not handed in. It was held in virtual time all the same.
+  /// A task slept on a clock that wasn't injected. The sleep still ran in virtual time.
   case realSleep
-  /// A task was woken by a thread that the simulation does not run.
+  /// A thread outside the simulation woke a task.
   case realThread
 
   public var description: String {
     switch self {
-    case .realSleep: "It sleeps on the machine's own clock."
-    case .realThread: "It is woken by a real thread."
+    case .realSleep: "The code sleeps on the system clock."
+    case .realThread: "The code is resumed by a real thread."
     }
   }
 }
 
-/// One thing that happened, and when, in virtual time.
+/// An event in a task's trace, with its virtual time.
 public struct TaskEvent: Hashable, Codable, Sendable {
   public let time: Duration
   public let lane: String
@@ -70,7 +70,7 @@ public struct TaskEvent: Hashable, Codable, Sendable {
 }
 
 extension Duration {
-  /// The duration in whole nanoseconds, cut to what 64 bits hold.
+  /// The duration in whole nanoseconds, clamped to fit comfortably in 64 bits.
   public var nanoseconds: Int64 {
     let parts = components
     let (whole, overflow) = parts.seconds.multipliedReportingOverflow(by: 1_000_000_000)

@@ -1,6 +1,6 @@
 internal import Platform
 
-/// The time of a simulation. A task that sleeps on it does not wait in real time.
+/// A simulation's clock. Sleeping on it takes no real time.
 public struct VirtualClock: Clock {
   public struct Instant: InstantProtocol {
     let nanoseconds: Int64
@@ -27,14 +27,13 @@ public struct VirtualClock: Clock {
 
   public func sleep(until deadline: Instant, tolerance: Duration? = nil) async throws {
     try Task.checkCancellation()
-    // Which sleeper this has become, for its cancellation.
-    let sleeper = Locked<Int?>(nil)
+    let sleeperID = Locked<Int?>(nil)
     try await withTaskCancellationHandler {
       try await withUnsafeThrowingContinuation {
         (continuation: UnsafeContinuation<Void, any Error>) in
         if Task.isCancelled { return continuation.resume(throwing: CancellationError()) }
-        sleeper.value = simulation.sleepers.add(due: deadline.nanoseconds) { cancelled in
-          if cancelled {
+        sleeperID.value = simulation.sleepers.add(due: deadline.nanoseconds) { isCancelled in
+          if isCancelled {
             continuation.resume(throwing: CancellationError())
           } else {
             continuation.resume()
@@ -42,8 +41,8 @@ public struct VirtualClock: Clock {
         }
       }
     } onCancel: {
-      guard let number = sleeper.value else { return }
-      simulation.sleepers.cancel(number)?.wake(true)
+      guard let id = sleeperID.value else { return }
+      simulation.sleepers.cancel(id)?.wake(true)
     }
   }
 }

@@ -1,11 +1,11 @@
 internal import Foundation
 internal import Platform
 
-/// Watches that jobs end, and traps on the simulation's thread when one does not.
+/// Detects a job that never finishes, and traps on the simulation's thread.
 ///
-/// A loop that never suspends cannot be seen from inside a single-threaded simulation. The trap
-/// happens where the loop is, so the backtrace names the learner's line. Only for a process that
-/// exists to run one check.
+/// A single-threaded simulation can't detect a loop that never suspends. Trapping inside the loop
+/// makes the backtrace point to the learner's code. Use this only in a process dedicated to one
+/// check. `condition` guards `isStopped`, the only mutable state.
 final class Watchdog: @unchecked Sendable {
   private let thread = WatchedThread.current
   private unowned let simulation: Simulation
@@ -27,15 +27,13 @@ final class Watchdog: @unchecked Sendable {
   }
 
   private func watch() {
-    var patience = detector
+    var detector = detector
     condition.lock()
     defer { condition.unlock() }
     while !isStopped {
-      if condition.wait(until: Date().addingTimeInterval(patience.sampleInterval)) { continue }
-      // The step is read without a lock: an old value only costs one more look.
-      let stuck = patience.sample(step: simulation.steps, cpuSeconds: thread.cpuSeconds)
-      if let stuck {
-        FileHandle.standardError.write(Data((stuck.rawValue + "\n").utf8))
+      if condition.wait(until: Date().addingTimeInterval(detector.sampleInterval)) { continue }
+      if let hang = detector.sample(step: simulation.steps, cpuSeconds: thread.cpuSeconds) {
+        FileHandle.standardError.write(Data((hang.rawValue + "\n").utf8))
         thread.trap()
         return
       }
@@ -43,49 +41,49 @@ final class Watchdog: @unchecked Sendable {
   }
 }
 
-/// How long one job may hold the simulation's thread, looked at again and again.
+/// Decides from periodic samples whether one job has held the simulation's thread for too long.
 ///
-/// The looks are counted, and no clock is read: while the machine sleeps, a clock goes on, and the
-/// job does not.
+/// It counts samples instead of reading a clock, because a clock keeps running while the machine is
+/// asleep and the job doesn't.
 struct HangDetector {
-  /// What the watchdog writes before it traps, so that the report of the crash can say which it
-  /// was.
+  /// A kind of hang. The watchdog prints the raw value so that the crash report can identify it.
   enum Hang: String {
-    case loop = "watchdog: this job computes on and on and never suspends"
+    case loop = "watchdog: this job computes without ever suspending"
     case blocked = "watchdog: this job blocks its thread"
   }
 
-  /// Seconds of processor time that a job may take.
+  /// The maximum CPU time for one job, in seconds.
   let seconds: Double
   private var step: Int?
   private var sampleCount = 0
   private var cpuSecondsAtStart = 0.0
 
-  /// Seconds from one look to the next.
+  /// The number of seconds between samples.
   var sampleInterval: Double { seconds / 4 }
 
-  /// A job that does nothing but wait burns no processor time; it is given this many times longer.
+  /// The multiple of `seconds` allowed in real time, since a blocked job uses no CPU time.
   private static let blockedTimeoutFactor = 4.0
 
-  /// The share of the time below which a thread does nothing but wait.
+  /// The CPU utilization below which a thread counts as blocked.
   private static let idleThreshold = 0.02
 
   init(seconds: Double) { self.seconds = seconds }
 
+  /// Records a sample, and returns the kind of hang if the current job has taken too long.
+  ///
   /// - Parameters:
-  ///   - step: the number of the job that runs.
-  ///   - processorSeconds: what the thread has used of them, for all its jobs.
-  /// - Returns: what is wrong with the job, once it has taken too long.
+  ///   - step: The number of the job that's running.
+  ///   - cpuSeconds: The thread's total CPU time across all jobs.
   mutating func sample(step: Int, cpuSeconds: Double) -> Hang? {
     guard step == self.step else {
       (self.step, sampleCount, self.cpuSecondsAtStart) = (step, 0, cpuSeconds)
       return nil
     }
     sampleCount += 1
-    let waited = Double(sampleCount) * sampleInterval
-    let computed = cpuSeconds - self.cpuSecondsAtStart
-    guard computed >= seconds || waited >= seconds * Self.blockedTimeoutFactor else { return nil }
-    // On a busy machine a loop may have got little processor time; a blocked thread uses none.
-    return computed >= waited * Self.idleThreshold ? .loop : .blocked
+    let elapsed = Double(sampleCount) * sampleInterval
+    let cpuTime = cpuSeconds - self.cpuSecondsAtStart
+    guard cpuTime >= seconds || elapsed >= seconds * Self.blockedTimeoutFactor else { return nil }
+    // On a busy machine, a loop may get little CPU time, but a blocked thread uses none.
+    return cpuTime >= elapsed * Self.idleThreshold ? .loop : .blocked
   }
 }

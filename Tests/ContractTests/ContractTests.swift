@@ -5,7 +5,7 @@ import Simulator
 import Synchronization
 import Testing
 
-/// A network that carries every message at once to servers in this process.
+/// A network that delivers every message immediately to servers in this process.
 private final class DirectNetwork<Server: RaftServer>: Network {
   private let servers = Mutex<[ServerID: Server]>([:])
 
@@ -20,7 +20,7 @@ private final class DirectNetwork<Server: RaftServer>: Network {
   }
 }
 
-/// A timer that counts the calls to it, and never elapses.
+/// A timer that records the calls made to it and never fires.
 private final class RecordingTimer: RestartableTimer {
   private let log = Mutex<[String]>([])
 
@@ -30,7 +30,7 @@ private final class RecordingTimer: RestartableTimer {
   func fire() { log.withLock { $0.append("fire") } }
 }
 
-/// A cluster of `count` servers, the first of which the test talks to.
+/// A cluster of `count` servers connected by a `DirectNetwork`.
 private struct Cluster<Server: RaftServer> {
   let servers: [Server]
   let electionTimers: [RecordingTimer]
@@ -41,11 +41,11 @@ private struct Cluster<Server: RaftServer> {
     let ids = (1...count).map { ServerID($0) }
     let electionTimers = ids.map { _ in RecordingTimer() }
     let heartbeatTimers = ids.map { _ in RecordingTimer() }
-    servers = ids.enumerated().map { place, id in
+    servers = ids.enumerated().map { index, id in
       let server = Server(
         ServerSetup(
           id: id, peers: ids.filter { $0 != id }, network: network,
-          electionTimer: electionTimers[place], heartbeatTimer: heartbeatTimers[place]))
+          electionTimer: electionTimers[index], heartbeatTimer: heartbeatTimers[index]))
       network.add(id, server)
       return server
     }
@@ -54,10 +54,11 @@ private struct Cluster<Server: RaftServer> {
   }
 }
 
-/// A server on its own.
+/// Creates a standalone server.
 ///
-/// Made through the protocol: Swift 6.3.1 may reject an actor's initializer ("'nonisolated' on an
-/// actor's synchronous initializer") where another file of the module calls it by the actor's name.
+/// This goes through the protocol because Swift 6.3.1 may reject an actor's initializer
+/// ("'nonisolated' on an actor's synchronous initializer") if another file in the module calls it
+/// by the actor's name.
 private func makeServer<Server: RaftServer>(
   _: Server.Type, restoring saved: PersistentState = PersistentState()
 ) -> Server {
@@ -67,7 +68,7 @@ private func makeServer<Server: RaftServer>(
       heartbeatTimer: RecordingTimer(), saved: saved))
 }
 
-/// Servers that keep the contracts behave as these promise.
+/// Tests that a conforming server behaves the way the contracts describe.
 @Suite(.concurrent) struct ContractTests {
   @Test(arguments: 1...5)
   func `one timeout elects a leader in a cluster of any size`(_ count: Int) async {
@@ -80,7 +81,7 @@ private func makeServer<Server: RaftServer>(
     #expect(cluster.heartbeatTimers[0].calls == ["fire"])
   }
 
-  @Test func `a rule, its effects and the report are one visit`() async {
+  @Test func `one visit captures a handler's reply, effects, and report`() async {
     let cluster = Cluster(ModelNode.self, 3)
     let timer = cluster.electionTimers[0]
     let (reply, report, effects) = await cluster.servers[0].visit { server in
@@ -92,19 +93,19 @@ private func makeServer<Server: RaftServer>(
     #expect(effects == ["restart"])
   }
 
-  @Test func `a server starts from what its host saved`() async {
+  @Test func `a server restores the state that its host persisted`() async {
     let saved = PersistentState(currentTerm: 7, votedFor: 3)
     let server = makeServer(ModelNode.self, restoring: saved)
     #expect(await server.report.persistent == saved)
     #expect(await server.receive(RequestVote(term: 7, candidateID: 2)).voteGranted == false)
   }
 
-  @Test func `a command travels to every server and out of its stream`() async {
+  @Test func `a committed command appears in every server's commit stream`() async {
     let cluster = Cluster(ModelNode.self, 3)
     await cluster.servers[0].electionTimeoutElapsed()
     let proposal = await cluster.servers[0].propose("x = 4")
     #expect(proposal == .accepted(index: 1, term: 1))
-    // One heartbeat carries the entry, the next one the news that it is committed.
+    // The first heartbeat carries the entry, and the second carries the new commit index.
     await cluster.servers[0].heartbeatIntervalElapsed()
     await cluster.servers[0].heartbeatIntervalElapsed()
     for server in cluster.servers {
@@ -114,7 +115,7 @@ private func makeServer<Server: RaftServer>(
     }
   }
 
-  @Test func `a command is refused with a hint by a server that does not lead`() async {
+  @Test func `a follower rejects a command and names the leader`() async {
     let cluster = Cluster(ModelNode.self, 3)
     await cluster.servers[0].electionTimeoutElapsed()
     await cluster.servers[0].heartbeatIntervalElapsed()

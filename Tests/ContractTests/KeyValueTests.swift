@@ -2,7 +2,7 @@ import Contracts
 import Raft
 import Testing
 
-/// Chance from a seed: the same texts in every run.
+/// A seeded generator, so that every run tests the same inputs.
 private struct InputGenerator: RandomNumberGenerator {
   var state: UInt64
 
@@ -16,7 +16,7 @@ private struct InputGenerator: RandomNumberGenerator {
 }
 
 extension InputGenerator {
-  /// Any text: control characters, signs that are escaped, and every plane of Unicode.
+  /// Returns a random string that may include control characters, escapes, and any Unicode plane.
   fileprivate mutating func string() -> String {
     let ranges: [ClosedRange<UInt32>] = [
       0...0x20, 0x21...0x7E, 0x7F...0xA0, 0x300...0x36F, 0x590...0x6FF, 0x2000...0x200F,
@@ -44,7 +44,7 @@ extension InputGenerator {
 }
 
 extension KeyValue.Operation {
-  /// The operation's texts, to the byte: Swift takes texts for equal that are not the same bytes.
+  /// The operation's strings as bytes, because `String` equality ignores Unicode normalization.
   fileprivate var bytes: [[UInt8]?] {
     switch self {
     case .put(let key, let value): [Array(key.utf8), Array(value.utf8)]
@@ -55,7 +55,7 @@ extension KeyValue.Operation {
   }
 }
 
-/// A store that counts what it is asked.
+/// A store that counts the operations applied to it.
 private struct CountingStore: StateMachine {
   var operationCount = 0
 
@@ -66,22 +66,22 @@ private struct CountingStore: StateMachine {
 }
 
 @Suite(.concurrent) struct KeyValueTests {
-  @Test func `any operation comes out of its command as it went in`() {
+  @Test func `every operation round-trips through its command`() {
     for seed in UInt64(0)..<20_000 {
-      var chance = InputGenerator(state: seed)
-      let operation = chance.operation()
-      let again = KeyValue.Operation(operation.command)
-      #expect(again == operation)
-      #expect(again?.bytes == operation.bytes)
+      var rng = InputGenerator(state: seed)
+      let operation = rng.operation()
+      let decoded = KeyValue.Operation(operation.command)
+      #expect(decoded == operation)
+      #expect(decoded?.bytes == operation.bytes)
     }
   }
 
-  @Test func `a command is one line of words that a person can read`() {
-    let command = KeyValue.Operation.put(key: "colour", value: "dark blue").command
-    #expect(command == "put colour dark%20blue")
+  @Test func `a command is a single line of readable words`() {
+    let command = KeyValue.Operation.put(key: "color", value: "dark blue").command
+    #expect(command == "put color dark%20blue")
     for seed in UInt64(0)..<2_000 {
-      var chance = InputGenerator(state: seed)
-      let operation = chance.operation()
+      var rng = InputGenerator(state: seed)
+      let operation = rng.operation()
       let bytes = Array(operation.command.text.utf8)
       #expect(bytes.allSatisfy { $0 >= 0x20 && $0 != 0x7F })
       let words = bytes.split(separator: 0x20, omittingEmptySubsequences: false).count - 1
@@ -89,8 +89,8 @@ private struct CountingStore: StateMachine {
     }
   }
 
-  /// Logs on disks hold these texts.
-  @Test func `a command is written as it has always been`() {
+  /// Existing logs on disk depend on this exact encoding.
+  @Test func `the command encoding is stable`() {
     let operation = KeyValue.Operation.compareAndSet(
       key: "\u{0}\t\r\n\u{1F} !", expected: "%~\u{7F}\u{80}", value: "é\u{10FEFF}")
     #expect(
@@ -98,18 +98,18 @@ private struct CountingStore: StateMachine {
         == "swap %00%09%0D%0A%1F%20! %25~%7F\u{80} é\u{10FEFF}")
   }
 
-  @Test func `different operations are different commands`() {
+  @Test func `different operations encode to different commands`() {
     var seen: [Command: KeyValue.Operation] = [:]
-    let texts = ["", " ", "a", "a b", "%", "%20", "\n", "e\u{301}", "\u{E9}"]
-    for key in texts {
-      for value in texts {
+    let strings = ["", " ", "a", "a b", "%", "%20", "\n", "e\u{301}", "\u{E9}"]
+    for key in strings {
+      for value in strings {
         for operation: KeyValue.Operation in [
           .put(key: key, value: value), .get(key: key), .delete(key: key),
           .compareAndSet(key: key, expected: nil, value: value),
           .compareAndSet(key: key, expected: value, value: key),
         ] {
           let command = operation.command
-          // As Swift compares texts: what it takes for one key is one command.
+          // Strings that Swift considers equal are the same key, so they may share a command.
           #expect(seen[command, default: operation] == operation)
           seen[command] = operation
         }
@@ -117,7 +117,7 @@ private struct CountingStore: StateMachine {
     }
   }
 
-  @Test func `an empty text is a field, and a megabyte is one`() {
+  @Test func `empty and one-megabyte strings round-trip`() {
     let long = String(repeating: "v ", count: 1 << 19)
     for operation: KeyValue.Operation in [
       .get(key: ""), .put(key: "", value: ""), .compareAndSet(key: "", expected: "", value: ""),
@@ -132,27 +132,27 @@ private struct CountingStore: StateMachine {
     "swap a b c d", " put a b", "put  a b", "PUT a b", "put%20a b", "put a %", "put a %2",
     "put a %zz", "put a %2f", "get %", "\n", "put\na\nb", "\u{0}", "🗝️ a b",
   ])
-  func `what is no operation is none`(_ text: String) {
+  func `a malformed command is not an operation`(_ text: String) {
     #expect(KeyValue.Operation(Command(text)) == nil)
     var store = CountingStore()
     #expect(store.apply(Command(text)) == .notUnderstood)
     #expect(store.operationCount == 0)
   }
 
-  @Test func `any bytes at all are an operation, or none, and never trap`() {
+  @Test func `decoding arbitrary input never traps`() {
     for seed in UInt64(0)..<5_000 {
-      var chance = InputGenerator(state: seed)
-      let verb = ["put", "get", "delete", "create", "swap", ""].randomElement(using: &chance) ?? ""
+      var rng = InputGenerator(state: seed)
+      let verb = ["put", "get", "delete", "create", "swap", ""].randomElement(using: &rng) ?? ""
       var text = verb
-      for _ in 0..<Int.random(in: 0...4, using: &chance) { text += " " + chance.string() }
+      for _ in 0..<Int.random(in: 0...4, using: &rng) { text += " " + rng.string() }
       let operation = KeyValue.Operation(Command(text))
-      // Not as `KeyValue` escapes it, but still the operation that it says.
+      // The input may not be canonically escaped, but whatever decodes must round-trip.
       if let operation { #expect(KeyValue.Operation(operation.command) == operation) }
     }
     #expect(KeyValue.Operation("get %FF") == .get(key: "\u{FFFD}"))
   }
 
-  @Test func `a store is given the operation that stands in a command`() {
+  @Test func `applying a command passes its operation to the store`() {
     var store = CountingStore()
     #expect(store.apply(KeyValue.Operation.get(key: "a").command) == .done)
     #expect(store.operationCount == 1)

@@ -2,7 +2,7 @@ import Foundation
 import Raft
 import Testing
 
-/// A log that begins after a snapshot answers as the whole log does, as far as it goes back.
+/// Tests that a compacted log behaves like the full log for the entries it still has.
 @Suite(.concurrent) struct LogBaseTests {
   private let terms = [1, 1, 2, 4, 4, 4]
   private var fullLog: Log { Log(entries(from: 1)) }
@@ -13,13 +13,13 @@ import Testing
     }
   }
 
-  /// The same log without the entries up to `base`.
+  /// Returns the full log, compacted through `base`.
   private func log(after base: Int) -> Log {
     Log(
       entries(from: base + 1), after: LogIndex(base), of: fullLog.term(at: LogIndex(base)) ?? 0)
   }
 
-  @Test(arguments: 0...6) func `what follows the base is where it was`(base: Int) {
+  @Test(arguments: 0...6) func `entries after the base keep their indexes`(base: Int) {
     let log = log(after: base)
     #expect(log.lastIndex == fullLog.lastIndex && log.lastTerm == fullLog.lastTerm)
     #expect(log.term(at: LogIndex(base)) == fullLog.term(at: LogIndex(base)))
@@ -31,44 +31,46 @@ import Testing
     }
   }
 
-  @Test(arguments: 1...6) func `compacted is another answer than not there yet`(base: Int) {
+  @Test(arguments: 1...6) func `a compacted entry differs from a missing one`(base: Int) {
     let log = log(after: base)
     for index in (1...base).map({ LogIndex($0) }) {
       #expect(log.place(at: index) == .compacted && log[index] == nil)
-      // Entries from another place than the one asked for would be taken for those.
+      // Returning later entries instead would make the caller assign them the wrong indexes.
       #expect(log.suffix(from: index).isEmpty && log.batch(from: index).isEmpty)
     }
     #expect(log.term(at: LogIndex(base - 1)) == nil)
     #expect(log.place(at: 7) == .missing)
   }
 
-  @Test(arguments: 0...4) func `it is cut and goes on as the whole log does`(base: Int) {
-    var (cut, right) = (log(after: base), fullLog)
-    let before = cut
+  @Test(arguments: 0...4) func `truncating and appending match the full log`(base: Int) {
+    var (compacted, reference) = (log(after: base), fullLog)
+    let before = compacted
     for index in [LogIndex(5), 4] {
-      cut.truncate(after: index)
-      right.truncate(after: index)
-      cut.append(LogEntry(term: 7, command: "y"))
-      right.append(LogEntry(term: 7, command: "y"))
-      #expect(cut.suffix(from: 5) == right.suffix(from: 5) && cut.lastIndex == right.lastIndex)
-      #expect(cut.changes(since: before) == right.changes(since: fullLog))
+      compacted.truncate(after: index)
+      reference.truncate(after: index)
+      compacted.append(LogEntry(term: 7, command: "y"))
+      reference.append(LogEntry(term: 7, command: "y"))
+      #expect(
+        compacted.suffix(from: 5) == reference.suffix(from: 5)
+          && compacted.lastIndex == reference.lastIndex)
+      #expect(compacted.changes(since: before) == reference.changes(since: fullLog))
     }
     #expect(before == log(after: base))
   }
 
-  @Test(arguments: 0...6, 0...6) func `what is compacted has not changed`(now: Int, before: Int) {
+  @Test(arguments: 0...6, 0...6) func `compaction isn't a change`(now: Int, before: Int) {
     let change = log(after: now).changes(since: log(after: before))
     #expect(change == Log.Change(kept: 6, appended: []))
   }
 
-  @Test func `a snapshot from beyond the end keeps nothing but itself`() {
+  @Test func `a base past the old log's end counts as kept`() {
     var short = fullLog
     short.truncate(after: 2)
     let change = log(after: 4).changes(since: short)
     #expect(change == Log.Change(kept: 4, appended: entries(from: 5)))
   }
 
-  @Test func `the base is part of what a log is, and travels with it`() throws {
+  @Test func `the base affects equality and survives encoding`() throws {
     let log = log(after: 3)
     #expect(log != Log(entries(from: 4)))
     #expect(Log([], after: 3, of: 2) != Log([], after: 3, of: 1))

@@ -2,14 +2,14 @@ import Foundation
 import Raft
 import Testing
 
-/// The log is a value, whatever its copies share.
+/// Tests that `Log` has value semantics even though its copies share storage.
 @Suite(.concurrent) struct LogTests {
   private let log: Log = [
     LogEntry(term: 1, command: "a"), LogEntry(term: 1, command: "b"),
     LogEntry(term: 3, command: "c"),
   ]
 
-  @Test func `indices begin at one, and zero is before the first`() {
+  @Test func `indexes start at one, and zero precedes the first entry`() {
     #expect(log.lastIndex == 3)
     #expect(log.lastTerm == 3)
     #expect(log[1]?.command == "a")
@@ -18,7 +18,7 @@ import Testing
     #expect(Log().lastIndex == 0 && Log().lastTerm == 0 && Log().isEmpty)
   }
 
-  @Test func `the entries from an index on`() {
+  @Test func `suffix returns the entries starting at an index`() {
     #expect(log.suffix(from: 2).map(\.command) == ["b", "c"])
     #expect(log.suffix(from: 0).count == 3)
     #expect(log.suffix(from: 4).isEmpty)
@@ -32,7 +32,7 @@ import Testing
     #expect(copy == log)
   }
 
-  @Test func `two copies may go on differently`() {
+  @Test func `two copies can diverge`() {
     var left = log
     var right = log
     left.append(LogEntry(term: 4, command: "left"))
@@ -41,12 +41,12 @@ import Testing
   }
 
   @Test func `a truncated log appends without disturbing a copy that kept the tail`() {
-    let whole = log
-    var cut = log
-    cut.truncate(after: 1)
-    cut.append(LogEntry(term: 9, command: "z"))
-    #expect(cut.entries.map(\.command) == ["a", "z"])
-    #expect(whole.entries.map(\.command) == ["a", "b", "c"])
+    let original = log
+    var truncated = log
+    truncated.truncate(after: 1)
+    truncated.append(LogEntry(term: 9, command: "z"))
+    #expect(truncated.entries.map(\.command) == ["a", "z"])
+    #expect(original.entries.map(\.command) == ["a", "b", "c"])
   }
 
   @Test func `truncating beyond the end changes nothing`() {
@@ -57,7 +57,7 @@ import Testing
     #expect(same.isEmpty)
   }
 
-  @Test func `changes say what was kept and what came`() {
+  @Test func `changes list the kept prefix and the appended entries`() {
     var later = log
     later.append(LogEntry(term: 4, command: "d"))
     #expect(
@@ -72,9 +72,9 @@ import Testing
     #expect(log.changes(since: log) == Log.Change(kept: 3, appended: []))
   }
 
-  @Test func `what is kept in a report costs no copy at the next append`() {
-    // 20,000 appends with every version kept: quadratic copying would take 200 million moves, and
-    // this test would never have been patient enough.
+  @Test func `appending doesn't copy a log that a report still holds`() {
+    // This keeps every version across 20,000 appends. Copying each time would move 200 million
+    // entries and make the test far too slow.
     var growing = Log()
     var reports: [Log] = []
     for number in 0..<20_000 {
@@ -84,7 +84,7 @@ import Testing
     #expect(reports[9].lastIndex == 10 && growing.lastIndex == 20_000)
   }
 
-  @Test func `messages and state travel as JSON unchanged`() throws {
+  @Test func `messages and state round-trip through JSON`() throws {
     let request = AppendEntries(
       term: 3, leaderID: 1, prevLogIndex: 2, prevLogTerm: 1,
       entries: [LogEntry(term: 3, command: "x")], leaderCommit: 2)

@@ -10,17 +10,17 @@ import Testing
     #expect(!quorum.isReached(by: size - 1))
   }
 
-  @Test func `half of four is no majority`() {
+  @Test func `two servers out of four are not a quorum`() {
     #expect(!Quorum(of: 4).isReached(by: [1, 2]))
     #expect(Quorum(of: 4).isReached(by: [1, 2, 4]))
   }
 
   @Test(arguments: 1...7)
-  func `any two majorities share a server`(_ servers: Int) {
+  func `any two quorums share a server`(_ servers: Int) {
     #expect(2 * Quorum(of: servers).size > servers)
   }
 
-  @Test func `it reads as a person would say it`() {
+  @Test func `the description gives the quorum and cluster sizes`() {
     #expect("\(Quorum(of: 5))" == "3 of 5")
   }
 }

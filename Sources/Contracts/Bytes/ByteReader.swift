@@ -1,19 +1,18 @@
-/// Bytes that are not what they should be.
+/// An error indicating that bytes couldn't be decoded.
 package struct MalformedDataError: Error, Hashable, CustomStringConvertible {
   package let description: String
 
   package init(_ description: String) { self.description = description }
 }
 
-/// Takes numbers and texts out of bytes that any program may have sent or written.
+/// Decodes the format written by `ByteWriter` from untrusted bytes.
 ///
-/// Every length is compared with what is there before anything is made of it, so that no input
-/// traps, and none takes more memory than its own size allows.
+/// Every length is checked against the remaining input before it's used, so no input can cause a
+/// trap or an allocation out of proportion to its size.
 package struct ByteReader {
   private var remaining: ArraySlice<UInt8>
 
-  /// No number here is larger, so that a server may add to a number that it receives without a
-  /// trap.
+  /// The largest magnitude accepted, which leaves room to add to a decoded number without overflow.
   package static let maxMagnitude = 1 << 60
 
   package init(_ bytes: ArraySlice<UInt8>) { remaining = bytes }
@@ -21,7 +20,9 @@ package struct ByteReader {
   package var count: Int { remaining.count }
 
   package mutating func readByte() throws(MalformedDataError) -> UInt8 {
-    guard let byte = remaining.popFirst() else { throw MalformedDataError("it ends too early") }
+    guard let byte = remaining.popFirst() else {
+      throw MalformedDataError("unexpected end of data")
+    }
     return byte
   }
 
@@ -31,9 +32,9 @@ package struct ByteReader {
     while true {
       let byte = try readByte()
       let bits = UInt64(byte & 0x7F)
-      // The tenth byte has room for one bit.
+      // The tenth byte has room for only one bit.
       guard shift < 63 || (shift == 63 && bits <= 1) else {
-        throw MalformedDataError("a number is too long")
+        throw MalformedDataError("varint is too long")
       }
       number |= bits << shift
       if byte < 0x80 { return number }
@@ -45,16 +46,16 @@ package struct ByteReader {
     let bits = try readUnsigned()
     let number = Int(bits >> 1) ^ -Int(bits & 1)
     guard number.magnitude <= Self.maxMagnitude else {
-      throw MalformedDataError("a number is too large")
+      throw MalformedDataError("integer is out of range")
     }
     return number
   }
 
-  /// How many things follow, each of which takes at least `size` bytes.
+  /// Reads the length of a collection whose elements each take at least `size` bytes.
   package mutating func readCount(minElementSize size: Int) throws(MalformedDataError) -> Int {
     let number = try readUnsigned()
     guard number <= UInt64(remaining.count / size) else {
-      throw MalformedDataError("it says that more follows than there is")
+      throw MalformedDataError("length exceeds the remaining data")
     }
     return Int(number)
   }
@@ -63,7 +64,7 @@ package struct ByteReader {
     switch try readByte() {
     case 0: return false
     case 1: return true
-    default: throw MalformedDataError("what should be 0 or 1 is neither")
+    default: throw MalformedDataError("Boolean is neither 0 nor 1")
     }
   }
 
@@ -72,13 +73,12 @@ package struct ByteReader {
   }
 
   package mutating func readString() throws(MalformedDataError) -> String {
-    guard let text = String(validating: try readLengthPrefixed(), as: UTF8.self) else {
-      throw MalformedDataError("a text is not UTF-8")
+    guard let string = String(validating: try readLengthPrefixed(), as: UTF8.self) else {
+      throw MalformedDataError("string is not valid UTF-8")
     }
-    return text
+    return string
   }
 
-  /// What stands behind its own length.
   private mutating func readLengthPrefixed() throws(MalformedDataError) -> ArraySlice<UInt8> {
     let count = try readCount(minElementSize: 1)
     defer { remaining = remaining.dropFirst(count) }
@@ -91,8 +91,11 @@ package struct ByteReader {
     return number
   }
 
-  /// Throws unless everything has been read.
+  /// Throws if any bytes remain unread.
   package func expectEnd() throws(MalformedDataError) {
-    guard remaining.isEmpty else { throw MalformedDataError("\(remaining.count) bytes too many") }
+    guard remaining.isEmpty else {
+      throw MalformedDataError(
+        "\(remaining.count) trailing \(remaining.count == 1 ? "byte" : "bytes")")
+    }
   }
 }

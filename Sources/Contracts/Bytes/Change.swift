@@ -1,14 +1,13 @@
 public import Raft
 
-/// One thing that happened to a server's persistent state: what stands in a record of its file.
+/// A change to a server's persistent state, stored as one record in its write-ahead log.
 ///
-/// All changes, in order, lead from a new server to the present state. A change may come twice in a
-/// row: the second time it changes nothing.
+/// Applying all the changes in order to a new server reproduces the current state. Changes are
+/// idempotent: applying one twice in a row has the same effect as applying it once.
 public enum Change: Hashable, Sendable {
-  /// The server is in this term, and this is its vote in it, if it has given one (Raft, §5.2).
+  /// Sets the current term and the vote in that term, if any (Raft, §5.2).
   case promise(term: Term, votedFor: ServerID?)
-  /// After `index` the log has these entries, and no others: what stood there before is gone
-  /// (Raft, §5.3).
+  /// Replaces everything in the log after `index` with these entries (Raft, §5.3).
   case entries([LogEntry], after: LogIndex)
 }
 
@@ -18,16 +17,16 @@ extension Change {
     case entries
   }
 
-  /// The change as bytes, for a file.
+  /// The change encoded as bytes.
   public var bytes: [UInt8] {
     var writer = ByteWriter()
     writer.put(self)
     return writer.bytes
   }
 
-  /// The change that these bytes stand for.
+  /// Decodes a change.
   ///
-  /// - Throws: where they stand for none: they were not made by `bytes`.
+  /// - Throws: An error if the input isn't a valid encoding produced by `bytes`.
   public init(_ bytes: ArraySlice<UInt8>) throws {
     var reader = ByteReader(bytes)
     self = try reader.readChange()
@@ -68,12 +67,12 @@ extension ByteReader {
     case .entries:
       let index = LogIndex(try readInt())
       return .entries(try readEntries(), after: index)
-    case nil: throw MalformedDataError("a record of a kind that this program does not know")
+    case nil: throw MalformedDataError("unknown record type")
     }
   }
 
   package mutating func readEntries() throws(MalformedDataError) -> [LogEntry] {
-    // An entry takes two bytes at least: its term, and the length of its command.
+    // Each entry takes at least two bytes: its term and the length of its command.
     let count = try readCount(minElementSize: 2)
     var entries: [LogEntry] = []
     entries.reserveCapacity(count)
@@ -85,23 +84,23 @@ extension ByteReader {
   }
 }
 
-// MARK: - What a record needs besides
+// MARK: - Helpers for encoding records
 
-/// A number that nearly always differs if the bytes differ (CRC-32C).
+/// Returns the CRC-32C checksum of `bytes`. Corrupting the bytes almost always changes the result.
 public func checksum(_ bytes: ArraySlice<UInt8>) -> UInt32 { Checksum.of(bytes) }
 
-/// The same for a whole array.
+/// Returns the CRC-32C checksum of `bytes`.
 public func checksum(_ bytes: [UInt8]) -> UInt32 { Checksum.of(bytes[...]) }
 
 extension UInt32 {
-  /// The number as four bytes.
+  /// The number encoded as four bytes, in little-endian order.
   public var bytes: [UInt8] {
     (0..<4).map { UInt8(truncatingIfNeeded: self >> (8 * UInt32($0))) }
   }
 
-  /// The number that four bytes stand for.
+  /// Decodes a number from exactly four bytes, in little-endian order.
   public init(_ bytes: ArraySlice<UInt8>) {
-    precondition(bytes.count == 4, "a number has four bytes, and here are \(bytes.count)")
+    precondition(bytes.count == 4, "a UInt32 needs exactly 4 bytes, but got \(bytes.count)")
     self = bytes.reversed().reduce(0) { $0 << 8 | UInt32($1) }
   }
 }

@@ -1,17 +1,15 @@
 public import Foundation
 
-/// A file that is written at its end, and that says when what was written is on the disk.
+/// An append-only file with explicit control over durability.
 ///
-/// Used by one thread at a time. After an error the end of the file is unknown: open the file anew
-/// before trusting it. A second fsync may well succeed although the pages that the first one could
-/// not write are lost.
+/// Use it from one thread at a time. After an error, the end of the file is in an unknown state, so
+/// reopen it before trusting it. In particular, retrying a failed fsync can succeed even though the
+/// dirty pages have been lost.
 public final class DurableFile: Sendable {
   public let path: String
   private let descriptor: Int32
 
-  /// Opens the file for reading and appending.
-  ///
-  /// - Parameter isNew: an earlier file of this name is emptied.
+  /// Opens or creates a file for reading and appending, optionally discarding its contents.
   public init(_ file: URL, truncating: Bool = false) throws(SystemError) {
     path = file.path
     let flags = O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC | (truncating ? O_TRUNC : 0)
@@ -19,9 +17,7 @@ public final class DurableFile: Sendable {
     guard descriptor >= 0 else { throw .last("opening \(path)") }
   }
 
-  /// Opens the file only if it is there.
-  ///
-  /// - Returns: nil where there is no such file.
+  /// Opens an existing file, or returns nil if there isn't one.
   public init?(existing file: URL) throws(SystemError) {
     path = file.path
     descriptor = open(path, O_RDWR | O_APPEND | O_CLOEXEC)
@@ -33,7 +29,7 @@ public final class DurableFile: Sendable {
 
   deinit { close(descriptor) }
 
-  /// How many bytes the file has.
+  /// The size of the file in bytes.
   public var size: Int {
     get throws(SystemError) {
       let end = lseek(descriptor, 0, SEEK_END)
@@ -42,7 +38,7 @@ public final class DurableFile: Sendable {
     }
   }
 
-  /// The number by which the file system knows the file, whatever its name is.
+  /// The inode number, which identifies the file even after it's renamed.
   public var inode: Int {
     get throws(SystemError) {
       var status = stat()
@@ -51,7 +47,7 @@ public final class DurableFile: Sendable {
     }
   }
 
-  /// Everything in the file.
+  /// Returns the file's entire contents.
   public func contents() throws(SystemError) -> [UInt8] {
     var bytes = [UInt8](repeating: 0, count: try size)
     var count = 0
@@ -68,7 +64,7 @@ public final class DurableFile: Sendable {
     return bytes
   }
 
-  /// Writes all of `bytes` at the end. They are on the disk only after `synchronize`.
+  /// Appends all of `bytes`. They aren't durable until `sync()` returns.
   public func append(_ bytes: [UInt8]) throws(SystemError) {
     var count = 0
     while count < bytes.count {
@@ -81,76 +77,76 @@ public final class DurableFile: Sendable {
     }
   }
 
-  /// Cuts the file after so many bytes.
+  /// Truncates the file to `size` bytes.
   public func truncate(to size: Int) throws(SystemError) {
-    guard ftruncate(descriptor, off_t(size)) == 0 else { throw .last("cutting \(path)") }
+    guard ftruncate(descriptor, off_t(size)) == 0 else { throw .last("truncating \(path)") }
   }
 
-  /// Returns once the disk holds what was written.
-  ///
-  /// On macOS `fsync` ends where the drive's own cache begins; F_FULLFSYNC goes on to the platter.
-  /// File systems that have no such call refuse it with errors of their own: ENOTTY on external
-  /// drives, ENOTSUP on the network. They get the plain one. An error about the data stands: a
-  /// second call may succeed although the data is lost.
+  /// Makes everything written so far durable.
   public func sync() throws(SystemError) {
-    while true {
-      #if canImport(Darwin)
-        if fcntl(descriptor, F_FULLFSYNC) == 0 { return }
-        if ![EINTR, EIO, ENOSPC, EDQUOT].contains(errno), fsync(descriptor) == 0 { return }
-      #else
-        if fdatasync(descriptor) == 0 { return }
-      #endif
-      guard errno == EINTR else { throw .last("synchronizing \(path)") }
-    }
+    guard Self.flush(descriptor, includingMetadata: false) else { throw .last("syncing \(path)") }
   }
 
-  /// Returns once the disk knows the names of the files in `folder`.
+  /// Makes the entries of a directory durable.
   public static func sync(directory: URL) throws(SystemError) {
     let descriptor = open(directory.path, O_RDONLY | O_CLOEXEC)
     guard descriptor >= 0 else { throw .last("opening \(directory.path)") }
     defer { close(descriptor) }
-    #if canImport(Darwin)
-      // A plain fsync stops at the drive's cache. It's the fallback, as it is for files.
-      if fcntl(descriptor, F_FULLFSYNC) == 0 { return }
-      if [EIO, ENOSPC, EDQUOT].contains(errno) { throw .last("synchronizing \(directory.path)") }
-    #endif
-    // Some file systems will not synchronize a folder; then its names need no help.
-    guard fsync(descriptor) == 0 || errno == EINVAL || errno == ENOTSUP else {
-      throw .last("synchronizing \(directory.path)")
+    // Some file systems don't support syncing a directory, because they don't need it.
+    guard flush(descriptor, includingMetadata: true) || errno == EINVAL || errno == ENOTSUP else {
+      throw .last("syncing \(directory.path)")
     }
   }
 
-  /// Makes a folder, and those that it stands in, unless it is there. Returns once the disk knows
-  /// its name: without it, what is in the folder is lost, too.
-  public static func createDirectory(_ folder: URL) throws(SystemError) {
-    let parent = folder.deletingLastPathComponent()
-    var isMade = mkdir(folder.path, 0o755) == 0
-    if !isMade, errno == ENOENT, folder.pathComponents.count > 1 {
+  /// Flushes a descriptor to stable storage. On failure, it returns false and leaves `errno` set.
+  private static func flush(_ descriptor: Int32, includingMetadata: Bool) -> Bool {
+    repeat {
+      #if canImport(Darwin)
+        // On macOS, only F_FULLFSYNC flushes the drive's own cache. Fall back to fsync if it's
+        // unsupported (ENOTTY on external drives, ENOTSUP on network volumes), but never after a
+        // data error, when a second attempt could succeed even though the data is lost.
+        if fcntl(descriptor, F_FULLFSYNC) == 0 { return true }
+        if ![EINTR, EIO, ENOSPC, EDQUOT].contains(errno), fsync(descriptor) == 0 { return true }
+      #else
+        if (includingMetadata ? fsync(descriptor) : fdatasync(descriptor)) == 0 { return true }
+      #endif
+    } while errno == EINTR
+    return false
+  }
+
+  /// Creates a directory and any missing parents, and makes its entry durable.
+  ///
+  /// If the entry were lost in a crash, everything in the directory would be lost with it.
+  public static func createDirectory(_ directory: URL) throws(SystemError) {
+    let parent = directory.deletingLastPathComponent()
+    var isCreated = mkdir(directory.path, 0o755) == 0
+    if !isCreated, errno == ENOENT, directory.pathComponents.count > 1 {
       try createDirectory(parent)
-      isMade = mkdir(folder.path, 0o755) == 0
+      isCreated = mkdir(directory.path, 0o755) == 0
     }
-    guard isMade || errno == EEXIST else { throw .last("making the folder \(folder.path)") }
-    // Also for a folder that is there: whoever made it may have ended before this line. A folder
-    // that this process may not read cannot be synchronized.
+    guard isCreated || errno == EEXIST else { throw .last("creating directory \(directory.path)") }
+    // Sync even if the directory already existed, because its creator may have crashed before this
+    // point. A parent that this process can't read can't be synced.
     if access(parent.path, R_OK) == 0 { try sync(directory: parent) }
   }
 
-  /// Gives a file another name, in place of the file that had it.
+  /// Renames a file, atomically replacing any file that already has the new name.
   public static func rename(_ file: URL, to name: URL) throws(SystemError) {
     guard Foundation.rename(file.path, name.path) == 0 else { throw .last("renaming \(file.path)") }
   }
 
-  /// Writes a file anew, so that a crash leaves the old one or the whole new one: `write` fills a
-  /// draft, which then gets the file's name.
+  /// Replaces a file atomically, so a crash leaves either the old file or the complete new one.
+  ///
+  /// `write` fills a temporary file, which is then synced and renamed.
   @discardableResult
   public static func replace(
     _ name: String, in folder: URL, by write: (DurableFile) throws -> Void
   ) throws -> DurableFile {
-    let draft = folder.appendingPathComponent(name + ".new")
-    let file = try DurableFile(draft, truncating: true)
+    let temporary = folder.appendingPathComponent(name + ".new")
+    let file = try DurableFile(temporary, truncating: true)
     try write(file)
     try file.sync()
-    try rename(draft, to: folder.appendingPathComponent(name))
+    try rename(temporary, to: folder.appendingPathComponent(name))
     try sync(directory: folder)
     return file
   }

@@ -1,30 +1,31 @@
 public import Foundation
 
-/// A lock between processes, held until it is let go or this process ends, however it ends.
+/// An interprocess lock, held until it's deallocated or the process exits for any reason.
 public final class FileLock: Sendable {
   private let descriptor: Int32
 
-  /// Takes the lock; nil where another process holds it.
+  /// Acquires the lock, or returns nil if another process holds it.
   ///
-  /// - Throws: where the file cannot be made.
+  /// - Throws: An error if the lock file can't be created.
   public init?(_ file: URL) throws(SystemError) {
     descriptor = open(file.path, O_CREAT | O_RDWR | O_CLOEXEC, 0o644)
     guard descriptor >= 0 else { throw .last("opening \(file.path)") }
     guard flock(descriptor, LOCK_EX | LOCK_NB) == 0 else {
-      // All properties are set by now, so `deinit` runs and closes the file.
+      // Every property is initialized by now, so `deinit` runs and closes the file.
       return nil
     }
   }
 
   deinit {
-    // A child that is just being started holds a copy of every descriptor until its own program
-    // begins, and to close this one would leave the lock with the copy.
+    // Unlock explicitly. A child between fork and exec has a copy of every descriptor, so closing
+    // this one might not release the lock.
     flock(descriptor, LOCK_UN)
     close(descriptor)
   }
 
-  /// Takes the lock for the rest of this process's life. False where another process holds it, or
-  /// the file cannot be made.
+  /// Acquires the lock for the rest of the process's life.
+  ///
+  /// - Returns: False if another process holds the lock or the file can't be created.
   public static func holdUntilExit(_ file: URL) -> Bool {
     guard let lock = try? FileLock(file) else { return false }
     _ = Unmanaged.passRetained(lock)

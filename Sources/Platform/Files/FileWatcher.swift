@@ -1,24 +1,24 @@
 public import Foundation
 
-/// Tells when one of a few files is saved.
+/// Reports when any of a few files is saved.
 ///
-/// It looks twenty times a second. That works the same on every system and file system, and with
-/// editors that write in place as with those that put a new file where the old one was.
+/// It polls twenty times a second, which works on every platform and file system, and with editors
+/// that write in place as well as those that replace the file.
 public struct FileWatcher: Sendable {
   private let files: [URL]
 
   public init(_ files: [URL]) { self.files = files }
 
-  /// One element for each save, or for several that come close together.
+  /// A stream with one element per save. Saves in quick succession are coalesced.
   public var changes: AsyncStream<Void> {
     let (changes, continuation) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
     var seen = stamps
-    let watching = Task {
+    let poller = Task {
       while true {
         try await Task.sleep(for: .milliseconds(50))
         var now = stamps
         guard now != seen else { continue }
-        // A file may be saved in several writes: wait until it has come to rest.
+        // A save can take several writes, so wait until the file stops changing.
         repeat {
           seen = now
           try await Task.sleep(for: .milliseconds(40))
@@ -27,7 +27,7 @@ public struct FileWatcher: Sendable {
         continuation.yield()
       }
     }
-    continuation.onTermination = { _ in watching.cancel() }
+    continuation.onTermination = { _ in poller.cancel() }
     return changes
   }
 
@@ -39,11 +39,11 @@ public struct FileWatcher: Sendable {
 
   private var stamps: [Stamp] {
     files.map { file in
-      let facts = try? FileManager.default.attributesOfItem(atPath: file.path)
+      let attributes = try? FileManager.default.attributesOfItem(atPath: file.path)
       return Stamp(
-        modified: facts?[.modificationDate] as? Date,
-        size: (facts?[.size] as? NSNumber)?.uint64Value,
-        inode: (facts?[.systemFileNumber] as? NSNumber)?.uint64Value)
+        modified: attributes?[.modificationDate] as? Date,
+        size: (attributes?[.size] as? NSNumber)?.uint64Value,
+        inode: (attributes?[.systemFileNumber] as? NSNumber)?.uint64Value)
     }
   }
 }

@@ -1,16 +1,16 @@
 public import Foundation
 
 extension URL {
-  /// The same place without symbolic links on the way, as the compiler names its files.
+  /// The URL with all symbolic links resolved, which is how the compiler reports paths.
   ///
-  /// Foundation's own ways to this leave out the first folder of `/private/tmp` on macOS, and then
-  /// a path in the workbook does not begin with the workbook's.
+  /// Foundation's own methods drop the `/private` from `/private/tmp` on macOS, so a path inside
+  /// the workbook would no longer start with the workbook's path.
   public var realPath: URL {
     guard let path = realpath(path, nil) else {
-      // It is not there yet. What it will stand in may be.
-      let folder = deletingLastPathComponent()
-      return folder.path == self.path
-        ? self : folder.realPath.appendingPathComponent(lastPathComponent)
+      // The file doesn't exist yet, but its parent directory might.
+      let parent = deletingLastPathComponent()
+      return parent.path == self.path
+        ? self : parent.realPath.appendingPathComponent(lastPathComponent)
     }
     defer { free(path) }
     return URL(fileURLWithPath: String(cString: path))

@@ -5,11 +5,11 @@ internal import Synchronization
 public enum ExitStatus: Hashable, Sendable {
   case exited(Int32)
   case signaled(Int32)
-  /// It took longer than it was given, and was killed.
+  /// The process was killed because it exceeded its timeout.
   case timedOut
 }
 
-/// A program run as a child: bounded in time, and gone when this process goes.
+/// A program to run as a child process, with an optional timeout. It doesn't outlive its parent.
 public struct ChildProcess: Sendable {
   public var executable: URL
   public var arguments: [String]
@@ -26,55 +26,55 @@ public struct ChildProcess: Sendable {
     self.directory = directory
   }
 
-  /// Runs the program with its output going to `output`, and waits for its end.
+  /// Runs the program with its output redirected to `output`, and waits for it to exit.
   ///
-  /// - Parameter limit: after this much time the child is killed.
-  /// - Throws: where the program cannot be started.
+  /// - Parameter timeout: The time after which the child is killed.
+  /// - Throws: An error if the program can't be started.
   public func run(output: FileHandle, timeout: Duration?) async throws -> ExitStatus {
     try await run(output: output, timeout: timeout) { _ in }
   }
 
-  /// Runs the program and tells each line of its output and of its errors as it comes.
+  /// Runs the program, passing each line of its standard output and standard error to `onLine`.
   ///
   /// - Parameters:
-  ///   - onStart: called once the program runs.
-  ///   - onPart: called with the beginning of a line whose end has not come yet.
-  /// - Throws: where the program cannot be started.
+  ///   - onStart: Called once the program is running.
+  ///   - onPartialLine: Called with the start of a line whose newline hasn't arrived yet.
+  /// - Throws: An error if the program can't be started.
   public func run(
     timeout: Duration? = nil, onStart: @Sendable (RunningChild) -> Void = { _ in },
     onPartialLine: @escaping @Sendable (String) -> Void = { _ in },
     onLine: @escaping @Sendable (String) -> Void
   ) async throws -> ExitStatus {
     let pipe = ChildRegistry.makePipe()
-    let (ends, ended) = AsyncStream<Void>.makeStream()
-    let end = try await run(output: pipe.fileHandleForWriting, timeout: timeout) { child in
+    let (completion, continuation) = AsyncStream<Void>.makeStream()
+    let status = try await run(output: pipe.fileHandleForWriting, timeout: timeout) { child in
       onStart(child)
-      // Only the child may hold the writing end now, or the reader would wait for ever.
+      // Close this process's copy of the write end, or the reader would never see end of file.
       try? pipe.fileHandleForWriting.close()
       Thread {
         Self.readLines(from: pipe.fileHandleForReading, onPartialLine, onLine)
-        ended.finish()
+        continuation.finish()
       }.start()
     }
-    await Self.wait(for: ends)
-    return end
+    await Self.wait(for: completion)
+    return status
   }
 
   private static func readLines(
-    from file: FileHandle, _ onPart: (String) -> Void, _ onLine: (String) -> Void
+    from file: FileHandle, _ onPartialLine: (String) -> Void, _ onLine: (String) -> Void
   ) {
-    var rest = Data()
+    var buffer = Data()
     while true {
       let data = file.availableData
       if data.isEmpty { break }
-      rest.append(data)
-      while let end = rest.firstIndex(of: UInt8(ascii: "\n")) {
-        onLine(String(decoding: rest[rest.startIndex..<end], as: UTF8.self))
-        rest = Data(rest[(end + 1)...])
+      buffer.append(data)
+      while let end = buffer.firstIndex(of: UInt8(ascii: "\n")) {
+        onLine(String(decoding: buffer[buffer.startIndex..<end], as: UTF8.self))
+        buffer = Data(buffer[(end + 1)...])
       }
-      if !rest.isEmpty { onPart(String(decoding: rest, as: UTF8.self)) }
+      if !buffer.isEmpty { onPartialLine(String(decoding: buffer, as: UTF8.self)) }
     }
-    if !rest.isEmpty { onLine(String(decoding: rest, as: UTF8.self)) }
+    if !buffer.isEmpty { onLine(String(decoding: buffer, as: UTF8.self)) }
   }
 
   private func run(
@@ -87,12 +87,12 @@ public struct ChildProcess: Sendable {
     process.currentDirectoryURL = directory
     process.standardOutput = output
     process.standardError = output
-    // The child watches this pipe: it closes when this process ends, however it ends.
+    // The child watches this pipe, which closes when this process exits for any reason.
     let lifeline = ChildRegistry.makePipe()
     process.standardInput = lifeline
     let timedOut = Locked(false)
-    let (ends, ended) = AsyncStream<Void>.makeStream()
-    process.terminationHandler = { _ in ended.finish() }
+    let (completion, continuation) = AsyncStream<Void>.makeStream()
+    process.terminationHandler = { _ in continuation.finish() }
     let child = try ChildRegistry.start(process)
     defer { ChildRegistry.remove(child) }
     onStart(RunningChild(pid: child))
@@ -104,45 +104,45 @@ public struct ChildProcess: Sendable {
       }
     }
     await withTaskCancellationHandler {
-      await Self.wait(for: ends)
+      await Self.wait(for: completion)
     } onCancel: {
       ChildRegistry.killTree(of: child)
     }
     killer?.cancel()
     try? lifeline.fileHandleForWriting.close()
-    // The process may have ended by itself just before its time ran out.
+    // The process may have exited on its own just before the timeout.
     if process.terminationReason == .exit { return .exited(process.terminationStatus) }
     return timedOut.value ? .timedOut : .signaled(process.terminationStatus)
   }
 
-  /// Waits for the end of a stream, also in a task that is cancelled: there a loop over it ends at
-  /// once, and a process that has not ended yet cannot be asked how it did.
-  private static func wait(for ends: AsyncStream<Void>) async {
-    await Task { for await _ in ends {} }.value
+  /// Waits for a stream to finish, even if the task is cancelled.
+  ///
+  /// A plain loop would end on cancellation, but a process has no exit status until it exits.
+  private static func wait(for completion: AsyncStream<Void>) async {
+    await Task { for await _ in completion {} }.value
   }
 }
 
-/// A child that has been started: a value with which it can be killed, paused and resumed.
+/// A handle for killing, pausing, and resuming a running child process.
 public struct RunningChild: Hashable, Sendable {
-  /// The system's number of the process.
   public let pid: Int32
 
-  /// Ends it at once, as `kill -9` does: it gets no chance to tidy up.
+  /// Kills the process immediately, like `kill -9`, without letting it clean up.
   public func kill() { ChildRegistry.send(SIGKILL, to: self) }
 
-  /// Stops it where it stands. It keeps everything, its connections too, and does nothing.
+  /// Suspends the process. It keeps its state and connections, but stops running.
   public func pause() { ChildRegistry.send(SIGSTOP, to: self) }
 
-  /// Lets it go on after `pause`.
+  /// Resumes the process after `pause()`.
   public func resume() { ChildRegistry.send(SIGCONT, to: self) }
 }
 
-/// The children that run at the moment, so that an interrupted command leaves none behind.
+/// Tracks the running child processes, so that an interrupted command leaves none behind.
 public enum ChildRegistry {
-  /// Nil once this process is about to end: nothing is started any more.
+  /// The running children's PIDs, or nil once this process is exiting and may not start any more.
   private static let running = Mutex<Set<Int32>?>([])
 
-  /// Starts the process and remembers it, with no moment between the two.
+  /// Starts and registers a process in one atomic step.
   static func start(_ process: Process) throws -> Int32 {
     try running.withLock { running in
       guard running != nil else { throw CancellationError() }
@@ -152,22 +152,22 @@ public enum ChildRegistry {
     }
   }
 
-  /// A pipe to one child alone, made while no other child is being started.
+  /// Creates a pipe while no other child is being started.
   ///
-  /// Otherwise the other child would inherit the pipe's ends and hold them for as long as it runs,
-  /// and a reader of this pipe would wait for the end of both children.
+  /// Otherwise, that child could inherit the pipe and hold it open, and the reader wouldn't see end
+  /// of file until both children had exited.
   static func makePipe() -> Pipe { running.withLock { _ in Pipe() } }
 
   static func remove(_ child: Int32) { running.withLock { _ = $0?.remove(child) } }
 
-  /// Sends a signal to a child, unless it has ended: its number may be another process's by then.
+  /// Sends a signal to a child unless it has exited, in which case its PID may have been reused.
   static func send(_ signal: Int32, to child: RunningChild) {
     running.withLock { running in
       if running?.contains(child.pid) == true { kill(child.pid, signal) }
     }
   }
 
-  /// Kills every child with all that it has started, and lets no other start.
+  /// Kills every child and its descendants, and prevents new children from starting.
   public static func terminateAll() {
     running.withLock { running in
       for child in running.take() ?? [] { killTree(of: child) }

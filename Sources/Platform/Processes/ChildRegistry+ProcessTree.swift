@@ -5,25 +5,23 @@ internal import Foundation
 #endif
 
 extension ChildRegistry {
-  /// Kills a process and everything that it has started, however deep.
+  /// Kills a process and all its descendants.
   ///
-  /// A build starts compilers in process groups of their own, so that no single signal reaches
-  /// them.
-  /// Every process is stopped before the first is killed: a stopped process starts no others that
-  /// this would miss.
+  /// A build starts compilers in separate process groups, so no single signal reaches them all.
+  /// Every process is stopped before any is killed, so none can start a child that would be missed.
   static func killTree(of root: Int32) {
     var stopped: Set<Int32> = []
-    var fresh: Set<Int32> = [root]
-    while !fresh.isEmpty {
-      for process in fresh { kill(process, SIGSTOP) }
-      stopped.formUnion(fresh)
-      fresh = Set(stopped.flatMap(children)).subtracting(stopped)
+    var discovered: Set<Int32> = [root]
+    while !discovered.isEmpty {
+      for process in discovered { kill(process, SIGSTOP) }
+      stopped.formUnion(discovered)
+      discovered = Set(stopped.flatMap(children)).subtracting(stopped)
     }
     for process in stopped { kill(process, SIGKILL) }
   }
 
   #if os(Linux)
-    /// Linux lists the children of each thread of a process.
+    /// Returns the children of a process, which Linux lists separately for each thread.
     private static func children(of process: Int32) -> [Int32] {
       let tasks = "/proc/\(process)/task"
       let threads = (try? FileManager.default.contentsOfDirectory(atPath: tasks)) ?? []

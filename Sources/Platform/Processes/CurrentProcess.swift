@@ -1,17 +1,17 @@
 public import Foundation
 
-/// The process that this code runs in.
+/// Operations on the current process.
 public enum CurrentProcess {
-  /// Goes on as another program: with the same terminal, folder and environment.
+  /// Replaces this process with another program, keeping the terminal, directory, and environment.
   ///
-  /// - Throws: `SystemError` where that program cannot be started.
+  /// - Throws: `SystemError` if the program can't be started.
   public static func exec(_ program: URL, _ arguments: [String]) throws -> Never {
-    let words = ([program.path] + arguments).map { strdup($0) } + [nil]
-    // The threads that run tasks let no signal in. The other program would inherit that.
-    var none = sigset_t()
-    sigemptyset(&none)
-    pthread_sigmask(SIG_SETMASK, &none, nil)
-    execv(program.path, words)
+    let argv = ([program.path] + arguments).map { strdup($0) } + [nil]
+    // Threads that run tasks block all signals, and the new program would inherit that mask.
+    var emptyMask = sigset_t()
+    sigemptyset(&emptyMask)
+    pthread_sigmask(SIG_SETMASK, &emptyMask, nil)
+    execv(program.path, argv)
     throw SystemError.last("starting \(program.lastPathComponent)")
   }
 }

@@ -2,40 +2,42 @@ internal import Dispatch
 internal import Foundation
 internal import Synchronization
 
-/// Ctrl-C, and a polite request to end.
+/// Handles Ctrl-C and other termination signals.
 public enum Interrupts {
-  /// What the next request to end does instead of ending the process.
   private static let nextSignalHandler = Mutex<(@Sendable () -> Void)?>(nil)
 
-  /// Has the next request to end call `leave` alone, where something is to be finished first. The
-  /// one after it ends the process at once. Nil takes that back.
-  public static func interceptNext(_ leave: (@Sendable () -> Void)?) {
-    nextSignalHandler.withLock { $0 = leave }
+  /// Makes the next signal call `handler` instead of exiting, so that work can finish first.
+  ///
+  /// The signal after that exits immediately. Pass nil to remove the handler.
+  public static func interceptNext(_ handler: (@Sendable () -> Void)?) {
+    nextSignalHandler.withLock { $0 = handler }
   }
 
-  /// What is to be called now, if something is: once.
+  /// Removes and returns the handler installed by `interceptNext`, if there is one.
   static func takeInterceptor() -> (@Sendable () -> Void)? {
     nextSignalHandler.withLock { $0.take() }
   }
 
-  /// Runs `leave` on the first SIGINT, SIGTERM or SIGHUP, with no children left behind, and ends
-  /// the process; unless `first` has something to do instead.
+  /// Arranges for SIGINT, SIGTERM, or SIGHUP to kill all children, call `cleanup`, and exit.
   ///
-  /// - Parameter code: the exit code; 130 says to a shell that a command was interrupted.
+  /// A handler installed by `interceptNext` takes precedence.
+  ///
+  /// - Parameter code: The exit code. By shell convention, 130 means that a command was
+  ///   interrupted.
   public static func exitOnSignal(
-    code: Int32 = 130, cleanup leave: @escaping @Sendable () -> Void
+    code: Int32 = 130, cleanup: @escaping @Sendable () -> Void
   ) {
-    // With this handler, writing to a pipe without a reader fails with an error instead of ending
-    // the process. SIG_IGN would do the same, but children would inherit it.
+    // With this handler, writing to a closed pipe fails with an error instead of killing the
+    // process. SIG_IGN would do the same, but children would inherit it.
     signal(SIGPIPE) { _ in }
     for number in [SIGINT, SIGTERM, SIGHUP] {
       signal(number) { _ in }
       let source = DispatchSource.makeSignalSource(
         signal: number, queue: DispatchQueue(label: "interrupts"))
       source.setEventHandler {
-        if let first = takeInterceptor() { return first() }
+        if let interceptor = takeInterceptor() { return interceptor() }
         ChildRegistry.terminateAll()
-        leave()
+        cleanup()
         // Only this handler keeps the source alive.
         withExtendedLifetime(source) { _exit(code) }
       }

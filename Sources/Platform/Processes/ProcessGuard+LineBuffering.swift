@@ -7,6 +7,6 @@
 #endif
 
 extension ProcessGuard {
-  /// Writes standard output line by line: a crash must not eat what was printed before it.
+  /// Makes standard output line-buffered, so that a crash doesn't lose what was printed before it.
   public static func enableLineBuffering() { setvbuf(stdout, nil, Int32(_IOLBF), 0) }
 }

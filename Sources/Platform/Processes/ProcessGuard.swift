@@ -4,16 +4,16 @@ internal import Foundation
   internal import Darwin
 #endif
 
-/// Bounds for a process that runs code that has not been reviewed, such as a learner's.
+/// Resource limits for a process that runs unreviewed code, such as a learner's.
 public enum ProcessGuard {
-  /// What this process writes to its standard error before it ends for its memory.
+  /// The message written to standard error when the process exceeds its memory limit.
   public static let memoryLimitMessage = "watchdog: this process takes more memory than it may"
 
-  /// Memory that the process may take, and bytes that it may write to one file.
+  /// Limits the process's memory and the size of each file it writes, in bytes.
   ///
-  /// The memory is looked at again and again: macOS has no limit that it would keep by itself. A
-  /// process that has taken more ends by a trap in the thread that called this, so that the
-  /// backtrace shows which code took it.
+  /// Memory use is polled, because macOS doesn't enforce a limit itself. A process that exceeds the
+  /// limit traps on the thread that called this method, so the backtrace shows the responsible
+  /// code.
   public static func limit(memory: Int, fileSize: Int) {
     let thread = WatchedThread.current
     Thread {
@@ -42,9 +42,9 @@ public enum ProcessGuard {
     setrlimit(resource, &limit)
   }
 
-  /// Ends this process as soon as its standard input closes.
-  /// The parent hands in a pipe and keeps the other end open. That end closes when the parent ends,
-  /// however it ends.
+  /// Exits the process as soon as its standard input closes.
+  ///
+  /// The parent passes a pipe and holds the other end, which closes whenever the parent exits.
   public static func exitWhenStdinCloses() {
     Thread {
       var byte: UInt8 = 0
@@ -55,10 +55,10 @@ public enum ProcessGuard {
     }.start()
   }
 
-  /// Ends this process soon after its parent, whatever its standard input is: that of a server may
-  /// be closed from the beginning.
+  /// Exits the process soon after its parent exits, without relying on standard input.
   ///
-  /// On a thread of its own, so that a process that computes without end is ended as well.
+  /// A server's standard input may be closed from the start. The check runs on its own thread, so
+  /// it also ends a process that's stuck in a loop.
   public static func exitWhenOrphaned() {
     let parent = getppid()
     Thread {
@@ -67,7 +67,7 @@ public enum ProcessGuard {
     }.start()
   }
 
-  /// Lets this process open as many files and connections as the system allows it to.
+  /// Raises the limit on open files and connections as far as the system allows.
   public static func raiseOpenFileLimit() {
     var limit = rlimit()
     #if canImport(Glibc)
@@ -80,16 +80,16 @@ public enum ProcessGuard {
       setrlimit(RLIMIT_NOFILE, &limit)
     #else
       getrlimit(RLIMIT_NOFILE, &limit)
-      // macOS says "without limit" and means this.
+      // macOS reports an unlimited maximum, but the real one is OPEN_MAX.
       limit.rlim_cur = min(limit.rlim_max, rlim_t(OPEN_MAX))
       setrlimit(RLIMIT_NOFILE, &limit)
     #endif
   }
 
-  /// The most memory that this process has had at once, in bytes.
+  /// The process's peak resident memory in bytes.
   public static var peakMemory: Int {
     #if os(Linux)
-      // What `getrusage` gives here may be the peak of the process that started this one.
+      // On Linux, `getrusage` may report the parent process's peak instead.
       let status = (try? String(contentsOfFile: "/proc/self/status", encoding: .utf8)) ?? ""
       let peak = status.split(separator: "\n").first { $0.hasPrefix("VmHWM:") }
       let kilobytes = peak?.split(whereSeparator: \.isWhitespace).dropFirst().first

@@ -1,7 +1,7 @@
 internal import Dispatch
 internal import Foundation
 
-/// A thread for what blocks, such as waiting for a disk: one thing after another, in order.
+/// A serial queue for blocking work, such as disk I/O.
 public struct BlockingWorker: Sendable {
   private let queue: DispatchQueue
 
@@ -12,9 +12,9 @@ public struct BlockingWorker: Sendable {
   public func run(_ body: @escaping @Sendable () -> Void) { queue.async(execute: body) }
 }
 
-/// A clock that only goes forward, even where the date is set back.
+/// A clock that never goes backward, even if the system time changes.
 public enum MonotonicClock {
-  /// Nanoseconds since some moment in the past.
+  /// The number of nanoseconds since an arbitrary point in the past.
   public static var nanoseconds: Int64 {
     var time = timespec()
     clock_gettime(CLOCK_MONOTONIC, &time)

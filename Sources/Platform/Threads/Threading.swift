@@ -6,19 +6,19 @@
   public import Darwin
 #endif
 
-/// One object per thread, found in a few nanoseconds.
+/// A thread-local object reference that takes only a few nanoseconds to read.
 ///
-/// The runtime's hooks are global to the process and ask on every enqueued job whose it is.
-public struct ThreadLocal<Object: AnyObject>: @unchecked Sendable {
+/// Speed matters because the runtime's hooks are process-wide and read this for every enqueued job.
+public struct ThreadLocal<Object: AnyObject>: Sendable {
   @usableFromInline let key: pthread_key_t
 
   public init() {
     var key = pthread_key_t()
-    precondition(pthread_key_create(&key, nil) == 0, "this system has no thread-local keys left")
+    precondition(pthread_key_create(&key, nil) == 0, "out of thread-local keys")
     self.key = key
   }
 
-  /// The calling thread's object. It is not retained: the code that sets it keeps it alive.
+  /// The calling thread's object. It isn't retained, so the code that sets it must keep it alive.
   @inlinable public var value: Object? {
     get {
       pthread_getspecific(key).map {
@@ -32,15 +32,18 @@ public struct ThreadLocal<Object: AnyObject>: @unchecked Sendable {
   }
 }
 
-/// A thread, held so that another one can watch it and stop it where it stands.
+/// A handle that lets one thread monitor another and make it trap.
+///
+/// The handle is immutable. `Sendable` is unchecked only because `pthread_t` is a pointer on macOS.
 public struct WatchedThread: @unchecked Sendable {
   private let thread: pthread_t
 
   /// The calling thread.
   public static var current: WatchedThread { WatchedThread(thread: pthread_self()) }
 
-  /// Seconds of processor time that the thread has used. A busy machine makes every thread slow on
-  /// the wall clock, and one that sleeps lets that clock run on.
+  /// The thread's CPU time in seconds.
+  ///
+  /// Unlike wall-clock time, this isn't inflated by a busy or sleeping machine.
   public var cpuSeconds: Double {
     #if os(Linux)
       var clock = clockid_t()
@@ -64,11 +67,11 @@ public struct WatchedThread: @unchecked Sendable {
     #endif
   }
 
-  /// Ends the process by a trap in this thread, so that the backtrace shows where it stood.
+  /// Terminates the process with a trap on this thread, so the backtrace shows what it was running.
   ///
-  /// Twice, because the runtime's handler prints the backtrace and then lets the thread go on: the
-  /// second trap comes when no handler is left. That is when the thread computes again; one that
-  /// only waits is given three seconds.
+  /// This takes two signals, because the runtime's handler prints the backtrace and then lets the
+  /// thread continue. The second is sent once the thread is using CPU time again, or after three
+  /// seconds if it's blocked.
   public func trap() {
     let before = cpuSeconds
     pthread_kill(thread, SIGTRAP)
@@ -80,9 +83,9 @@ public struct WatchedThread: @unchecked Sendable {
   }
 }
 
-/// The addresses of the Swift runtime's variables, by name.
+/// Looks up symbols in the Swift runtime.
 public enum RuntimeSymbol {
-  /// Where the runtime keeps the variable called `name`, or nil where this runtime has none.
+  /// Returns the address of the named symbol, or nil if this runtime doesn't have it.
   public static func address(of name: String) -> UnsafeMutableRawPointer? {
     dlsym(dlopen(nil, RTLD_LAZY), name)
   }

@@ -2,93 +2,92 @@ internal import Contracts
 internal import Grading
 internal import Simulator
 
-/// 1.4: a blocking call, on a thread that may be blocked.
+/// Step 1.4: running a blocking call off the cooperative thread pool.
 extension TasksChecks {
   @Checks static var blockingCallChecks: [Check] {
-    Checks.defaults(calling: #"load("a")"#, section: "chapter 1, never block")
+    Checks.defaults(calling: #"load("a")"#, section: "chapter 1, Wrapping blocking calls")
 
-    Check("1.4.pool", "No thread of the pool is blocked: other tasks go on meanwhile.") { runs in
+    Check("1.4.pool", "A load never blocks the cooperative pool, so other tasks keep running.") {
+      check in
       try runWithSeeds(5) { simulation in
-        let world = TasksEnvironment(simulation)
-        let beats = TimedValues<Int>(world)
+        let env = TasksEnvironment(simulation)
+        let beats = TimedValues<Int>(env)
         let period = Duration.milliseconds(100)
         let heartbeat = Task {
           for beat in 1... {
             beats.add(beat)
-            world.record("heartbeat", "beats")
-            try await world.clock.sleep(for: period)
+            env.record("heartbeat", "beats")
+            try await env.clock.sleep(for: period)
           }
         }
-        try await world.clock.sleep(for: .milliseconds(50))
-        _ = await world.outcome { try await world.makeState(State.self).load("a") }
-        await world.settle()
+        try await env.clock.sleep(for: .milliseconds(50))
+        _ = await env.outcome { try await env.makeState(State.self).load("a") }
+        await env.settle()
         heartbeat.cancel()
-        for (before, next) in zip(beats.times, beats.times.dropFirst()) where next - before > period
-        {
-          throw runs.violation(
-            "The disk held a thread of the pool. A heartbeat that should come every 100 ms "
-              + "came at \(format(before)), and then not before \(format(next)).")
+        for (previous, next) in zip(beats.times, beats.times.dropFirst())
+        where next - previous > period {
+          throw check.violation(
+            "The disk read blocked a thread in the cooperative pool. That delayed a heartbeat "
+              + "task that should run every 100 ms.",
+            expected: "next beat at \(format(previous + period))",
+            actual: "next beat at \(format(next))")
         }
       }
     }
 
-    Check("1.4.contents", "What comes back is what the disk has under that name.") { runs in
+    Check("1.4.contents", "A load returns the file's current contents on the disk.") { check in
       try runScenario(seeds: 3) { state, _ in
-        let said = try await state.load("a")
-        try runs.expect(
-          said == TasksEnvironment.diskContents("a"),
-          "The call returned something else than the disk has.", [Fact("it returned", said)],
-          reference: TasksEnvironment.diskContents("a"))
+        let result = try await state.load("a")
+        try check.expectReturned(
+          result, TasksEnvironment.diskContents("a"),
+          "load(\"a\") didn't return the contents of a on the disk.")
       }
-      // Nor a text: the file may have changed.
-      try runScenario(seeds: 1) { state, world in
+      // Contents must not be cached, because the file may have changed.
+      try runScenario(seeds: 1) { state, env in
         for _ in 1...2 { _ = try await state.load("a") }
-        let count = world.simulation.trace.count { $0.text == "reads a" }
-        try runs.expect(
-          count == 2,
-          "a was loaded twice, and the disk was asked \(count) times.",
-          [Fact("it was asked", "\(count) times")], reference: "2 times")
+        let count = env.simulation.trace.count { $0.text == "reads a" }
+        try check.expect(
+          count == 2, "File a was loaded twice, but the disk wasn't read once per load.",
+          expected: "2 disk reads", actual: "\(count) disk read\(count == 1 ? "" : "s")")
       }
-      // An error must not be kept for the next call: the file may be there by then.
-      try runScenario(seeds: 3, missing: ["a"]) { state, world in
-        _ = await world.outcome { try await state.load("a") }
-        world.createFile("a")
-        let outcome = await world.outcome { try await state.load("a") }
+      // Errors must not be cached either, because the file may exist by the next call.
+      try runScenario(seeds: 3, missing: ["a"]) { state, env in
+        _ = await env.outcome { try await state.load("a") }
+        env.createFile("a")
+        let outcome = await env.outcome { try await state.load("a") }
         guard case .success(TasksEnvironment.diskContents("a")) = outcome.result else {
-          throw runs.violation(
-            "a was missing from the disk and was put there. The next load did not return it.",
-            [outcome.fact],
-            reference: TasksEnvironment.diskContents("a"))
+          throw check.violation(
+            "File a was created after a failed load, but the next load didn't return it.",
+            expected: "returns \"\(TasksEnvironment.diskContents("a"))\"", actual: outcome.summary)
         }
       }
     }
 
-    Check("1.4.failure", "If the disk fails, its error is thrown on.") { runs in
-      try runScenario(seeds: 3, missing: ["a"]) { state, world in
-        let outcome = await world.outcome { try await state.load("a") }
-        try runs.expect(
+    Check("1.4.failure", "A disk error propagates to the caller.") { check in
+      try runScenario(seeds: 3, missing: ["a"]) { state, env in
+        let outcome = await env.outcome { try await state.load("a") }
+        try check.expect(
           outcome.threw(.noSuchFile("a")),
-          "a is missing from the disk, and the caller did not get the error.",
-          [outcome.fact], reference: "NoSuchFile(\"a\")")
+          "File a is missing from the disk, but the caller didn't get that error.",
+          expected: "throws NoSuchFile(\"a\")", actual: outcome.summary)
       }
     }
 
     Check(
-      "1.4.side-by-side", "Loads do not wait for one another: each has a thread of its own.",
-      calling: "load(name), many times at once,"
-    ) { runs in
-      // Three make a trace that can be read. Forty leave no room for a bound.
+      "1.4.side-by-side", "Loads don't wait for each other. Each one runs on its own thread.",
+      calling: "load(name), called many times concurrently,"
+    ) { check in
+      // Three loads give a readable trace, and forty expose any concurrency limit.
       for names in [["a", "b", "c"], (1...40).map { "\($0)" }] {
-        try runScenario(seeds: 5) { state, world in
+        try runScenario(seeds: 5) { state, env in
           try await withThrowingTaskGroup(of: Void.self) { group in
             for name in names { group.addTask { _ = try await state.load(name) } }
             try await group.waitForAll()
           }
-          try runs.expect(
-            world.now == .seconds(1),
-            "Each of the \(names.count) loads takes 1 s, and they were asked for together. "
-              + "The last was there after \(format(world.now)).",
-            [Fact("in all", format(world.now))], reference: format(.seconds(1)))
+          try check.expect(
+            env.now == .seconds(1),
+            "\(names.count) loads of 1 s each started together, but didn't finish together.",
+            expected: "takes 1 s", actual: "takes \(format(env.now))")
         }
       }
     }

@@ -1,143 +1,140 @@
 internal import Contracts
 internal import Grading
 
-/// 1.2: three files at once.
+/// Step 1.2: reading three files concurrently.
 extension TasksChecks {
   @Checks static var concurrentReadChecks: [Check] {
-    Checks.defaults(calling: #"readAtOnce("a", "b", "c")"#, section: "chapter 1, at once")
+    Checks.defaults(calling: #"readAtOnce("a", "b", "c")"#, section: "chapter 1, Concurrent reads")
 
     Check(
       "1.2.contents", "Each of the three files is read once, and its contents are returned.",
-      calling: #"readAtOnce("a", "b", "c"), or of a, b and a again,"#
-    ) { runs in
-      try runScenario(seeds: 3) { state, world in
-        let said = try await state.readAtOnce("a", "b", "c")
-        let read = world.reads.map(\.name).sorted()
-        try runs.expect(
-          read == ["a", "b", "c"],
-          "It was asked for a, b and c, and read \(list(read)).",
-          [Fact("it read", list(read))], reference: "a, b and c")
-        try runs.expect(
-          said.sorted() == contents(of: ["a", "b", "c"]),
-          "What it returned is not what is in the three files.",
-          [Fact("it returned", "\(said)")], reference: "\(contents(of: ["a", "b", "c"]))")
+      calling: #"readAtOnce("a", "b", "c") or readAtOnce("a", "b", "a")"#
+    ) { check in
+      try runScenario(seeds: 3) { state, env in
+        let result = try await state.readAtOnce("a", "b", "c")
+        let read = env.reads.map(\.name).sorted()
+        try check.expect(
+          read == ["a", "b", "c"], "readAtOnce didn't read each of a, b, and c exactly once.",
+          expected: "reads a, b, and c", actual: "reads \(list(read))")
+        try check.expect(
+          result.sorted() == contents(of: ["a", "b", "c"]),
+          "readAtOnce didn't return the contents of the three files.",
+          expected: "returns \(contents(of: ["a", "b", "c"]))", actual: "returns \(result)")
       }
       try runScenario(seeds: 1) { state, _ in
-        let said = try await state.readAtOnce("a", "b", "a")
-        try runs.expectEqual(
-          "it returned", said, to: contents(of: ["a", "b", "a"]),
-          "It was asked for a, b and a again, and did not return that.")
+        let result = try await state.readAtOnce("a", "b", "a")
+        try check.expectReturned(
+          result, contents(of: ["a", "b", "a"]),
+          "readAtOnce returned the wrong contents when a was requested twice.")
       }
     }
 
     Check(
-      "1.2.at-once", "All three readings are under way together: it takes as long as the slowest."
-    ) { runs in
+      "1.2.at-once", "All three reads run concurrently, so the call takes as long as the slowest."
+    ) { check in
       try runScenario(seeds: 5, durations: ["a": .seconds(1), "b": .seconds(3), "c": .seconds(2)]) {
-        state, world in
+        state, env in
         _ = try await state.readAtOnce("a", "b", "c")
-        let total = world.now
-        let facts = [Fact("in all", "it took \(format(total))")]
-        if let late = world.reads.first(where: { $0.start > .zero }) {
-          throw runs.violation(
-            "\(late.name) was asked for only at \(format(late.start)).", facts,
-            reference: format(.seconds(3)))
+        if let late = env.reads.first(where: { $0.start > .zero }) {
+          throw check.violation(
+            "The read of \(late.name) didn't start until \(format(late.start)).",
+            expected: "starts at 0 s", actual: "starts at \(format(late.start))")
         }
-        try runs.expect(
-          total == .seconds(3),
-          "The slowest file takes 3 s, and the call took \(format(total)).", facts,
-          reference: format(.seconds(3)))
+        try check.expect(
+          env.now == .seconds(3), "The call didn't take as long as its slowest read.",
+          expected: "takes 3 s", actual: "takes \(format(env.now))")
       }
     }
 
-    Check("1.2.order", "The contents are returned in the order asked, whichever arrives first.") {
-      runs in
+    Check(
+      "1.2.order", "The contents are returned in argument order, whichever read finishes first."
+    ) {
+      check in
       for order in [["a", "b", "c"], ["b", "c", "a"], ["c", "a", "b"], ["c", "b", "a"]] {
         try runScenario(seeds: 3, durations: durations(finishingInOrder: order)) { state, _ in
-          let said = try await state.readAtOnce("a", "b", "c")
-          try runs.expectEqual(
-            "it returned", said, to: contents(of: ["a", "b", "c"]),
-            "It was asked for a, b and c, and returned them in another order.")
+          let result = try await state.readAtOnce("a", "b", "c")
+          try check.expectReturned(
+            result, contents(of: ["a", "b", "c"]),
+            "readAtOnce returned the contents of a, b, and c in the wrong order.")
         }
       }
     }
 
-    Check("1.2.failure", "If one of the readings fails, its error is thrown on.") { runs in
+    Check("1.2.failure", "If a read fails, its error propagates to the caller.") { check in
       for missing in ["a", "b", "c"] {
-        try runScenario(seeds: 2, missing: [missing]) { state, world in
-          let outcome = await world.outcome { try await state.readAtOnce("a", "b", "c") }
-          try runs.expect(
+        try runScenario(seeds: 2, missing: [missing]) { state, env in
+          let outcome = await env.outcome { try await state.readAtOnce("a", "b", "c") }
+          try check.expect(
             outcome.threw(.noSuchFile(missing)),
-            "\(missing) is missing, and the caller did not get the error.", [outcome.fact],
-            reference: "NoSuchFile(\"\(missing)\")")
+            "File \(missing) is missing, but the caller didn't get that error.",
+            expected: "throws NoSuchFile(\"\(missing)\")", actual: outcome.summary)
         }
       }
     }
 
-    Check("1.2.nothing-left", "When it returns or throws, none of its readings is still under way.")
-    { runs in
-      try runScenario(seeds: 5, durations: ["c": .seconds(5)], missing: ["b"]) { state, world in
-        let outcome = await world.outcome { try await state.readAtOnce("a", "b", "c") }
-        world.record("caller", "has the error")
-        await world.settle()
-        try runs.expect(
-          world.readsInFlight.isEmpty,
-          "b failed, and the error was thrown at \(format(outcome.time)); "
-            + "\(list(world.readsInFlight)) was still being read.",
-          [Fact("under way", list(world.readsInFlight))], reference: "nothing")
+    Check("1.2.nothing-left", "No reads are still in flight when the call returns or throws.") {
+      check in
+      try runScenario(seeds: 5, durations: ["c": .seconds(5)], missing: ["b"]) { state, env in
+        let outcome = await env.outcome { try await state.readAtOnce("a", "b", "c") }
+        env.record("caller", "catches the error")
+        await env.settle()
+        try check.expect(
+          env.readsInFlight.isEmpty,
+          "The read of b failed and the call ended at \(format(outcome.time)), but it left "
+            + "another read running.",
+          expected: "no reads in flight", actual: "\(list(env.readsInFlight)) in flight")
       }
-      try checkAwaitsCleanup(runs, durations: ["c": .seconds(5)]) {
+      try checkAwaitsCleanup(check, durations: ["c": .seconds(5)]) {
         try await $0.readAtOnce("a", "b", "c")
       }
     }
 
-    Check("1.2.cancelled", "Cancelling the caller cancels the readings.") { runs in
-      try checkCancellationPropagates(runs) { try await $0.readAtOnce("a", "b", "c") }
+    Check("1.2.cancelled", "Cancelling the caller cancels the reads.") { check in
+      try checkCancellationPropagates(check) { try await $0.readAtOnce("a", "b", "c") }
     }
   }
 
-  /// b is missing, and a reading takes 500 ms to close its file once it is cancelled: the call must
-  /// wait for that.
+  /// Checks that after b fails, the call waits for the cancelled reads to close their files.
   static func checkAwaitsCleanup(
-    _ runs: CheckContext, durations: [String: Duration],
+    _ check: CheckContext, durations: [String: Duration],
     _ read: @escaping @Sendable (State) async throws -> [String]
   ) throws {
     try runScenario(seeds: 5, durations: durations, missing: ["b"], cleanupTime: .milliseconds(500))
     {
-      state, world in
-      let outcome = await world.outcome { try await read(state) }
-      let underWay = world.readsInFlight
-      world.record("caller", "has the error")
-      await world.sleepIgnoringCancellation(.seconds(1))
-      try runs.expect(
-        underWay.isEmpty,
-        "A reading here takes 500 ms to close its file once it is cancelled. "
-          + "The call was over while \(list(underWay)) had not closed.",
-        [outcome.fact], reference: "NoSuchFile(\"b\") at 1.5 s")
+      state, env in
+      let outcome = await env.outcome { try await read(state) }
+      let inFlight = env.readsInFlight
+      env.record("caller", "catches the error")
+      await env.sleepIgnoringCancellation(.seconds(1))
+      try check.expect(
+        inFlight.isEmpty,
+        "The call ended without waiting for its cancelled reads, which take 500 ms to close.",
+        [outcome.fact], expected: "no reads in flight", actual: "\(list(inFlight)) in flight")
     }
   }
 
-  /// The caller is cancelled at 500 ms: the readings must be cancelled, and the call must end.
+  /// Checks that cancelling the caller at 500 ms cancels the reads and makes the call throw.
   static func checkCancellationPropagates(
-    _ runs: CheckContext, _ read: @escaping @Sendable (State) async throws -> [String]
+    _ check: CheckContext, _ read: @escaping @Sendable (State) async throws -> [String]
   ) throws {
-    try runScenario(seeds: 5) { state, world in
-      let outcome = try await world.cancel(after: .milliseconds(500)) {
-        await world.outcome { try await read(state) }
+    try runScenario(seeds: 5) { state, env in
+      let outcome = try await env.cancel(after: .milliseconds(500)) {
+        await env.outcome { try await read(state) }
       }
-      await world.settle()
-      if let reading = world.reads.first(where: { !$0.wasCancelled }) {
-        throw runs.violation(
-          "The caller was cancelled at 500 ms, and \(reading.name) was read on to its end.")
+      await env.settle()
+      if let survivor = env.reads.first(where: { !$0.wasCancelled }) {
+        throw check.violation(
+          "The caller was cancelled at 500 ms, but the read of \(survivor.name) kept running.",
+          expected: "read cancelled", actual: "read not cancelled")
       }
-      try runs.expect(
+      try check.expect(
         outcome.error is CancellationError,
-        "The caller was cancelled at 500 ms, and with it the readings, and no error was thrown.",
-        [outcome.fact], reference: "CancellationError()")
+        "The caller and its reads were cancelled at 500 ms, but the call didn't report that.",
+        expected: "throws CancellationError()", actual: outcome.summary)
     }
   }
 
-  /// Durations that let the files arrive in this order, a second apart.
+  /// Returns read durations that make the files finish in the given order, one second apart.
   static func durations(finishingInOrder order: [String]) -> [String: Duration] {
     Dictionary(
       uniqueKeysWithValues: order.enumerated().map { ($0.element, .seconds($0.offset + 1)) })

@@ -2,121 +2,126 @@ internal import Contracts
 internal import Grading
 internal import Simulator
 
-/// 1.6: a value that is set once, and that many tasks wait for.
+/// Step 1.6: a value that's set once and awaited by many tasks.
 extension TasksChecks {
   @Checks static var continuationChecks: [Check] {
-    Checks.defaults(section: "chapter 1, a value handed over")
+    Checks.defaults(section: "chapter 1, Continuations")
 
     Check(
-      "1.6.set-before", "A task that asks for the value after it was set gets it at once.",
-      calling: "value(), after the value was set,"
-    ) { runs in
-      // 0 is a value, as good as any other, and so is -1.
+      "1.6.set-before", "Once the value is set, value() returns it immediately.",
+      calling: "value(), called after the value was set,"
+    ) { check in
+      // Catches code that uses 0 or -1 to mean "not set."
       for number in [7, 0, -1] {
-        try runScenario(seeds: 3) { state, world in
-          world.record("setter", "fulfill(with: \(number))")
+        try runScenario(seeds: 3) { state, env in
+          env.record("setter", "fulfill(with: \(number))")
           _ = await state.fulfill(with: number)
-          for asking in ["asked for", "asked for a second time"] {
-            world.record("waiter", "value()")
+          for ordinal in ["first", "second"] {
+            env.record("waiter", "value()")
             let value = await state.value()
-            try runs.expect(
-              value == number && world.now == .zero,
-              "The value was set to \(number), and after that \(asking).",
-              [Fact("it returned", "\(value) at \(format(world.now))")],
-              reference: "\(number) at 0 s")
+            try check.expect(
+              value == number && env.now == .zero,
+              "The value was already \(number), but the \(ordinal) call to value() didn't return "
+                + "it immediately.",
+              expected: "returns \(number) at 0 s",
+              actual: "returns \(value) at \(format(env.now))")
           }
         }
       }
     }
 
     Check(
-      "1.6.set-after", "A task that waits for the value is woken at the moment when it is set.",
+      "1.6.set-after", "A task that's waiting for the value resumes as soon as the value is set.",
       calling: "value()"
-    ) { runs in
-      try runScenario(seeds: 3) { state, world in
-        let woken = startWaiters(1, on: state, in: world)
-        // Not a round number: polling every millisecond must not hit it by chance.
-        try await world.clock.sleep(for: .microseconds(1_234_567))
-        let set = world.now
-        world.record("setter", "fulfill(with: 7)")
+    ) { check in
+      try runScenario(seeds: 3) { state, env in
+        let resumed = startWaiters(1, on: state, in: env)
+        // An irregular time, so that polling every millisecond can't hit it by luck.
+        try await env.clock.sleep(for: .microseconds(1_234_567))
+        let setTime = env.now
+        env.record("setter", "fulfill(with: 7)")
         _ = await state.fulfill(with: 7)
-        try await world.clock.sleep(for: .seconds(1))
-        guard let first = woken.first else {
-          throw runs.violation(
-            "A task waited for the value. It was set to 7 and the task was not woken.")
+        try await env.clock.sleep(for: .seconds(1))
+        guard let first = resumed.first else {
+          throw check.violation(
+            "The value was set to 7, but the task waiting for it never resumed.",
+            expected: "returns 7 at \(format(setTime))", actual: "still waiting")
         }
-        try runs.expect(
-          first.value == 7 && first.time == set,
-          "The value was set to 7 at \(format(set)), and a task that waited did not get it then.",
-          [Fact("it got", "\(first.value) at \(format(first.time))")],
-          reference: "7 at \(format(set))")
+        try check.expect(
+          first.value == 7 && first.time == setTime,
+          "The waiting task didn't receive the value at the moment it was set.",
+          expected: "returns 7 at \(format(setTime))",
+          actual: "returns \(first.value) at \(format(first.time))")
       }
     }
 
     Check(
-      "1.6.all", "All tasks that wait for the value are woken, each once.",
-      calling: "value(), by three tasks,"
-    ) { runs in
-      try runScenario(seeds: 5) { state, world in
-        let woken = startWaiters(3, on: state, in: world)
-        try await world.clock.sleep(for: .seconds(1))
-        world.record("setter", "fulfill(with: 7)")
+      "1.6.all", "Every task that's waiting for the value resumes exactly once.",
+      calling: "value(), called by three tasks,"
+    ) { check in
+      try runScenario(seeds: 5) { state, env in
+        let resumed = startWaiters(3, on: state, in: env)
+        try await env.clock.sleep(for: .seconds(1))
+        env.record("setter", "fulfill(with: 7)")
         _ = await state.fulfill(with: 7)
-        try await world.clock.sleep(for: .seconds(1))
-        try runs.expectEqual(
-          "they got", woken.values, to: [7, 7, 7],
-          "Three tasks waited for the value. It was set to 7, and not each of them got it.")
+        try await env.clock.sleep(for: .seconds(1))
+        try check.expect(
+          "Three tasks were waiting when the value was set to 7, but not all of them received it.",
+          equal: ComparedValue("received", expected: [7, 7, 7], actual: resumed.values))
       }
     }
 
     Check(
-      "1.6.once", "Only the first call sets the value and returns true. Later ones change nothing.",
-      calling: "fulfill(with: 7), and again,"
-    ) { runs in
-      try runScenario(seeds: 3) { state, world in
-        _ = startWaiters(1, on: state, in: world)
-        try await world.clock.sleep(for: .seconds(1))
+      "1.6.once",
+      "Only the first call sets the value and returns true. Later calls have no effect.",
+      calling: "fulfill(with:), called repeatedly,"
+    ) { check in
+      try runScenario(seeds: 3) { state, env in
+        _ = startWaiters(1, on: state, in: env)
+        try await env.clock.sleep(for: .seconds(1))
         for (number, isFirst) in [(7, true), (7, false), (8, false)] {
-          world.record("setter", "fulfill(with: \(number))")
-          let said = await state.fulfill(with: number)
-          try runs.expectEqual(
-            "it returned", said, to: isFirst,
+          env.record("setter", "fulfill(with: \(number))")
+          let result = await state.fulfill(with: number)
+          try check.expectReturned(
+            result, isFirst,
             isFirst
-              ? "fulfill(with: \(number)) was the first call, and it returned false."
-              : "The value was already set, and fulfill(with: \(number)) returned true.")
+              ? "fulfill(with: \(number)) was the first call, but it returned false."
+              : "The value was already set, but fulfill(with: \(number)) returned true.")
         }
         let value = await state.value()
-        try runs.expectEqual(
-          "it is", value, to: 7, "The value was set to 7, and a later call changed it.")
+        try check.expect(
+          "The value was set to 7, but a later call changed it.",
+          equal: ComparedValue("value", expected: 7, actual: value))
       }
     }
 
     Check(
-      "1.6.not-cancelled", "Waiting for the value cannot be cancelled: it goes on until it is set.",
+      "1.6.not-cancelled", "A cancelled task keeps waiting until the value is set.",
       calling: "value(), cancelled at 1 s,"
-    ) { runs in
-      // Cancelled while it waits, and asking when it has been cancelled already.
-      for asked in [Duration.zero, .milliseconds(1500)] {
-        try runScenario(seeds: 3) { state, world in
-          let woken = TimedValues<Int>(world)
+    ) { check in
+      // The task is cancelled either while it's waiting or before it calls value().
+      for callTime in [Duration.zero, .milliseconds(1500)] {
+        try runScenario(seeds: 3) { state, env in
+          let resumed = TimedValues<Int>(env)
           let waiter = Task {
-            await world.sleepIgnoringCancellation(asked)
-            world.record("waiter", "value()")
-            woken.add(await state.value())
+            await env.sleepIgnoringCancellation(callTime)
+            env.record("waiter", "value()")
+            resumed.add(await state.value())
           }
-          try await world.clock.sleep(for: .seconds(1))
-          world.record("waiter", "is cancelled")
+          try await env.clock.sleep(for: .seconds(1))
+          env.record("waiter", "is cancelled")
           waiter.cancel()
-          try await world.clock.sleep(for: .seconds(1))
-          world.record("setter", "fulfill(with: 7)")
+          try await env.clock.sleep(for: .seconds(1))
+          env.record("setter", "fulfill(with: 7)")
           _ = await state.fulfill(with: 7)
-          try await world.clock.sleep(for: .seconds(1))
-          guard woken.values == [7], woken.times == [.seconds(2)] else {
-            let told = woken.first.map { "\($0.value) at \(format($0.time))" } ?? "nothing"
-            throw runs.violation(
-              "A task was cancelled at 1 s and asked for the value at \(format(asked)). "
-                + "The value was set to 7 at 2 s, and the task did not get it then.",
-              [Fact("it got", told)], reference: "7 at 2 s")
+          try await env.clock.sleep(for: .seconds(1))
+          guard resumed.values == [7], resumed.times == [.seconds(2)] else {
+            throw check.violation(
+              "A task that called value() at \(format(callTime)) and was cancelled at 1 s didn't "
+                + "receive the value when it was set.",
+              expected: "returns 7 at 2 s",
+              actual: resumed.first.map { "returns \($0.value) at \(format($0.time))" }
+                ?? "still waiting")
           }
         }
       }
@@ -124,62 +129,60 @@ extension TasksChecks {
 
     Check(
       "1.6.any-order",
-      "In whatever order tasks come, all of them get the value that was set first.",
-      calling: "value() and fulfill(with:), at one time,"
-    ) { runs in
+      "In every interleaving, all tasks receive the value that was set first.",
+      calling: "value(), racing with fulfill(with:),"
+    ) { check in
       for (waiters, setters) in [(2, [7]), (1, [7, 8])] {
-        try runs.runEverySchedule {
-          try await checkRace(waiters: waiters, setters: setters, in: TasksEnvironment($0), runs)
+        try check.runEverySchedule {
+          try await checkRace(waiters: waiters, setters: setters, in: TasksEnvironment($0), check)
         }
       }
     }
   }
 
-  /// Waiters and setters set off together; afterwards all must agree.
+  /// Starts waiters and setters at the same time, and checks that they all agree on the value.
   private static func checkRace(
-    waiters: Int, setters: [Int], in world: TasksEnvironment, _ runs: CheckContext
+    waiters: Int, setters: [Int], in env: TasksEnvironment, _ check: CheckContext
   ) async throws {
-    let state = world.makeState(State.self)
-    let woken = startWaiters(waiters, on: state, in: world)
-    let firsts = TimedValues<Int>(world)
+    let state = env.makeState(State.self)
+    let resumed = startWaiters(waiters, on: state, in: env)
+    let winners = TimedValues<Int>(env)
     for number in setters {
       Task {
         let isFirst = await state.fulfill(with: number)
-        if isFirst { firsts.add(number) }
-        world.record("setter \(number)", isFirst ? "was first" : "came late")
+        if isFirst { winners.add(number) }
+        env.record("setter \(number)", isFirst ? "was first" : "was too late")
       }
     }
-    try await world.clock.sleep(for: .seconds(1))
-    guard let first = firsts.values.first, firsts.values.count == 1 else {
-      throw runs.violation(
-        "\(firsts.values.count) of \(setters.count) calls of fulfill returned true, and one should."
-      )
+    try await env.clock.sleep(for: .seconds(1))
+    guard let first = winners.values.first, winners.values.count == 1 else {
+      throw check.violation(
+        "fulfill(with:) must return true exactly once, but it didn't in this interleaving.",
+        expected: "1 of \(setters.count) calls returns true",
+        actual: "\(winners.values.count) of \(setters.count) calls return true")
     }
-    let facts = [Fact("they got", "\(woken.values)")]
-    let expected = "\(Array(repeating: first, count: waiters))"
-    try runs.expect(
-      woken.values.count == waiters,
-      "A task asked for the value while it was being set, and waits for ever.", facts,
-      reference: expected)
-    try runs.expect(
-      woken.values.allSatisfy({ $0 == first }),
-      "The value \(first) was set first, and not every task got it.", facts,
-      reference: expected)
+    let received = ComparedValue(
+      "received", expected: Array(repeating: first, count: waiters), actual: resumed.values)
+    try check.expect(
+      resumed.values.count == waiters
+        ? "The value \(first) was set first, but not every task received it."
+        : "A task called value() while the value was being set, and never resumed.",
+      equal: received)
   }
 
-  /// - Returns: what the waiters get, as they get it.
+  /// Starts tasks that wait for the value, and returns a record of what they receive.
   private static func startWaiters(
-    _ count: Int, on state: State, in world: TasksEnvironment
+    _ count: Int, on state: State, in env: TasksEnvironment
   ) -> TimedValues<Int> {
-    let woken = TimedValues<Int>(world)
+    let resumed = TimedValues<Int>(env)
     for number in 1...count {
       Task {
-        world.record("waiter \(number)", "value()")
+        env.record("waiter \(number)", "value()")
         let value = await state.value()
-        world.record("waiter \(number)", "got \(value)")
-        woken.add(value)
+        env.record("waiter \(number)", "receives \(value)")
+        resumed.add(value)
       }
     }
-    return woken
+    return resumed
   }
 }

@@ -3,94 +3,96 @@ internal import Grading
 internal import Platform
 internal import Simulator
 
-/// 1.7: numbers that come one after another.
+/// Step 1.7: a stream that counts down.
 extension TasksChecks {
   @Checks static var countdownChecks: [Check] {
-    Checks.defaults(section: "chapter 1, a stream of values")
+    Checks.defaults(section: "chapter 1, Async streams")
 
     Check(
-      "1.7.values", "The numbers are start, start - 1, and so on down to 0.",
+      "1.7.values", "The stream yields start, start - 1, and so on down to 0.",
       calling: "countdown(from: 3, every: .seconds(1))"
-    ) { runs in
+    ) { check in
       for start in [3, 0] {
-        try runScenario(seeds: 3) { state, world in
-          let numbers = TimedValues<Int>(world)
+        try runScenario(seeds: 3) { state, env in
+          let numbers = TimedValues<Int>(env)
           let consumer = consume(
-            await state.countdown(from: start, every: .seconds(1)), in: world, numbers)
-          try await world.clock.sleep(for: .seconds(20))
+            await state.countdown(from: start, every: .seconds(1)), in: env, numbers)
+          try await env.clock.sleep(for: .seconds(20))
           consumer.cancel()
           let expected = Array((0...start).reversed())
-          try runs.expectEqual(
-            "it gave", numbers.values, to: expected,
-            "Asked to count from \(start), it gave other numbers.")
+          try check.expect(
+            "The countdown from \(start) yielded the wrong numbers.",
+            equal: ComparedValue("yields", expected: expected, actual: numbers.values))
         }
       }
     }
 
     Check(
-      "1.7.times", "The first number comes at once, and then one each interval.",
+      "1.7.times", "The first number arrives immediately, followed by one per interval.",
       calling: "countdown(from: 3, every: .milliseconds(250))"
-    ) { runs in
-      try runScenario(seeds: 3) { state, world in
-        let numbers = TimedValues<Int>(world)
+    ) { check in
+      try runScenario(seeds: 3) { state, env in
+        let numbers = TimedValues<Int>(env)
         let consumer = consume(
-          await state.countdown(from: 3, every: .milliseconds(250)), in: world, numbers)
-        try await world.clock.sleep(for: .seconds(20))
+          await state.countdown(from: 3, every: .milliseconds(250)), in: env, numbers)
+        try await env.clock.sleep(for: .seconds(20))
         consumer.cancel()
         let expected = (0...3).map { Duration.milliseconds($0 * 250) }
-        try runs.expect(
-          numbers.times == expected,
-          "The numbers did not come when they were due.",
-          [Fact("they came", "at " + list(numbers.times.map(format)))],
-          reference: "at " + list(expected.map(format)))
+        try check.expect(
+          numbers.times == expected, "The numbers didn't arrive on schedule.",
+          expected: "at " + list(expected.map(format)),
+          actual: "at " + list(numbers.times.map(format)))
       }
     }
 
     Check(
-      "1.7.finishes", "After 0 the stream ends, and so does a loop over it.",
+      "1.7.finishes", "The stream finishes after 0, which ends any loop over it.",
       calling: "countdown(from: 2, every: .seconds(1))"
-    ) { runs in
+    ) { check in
       for start in [2, 0] {
-        try runScenario(seeds: 3) { state, world in
-          let numbers = TimedValues<Int>(world)
-          let hasEnded = Locked(false)
+        try runScenario(seeds: 3) { state, env in
+          let numbers = TimedValues<Int>(env)
+          let hasFinished = Locked(false)
           let stream = await state.countdown(from: start, every: .seconds(1))
           let consumer = Task {
-            await consume(stream, in: world, numbers).value
-            hasEnded.value = true
+            await consume(stream, in: env, numbers).value
+            hasFinished.value = true
           }
-          try await world.clock.sleep(for: .seconds(20))
+          try await env.clock.sleep(for: .seconds(20))
           consumer.cancel()
-          try runs.expect(
-            hasEnded.value,
-            "The stream did not end after 0: a loop over it still waited \(20 - start) s later.",
-            [Fact("it gave", "\(numbers.values)")],
-            reference: "\(Array((0...start).reversed())), and the end")
+          try check.expect(
+            hasFinished.value,
+            "The stream didn't finish after 0. A loop over it was still waiting "
+              + "\(20 - start) s later.",
+            [Fact("yielded", "\(numbers.values)")], expected: "stream finished",
+            actual: "stream still open")
         }
       }
     }
 
     Check(
-      "1.7.slow-consumer", "A consumer that is slower than the countdown loses nothing.",
+      "1.7.slow-consumer", "A consumer that's slower than the countdown still gets every number.",
       calling: "countdown(from: 5, every: .milliseconds(100))"
-    ) { runs in
-      // Six make a trace that can be read. A thousand are more than a buffer with a bound holds.
+    ) { check in
+      // Six numbers give a readable trace, and a thousand overflow any bounded buffer.
       for start in [5, 1000] {
-        try runScenario(seeds: start < 10 ? 3 : 1) { state, world in
-          let numbers = TimedValues<Int>(world)
+        try runScenario(seeds: start < 10 ? 3 : 1) { state, env in
+          let numbers = TimedValues<Int>(env)
           for await number in await state.countdown(from: start, every: .milliseconds(100)) {
             numbers.add(number)
-            world.record("consumer", "works on \(number)")
-            try await world.clock.sleep(for: .seconds(1))
+            env.record("consumer", "processes \(number)")
+            try await env.clock.sleep(for: .seconds(1))
           }
           let expected = Array((0...start).reversed())
           guard numbers.values == expected else {
-            func told(_ values: [Int]) -> String {
-              values.count < 10 ? "\(values)" : "\(values.count) numbers"
+            let isShort = expected.count < 10 || numbers.values.count == expected.count
+            func describe(_ values: [Int]) -> String {
+              isShort ? "\(values)" : "\(values.count) numbers"
             }
-            throw runs.violation(
-              "The consumer took 1 s for each number from \(start) down, and missed some.",
-              [Fact("it got", told(numbers.values))], reference: told(expected))
+            throw check.violation(
+              "A consumer that took 1 s per number missed part of the countdown from \(start).",
+              expected: "receives \(describe(expected))",
+              actual: "receives \(describe(numbers.values))")
           }
         }
       }
@@ -98,116 +100,116 @@ extension TasksChecks {
 
     Check(
       "1.7.stops",
-      "When the consumer stops, so does the countdown, with its next number at latest.",
+      "When the consumer stops, the countdown stops no later than its next number.",
       calling: "countdown(from: 100, every: .seconds(1))"
-    ) { runs in
+    ) { check in
       for isCancelled in [true, false] {
         try runWithSeeds(3) { simulation in
-          let world = TasksEnvironment(simulation)
+          let env = TasksEnvironment(simulation)
           let clock = CountingClock(clock: simulation.clock)
-          let state = world.makeState(State.self, clock: clock)
+          let state = env.makeState(State.self, clock: clock)
           if isCancelled {
-            let consumer = consume(await state.countdown(from: 100, every: .seconds(1)), in: world)
-            try await world.clock.sleep(for: .milliseconds(2500))
-            world.record("consumer", "is cancelled")
+            let consumer = consume(await state.countdown(from: 100, every: .seconds(1)), in: env)
+            try await env.clock.sleep(for: .milliseconds(2500))
+            env.record("consumer", "is cancelled")
             consumer.cancel()
           } else {
-            await consumeFirstThree(state, world)
+            await consumeFirstThree(state, env)
           }
           let before = clock.sleepCount.value
-          // Not a moment at which a number is due: then no task would be asleep.
-          try await world.clock.sleep(for: .milliseconds(2300))
-          let left = "The consumer \(isCancelled ? "was cancelled" : "left its loop") after 98."
-          try runs.expect(
-            world.simulation.sleepingTaskCount == 0,
-            "\(left) At \(format(world.now)) the countdown still goes on.",
-            [Fact("asleep", "a task, until the next number")], reference: "no task")
-          // A sleep in a cancelled task returns at once: a loop that ignores that asks again and
-          // again.
-          let more = clock.sleepCount.value - before
-          try runs.expect(
-            more <= 1,
-            "\(left) The countdown's task was cancelled too, but it ignored the error of the "
-              + "sleep and counted on.",
-            [Fact("it asked", "the clock for \(more) more sleeps")], reference: "none")
+          // Stop between two numbers, when a countdown that's still running must be asleep.
+          try await env.clock.sleep(for: .milliseconds(2300))
+          let context = "The consumer \(isCancelled ? "was cancelled" : "left its loop") after 98"
+          try check.expect(
+            "\(context), but the countdown was still running at \(format(env.now)).",
+            equal: ComparedValue(
+              "sleeping tasks", expected: 0, actual: env.simulation.sleepingTaskCount))
+          // In a cancelled task, a sleep throws immediately. A loop that ignores the error spins.
+          let extraSleeps = clock.sleepCount.value - before
+          try check.expect(
+            extraSleeps <= 1,
+            "\(context). The countdown's task was cancelled too, but it ignored the error from "
+              + "sleep and kept counting.",
+            expected: "at most 1 more sleep", actual: "\(extraSleeps) more sleeps")
         }
       }
     }
 
     Check(
-      "1.7.independent", "Each call counts for itself.",
-      calling: "countdown(from: 3, every: .seconds(1)), twice,"
-    ) { runs in
-      try runScenario(seeds: 3) { state, world in
-        let first = TimedValues<Int>(world)
-        let second = TimedValues<Int>(world)
+      "1.7.independent", "Each call returns an independent countdown.",
+      calling: "countdown(from: 3, every: .seconds(1)), called twice,"
+    ) { check in
+      try runScenario(seeds: 3) { state, env in
+        let first = TimedValues<Int>(env)
+        let second = TimedValues<Int>(env)
         let tasks = [
           consume(
-            await state.countdown(from: 3, every: .seconds(1)), in: world, first, as: "first"),
+            await state.countdown(from: 3, every: .seconds(1)), in: env, first, as: "first"),
           consume(
-            await state.countdown(from: 3, every: .seconds(2)), in: world, second, as: "second"),
+            await state.countdown(from: 3, every: .seconds(2)), in: env, second, as: "second"),
         ]
-        // The consumer of a third one goes away while the two count.
+        // A third countdown loses its consumer while the other two are running.
         let third = consume(
-          await state.countdown(from: 9, every: .seconds(1)), in: world, as: "third")
-        try await world.clock.sleep(for: .milliseconds(1_500))
+          await state.countdown(from: 9, every: .seconds(1)), in: env, as: "third")
+        try await env.clock.sleep(for: .milliseconds(1_500))
         third.cancel()
-        try await world.clock.sleep(for: .seconds(20))
+        try await env.clock.sleep(for: .seconds(20))
         for task in tasks { task.cancel() }
-        try runs.expect(
-          first.values == [3, 2, 1, 0] && second.values == [3, 2, 1, 0],
-          "Two countdowns from 3 ran side by side. The consumer of a third one left after 1.5 s.",
-          [Fact("they gave", "\(first.values) and \(second.values)")],
-          reference: "[3, 2, 1, 0], both")
-        try runs.expect(
-          first.times.last == .seconds(3) && second.times.last == .seconds(6),
-          "A countdown from 3 with 1 s and one with 2 s ran side by side.",
-          [Fact("they ended", "at " + list([first, second].compactMap(\.times.last).map(format)))],
-          reference: "at 3 s and 6 s")
+        try check.expect(
+          "Two countdowns from 3 ran concurrently while a third was cancelled at 1.5 s, and they "
+            + "yielded the wrong numbers.",
+          equal: ComparedValue("first yields", expected: [3, 2, 1, 0], actual: first.values),
+          ComparedValue("second yields", expected: [3, 2, 1, 0], actual: second.values))
+        let endTimes = [first, second].compactMap(\.times.last)
+        try check.expect(
+          endTimes == [.seconds(3), .seconds(6)],
+          "Two concurrent countdowns from 3, with intervals of 1 s and 2 s, didn't each keep "
+            + "their own pace.",
+          expected: "end at 3 s and 6 s", actual: "end at " + list(endTimes.map(format)))
       }
     }
 
     Check(
-      "1.7.negative", "From below 0 there is nothing to count: the stream is empty, and ends.",
+      "1.7.negative", "A countdown from a negative number finishes without yielding anything.",
       calling: "countdown(from: -1, every: .seconds(1))"
-    ) { runs in
+    ) { check in
       for start in [-1, -5] {
         try runScenario(seeds: 1) { state, _ in
           for await number in await state.countdown(from: start, every: .seconds(1)) {
-            throw runs.violation(
-              "Asked to count from \(start), it gave \(number).",
-              [Fact("it gave", "\(number)")], reference: "nothing, and the end")
+            throw check.violation(
+              "The countdown from \(start) yielded a number.", expected: "yields nothing",
+              actual: "yields \(number)")
           }
         }
       }
     }
   }
 
-  /// Takes every number of the stream as soon as it comes, in a task of its own.
+  /// Starts a task that reads each number from the stream as soon as it arrives.
   private static func consume(
-    _ stream: AsyncStream<Int>, in world: TasksEnvironment, _ numbers: TimedValues<Int>? = nil,
+    _ stream: AsyncStream<Int>, in env: TasksEnvironment, _ numbers: TimedValues<Int>? = nil,
     as name: String = "consumer"
   ) -> Task<Void, Never> {
     Task {
       for await number in stream {
         numbers?.add(number)
-        world.record(name, "\(number)")
+        env.record(name, "\(number)")
       }
-      world.record(name, "the end")
+      env.record(name, "stream ends")
     }
   }
 
-  /// A loop that is left at the third number; nothing of the stream is kept.
-  private static func consumeFirstThree(_ state: State, _ world: TasksEnvironment) async {
+  /// Breaks out of a countdown at its third number, without keeping a reference to the stream.
+  private static func consumeFirstThree(_ state: State, _ env: TasksEnvironment) async {
     for await number in await state.countdown(from: 100, every: .seconds(1)) {
-      world.record("consumer", "\(number)")
+      env.record("consumer", "\(number)")
       if number == 98 { break }
     }
-    world.record("consumer", "leaves")
+    env.record("consumer", "leaves its loop")
   }
 }
 
-/// The simulation's clock, with a count of the sleeps that were asked of it.
+/// A wrapper around the virtual clock that counts calls to `sleep`.
 private struct CountingClock: Clock {
   let clock: VirtualClock
   let sleepCount = Locked(0)

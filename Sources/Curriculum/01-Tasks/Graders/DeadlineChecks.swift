@@ -3,238 +3,239 @@ internal import Grading
 internal import Platform
 internal import Simulator
 
-/// 1.8: a value, or an error when the time is up.
+/// Step 1.8: running an operation with a deadline.
 extension TasksChecks {
   @Checks static var deadlineChecks: [Check] {
-    Checks.defaults(section: "chapter 1, a deadline")
+    Checks.defaults(section: "chapter 1, Deadlines")
 
     Check(
-      "1.8.in-time", "A value that is there before the limit is returned as soon as it is there.",
+      "1.8.in-time", "A value produced before the deadline is returned immediately.",
       calling: "withDeadline(.milliseconds(1_500)) { 7, after 1.2 s }"
-    ) { runs in
-      // A year is a limit like any other.
-      try runScenario(seeds: 1) { state, world in
-        let operation = SimulatedOperation(world: world, duration: .seconds(300 * 86_400))
+    ) { check in
+      // Even a very long limit must be honored.
+      try runScenario(seeds: 1) { state, env in
+        let operation = SimulatedOperation(env: env, duration: .seconds(300 * 86_400))
         let outcome = await operation.outcome(within: .seconds(365 * 86_400), on: state)
         guard case .success(7) = outcome.result else {
-          throw runs.violation(
-            "The operation had its value, 7, after 300 days. The limit was a year.", [outcome.fact],
-            reference: "7")
+          throw check.violation(
+            "The operation returned 7 after 300 days, within its one-year limit, but the caller "
+              + "didn't get that value.",
+            expected: "returns 7", actual: outcome.timedSummary)
         }
       }
-      try runScenario(seeds: 5) { state, world in
-        // Not whole seconds: code that drops the rest must not be right by chance.
-        let operation = SimulatedOperation(world: world, duration: .milliseconds(1_200))
+      try runScenario(seeds: 5) { state, env in
+        // Fractional times catch code that truncates to whole seconds.
+        let operation = SimulatedOperation(env: env, duration: .milliseconds(1_200))
         let outcome = await operation.outcome(within: .milliseconds(1_500), on: state)
         guard case .success(7) = outcome.result, outcome.time == .milliseconds(1_200) else {
-          throw runs.violation(
-            "The operation had its value, 7, at 1.2 s, and the caller did not get it then. The "
-              + "limit was 1.5 s.", [outcome.fact], reference: "7 at 1.2 s")
+          throw check.violation(
+            "The operation returned 7 at 1.2 s, but the caller didn't get that value then.",
+            [Fact("limit", "1.5 s")], expected: "returns 7 at 1.2 s", actual: outcome.timedSummary)
         }
       }
     }
 
     Check(
-      "1.8.own-error", "If the operation fails before the limit, its own error is thrown on.",
+      "1.8.own-error", "If the operation fails before the deadline, its own error propagates.",
       calling: "withDeadline(.seconds(3)) { throws NoSuchFile, after 1 s }"
-    ) { runs in
-      // The operation may throw a CancellationError by itself, although no task was cancelled and
-      // no limit passed.
+    ) { check in
+      // An operation can throw CancellationError on its own, with no cancellation or timeout.
       for error in [WorkbookError.noSuchFile("a") as any Error, CancellationError()] {
-        try runScenario(seeds: 5) { state, world in
-          let outcome = await world.outcome {
+        try runScenario(seeds: 5) { state, env in
+          let outcome = await env.outcome {
             try await state.withDeadline(.seconds(3)) { () -> Int in
-              try await world.clock.sleep(for: .seconds(1))
+              try await env.clock.sleep(for: .seconds(1))
               throw error
             }
           }
           guard let thrown = outcome.error, "\(thrown)" == "\(error)" else {
-            throw runs.violation(
-              "The operation failed at 1 s, with \(error), and the caller did not get this error.",
-              [outcome.fact], reference: "\(error) at 1 s")
+            throw check.violation(
+              "The operation threw \(error) at 1 s, but the caller didn't get that error.",
+              expected: "throws \(error)", actual: outcome.summary)
           }
         }
       }
     }
 
     Check(
-      "1.8.exceeded", "If the value is not there at the limit, DeadlineExceeded is thrown.",
+      "1.8.exceeded", "If the deadline passes first, the call throws DeadlineExceeded.",
       calling: "withDeadline(.seconds(1)) { 7, after 3 s }"
-    ) { runs in
-      for manner in SimulatedOperation.CancellationBehavior.allCases {
-        try runScenario(seeds: 5) { state, world in
-          let operation = SimulatedOperation(world: world, duration: .seconds(3), onCancel: manner)
+    ) { check in
+      for behavior in SimulatedOperation.CancellationBehavior.allCases {
+        try runScenario(seeds: 5) { state, env in
+          let operation = SimulatedOperation(
+            env: env, duration: .seconds(3), onCancel: behavior)
           let outcome = await operation.outcome(within: .seconds(1), on: state)
           let detail =
-            switch manner {
+            switch behavior {
             case .throwsCancellationError: ""
             case .ignoresCancellation:
-              " The operation ignored that it was cancelled, and had its value at 3 s."
-            case .throwsAnotherError: " The operation was cancelled, and threw an error of its own."
+              " The operation ignored its cancellation and returned at 3 s."
+            case .throwsAnotherError: " The cancelled operation threw a custom error."
             }
-          try runs.expect(
+          try check.expect(
             outcome.error is DeadlineExceeded,
-            "The limit of 1 s was over, and the caller did not get DeadlineExceeded.\(detail)",
-            [outcome.fact], reference: "DeadlineExceeded()")
+            "The 1 s deadline passed, but the caller didn't get DeadlineExceeded.\(detail)",
+            expected: "throws DeadlineExceeded()", actual: outcome.summary)
         }
       }
-      try runScenario(seeds: 5) { state, world in
-        let operation = SimulatedOperation(world: world, duration: .seconds(3))
+      try runScenario(seeds: 5) { state, env in
+        let operation = SimulatedOperation(env: env, duration: .seconds(3))
         let outcome = await operation.outcome(within: .zero, on: state)
-        try runs.expect(
+        try check.expect(
           outcome.error is DeadlineExceeded,
-          "The limit was 0 s, and DeadlineExceeded was not thrown.", [outcome.fact],
-          reference: "DeadlineExceeded() at 0 s")
+          "The limit was 0 s, but the caller didn't get DeadlineExceeded.",
+          expected: "throws DeadlineExceeded() at 0 s", actual: outcome.timedSummary)
       }
     }
 
     Check(
-      "1.8.cancels-loser", "At the limit the operation is cancelled, and the caller gets on.",
+      "1.8.cancels-loser", "At the deadline, the operation is cancelled and the caller resumes.",
       calling: "withDeadline(.seconds(1)) { 7, after 9 s }"
-    ) { runs in
-      try runScenario(seeds: 5) { state, world in
-        let operation = SimulatedOperation(world: world, duration: .seconds(9))
+    ) { check in
+      try runScenario(seeds: 5) { state, env in
+        let operation = SimulatedOperation(env: env, duration: .seconds(9))
         let outcome = await operation.outcome(within: .seconds(1), on: state)
-        world.record("caller", "gets on")
-        await world.settle()
-        try runs.expect(
+        env.record("caller", "resumes")
+        await env.settle()
+        try check.expect(
           operation.cancellationTime.value == .seconds(1),
-          "The limit passed at 1 s, and the operation was not cancelled then.",
-          [outcome.fact], reference: "DeadlineExceeded() at 1 s")
-        try runs.expect(
+          "The deadline passed at 1 s, but the operation wasn't cancelled then.",
+          [outcome.fact], expected: "cancelled at 1 s", actual: operation.cancellationSummary)
+        try check.expect(
           outcome.time == .seconds(1),
-          "The limit passed at 1 s, and the caller had to wait until \(format(outcome.time)).",
-          [outcome.fact], reference: "DeadlineExceeded() at 1 s")
+          "The deadline passed at 1 s, but the caller had to wait until \(format(outcome.time)).",
+          expected: "throws DeadlineExceeded() at 1 s", actual: outcome.timedSummary)
       }
     }
 
     Check(
-      "1.8.awaits-loser", "The operation has ended before withDeadline returns or throws.",
+      "1.8.awaits-loser", "The operation finishes before withDeadline returns or throws.",
       calling: "withDeadline(.seconds(1)) { 7, after 9 s; 500 ms to clean up if cancelled }"
-    ) { runs in
+    ) { check in
       for limit in [1, 3] {
-        try runScenario(seeds: 5) { try await checkAwaitsOperation(limit: limit, $0, $1, runs) }
+        try runScenario(seeds: 5) { try await checkAwaitsOperation(limit: limit, $0, $1, check) }
       }
     }
 
     Check(
-      "1.8.leaves-nothing", "Once it has returned or thrown, no task waits for the limit.",
+      "1.8.leaves-nothing", "Once the call returns or throws, no task is waiting for the deadline.",
       calling: "withDeadline(.seconds(60)) { 7, after 1 s }"
-    ) { runs in
+    ) { check in
       try runWithSeeds(5) { simulation in
-        let world = TasksEnvironment(simulation)
-        let operation = SimulatedOperation(world: world, duration: .seconds(1))
-        _ = await operation.outcome(within: .seconds(60), on: world.makeState(State.self))
-        world.record("caller", "has 7")
-        try await checkNoTaskSleeps("The value was there at 1 s.", world, runs)
+        let env = TasksEnvironment(simulation)
+        let operation = SimulatedOperation(env: env, duration: .seconds(1))
+        _ = await operation.outcome(within: .seconds(60), on: env.makeState(State.self))
+        env.record("caller", "receives 7")
+        try await checkNoTaskSleeps(after: "The operation returned at 1 s", env, check)
       }
-      try runScenario(seeds: 5) { state, world in
-        _ = await world.outcome {
+      try runScenario(seeds: 5) { state, env in
+        _ = await env.outcome {
           try await state.withDeadline(.seconds(60)) { () -> Int in
-            try await world.clock.sleep(for: .seconds(1))
+            try await env.clock.sleep(for: .seconds(1))
             throw WorkbookError.noSuchFile("a")
           }
         }
-        world.record("caller", "has the error")
-        try await checkNoTaskSleeps("The operation failed at 1 s.", world, runs)
+        env.record("caller", "catches the error")
+        try await checkNoTaskSleeps(after: "The operation failed at 1 s", env, check)
       }
       try runWithSeeds(5) { simulation in
-        let world = TasksEnvironment(simulation)
-        let operation = SimulatedOperation(world: world, duration: .seconds(9))
-        _ = try await world.cancel(after: .seconds(1), recording: "is cancelled") {
-          await operation.outcome(within: .seconds(60), on: world.makeState(State.self))
+        let env = TasksEnvironment(simulation)
+        let operation = SimulatedOperation(env: env, duration: .seconds(9))
+        _ = try await env.cancel(after: .seconds(1)) {
+          await operation.outcome(within: .seconds(60), on: env.makeState(State.self))
         }
-        try await checkNoTaskSleeps("The caller was cancelled at 1 s.", world, runs)
+        try await checkNoTaskSleeps(after: "The caller was cancelled at 1 s", env, check)
       }
     }
 
     Check(
-      "1.8.cancelled", "Cancelling the caller cancels the operation; that is not a deadline.",
+      "1.8.cancelled", "Cancelling the caller cancels the operation, and isn't a missed deadline.",
       calling: "withDeadline(.seconds(3)) { 7, after 2 s }, cancelled at 1 s,"
-    ) { runs in
-      try runScenario(seeds: 5) { state, world in
-        let operation = SimulatedOperation(world: world, duration: .seconds(2))
-        let outcome = try await world.cancel(after: .seconds(1), recording: "is cancelled") {
-          await world.outcome {
+    ) { check in
+      try runScenario(seeds: 5) { state, env in
+        let operation = SimulatedOperation(env: env, duration: .seconds(2))
+        let outcome = try await env.cancel(after: .seconds(1)) {
+          await env.outcome {
             try await state.withDeadline(.seconds(3)) { try await operation.run() }
           }
         }
-        await world.settle()
-        try runs.expect(
+        await env.settle()
+        try check.expect(
           operation.cancellationTime.value == .seconds(1),
-          "The caller was cancelled at 1 s, and the operation went on.", [outcome.fact],
-          reference: "CancellationError() at 1 s")
-        try runs.expect(
+          "The caller was cancelled at 1 s, but the operation kept running.", [outcome.fact],
+          expected: "cancelled at 1 s", actual: operation.cancellationSummary)
+        try check.expect(
           !(outcome.error is DeadlineExceeded),
-          "The caller was cancelled at 1 s and got DeadlineExceeded, although the limit was 3 s.",
-          [outcome.fact], reference: "CancellationError() at 1 s")
+          "The caller was cancelled at 1 s and got DeadlineExceeded, but the limit was 3 s.",
+          expected: "throws CancellationError()", actual: outcome.summary)
       }
     }
 
     Check(
-      "1.8.independent", "Each call has a deadline of its own.",
-      calling: "withDeadline(_:_:), three times side by side,"
-    ) { runs in
-      try runScenario(seeds: 5) { state, world in
+      "1.8.independent", "Each call has its own deadline.",
+      calling: "withDeadline(_:_:), called three times concurrently,"
+    ) { check in
+      try runScenario(seeds: 5) { state, env in
         let calls = [1, 2, 3].map { limit in
           Task {
-            await world.outcome {
+            await env.outcome {
               try await state.withDeadline(.seconds(limit)) {
-                try await world.clock.sleep(for: .seconds(9))
+                try await env.clock.sleep(for: .seconds(9))
               }
             }
           }
         }
         var times: [Duration] = []
         for call in calls { times.append(await call.value.time) }
-        try runs.expect(
+        try check.expect(
           times == [.seconds(1), .seconds(2), .seconds(3)],
-          "Three operations had limits of 1 s, 2 s and 3 s, and did not all end at their limits.",
-          [Fact("they ended", "at " + list(times.map(format)))], reference: "at 1 s, 2 s and 3 s")
-        let next = await world.outcome { try await state.withDeadline(.seconds(1)) { 7 } }
+          "Three concurrent calls didn't each end at their own deadline.",
+          expected: "end at 1 s, 2 s, and 3 s", actual: "end at " + list(times.map(format)))
+        let next = await env.outcome { try await state.withDeadline(.seconds(1)) { 7 } }
         guard case .success(7) = next.result else {
-          throw runs.violation(
-            "Three operations had come to their limits. The next one had its value at once.",
-            [next.fact], reference: "7")
+          throw check.violation(
+            "After three calls timed out, the next call didn't return its immediate result.",
+            expected: "returns 7", actual: next.summary)
         }
       }
     }
   }
 
-  /// The operation is cancelled at 1 s: by a limit of 1 s, or with its caller.
+  /// Checks that the call waits for an operation that's cancelled at 1 s, either by the deadline or
+  /// along with its caller.
   private static func checkAwaitsOperation(
-    limit: Int, _ state: State, _ world: TasksEnvironment, _ runs: CheckContext
+    limit: Int, _ state: State, _ env: TasksEnvironment, _ check: CheckContext
   ) async throws {
     let operation = SimulatedOperation(
-      world: world, duration: .seconds(9), cleanup: .milliseconds(500))
+      env: env, duration: .seconds(9), cleanup: .milliseconds(500))
     let caller = Task {
-      let outcome = await world.outcome {
+      let outcome = await env.outcome {
         try await state.withDeadline(.seconds(limit)) { try await operation.run() }
       }
-      world.record("caller", "gets on")
+      env.record("caller", "resumes")
       return (outcome, operation.hasFinished.value)
     }
     if limit > 1 {
-      try await world.clock.sleep(for: .seconds(1))
-      world.record("caller", "is cancelled")
+      try await env.clock.sleep(for: .seconds(1))
+      env.record("caller", "is cancelled")
       caller.cancel()
     }
-    let (outcome, hadEnded) = await caller.value
-    await world.sleepIgnoringCancellation(.seconds(1))
-    try runs.expect(
-      hadEnded,
-      "Cancelled at 1 s\(limit > 1 ? ", with its caller" : ""), the operation takes 500 ms to "
-        + "clean up. The caller got on at \(format(outcome.time)), in the middle of that.",
-      [outcome.fact],
-      reference: "\(limit > 1 ? "CancellationError()" : "DeadlineExceeded()") at 1.5 s")
+    let (outcome, hadFinished) = await caller.value
+    await env.sleepIgnoringCancellation(.seconds(1))
+    try check.expect(
+      hadFinished,
+      "The operation was cancelled at 1 s\(limit > 1 ? " along with its caller" : "") and takes "
+        + "500 ms to clean up, but the caller resumed at \(format(outcome.time)).",
+      [outcome.fact], expected: "operation finished", actual: "operation still running")
   }
 
   private static func checkNoTaskSleeps(
-    _ happened: String, _ world: TasksEnvironment, _ runs: CheckContext
+    after event: String, _ env: TasksEnvironment, _ check: CheckContext
   ) async throws {
-    await world.settle()
-    try runs.expectEqual(
-      "asleep", world.simulation.sleepingTaskCount, to: 0,
-      "\(happened) After that a task still slept towards the limit, at 60 s.")
+    await env.settle()
+    try check.expect(
+      "\(event), but a task was still waiting for the 60 s deadline.",
+      equal: ComparedValue("sleeping tasks", expected: 0, actual: env.simulation.sleepingTaskCount))
   }
 }

@@ -3,49 +3,52 @@ internal import Grading
 internal import Platform
 internal import Simulator
 
-/// Something that takes its time, and a record of what became of it.
+/// A slow operation that records whether it was cancelled and whether it has finished.
 struct SimulatedOperation: Sendable {
-  /// What it does when it is cancelled.
   enum CancellationBehavior: CaseIterable, Sendable {
     case throwsCancellationError
     case ignoresCancellation
     case throwsAnotherError
   }
 
-  let world: TasksEnvironment
+  let env: TasksEnvironment
   let duration: Duration
-  /// How long it goes on after it was cancelled.
+  /// How long the operation keeps running after it's cancelled.
   var cleanup = Duration.zero
   var onCancel = CancellationBehavior.throwsCancellationError
-  /// When it noticed that it was cancelled; nil if it never did.
+  /// When the operation noticed its cancellation, or nil if it never did.
   let cancellationTime = Locked<Duration?>(nil)
-  /// Whether it is over, however it ended.
+  /// Whether the operation has returned or thrown.
   let hasFinished = Locked(false)
 
-  /// What comes of running it with a deadline.
+  var cancellationSummary: String {
+    cancellationTime.value.map { "cancelled at \(ResultFormatter.describe($0))" } ?? "not cancelled"
+  }
+
+  /// Runs the operation through the learner's `withDeadline` and returns the outcome.
   func outcome(within limit: Duration, on state: some TasksChapter) async -> CallOutcome<Int> {
-    await world.outcome { try await state.withDeadline(limit) { try await run() } }
+    await env.outcome { try await state.withDeadline(limit) { try await run() } }
   }
 
   func run() async throws -> Int {
-    world.record("operation", "begins")
+    env.record("operation", "starts")
     defer { hasFinished.value = true }
     do {
       if onCancel == .ignoresCancellation {
-        await world.sleepIgnoringCancellation(duration)
+        await env.sleepIgnoringCancellation(duration)
       } else {
-        try await world.clock.sleep(for: duration)
+        try await env.clock.sleep(for: duration)
       }
     } catch {
-      cancellationTime.value = world.now
-      world.record("operation", "is cancelled")
+      cancellationTime.value = env.now
+      env.record("operation", "is cancelled")
       if cleanup > .zero {
-        await world.sleepIgnoringCancellation(cleanup)
-        world.record("operation", "has cleaned up")
+        await env.sleepIgnoringCancellation(cleanup)
+        env.record("operation", "finishes cleanup")
       }
       throw onCancel == .throwsAnotherError ? WorkbookError.interrupted : error
     }
-    world.record("operation", "has 7")
+    env.record("operation", "returns 7")
     return 7
   }
 }

@@ -3,197 +3,203 @@ internal import Grading
 internal import Platform
 internal import Simulator
 
-/// 1.10: how much faster a job gets, said by a formula and by a clock.
+/// Step 1.10: predicting speedup with Amdahl's law, and measuring it.
 extension TasksChecks {
   @Checks static var speedupChecks: [Check] {
     Checks.defaults(
       calling: "measuredSpeedup(of: job, workers: 3)", section: "chapter 1, Amdahl's law")
 
     Check(
-      "1.10.formula", "The speedup is 1 / ((1 - P) + P / N), for a part P and N workers.",
+      "1.10.formula", "The speedup is 1 / ((1 - P) + P / N) for parallel fraction P and N workers.",
       calling: "speedup(parallel: 0.5, workers: 2)"
-    ) { runs in
+    ) { check in
       try runScenario(seeds: 1) { state, _ in
-        for part in [0.5, 0, 1, 0.25, 0.95] {
+        for fraction in [0.5, 0, 1, 0.25, 0.95] {
           for workers in [2, 1, 4, 1_000_000] {
-            let said = await state.speedup(parallel: part, workers: workers)
-            let expected = 1 / ((1 - part) + part / Double(workers))
-            try runs.expect(
-              abs(said - expected) <= 1e-9 * expected,
-              "speedup(parallel: \(part), workers: \(workers)) is not what the law says.",
-              [Fact("it returned", ResultFormatter.describe(said))],
-              reference: ResultFormatter.describe(expected))
+            let result = await state.speedup(parallel: fraction, workers: workers)
+            let expected = 1 / ((1 - fraction) + fraction / Double(workers))
+            try check.expect(
+              abs(result - expected) <= 1e-9 * expected,
+              "speedup(parallel: \(fraction), workers: \(workers)) doesn't match Amdahl's law.",
+              expected: "returns \(expected)", actual: "returns \(result)")
           }
         }
       }
     }
 
     Check(
-      "1.10.each-once", "The job is done twice, alone and together, and all of it each time.",
-      calling: "measuredSpeedup(of: job, workers: 3), for 7 pieces, 2 or none,"
-    ) { runs in
+      "1.10.each-once",
+      "The whole job runs twice: once with one worker, and once with all of them.",
+      calling: "measuredSpeedup(of: job, workers: 3), with 7, 2, or 0 pieces,"
+    ) { check in
       for pieces in [7, 2, 0] {
         try measureJob(pieces: pieces) { job, _ in
-          if let stranger = job.work.compactMap(\.piece).first(where: { $0 >= pieces }) {
-            throw runs.violation(
-              "The pieces are 0 to \(pieces - 1), and piece \(stranger) was asked for.")
+          if let invalid = job.work.compactMap(\.piece).first(where: { $0 >= pieces }) {
+            throw check.violation(
+              "The job has \(pieces) pieces, but measuredSpeedup ran one that doesn't exist.",
+              expected: "a piece in 0..<\(pieces)", actual: "piece \(invalid)")
           }
           for part in [nil] + (0..<pieces).map(Int?.some) {
             let count = job.work.count { $0.piece == part }
             guard count != 2 else { continue }
             let name = part.map { "piece \($0) of \(pieces)" } ?? "the serial part"
-            throw runs.violation(
-              "The job was to be done by one worker and again by several, and \(name) was not.",
-              [Fact("it was done", count == 1 ? "once" : "\(count) times")], reference: "2 times")
+            throw check.violation(
+              "The job must run once per measurement, but \(name) didn't run exactly twice.",
+              expected: "runs 2 times", actual: count == 1 ? "runs once" : "runs \(count) times")
           }
         }
       }
     }
 
-    Check("1.10.serial-first", "The serial part comes first, and nothing is done beside it.") {
-      runs in
+    Check("1.10.serial-first", "The serial part runs first, and nothing runs alongside it.") {
+      check in
       try measureJob(pieces: 7) { job, _ in
         let serial = job.work.filter { $0.piece == nil }
         for work in job.work {
           guard let piece = work.piece else { continue }
           guard let before = serial.last(where: { $0.start <= work.start }) else {
-            throw runs.violation(
-              "Piece \(piece) was begun at \(format(work.start)), before the serial part was.")
+            throw check.violation(
+              "Piece \(piece) started at \(format(work.start)), before the serial part.",
+              expected: "serial part first", actual: "piece \(piece) first")
           }
-          try runs.expect(
+          try check.expect(
             before.end <= work.start,
-            "Piece \(piece) was begun at \(format(work.start)), and the serial part, begun at "
-              + "\(format(before.start)), was done only at \(format(before.end)).")
+            "Piece \(piece) started while the serial part was still running.",
+            [Fact("serial part", "\(format(before.start)) to \(format(before.end))")],
+            expected: "starts at \(format(before.end)) or later",
+            actual: "starts at \(format(work.start))")
         }
       }
     }
 
     Check(
-      "1.10.bounded", "No more pieces are under way than there are workers: alone, that is one."
-    ) { runs in
+      "1.10.bounded", "The number of pieces running at a time never exceeds the number of workers."
+    ) { check in
       for workers in [3, 2] {
         try measureJob(pieces: 7, workers: workers) { job, _ in
-          let most = job.peakConcurrency.sorted()
-          guard most.count == 2, most[0] <= 1, most[1] <= workers else {
-            let isAlone = (most.first ?? 0) > 1
-            throw runs.violation(
-              "\(isAlone ? "One worker was" : "\(workers) workers were") to do the job, and up to "
-                + "\((isAlone ? most.first : most.last) ?? 0) pieces were under way at once.",
-              [Fact("at a time", "up to " + list(most.map { "\($0)" }) + " pieces")],
-              reference: "up to 1 and \(workers) pieces")
+          let peaks = job.peakConcurrency.sorted()
+          guard peaks.count == 2, peaks[0] <= 1, peaks[1] <= workers else {
+            let isSingleWorkerRun = (peaks.first ?? 0) > 1
+            throw check.violation(
+              "The run with \(isSingleWorkerRun ? "one worker" : "\(workers) workers") had up to "
+                + "\((isSingleWorkerRun ? peaks.first : peaks.last) ?? 0) pieces running at once.",
+              expected: "at most 1 and \(workers) pieces at a time",
+              actual: "\(list(peaks.map { "\($0)" })) pieces at a time")
           }
         }
       }
     }
 
-    Check("1.10.busy", "No worker is idle while there are pieces left for it.") { runs in
-      // Pieces take equally long: so handing them out in batches is as good as one by one.
+    Check("1.10.busy", "No worker is idle while there are pieces left to run.") { check in
+      // All pieces take the same time, so running them in batches is as fast as using a queue.
       for (pieces, workers, alone, together) in [
         (7, 3, 2250, 1250), (2, 3, 1000, 750), (7, 5, 2250, 1000), (4, 1, 1500, 1500),
       ] {
         try measureJob(pieces: pieces, workers: workers) { job, _ in
           let expected = [Duration.milliseconds(alone), .milliseconds(together)]
-          try runs.expect(
+          try check.expect(
             job.runDurations == expected,
-            "A worker was idle while pieces were left: a serial part of 500 ms and \(pieces) "
-              + "pieces of 250 ms were done by one worker, and again by \(workers).",
-            [Fact("it took", list(job.runDurations.map(format)))],
-            reference: list(expected.map(format)))
+            "A worker was idle while there were pieces left to run.",
+            [
+              Fact("job", "a 500 ms serial part and \(pieces) pieces of 250 ms each"),
+              Fact("workers", "1, then \(workers)"),
+            ],
+            expected: "runs take \(list(expected.map(format)))",
+            actual: "runs take \(list(job.runDurations.map(format)))")
         }
       }
     }
 
     Check(
-      "1.10.ratio", "The speedup is the time it takes alone, divided by the time it takes together."
-    ) { runs in
-      // The same state measures two jobs, the second one while the first is done.
-      try runScenario(seeds: 3) { state, world in
+      "1.10.ratio", "The speedup is the time with one worker divided by the time with all of them."
+    ) { check in
+      // One `State` starts measuring a second job while the first is still running.
+      try runScenario(seeds: 3) { state, env in
         for number in 1...2 {
-          let jobs = [7, 4].map { SimulatedJob(world: world, pieces: $0) }
+          let jobs = [7, 4].map { SimulatedJob(env: env, pieces: $0) }
           async let first = state.measuredSpeedup(of: jobs[0], workers: 3)
-          try await world.clock.sleep(for: .milliseconds(800))
-          let said = try await [state.measuredSpeedup(of: jobs[1], workers: 2), first]
-          try runs.expect(
-            abs(said[0] - 1.5) <= 1e-9 && abs(said[1] - 1.8) <= 1e-9,
-            "Two jobs were measured side by side\(number == 1 ? "" : ", and then two more").",
-            [Fact("it returned", list(said.map(ResultFormatter.describe)))],
-            reference: "1.5 and 1.8")
+          try await env.clock.sleep(for: .milliseconds(800))
+          let result = try await [state.measuredSpeedup(of: jobs[1], workers: 2), first]
+          try check.expect(
+            abs(result[0] - 1.5) <= 1e-9 && abs(result[1] - 1.8) <= 1e-9,
+            "Two jobs measured concurrently\(number == 1 ? "" : " for a second time") gave the "
+              + "wrong speedups.",
+            expected: "returns 1.5 and 1.8", actual: "returns \(list(result.map { "\($0)" }))")
         }
       }
       for (pieces, expected) in [(7, 1.8), (2, 1000.0 / 750), (0, 1)] {
-        try measureJob(pieces: pieces) { job, said in
-          try runs.expect(
-            abs(said - expected) <= 1e-9,
-            "The job took \(list(job.runDurations.map(format))), and the speedup returned is another one.",
-            [Fact("it returned", ResultFormatter.describe(said))],
-            reference: ResultFormatter.describe(expected))
+        try measureJob(pieces: pieces) { job, result in
+          try check.expect(
+            abs(result - expected) <= 1e-9,
+            "The two runs took \(list(job.runDurations.map(format))), but the result isn't "
+              + "their ratio.",
+            expected: "returns \(expected)", actual: "returns \(result)")
         }
       }
     }
 
     Check(
       "1.10.failure",
-      "If any part fails, its error is thrown on: what was not done is not measured."
-    ) { runs in
-      // The last piece is tried as well, since no other piece waits for it. The job runs twice: a
-      // part that was done the first time may fail the second time.
+      "If any part of the job fails, its error propagates instead of a measurement."
+    ) { check in
+      // Include the last piece, because no other piece waits for it. Include both runs, because a
+      // part that succeeded the first time can fail the second time.
       for (part, run) in [(4, 1), (6, 1), (nil, 1), (4, 2), (6, 2), (nil, 2)] as [(Int?, Int)] {
-        try runScenario(seeds: 3) { state, world in
+        try runScenario(seeds: 3) { state, env in
           let failure = SimulatedJob.failure(of: part)
-          let job = SimulatedJob(world: world, pieces: 7, failing: (part, run))
-          let outcome = await world.outcome {
+          let job = SimulatedJob(env: env, pieces: 7, failing: (part, run))
+          let outcome = await env.outcome {
             try await state.measuredSpeedup(of: job, workers: 3)
           }
           guard outcome.threw(failure) else {
             let name = part.map { "Piece \($0) of the job" } ?? "The serial part of the job"
-            throw runs.violation(
-              "\(name) failed when it was done \(run == 1 ? "first" : "for the second time"), "
-                + "and the caller did not get the error.",
-              [outcome.fact], reference: "\(failure)")
+            throw check.violation(
+              "\(name) failed in the \(run == 1 ? "first" : "second") run, but the caller didn't "
+                + "get the error.",
+              expected: "throws \(failure)", actual: outcome.summary)
           }
         }
       }
     }
   }
 
-  /// Lets a job of equal pieces be measured, and looks at how it was done.
+  /// Has the learner's code measure a job, then passes the job and the result to `verify`.
   private static func measureJob(
     pieces: Int, workers: Int = 3,
-    _ judge: @escaping @Sendable (SimulatedJob, Double) throws -> Void
+    _ verify: @escaping @Sendable (SimulatedJob, Double) throws -> Void
   ) throws {
-    try runScenario(seeds: 3) { state, world in
-      let job = SimulatedJob(world: world, pieces: pieces)
-      let said = try await state.measuredSpeedup(of: job, workers: workers)
-      try judge(job, said)
+    try runScenario(seeds: 3) { state, env in
+      let job = SimulatedJob(env: env, pieces: pieces)
+      let result = try await state.measuredSpeedup(of: job, workers: workers)
+      try verify(job, result)
     }
   }
 }
 
-/// A job whose serial part takes 500 ms and each piece 250 ms, and a record of when each part was
-/// done.
+/// A job with a 500 ms serial part and 250 ms pieces, which records when each part runs.
 private struct SimulatedJob: Job {
   struct Work: Sendable {
-    /// nil is the serial part.
+    /// The piece number, or nil for the serial part.
     let piece: Int?
     let start: Duration
     var end: Duration
   }
 
-  let world: TasksEnvironment
+  let env: TasksEnvironment
   let pieces: Int
-  /// The part that fails, and whether it does so the first time or the second.
+  /// The part that fails, and whether it fails in the first or second run.
   var failing: (piece: Int?, run: Int)?
   let log = Locked<[Work]>([])
 
-  /// Everything that was done, in the order in which it was begun.
+  /// Every part that has run, in order of start time.
   var work: [Work] { log.value }
 
-  /// How long each run took, the longest first.
+  /// The duration of each run, longest first.
   var runDurations: [Duration] {
     runs.map { run in (run.map(\.end).max() ?? run[0].start) - run[0].start }.sorted(by: >)
   }
 
-  /// For each run, the most pieces that were under way at one time.
+  /// The maximum number of pieces running at a time in each run.
   var peakConcurrency: [Int] {
     runs.map { run in
       let pieces = run.filter { $0.piece != nil }
@@ -202,7 +208,7 @@ private struct SimulatedJob: Job {
     }
   }
 
-  /// A run is what was done from one serial part to the next.
+  /// The work grouped into runs, each starting with a serial part.
   private var runs: [[Work]] {
     work.reduce(into: []) { runs, work in
       if work.piece == nil || runs.isEmpty { runs.append([]) }
@@ -219,12 +225,12 @@ private struct SimulatedJob: Job {
   func piece(_ number: Int) async throws { try await perform(number, for: .milliseconds(250)) }
 
   private func perform(_ piece: Int?, for duration: Duration) async throws {
-    let number = work.count
-    log.value.append(Work(piece: piece, start: world.now, end: world.now + duration))
-    world.record("job", piece.map { "piece \($0)" } ?? "the serial part")
-    try await world.clock.sleep(for: duration)
-    log.value[number].end = world.now
-    let run = work[...number].count { $0.piece == piece }
+    let index = work.count
+    log.value.append(Work(piece: piece, start: env.now, end: env.now + duration))
+    env.record("job", piece.map { "piece \($0)" } ?? "serial part")
+    try await env.clock.sleep(for: duration)
+    log.value[index].end = env.now
+    let run = work[...index].count { $0.piece == piece }
     if let failing, failing == (piece, run) { throw Self.failure(of: piece) }
   }
 }

@@ -2,139 +2,135 @@ internal import Contracts
 internal import Grading
 internal import Platform
 
-/// 1.3: any number of files at once.
+/// Step 1.3: reading any number of files concurrently.
 extension TasksChecks {
   @Checks static var taskGroupChecks: [Check] {
-    Checks.defaults(calling: #"readAll(["a", "b", "c"])"#, section: "chapter 1, many")
+    Checks.defaults(calling: #"readAll(["a", "b", "c"])"#, section: "chapter 1, Task groups")
 
     Check(
-      "1.3.at-once", "All readings are under way together: it takes as long as the slowest.",
+      "1.3.at-once", "All the reads run concurrently, so the call takes as long as the slowest.",
       calling: #"readAll(["a", "b", "c", "d", "e"])"#
-    ) { runs in
-      // Five names make a trace that can be read. Forty leave no room for a bound.
+    ) { check in
+      // Five files give a readable trace, and forty expose any concurrency limit.
       for names in [["a", "b", "c", "d", "e"], (1...40).map { "\($0)" }] {
-        try runScenario(seeds: 3, durations: ["b": .seconds(2), "2": .seconds(2)]) { state, world in
+        try runScenario(seeds: 3, durations: ["b": .seconds(2), "2": .seconds(2)]) { state, env in
           _ = try await state.readAll(names)
-          let total = world.now
-          let facts = [Fact("in all", "it took \(format(total))")]
-          if let late = world.reads.first(where: { $0.start > .zero }) {
-            throw runs.violation(
-              "Of \(names.count) files, \(late.name) was asked for only at \(format(late.start)).",
-              facts, reference: format(.seconds(2)))
+          if let late = env.reads.first(where: { $0.start > .zero }) {
+            throw check.violation(
+              "With \(names.count) files, the read of file \(late.name) didn't start until "
+                + "\(format(late.start)).",
+              expected: "starts at 0 s", actual: "starts at \(format(late.start))")
           }
-          try runs.expect(
-            total == .seconds(2),
-            "The slowest file takes 2 s, and the call took \(format(total)).", facts,
-            reference: format(.seconds(2)))
+          try check.expect(
+            env.now == .seconds(2), "The call didn't take as long as its slowest read.",
+            expected: "takes 2 s", actual: "takes \(format(env.now))")
         }
       }
     }
 
     Check(
-      "1.3.order", "The contents are returned in the order asked, whichever arrives first.",
+      "1.3.order", "The contents are in the order of the names, whichever read finishes first.",
       calling: #"readAll(["c", "a", "b"])"#
-    ) { runs in
-      let asked = ["c", "a", "b"]
+    ) { check in
+      let names = ["c", "a", "b"]
       for order in [
         ["a", "b", "c"], ["a", "c", "b"], ["b", "a", "c"], ["b", "c", "a"], ["c", "a", "b"],
         ["c", "b", "a"],
       ] {
         try runScenario(seeds: 3, durations: durations(finishingInOrder: order)) { state, _ in
-          let said = try await state.readAll(asked)
-          try runs.expectEqual(
-            "it returned", said, to: contents(of: asked),
-            "It was asked for \(list(asked)), and returned them in another order.")
+          let result = try await state.readAll(names)
+          try check.expectReturned(
+            result, contents(of: names),
+            "readAll returned the contents of \(list(names)) in the wrong order.")
         }
       }
-      try checkCallsAreIndependent(runs) { try await $0.readAll($1) }
+      try checkCallsAreIndependent(check) { try await $0.readAll($1) }
     }
 
     Check(
       "1.3.every-place",
-      "Every name asked for has its place in the list, even one that comes twice.",
+      "The result has one element for each name, even if a name appears twice.",
       calling: #"readAll(["a", "b", "a"])"#
-    ) { runs in
+    ) { check in
       try runScenario(seeds: 5) { state, _ in
-        let said = try await state.readAll(["a", "b", "a"])
-        try runs.expectEqual(
-          "it returned", said, to: contents(of: ["a", "b", "a"]),
-          "a was asked for twice, and does not stand in both of its places.")
+        let result = try await state.readAll(["a", "b", "a"])
+        try check.expectReturned(
+          result, contents(of: ["a", "b", "a"]),
+          "File a was requested twice, but its contents don't appear in both positions.")
       }
     }
 
-    Check("1.3.first-failure", "The failure that comes first in time is the one that is thrown.") {
-      runs in
-      // A cancelled reading may throw an error of its own: that is still not the first failure.
-      for saysInOwnWords in [false, true] {
+    Check("1.3.first-failure", "The call throws the error from the read that fails first.") {
+      check in
+      // A cancelled read may throw a custom error, which must not replace the original failure.
+      for throwsCustomError in [false, true] {
         for order in [["b", "c", "a"], ["c", "b", "a"], ["c", "a", "b"]] {
           try runScenario(
             seeds: 5, durations: durations(finishingInOrder: order), missing: ["a", "b"],
-            throwsCustomError: saysInOwnWords
-          ) { state, world in
-            let outcome = await world.outcome { try await state.readAll(["a", "b", "c"]) }
+            throwsCustomError: throwsCustomError
+          ) { state, env in
+            let outcome = await env.outcome { try await state.readAll(["a", "b", "c"]) }
             guard let index = order.firstIndex(where: { $0 != "c" }) else { return }
             let first = WorkbookError.noSuchFile(order[index])
-            try runs.expect(
+            try check.expect(
               outcome.threw(first),
               outcome.error == nil
-                ? "a and b are missing, and the call returned as if nothing had happened."
-                : "\(order[index]) was the first to fail, at \(index + 1) s. The caller got "
-                  + "another error.",
-              [outcome.fact], reference: "\(first)")
+                ? "Files a and b are missing, but the call returned normally."
+                : "The read of \(order[index]) failed first, at \(index + 1) s, but the caller got "
+                  + "a different error.",
+              expected: "throws \(first)", actual: outcome.summary)
           }
         }
       }
     }
 
-    Check("1.3.cancels-rest", "The first failure cancels the readings that are still under way.") {
-      runs in
+    Check("1.3.cancels-rest", "The first failure cancels the reads that are still in flight.") {
+      check in
       try runScenario(seeds: 5, durations: ["a": .seconds(5), "c": .seconds(9)], missing: ["b"]) {
-        state, world in
-        let outcome = await world.outcome { try await state.readAll(["a", "b", "c"]) }
-        await world.settle()
-        for reading in world.reads where reading.name != "b" {
-          try runs.expect(
-            reading.wasCancelled
-              && reading.end.map({ $0 <= .seconds(1) + .nanoseconds(1) }) ?? false,
-            "b failed at 1 s, and \(reading.name) was still read, and not cancelled.",
-            [outcome.fact], reference: "NoSuchFile(\"b\") at 1 s")
+        state, env in
+        let outcome = await env.outcome { try await state.readAll(["a", "b", "c"]) }
+        await env.settle()
+        for read in env.reads where read.name != "b" {
+          try check.expect(
+            read.wasCancelled && read.end.map({ $0 <= .seconds(1) + .nanoseconds(1) }) ?? false,
+            "The read of b failed at 1 s, but the read of \(read.name) wasn't cancelled then.",
+            [outcome.fact], expected: "cancelled at 1 s",
+            actual: read.wasCancelled
+              ? "cancelled at \(read.end.map(format) ?? "a later time")" : "not cancelled")
         }
       }
     }
 
-    Check("1.3.awaits-rest", "It does not return before every reading that it began has ended.") {
-      runs in
-      try checkAwaitsCleanup(runs, durations: ["a": .seconds(5), "c": .seconds(9)]) {
+    Check("1.3.awaits-rest", "The call doesn't end until every read it started has finished.") {
+      check in
+      try checkAwaitsCleanup(check, durations: ["a": .seconds(5), "c": .seconds(9)]) {
         try await $0.readAll(["a", "b", "c"])
       }
-      try runScenario(seeds: 5, cleanupTime: .milliseconds(500)) { state, world in
-        let (outcome, names) = try await world.cancel(after: .milliseconds(500)) {
-          let outcome = await world.outcome { try await state.readAll(["a", "b", "c"]) }
-          return (outcome, world.readsInFlight)
+      try runScenario(seeds: 5, cleanupTime: .milliseconds(500)) { state, env in
+        let (outcome, names) = try await env.cancel(after: .milliseconds(500)) {
+          let outcome = await env.outcome { try await state.readAll(["a", "b", "c"]) }
+          return (outcome, env.readsInFlight)
         }
-        await world.sleepIgnoringCancellation(.seconds(1))
-        try runs.expect(
+        await env.sleepIgnoringCancellation(.seconds(1))
+        try check.expect(
           names.isEmpty,
-          "The caller was cancelled at 500 ms, and a reading here takes 500 ms to close its "
-            + "file then. The call was over while \(list(names)) had not closed.",
-          [outcome.fact], reference: "CancellationError() at 1 s")
+          "The caller was cancelled at 500 ms, and the call ended without waiting for its reads, "
+            + "which take 500 ms to close.",
+          [outcome.fact], expected: "no reads in flight", actual: "\(list(names)) in flight")
       }
     }
 
-    Check("1.3.cancelled", "Cancelling the caller cancels the readings.") { runs in
-      try checkCancellationPropagates(runs) { try await $0.readAll(["a", "b", "c"]) }
+    Check("1.3.cancelled", "Cancelling the caller cancels the reads.") { check in
+      try checkCancellationPropagates(check) { try await $0.readAll(["a", "b", "c"]) }
     }
 
     Check(
-      "1.3.none", "Asked for nothing, it reads nothing and returns an empty list.",
+      "1.3.none", "Given no names, it reads nothing and returns an empty array.",
       calling: "readAll([])"
-    ) { runs in
+    ) { check in
       try runScenario(seeds: 1) { state, _ in
-        let said = try await state.readAll([])
-        try runs.expect(
-          said.isEmpty,
-          "It was asked for nothing, and returned \(said).", [Fact("it returned", "\(said)")],
-          reference: "[]")
+        let result = try await state.readAll([])
+        try check.expectReturned(result, [], "readAll([]) didn't return an empty array.")
       }
     }
   }

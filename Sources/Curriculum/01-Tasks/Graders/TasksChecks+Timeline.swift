@@ -3,20 +3,19 @@ internal import Grading
 internal import Platform
 internal import Simulator
 
-/// How a `State` reads files, drawn as bars over virtual time, so that its concurrency can be seen.
+/// Draws a `State`'s file reads as bars on a virtual timeline, to show which ones overlap.
 extension TasksChecks {
-  /// One part, or, without its name, the names of all.
+  /// Returns the timeline for the part named in `options`, or all the part names if there's none.
   static func simulate(_ options: RunOptions) throws -> RunOutput? {
     .lines(try options["part"].map { try lines(part: $0, width: options.width) } ?? parts)
   }
 
-  /// What can be shown, in the order in which it is written. Each part is run by itself, since one
-  /// that is not written yet ends its process.
+  /// The available timelines, in step order.
+  ///
+  /// Each one runs separately, because reaching an unimplemented step ends the process.
   static var parts: [String] { ["readInTurn", "readAtOnce", "readAll", "readAll, c missing"] }
 
-  /// One part, in lines of at most `width` columns.
-  ///
-  /// - Throws: where there is no such part.
+  /// Returns the timeline for one part, at most `width` columns wide.
   static func lines(part: String, width: Int) throws -> [String] {
     let names = ["a", "b", "c", "d"]
     return switch part {
@@ -25,10 +24,10 @@ extension TasksChecks {
       timeline(#"readAtOnce("a", "b", "c")"#, width) { try await $0.readAtOnce("a", "b", "c") }
     case "readAll": timeline("readAll(\(names))", width) { try await $0.readAll(names) }
     case "readAll, c missing":
-      timeline("readAll(\(names)), and there is no c", width, missing: ["c"]) {
+      timeline("readAll(\(names)) with c missing", width, missing: ["c"]) {
         try await $0.readAll(names)
       }
-    default: throw WorkbookError("there is no part '\(part)'")
+    default: throw WorkbookError("unknown part '\(part)'")
     }
   }
 
@@ -36,47 +35,47 @@ extension TasksChecks {
     _ title: String, _ width: Int, missing: Set<String> = [],
     _ call: @escaping @Sendable (State) async throws -> [String]
   ) -> [String] {
-    // Four different times, so that the files do not arrive in the order of their names.
+    // These durations make the reads finish out of alphabetical order.
     let durations: [String: Duration] = [
       "a": .seconds(3), "b": .seconds(1), "c": .seconds(2), "d": .milliseconds(2500),
     ]
     let simulation = Simulation(schedule: .inOrder, limits: .grading)
-    let world = TasksEnvironment(simulation, durations: durations, missing: missing)
-    let state = world.makeState(State.self)
-    let end: String
+    let env = TasksEnvironment(simulation, durations: durations, missing: missing)
+    let state = env.makeState(State.self)
+    let summary: String
     do {
-      let outcome = try simulation.run { _ in await world.outcome { try await call(state) } }
-      let what = outcome.error.map { "threw \($0)" } ?? "returned"
-      end = "It \(what) after \(format(outcome.time))."
+      let outcome = try simulation.run { _ in await env.outcome { try await call(state) } }
+      let verb = outcome.error.map { "threw \($0)" } ?? "returned"
+      summary = "It \(verb) after \(format(outcome.time))."
     } catch SimulationError.deadlock {
-      end = "It never came back."
+      summary = "It never returned."
     } catch {
-      end = "\(error)"
+      summary = "\(error)"
     }
     let span = durations.values.reduce(.zero, +)
-    return [title] + bars(of: world.reads, over: span, width: width) + ["  " + end]
+    return [title] + bars(of: env.reads, over: span, width: width) + ["  " + summary]
   }
 
-  /// Readings as bars, one below the other, on one scale of time.
+  /// Returns one bar per read, all on the same time scale.
   ///
-  /// - Parameter span: what the whole width stands for. The same for all parts, so that they can be
-  ///   compared at a glance.
+  /// - Parameter span: The duration of the full width. All parts use the same span, so their
+  ///   timelines are comparable.
   private static func bars(
-    of readings: [TasksEnvironment.FileRead], over span: Duration, width: Int
+    of reads: [TasksEnvironment.FileRead], over span: Duration, width: Int
   ) -> [String] {
-    let names = readings.map(\.name.count).max() ?? 0
-    let columns = max(20, min(60, width - names - 34))
+    let nameWidth = reads.map(\.name.count).max() ?? 0
+    let columns = max(20, min(60, width - nameWidth - 34))
     func column(_ time: Duration) -> Int {
       min(columns, Int((time / span * Double(columns)).rounded()))
     }
-    return readings.map { reading in
-      let start = column(reading.start)
-      let length = max(1, column(reading.end ?? span) - start)
-      let name = reading.name.padded(to: names)
+    return reads.map { read in
+      let start = column(read.start)
+      let length = max(1, column(read.end ?? span) - start)
+      let name = read.name.padded(to: nameWidth)
       let bar = String(repeating: " ", count: start) + String(repeating: "█", count: length)
-      let times = format(reading.start) + " to " + (reading.end.map(format) ?? "…")
-      let remark = reading.wasCancelled ? ", cancelled" : reading.wasMissing ? ", missing" : ""
-      return "  \(name)  \(bar.padded(to: columns))  \(times)\(remark)"
+      let times = format(read.start) + " to " + (read.end.map(format) ?? "…")
+      let status = read.wasCancelled ? ", cancelled" : read.wasMissing ? ", missing" : ""
+      return "  \(name)  \(bar.padded(to: columns))  \(times)\(status)"
     }
   }
 }

@@ -6,12 +6,12 @@ extension TasksChapter {
   package static var grader: any ChapterGrader.Type { TasksChecks<Self>.self }
 }
 
-/// The checks of chapter 1, on any `State` that keeps its contract.
+/// The grader for chapter 1.
 enum TasksChecks<State: TasksChapter>: ChapterGrader {
-  /// The checks of one step, in the order in which they are made.
+  /// Returns the checks for a step, in the order they run.
   ///
-  /// The order matters: the verdict shows the first broken rule, and that should be the mistake
-  /// itself and not one of its consequences.
+  /// The order matters: the result shows the first violated rule, which should point to the bug
+  /// itself rather than one of its symptoms.
   static func checks(for step: String, extraRuns: Int = 0) -> [Check] {
     switch step {
     case "1.1": sequentialReadChecks
@@ -28,38 +28,40 @@ enum TasksChecks<State: TasksChapter>: ChapterGrader {
     }
   }
 
-  /// Runs `body` under so many seeds, each time on a new `State` in a new `TasksEnvironment`.
+  /// Runs `body` once per seed, each time with a new `State` and `TasksEnvironment`.
   static func runScenario(
     seeds: Int, durations: [String: Duration] = [:], missing: Set<String> = [],
     cleanupTime: Duration = .zero, throwsCustomError: Bool = false,
     _ body: @escaping @Sendable (State, TasksEnvironment) async throws -> Void
   ) throws {
     try runWithSeeds(seeds) { simulation in
-      let world = TasksEnvironment(
+      let env = TasksEnvironment(
         simulation, durations: durations, missing: missing, cleanupTime: cleanupTime,
         throwsCustomError: throwsCustomError)
-      try await body(world.makeState(State.self), world)
+      try await body(env.makeState(State.self), env)
     }
   }
 
-  /// A virtual time as people say it.
   static func format(_ time: Duration) -> String { ResultFormatter.describe(time) }
 
-  /// "a", "a and b", "a, b and c".
+  /// Joins names into a list such as "a", "a and b", or "a, b, and c".
   static func list(_ names: [String]) -> String {
     guard let last = names.last, names.count > 1 else { return names.first ?? "nothing" }
-    return names.dropLast().joined(separator: ", ") + " and " + last
+    return names.dropLast().joined(separator: ", ") + (names.count > 2 ? ", and " : " and ") + last
   }
 
-  /// What there is under `names` in the files.
+  /// Returns the expected contents of the given files.
   static func contents(of names: [String]) -> [String] { names.map(TasksEnvironment.fileContents) }
 }
 
 extension CheckContext {
-  /// Throws a finding that shows both values, unless they are equal.
-  func expectEqual<Value: Equatable>(
-    _ label: String, _ found: Value, to right: Value, _ happened: String
+  /// Throws a violation unless a call returned the expected value.
+  func expectReturned<Value: Equatable>(
+    _ actual: Value, _ expected: Value, _ summary: @autoclosure () -> String
   ) throws {
-    try expect(found == right, happened, [Fact(label, "\(found)")], reference: "\(right)")
+    try expect(
+      summary(),
+      equal: ComparedValue("returns", expected: expected, actual: actual) { String(reflecting: $0) }
+    )
   }
 }

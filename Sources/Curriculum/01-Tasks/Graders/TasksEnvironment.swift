@@ -3,7 +3,7 @@ internal import Grading
 internal import Platform
 internal import Simulator
 
-/// What chapter 1's `State` is given: files, a disk and threads, all in virtual time.
+/// The simulated files, disk, and threads that are injected into chapter 1's `State`.
 final class TasksEnvironment: Sendable {
   let simulation: Simulation
   private let durations: [String: Duration]
@@ -11,14 +11,15 @@ final class TasksEnvironment: Sendable {
   private let cleanupTime: Duration
   private let throwsCustomError: Bool
   private let log = Locked<[FileRead]>([])
-  /// For how long the body that now runs on one of the threads has blocked it; nil if none runs.
+  /// How long the current `Threads.run` body has blocked so far, or nil if none is running.
   private let blockedTime = Locked<Duration?>(nil)
 
   /// - Parameters:
-  ///   - durations: how long each file takes; files not named take one second.
-  ///   - missing: the names without a file. Finding that out takes as long as reading a file.
-  ///   - windingDown: how long a reading goes on after it was cancelled.
-  ///   - saysInOwnWords: whether a cancelled reading throws something else than CancellationError.
+  ///   - durations: How long each file takes to read. The default is one second.
+  ///   - missing: The files that don't exist. Reading one takes the usual time and then fails.
+  ///   - cleanupTime: How long a read keeps running after it's cancelled.
+  ///   - throwsCustomError: Whether a cancelled read throws something other than
+  ///     `CancellationError`.
   init(
     _ simulation: Simulation, durations: [String: Duration] = [:], missing: Set<String> = [],
     cleanupTime: Duration = .zero, throwsCustomError: Bool = false
@@ -30,7 +31,7 @@ final class TasksEnvironment: Sendable {
     self.throwsCustomError = throwsCustomError
   }
 
-  /// - Parameter clock: what the state sleeps by, where that is not the simulation's clock itself.
+  /// Creates a `State` that uses this environment and, by default, the simulation's clock.
   func makeState<State: TasksChapter>(
     _: State.Type, clock: (any Clock<Duration>)? = nil
   ) -> State {
@@ -38,33 +39,32 @@ final class TasksEnvironment: Sendable {
   }
 }
 
-/// Files arrive after a while, and there is a record of when each was read.
 extension TasksEnvironment: Files {
-  /// One reading of one file.
+  /// A record of one call to `read`.
   struct FileRead: Sendable {
     let name: String
     let start: Duration
-    /// When it was over, however it ended; nil while it is under way.
+    /// When the read returned or threw, or nil while it's in flight.
     var end: Duration?
     var wasCancelled = false
     var wasMissing = false
   }
 
-  /// Every reading so far, in the order in which they began.
+  /// Every read so far, in order of start time.
   var reads: [FileRead] { log.value }
 
-  /// The names of the files that are being read right now.
+  /// The names of the files that are currently being read.
   var readsInFlight: [String] { reads.filter { $0.end == nil }.map(\.name) }
 
   func read(_ name: String) async throws -> String {
-    let number = reads.count
+    let index = reads.count
     log.value.append(FileRead(name: name, start: now))
-    defer { log.value[number].end = now }
-    record(name, "asked for")
+    defer { log.value[index].end = now }
+    record(name, "read starts")
     do {
       try await clock.sleep(for: durations[name] ?? .seconds(1))
     } catch {
-      log.value[number].wasCancelled = true
+      log.value[index].wasCancelled = true
       record(name, "cancelled")
       if cleanupTime > .zero {
         await sleepIgnoringCancellation(cleanupTime)
@@ -73,8 +73,8 @@ extension TasksEnvironment: Files {
       throw throwsCustomError ? WorkbookError.interrupted : error
     }
     let isMissing = missing.value.contains(name)
-    log.value[number].wasMissing = isMissing
-    record(name, isMissing ? "is missing" : "there")
+    log.value[index].wasMissing = isMissing
+    record(name, isMissing ? "not found" : "read finishes")
     if isMissing { throw WorkbookError.noSuchFile(name) }
     return Self.fileContents(name)
   }
@@ -82,26 +82,25 @@ extension TasksEnvironment: Files {
   static func fileContents(_ name: String) -> String { "contents of \(name)" }
 }
 
-/// The disk blocks the thread that reads from it.
 extension TasksEnvironment: Disk {
   func readBlocking(_ name: String) throws -> String {
     record("disk", "reads \(name)")
     let isOnThread = block(for: durations[name] ?? .seconds(1))
-    if !isOnThread { record("disk", "has \(name)") }
+    if !isOnThread { record("disk", "returns \(name)") }
     if missing.value.contains(name) { throw WorkbookError.noSuchFile(name) }
     return Self.diskContents(name)
   }
 
-  /// From now on there is a file of that name.
   func createFile(_ name: String) { missing.value.remove(name) }
 
-  /// Differs from what `Files` has under that name: they are two places.
+  /// Returns contents that differ from `fileContents`, to catch code that reads from `Files`.
   static func diskContents(_ name: String) -> String { "\(name) from the disk" }
 }
 
-/// In virtual time, code that runs on these threads blocks no other task.
 extension TasksEnvironment: Threads {
-  /// Runs `body` at once and takes as long as it blocked. A thread cannot be cancelled.
+  /// Runs `body` immediately, then sleeps for as long as it blocked, so other tasks can run.
+  ///
+  /// Like a real thread, this can't be cancelled.
   func run<Value: Sendable>(
     _ body: @escaping @Sendable () throws -> Value
   ) async throws -> Value {
@@ -113,10 +112,9 @@ extension TasksEnvironment: Threads {
     return try result.get()
   }
 
-  /// Lets a blocking call take its time: on these threads if one runs it, else on the pool, where
-  /// no other task runs meanwhile.
+  /// Simulates a blocking call, and returns whether it ran on a dedicated thread.
   ///
-  /// - Returns: whether it was on one of these threads.
+  /// Outside `run`, the call blocks the cooperative pool, so no other task runs in the meantime.
   func block(for duration: Duration) -> Bool {
     guard let before = blockedTime.value else {
       simulation.block(for: duration)
@@ -127,13 +125,13 @@ extension TasksEnvironment: Threads {
   }
 }
 
-/// The errors of this world, in the words that a verdict shows.
+/// The simulated errors, spelled the way they appear in failure messages.
 extension WorkbookError {
   static func noSuchFile(_ name: String) -> WorkbookError {
     WorkbookError("NoSuchFile(\"\(name)\")")
   }
 
-  /// The error of something cancelled that does not throw CancellationError.
+  /// The error from a cancelled operation that doesn't throw `CancellationError`.
   static var interrupted: WorkbookError { WorkbookError("Interrupted()") }
 }
 
@@ -145,15 +143,15 @@ extension TasksEnvironment {
 
   func record(_ lane: String, _ text: String) { simulation.record(lane, text) }
 
-  /// Lets every task run that is ready at this instant, and the tasks that these wake.
+  /// Waits for every task that's ready right now, and any tasks those wake, to run.
   func settle() async { try? await clock.sleep(for: .nanoseconds(1)) }
 
-  /// Sleeps whether the task is cancelled or not, like an operation that cannot be interrupted.
+  /// Sleeps even if the task is cancelled, like an operation that can't be interrupted.
   func sleepIgnoringCancellation(_ duration: Duration) async {
     await Task { try? await clock.sleep(for: duration) }.value
   }
 
-  /// Runs `body`, and returns its result or error, with the time.
+  /// Runs `body` and returns its result or error, along with the time it finished.
   func outcome<Value: Sendable>(of body: () async throws -> Value) async -> CallOutcome<Value> {
     do {
       return CallOutcome(result: .success(try await body()), time: now)
@@ -162,48 +160,52 @@ extension TasksEnvironment {
     }
   }
 
-  /// Runs `body` in a task of its own, the caller, which it cancels after `delay` and waits for.
+  /// Runs `body` in a new task, cancels that task after `delay`, and waits for it to finish.
   func cancel<Value: Sendable>(
-    after delay: Duration, recording text: String = "cancelled",
+    after delay: Duration,
     _ body: @escaping @Sendable () async -> Value
   ) async throws -> Value {
     let caller = Task(operation: body)
     try await clock.sleep(for: delay)
-    record("caller", text)
+    record("caller", "is cancelled")
     caller.cancel()
     return await caller.value
   }
 }
 
-/// What a call returned or threw, and the virtual time at which it did.
+/// The result or error of a call, and the virtual time when it finished.
 struct CallOutcome<Value: Sendable>: Sendable {
   let result: Result<Value, any Error>
   let time: Duration
 
   var error: (any Error)? { if case .failure(let error) = result { error } else { nil } }
 
-  func threw(_ trouble: WorkbookError) -> Bool { error as? WorkbookError == trouble }
+  func threw(_ expected: WorkbookError) -> Bool { error as? WorkbookError == expected }
 
-  /// As a fact under a finding.
-  var fact: Fact {
+  /// A description such as "returns 7" or "throws CancellationError()".
+  var summary: String {
     switch result {
-    case .success(let value):
-      Fact("it returned", "\(String(reflecting: value)) at \(ResultFormatter.describe(time))")
-    case .failure(let error): Fact("it threw", "\(error) at \(ResultFormatter.describe(time))")
+    case .success(let value): "returns \(String(reflecting: value))"
+    case .failure(let error): "throws \(error)"
     }
   }
+
+  var timedSummary: String { "\(summary) at \(ResultFormatter.describe(time))" }
+
+  /// The outcome as a line of context for a failure message.
+  var fact: Fact { Fact("call", timedSummary) }
 }
 
-/// What arrived, and when: values that were handed over, numbers of a stream, firings of a timer.
+/// A record of values and the virtual times when they arrived.
 final class TimedValues<Value: Sendable>: Sendable {
-  private let world: TasksEnvironment
+  private let env: TasksEnvironment
   private let log = Locked<[(value: Value, time: Duration)]>([])
 
-  init(_ world: TasksEnvironment) { self.world = world }
+  init(_ env: TasksEnvironment) { self.env = env }
 
   var first: (value: Value, time: Duration)? { log.value.first }
   var values: [Value] { log.value.map(\.value) }
   var times: [Duration] { log.value.map(\.time) }
 
-  func add(_ value: Value) { log.value.append((value, world.now)) }
+  func add(_ value: Value) { log.value.append((value, env.now)) }
 }

@@ -3,141 +3,141 @@ internal import Grading
 internal import Platform
 internal import Simulator
 
-/// 1.5: a long computation that lets others have their turn.
+/// Step 1.5: a long computation that yields to other tasks.
 extension TasksChecks {
   @Checks static var yieldingChecks: [Check] {
-    Checks.defaults(section: "chapter 1, give way")
+    Checks.defaults(section: "chapter 1, Yielding")
 
-    Check("1.5.total", "The sum is that of all chunks.", calling: "sum(of 23 chunks)") { runs in
-      try runScenario(seeds: 3) { state, world in
-        let bench = ChunkRecorder(world: world)
-        let total = try await state.sum(bench.chunks(23))
+    Check("1.5.total", "The result is the sum of all the chunks.", calling: "sum(of 23 chunks)") {
+      check in
+      try runScenario(seeds: 3) { state, env in
+        let recorder = ChunkRecorder(env: env)
+        let total = try await state.sum(recorder.chunks(23))
         let expected = (1...23).reduce(0, +)
-        try runs.expectEqual(
-          "it returned", total, to: expected,
-          "The chunks 1, 2, 3, … 23 do not add up to \(total).")
+        try check.expectReturned(
+          total, expected, "sum returned the wrong total for the chunks 1 through 23.")
       }
-      // Two sums at once, and one after a sum that was cancelled.
-      try runScenario(seeds: 3) { state, world in
-        let bench = ChunkRecorder(world: world)
-        let cancelled = Task { try await state.sum(bench.chunks(40)) }
-        bench.onChunk.value[1] = { cancelled.cancel() }
+      // Sums must not share state with each other or with an earlier, cancelled sum.
+      try runScenario(seeds: 3) { state, env in
+        let recorder = ChunkRecorder(env: env)
+        let cancelled = Task { try await state.sum(recorder.chunks(40)) }
+        recorder.onChunk.value[1] = { cancelled.cancel() }
         _ = await cancelled.result
-        let outcome = await world.outcome {
-          async let one = state.sum(bench.chunks(23))
-          async let two = state.sum(bench.chunks(10))
+        let outcome = await env.outcome {
+          async let one = state.sum(recorder.chunks(23))
+          async let two = state.sum(recorder.chunks(10))
           return try await [one, two]
         }
         guard case .success([276, 55]) = outcome.result else {
-          throw runs.violation(
-            "A sum was cancelled. Then one of 23 chunks and one of 10 were computed at once.",
-            [outcome.fact], reference: "276 and 55")
+          throw check.violation(
+            "After one sum was cancelled, concurrent sums of 23 and 10 chunks went wrong.",
+            expected: "returns [276, 55]", actual: outcome.summary)
         }
       }
     }
 
     Check(
       "1.5.gives-way",
-      "After at most \(maxChunksPerTurn) chunks it suspends, so that others have their turn.",
+      "The task suspends at least every \(maxChunksPerTurn) chunks so that other tasks can run.",
       calling: "sum(of 40 chunks)"
-    ) { runs in
-      try runScenario(seeds: 3) { state, world in
-        let bench = ChunkRecorder(world: world)
-        _ = try await state.sum(bench.chunks(40))
-        let stretch = bench.longestStretch
-        try runs.expect(
+    ) { check in
+      try runScenario(seeds: 3) { state, env in
+        let recorder = ChunkRecorder(env: env)
+        _ = try await state.sum(recorder.chunks(40))
+        let stretch = recorder.longestStretch
+        try check.expect(
           stretch.count <= maxChunksPerTurn,
-          "It computed chunks \(stretch.lowerBound) to \(stretch.upperBound) in one go. "
-            + "With 10 ms a chunk, no other task had a turn for \(stretch.count * 10) ms.",
-          [Fact("in one go", "\(stretch.count) chunks")], reference: "at most \(maxChunksPerTurn)")
+          "sum computed chunks \(stretch.lowerBound) to \(stretch.upperBound) without suspending. "
+            + "At 10 ms per chunk, no other task could run for \(stretch.count * 10) ms.",
+          expected: "at most \(maxChunksPerTurn) chunks in a row",
+          actual: "\(stretch.count) chunks in a row")
       }
     }
 
-    // Kills: a child for each chunk, all begun at once. It suspends after every chunk, but the next
-    // in line is another chunk.
+    // Catches code that starts a child task for every chunk at once. It suspends after each chunk,
+    // but the next task in the queue is another chunk.
     Check(
-      "1.5.between", "Other tasks get their turn between the chunks, and not after all of them.",
+      "1.5.between", "Other tasks run between the chunks, not after all of them.",
       calling: "sum(of 100 chunks)"
-    ) { runs in
-      // In the order of arrival: chance could let the other task wait, whatever the code does.
-      try runScenario(seeds: 1) { state, world in
-        let bench = ChunkRecorder(world: world)
-        let turns = TimedValues<Int>(world)
-        bench.onChunk.value[1] = { Task { turns.add(bench.computedOnPoolCount) } }
-        _ = try await state.sum(bench.chunks(100))
-        let computed = turns.values.first ?? bench.computedOnPoolCount
-        // Some children with a part of the chunks each are right, and take longer than one loop.
-        try runs.expect(
+    ) { check in
+      // Use only the in-order schedule. A random one could starve the other task on its own.
+      try runScenario(seeds: 1) { state, env in
+        let recorder = ChunkRecorder(env: env)
+        let turns = TimedValues<Int>(env)
+        recorder.onChunk.value[1] = { Task { turns.add(recorder.computedOnPoolCount) } }
+        _ = try await state.sum(recorder.chunks(100))
+        let computed = turns.values.first ?? recorder.computedOnPoolCount
+        // The limit is generous because a few child tasks that split the chunks are also correct.
+        try check.expect(
           computed <= 50,
-          "Another task became ready during chunk 1. All the chunks stood in line before it.",
-          [Fact("it had its turn", "after \(computed) of 100 chunks")], reference: "after a few")
+          "Another task became ready during chunk 1, but all the chunks were queued ahead of it.",
+          expected: "runs after a few chunks", actual: "runs after \(computed) of 100 chunks")
       }
     }
 
     Check(
       "1.5.stops",
-      "When it is cancelled it throws CancellationError, after at most \(maxChunksPerTurn) more chunks.",
-      calling: "sum(of 40 chunks), cancelled during one of them,"
-    ) { runs in
-      // Cancelled at different chunks: code that looks only at every tenth is in time for some of
-      // them.
+      "A cancelled sum throws CancellationError within \(maxChunksPerTurn) more chunks.",
+      calling: "sum(of 40 chunks), cancelled partway through,"
+    ) { check in
+      // Try many chunks, because code that checks only every tenth one is in time for some.
       for number in [10] + Array(1...30) {
-        try runScenario(seeds: 2) { try await checkCancellation(duringChunk: number, $0, $1, runs) }
+        try runScenario(seeds: 2) {
+          try await checkCancellation(duringChunk: number, $0, $1, check)
+        }
       }
     }
 
-    Check("1.5.none", "The sum of no chunks is 0.", calling: "sum([])") { runs in
+    Check("1.5.none", "The sum of no chunks is 0.", calling: "sum([])") { check in
       try runScenario(seeds: 1) { state, _ in
         let total = try await state.sum([])
-        try runs.expectEqual(
-          "it returned", total, to: 0, "There was nothing to add up, and the sum is not 0.")
+        try check.expectReturned(total, 0, "sum([]) didn't return 0.")
       }
     }
   }
 
-  /// How many chunks may be computed in one go.
+  /// The maximum number of chunks that may be computed without suspending.
   private static var maxChunksPerTurn: Int { 5 }
 
   private static func checkCancellation(
-    duringChunk number: Int, _ state: State, _ world: TasksEnvironment, _ runs: CheckContext
+    duringChunk number: Int, _ state: State, _ env: TasksEnvironment, _ check: CheckContext
   ) async throws {
-    let bench = ChunkRecorder(world: world)
-    let caller = Task { try await state.sum(bench.chunks(40)) }
-    bench.onChunk.value[number] = { caller.cancel() }
+    let recorder = ChunkRecorder(env: env)
+    let caller = Task { try await state.sum(recorder.chunks(40)) }
+    recorder.onChunk.value[number] = { caller.cancel() }
     let result = await caller.result
-    let computed = bench.computedCount
-    let outcome = CallOutcome(result: result, time: world.now)
-    try runs.expect(
+    let computed = recorder.computedCount
+    let outcome = CallOutcome(result: result, time: env.now)
+    try check.expect(
       computed <= number + maxChunksPerTurn,
-      "It was cancelled during chunk \(number), and went on up to chunk \(computed).",
-      [Fact("it stopped", "after \(computed - number) more chunks")],
-      reference: "after at most \(maxChunksPerTurn)")
-    try runs.expect(
+      "sum was cancelled during chunk \(number), but kept going until chunk \(computed).",
+      expected: "at most \(maxChunksPerTurn) more chunks",
+      actual: "\(computed - number) more chunks")
+    try check.expect(
       outcome.error is CancellationError,
-      "It was cancelled during chunk \(number) of 40, and the caller did not get the error.",
-      [outcome.fact], reference: "CancellationError()")
+      "sum was cancelled during chunk \(number) of 40, but the caller didn't get the error.",
+      expected: "throws CancellationError()", actual: outcome.summary)
   }
 }
 
-/// Where chunks are computed, and a record of how many in one go.
+/// Creates chunks and records which ones are computed without a suspension in between.
 private struct ChunkRecorder: Sendable {
-  let world: TasksEnvironment
-  /// For each chunk computed, the job of the simulation in which it was; nil for one that kept no
-  /// thread of the pool.
+  let env: TasksEnvironment
+  /// The simulation job that computed each chunk, or nil if it ran on a dedicated thread.
   let jobs = Locked<[Int?]>([])
-  /// What happens when so many chunks have been computed.
+  /// Callbacks keyed by the number of computed chunks that triggers them.
   let onChunk = Locked<[Int: @Sendable () -> Void]>([:])
 
-  /// Chunks that compute 1, 2, 3, … and hold their thread for 10 ms each.
+  /// Returns chunks with the values 1, 2, 3, …, each of which blocks its thread for 10 ms.
   func chunks(_ count: Int) -> [any Chunk] {
     (1...count).map { RecordedChunk(recorder: self, value: $0) }
   }
 
   var computedCount: Int { jobs.value.count }
-  /// Those that kept a thread from other tasks.
+  /// The number of chunks that were computed on the cooperative pool.
   var computedOnPoolCount: Int { jobs.value.count { $0 != nil } }
 
-  /// The most chunks that were computed without a suspension, counted from 1.
+  /// The longest run of chunks computed without a suspension, numbered from 1.
   var longestStretch: ClosedRange<Int> {
     let jobs = jobs.value
     var longest = 1...1
@@ -150,8 +150,8 @@ private struct ChunkRecorder: Sendable {
   }
 
   func compute(_ value: Int) -> Int {
-    let isOnThread = world.block(for: .milliseconds(10))
-    jobs.value.append(isOnThread ? nil : world.simulation.steps)
+    let isOnThread = env.block(for: .milliseconds(10))
+    jobs.value.append(isOnThread ? nil : env.simulation.steps)
     onChunk.value[computedCount]?()
     return value
   }

@@ -3,66 +3,66 @@ internal import Grading
 internal import Platform
 internal import Simulator
 
-/// 2.4: one task at a time, in the order of arrival, and no task waits for ever.
+/// Step 2.4: an async lock that is exclusive, fair, and free of deadlocks.
 extension CounterChecks {
   @Checks static var asyncLockChecks: [Check] {
-    Checks.defaults(calling: lockCall, section: "chapter 2, A lock that suspends")
+    Checks.defaults(calling: lockCall, section: "chapter 2, An async lock")
 
-    Check("2.4.free", "A lock that no task holds is had at once.") { runs in
-      let meaning = "acquire() of a free lock never came back, and no task held it."
-      try runs.runOnce(onDeadlock: .violatesRuleBecause(meaning)) { simulation in
-        let watch = LockMonitor(makeState(), in: simulation)
-        for _ in 1...3 { await watch.state.holdLock(task: 1, monitor: watch) }
-        try expectNoErrors(runs, watch)
+    Check("2.4.free", "A task acquires a free lock immediately.") { check in
+      let summary = "acquire() never returned, even though no task held the lock."
+      try check.runOnce(onDeadlock: .violatesRuleBecause(summary)) { simulation in
+        let monitor = LockMonitor(makeState(), in: simulation)
+        for _ in 1...3 { await monitor.state.holdLock(task: 1, monitor: monitor) }
+        try expectNoErrors(check, monitor)
       }
     }
 
-    Check("2.4.wakes", "A release gives the lock to a task that waits for it.") { runs in
-      let meaning = "The lock was released, and a task that waits for it was not woken."
-      let hang = CheckContext.DeadlockPolicy.violatesRuleBecause(meaning)
-      try runs.runOnce(onDeadlock: hang) {
-        try expectNoErrors(runs, await contend($0, tasks: 3, holding: 1))
+    Check("2.4.wakes", "Releasing the lock hands it to a waiting task.") { check in
+      let policy = CheckContext.DeadlockPolicy.violatesRuleBecause(
+        "The lock was released, but a task waiting for it never resumed.")
+      try check.runOnce(onDeadlock: policy) {
+        try expectNoErrors(check, await contend($0, tasks: 3, holding: 1))
       }
-      try runs.runEverySchedule(onDeadlock: hang) {
-        try expectNoErrors(runs, await contend($0, tasks: 2))
+      try check.runEverySchedule(onDeadlock: policy) {
+        try expectNoErrors(check, await contend($0, tasks: 2))
       }
-      try runs.runSeeds(50, onDeadlock: hang) {
-        try expectNoErrors(runs, await contend($0, tasks: 10))
+      try check.runSeeds(50, onDeadlock: policy) {
+        try expectNoErrors(check, await contend($0, tasks: 10))
       }
     }
 
-    Check("2.4.exclusive", "One task at a time holds the lock.") { runs in
+    Check("2.4.exclusive", "Only one task holds the lock at a time.") { check in
       for tasks in 2...3 {
-        try runs.runEverySchedule(onDeadlock: .ignored) {
-          try expectMutualExclusion(runs, await contend($0, tasks: tasks))
+        try check.runEverySchedule(onDeadlock: .ignored) {
+          try expectMutualExclusion(check, await contend($0, tasks: tasks))
         }
       }
-      try runs.runSeeds(50, onDeadlock: .ignored) {
-        try expectMutualExclusion(runs, await contend($0, tasks: 10))
+      try check.runSeeds(50, onDeadlock: .ignored) {
+        try expectMutualExclusion(check, await contend($0, tasks: 10))
       }
     }
 
-    Check("2.4.fair", "First come, first served: the task that has waited longest gets the lock.") {
-      runs in
-      try runs.runOnce { simulation in
-        let watch = LockMonitor(makeState(), in: simulation)
-        await simulation.runScheduled((1...4).map { watch.task($0, at: $0 - 1, holding: 5) })
-        if watch.order.value != [1, 2, 3, 4] {
-          throw fairnessViolation(runs, watch, expected: "1, 2, 3, 4")
+    Check("2.4.fair", "The lock goes to the task that has waited longest.") {
+      check in
+      try check.runOnce { simulation in
+        let monitor = LockMonitor(makeState(), in: simulation)
+        await simulation.runScheduled((1...4).map { monitor.task($0, at: $0 - 1, holding: 5) })
+        if monitor.order.value != [1, 2, 3, 4] {
+          throw fairnessViolation(check, monitor, expected: "order 1, 2, 3, 4")
         }
       }
-      // Task 1 wants the lock again, and task 3 comes, at the moment when task 2 is due.
-      try runs.runEverySchedule { simulation in
-        let watch = LockMonitor(makeState(), in: simulation)
+      // Just as task 2's turn comes, task 1 asks for the lock again and task 3 arrives.
+      try check.runEverySchedule { simulation in
+        let monitor = LockMonitor(makeState(), in: simulation)
         await simulation.runScheduled([
-          ScheduledTask(0) { [state = watch.state] in
-            await state.holdLockTwice(task: 1, for: 5, monitor: watch)
+          ScheduledTask(0) { [state = monitor.state] in
+            await state.holdLockTwice(task: 1, for: 5, monitor: monitor)
           },
-          watch.task(2, at: 1),
-          watch.task(3, at: 5),
+          monitor.task(2, at: 1),
+          monitor.task(3, at: 5),
         ])
-        if watch.order.value.prefix(2) != [1, 2] {
-          throw fairnessViolation(runs, watch, expected: "task 2 after task 1")
+        if monitor.order.value.prefix(2) != [1, 2] {
+          throw fairnessViolation(check, monitor, expected: "order 1, 2, …")
         }
       }
     }
@@ -72,42 +72,46 @@ extension CounterChecks {
 
   static var lockCall: String { "acquire()" }
 
-  /// Tasks 1 to `tasks`, which all want the lock at once.
+  /// Runs tasks 1 through `tasks`, which all try to acquire the lock at the same time.
   private static func contend(
     _ simulation: Simulation, tasks: Int, holding seconds: Int = 0
   ) async -> LockMonitor<State> {
-    let watch = LockMonitor(makeState(), in: simulation)
+    let monitor = LockMonitor(makeState(), in: simulation)
     await runConcurrently(tasks) { number in
-      { [state = watch.state] in await state.holdLock(task: number, for: seconds, monitor: watch) }
+      { [state = monitor.state] in
+        await state.holdLock(task: number, for: seconds, monitor: monitor)
+      }
     }
-    return watch
+    return monitor
   }
 
-  /// No task is cancelled here, so none may go on without the lock.
-  private static func expectNoErrors(_ runs: CheckContext, _ watch: LockMonitor<State>) throws {
-    if let (number, refusal) = watch.failures.value.min(by: { $0.key < $1.key }) {
-      throw runs.violation(
-        "Task \(number) asked for the lock, was not cancelled, and was turned away.",
-        [Fact("it threw", refusal.error)])
+  /// Throws a violation if `acquire()` threw. Use this only when no task was cancelled.
+  private static func expectNoErrors(_ check: CheckContext, _ monitor: LockMonitor<State>) throws {
+    if let (number, failure) = monitor.failures.value.min(by: { $0.key < $1.key }) {
+      throw check.violation(
+        "Task \(number) wasn't cancelled, but its call to acquire() threw an error.",
+        expected: "acquires the lock", actual: "throws \(failure.error)")
     }
   }
 
-  static func expectMutualExclusion(_ runs: CheckContext, _ watch: LockMonitor<State>) throws {
-    if let clash = watch.overlap.value {
-      var finding = runs.violation(
-        "Task \(clash.second) got the lock while task \(clash.first) still held it.")
-      if clash.wasWoken { finding.functions = ["release"] }
-      throw finding
+  static func expectMutualExclusion(_ check: CheckContext, _ monitor: LockMonitor<State>) throws {
+    if let overlap = monitor.overlap.value {
+      var violation = check.violation(
+        "Task \(overlap.second) acquired the lock while task \(overlap.first) still held it.",
+        expected: "held by task \(overlap.first) only",
+        actual: "held by tasks \(overlap.first) and \(overlap.second)")
+      if overlap.wasWoken { violation.functions = ["release"] }
+      throw violation
     }
   }
 
   private static func fairnessViolation(
-    _ runs: CheckContext, _ watch: LockMonitor<State>, expected: String
+    _ check: CheckContext, _ monitor: LockMonitor<State>, expected: String
   ) -> RuleViolation {
-    let order = watch.order.value
-    let place = order.indices.first { order[$0] != $0 + 1 } ?? 0
-    return runs.violation(
-      "Task \(order[place]) got the lock before task \(place + 1), which had waited longer.",
-      [Fact("order", list(order))], reference: expected)
+    let order = monitor.order.value
+    let index = order.indices.first { order[$0] != $0 + 1 } ?? 0
+    return check.violation(
+      "Task \(order[index]) acquired the lock before task \(index + 1), which had waited longer.",
+      expected: expected, actual: "order \(list(order))")
   }
 }

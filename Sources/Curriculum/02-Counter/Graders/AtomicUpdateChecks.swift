@@ -4,23 +4,24 @@ internal import Platform
 internal import Simulator
 
 extension CounterChapter {
-  /// Increments once, and records that on the actor, so that the events stand in their real order.
-  func recordIncrement(pausing pause: SimulatedWait, into answers: TaskResults<Int>) async {
+  /// Increments once, recording the events on the actor so that they appear in their true order.
+  func recordIncrement(pausing pause: SimulatedWait, into results: TaskResults<Int>) async {
     let before = value
     pause.record("calls increment, value is \(before)")
     let result = await increment(pausing: pause)
     pause.record("returns \(result), value is \(value)")
-    answers[pause.task] = result
-    // What it made itself came up while it ran.
-    if !(before + 1...max(before + 1, value)).contains(result) { answers[-pause.task] = result }
+    results[pause.task] = result
+    // A call's own value must be one that the counter reached during the call. Flag any other
+    // result under a negative key, which sorts first.
+    if !(before + 1...max(before + 1, value)).contains(result) { results[-pause.task] = result }
   }
 }
 
-/// Several tasks that increment one counter, and what came of it.
+/// The outcome of several tasks incrementing one counter concurrently.
 struct IncrementRun: Sendable {
   let value: Int
   let returned: [Int]
-  /// A value that a call returned, and that the counter did not reach during the call.
+  /// A value that a call returned even though the counter didn't reach it during that call.
   let foreignValue: Int?
   let pauseCounts: [Int]
   let duration: Duration
@@ -34,108 +35,107 @@ struct IncrementRun: Sendable {
         simulation: simulation, task: $0, duration: $0 == 1 ? first ?? duration : duration)
     }
     let start = simulation.now
-    let answers = TaskResults<Int>()
+    let results = TaskResults<Int>()
     await runConcurrently(tasks) { number in
-      { await state.recordIncrement(pausing: pauses[number - 1], into: answers) }
+      { await state.recordIncrement(pausing: pauses[number - 1], into: results) }
     }
-    foreignValue = answers.inOrder.count > tasks ? answers.inOrder[0] : nil
-    returned = answers.inOrder.suffix(tasks)
+    foreignValue = results.inOrder.count > tasks ? results.inOrder[0] : nil
+    returned = results.inOrder.suffix(tasks)
     value = await state.value
     self.duration = simulation.now - start
     self.pauseCounts = pauses.map(\.callCount.value)
   }
 
-  /// With such a pause, all tasks are in it at once: so their lines stand side by side in a table.
+  /// A pause long enough for all the tasks to overlap, which makes the race visible in a trace.
   static let displayPause = Duration.seconds(1)
 }
 
-/// 2.2: the new value is written before another task can read the old one.
+/// Step 2.2: an increment with no suspension point between its read and its write.
 extension CounterChecks {
   @Checks static var atomicUpdateChecks: [Check] {
-    Checks.defaults(
-      calling: "increment(pausing: pause)", section: "chapter 2, No suspension inside")
+    Checks.defaults(calling: "increment(pausing: pause)", section: "chapter 2, Atomic updates")
 
-    Check("2.2.pauses", "Each increment waits out its pause once.") { runs in
-      try runs.runOnce { simulation in
+    Check("2.2.pauses", "Each increment awaits its pause exactly once.") { check in
+      try check.runOnce { simulation in
         let run = await IncrementRun(of: makeState(), in: simulation, tasks: 1)
-        try runs.expect(
+        try check.expect(
           run.pauseCounts == [1],
           run.pauseCounts == [0]
-            ? "One increment, and its pause was never called."
-            : "One increment, and its pause was called \(run.pauseCounts[0]) times.",
-          [Fact("it called", "pause() \(run.pauseCounts[0]) times")], reference: "once")
+            ? "The increment never called its pause."
+            : "The increment called its pause more than once.",
+          expected: "1 call to pause()", actual: "\(run.pauseCounts[0]) calls to pause()")
       }
-      try runs.runOnce { simulation in
+      try check.runOnce { simulation in
         let run = await IncrementRun(of: makeState(), in: simulation, tasks: 3, pause: .seconds(1))
         if let task = run.pauseCounts.firstIndex(where: { $0 != 1 }) {
-          throw runs.violation(
-            "Three increments at once, and the pause of task \(task + 1) was called "
+          throw check.violation(
+            "With three concurrent increments, task \(task + 1) called its pause "
               + "\(run.pauseCounts[task]) times.",
-            [Fact("calls of each", list(run.pauseCounts))], reference: "1, 1, 1")
+            expected: "calls per task 1, 1, 1", actual: "calls per task \(list(run.pauseCounts))")
         }
         if run.duration < .seconds(1) {
-          throw runs.violation(
-            "The pause lasts 1 s, and the increment did not wait until it was over.",
-            [Fact("it took", ResultFormatter.describe(run.duration))], reference: "1 s")
+          throw check.violation(
+            "The increment returned before its 1 s pause had finished.", expected: "takes 1 s",
+            actual: "takes \(ResultFormatter.describe(run.duration))")
         }
       }
     }
 
-    Check("2.2.nothing-lost", "Every increment counts, in whatever order the tasks take turns.") {
-      runs in
-      @Sendable func judge(
+    Check("2.2.nothing-lost", "No increment is lost, however the tasks interleave.") {
+      check in
+      @Sendable func verify(
         _ simulation: Simulation, _ tasks: Int, pause: Duration = .zero
       ) async throws {
         let run = await IncrementRun(of: makeState(), in: simulation, tasks: tasks, pause: pause)
-        try runs.expect(
-          run.value == tasks,
-          "\(tasks) tasks incremented the counter once each, and it stands at \(run.value).",
-          [Fact("it returned", list(run.returned)), Fact("value", "\(run.value)")],
-          reference: "\(tasks)")
+        try check.expect(
+          "\(tasks) tasks each incremented the counter once, but it ended at \(run.value).",
+          [Fact("returned", list(run.returned))],
+          equal: ComparedValue("value", expected: tasks, actual: run.value))
       }
-      try runs.runSeeds(20, replay: exploreCommand) {
-        try await judge($0, 2, pause: IncrementRun.displayPause)
+      try check.runSeeds(20, replay: exploreCommand) {
+        try await verify($0, 2, pause: IncrementRun.displayPause)
       }
-      for tasks in 2...3 { try runs.runEverySchedule { try await judge($0, tasks) } }
-      try runs.runSeeds(100) { try await judge($0, 10) }
+      for tasks in 2...3 { try check.runEverySchedule { try await verify($0, tasks) } }
+      try check.runSeeds(100) { try await verify($0, 10) }
     }
 
-    Check("2.2.own-value", "Each increment returns the value that it made itself.") { runs in
-      @Sendable func judge(
+    Check("2.2.own-value", "Each increment returns the value that it produced.") { check in
+      @Sendable func verify(
         _ simulation: Simulation, _ tasks: Int, pause: Duration = .zero
       ) async throws {
         let run = await IncrementRun(of: makeState(), in: simulation, tasks: tasks, pause: pause)
-        try runs.expect(
+        try check.expect(
           run.returned.sorted() == Array(1...tasks),
-          "\(tasks) calls made the values 1 to \(tasks), and did not each return its own.",
-          [Fact("it returned", list(run.returned))],
-          reference: "\(list(Array(1...tasks))), each to one task")
-        if let stray = run.foreignValue {
-          throw runs.violation(
-            "A call returned \(stray), and the counter did not come to \(stray) during this call.",
-            [Fact("it returned", list(run.returned))], reference: "the value that it made")
+          "\(tasks) calls produced the values 1 to \(tasks), but didn't each return their own.",
+          expected: "returns \(list(Array(1...tasks))) in any order",
+          actual: "returns \(list(run.returned))")
+        if let value = run.foreignValue {
+          throw check.violation(
+            "A call returned \(value), but the counter didn't reach \(value) during that call.",
+            [Fact("returned", list(run.returned))], expected: "returns the value it produced",
+            actual: "returns \(value)")
         }
       }
-      try runs.runSeeds(20, replay: exploreCommand) {
-        try await judge($0, 2, pause: IncrementRun.displayPause)
+      try check.runSeeds(20, replay: exploreCommand) {
+        try await verify($0, 2, pause: IncrementRun.displayPause)
       }
-      try runs.runEverySchedule { try await judge($0, 2) }
-      try runs.runSeeds(50) { try await judge($0, 10) }
+      try check.runEverySchedule { try await verify($0, 2) }
+      try check.runSeeds(50) { try await verify($0, 10) }
     }
 
-    Check("2.2.together", "No task waits for another task's pause.") { runs in
-      try runs.runOnce { simulation in
+    Check("2.2.together", "No task waits for another task's pause.") { check in
+      try check.runOnce { simulation in
         let run = await IncrementRun(
           of: makeState(), in: simulation, tasks: 10, pause: .seconds(1))
         if run.duration > .seconds(1) {
-          throw runs.violation(
-            "Ten increments that each pause for 1 s were done one after the other.",
-            [Fact("it took", ResultFormatter.describe(run.duration))], reference: "1 s")
+          throw check.violation(
+            "Ten concurrent increments with 1 s pauses ran one at a time.", expected: "takes 1 s",
+            actual: "takes \(ResultFormatter.describe(run.duration))")
         }
       }
-      try runs.runOnce { simulation in
+      try check.runOnce { simulation in
         let state = makeState()
-        let early = await withDiscardingTaskGroup { group in
+        let finishedCount = await withDiscardingTaskGroup { group in
           group.addTask {
             _ = await IncrementRun(
               of: state, in: simulation, tasks: 3, pause: .seconds(1), first: .seconds(3))
@@ -143,10 +143,10 @@ extension CounterChecks {
           await simulation.sleep(untilSecond: 2)
           return simulation.trace.count { $0.text.hasPrefix("returns") }
         }
-        try runs.expect(
-          early == 2,
-          "Task 1 pauses for 3 s, tasks 2 and 3 for 1 s, and these two waited for task 1.",
-          [Fact("back after 2 s", "\(early) tasks")], reference: "2 tasks")
+        try check.expect(
+          finishedCount == 2,
+          "Tasks 2 and 3 pause for only 1 s, but they waited for task 1's 3 s pause.",
+          expected: "2 tasks done at 2 s", actual: "\(finishedCount) done at 2 s")
       }
     }
   }

@@ -3,9 +3,9 @@ internal import Grading
 internal import Platform
 internal import Simulator
 
-/// A measurement that takes its time, and knows whether its task holds the total meanwhile.
+/// A slow sample that records whether its task held the total's lock during the evaluation.
 struct SimulatedSample: Sample {
-  /// The error of a measurement that fails.
+  /// The error thrown by a failing sample.
   static let unreadable = WorkbookError("Unreadable()")
 
   let task: Int
@@ -19,91 +19,91 @@ struct SimulatedSample: Sample {
   func evaluate() async throws -> Int {
     evaluationCount.value += 1
     if ledger.holders.value[1] == task { wasUnderLock.value = true }
-    ledger.record(task, "evaluates")
+    ledger.record(task, "starts evaluating")
     try await ledger.simulation.clock.sleep(for: duration)
     if fails { throw Self.unreadable }
-    ledger.record(task, "has \(value)")
+    ledger.record(task, "evaluates to \(value)")
     return value
   }
 }
 
-/// 2.8: work that can be done side by side is done before the lock is taken.
+/// Step 2.8: keeping slow work outside the critical section.
 extension CounterChecks {
   @Checks static var contentionChecks: [Check] {
-    Checks.defaults(calling: "add(sample, to: total)", section: "chapter 2, Amdahl again")
+    Checks.defaults(calling: "add(sample, to: total)", section: "chapter 2, Lock contention")
 
-    Check("2.8.adds", "The result of the sample is added to the total.") { runs in
-      try runs.runOnce { simulation in
+    Check("2.8.adds", "The sample's result is added to the total.") { check in
+      try check.runOnce { simulation in
         let ledger = Ledger(simulation, balances: [1: 10])
         await addSamples(1, to: ledger)
-        try expectTotal(runs, ledger, 11, "The total was 10, and a sample of 1 was added.")
+        try expectTotal(check, ledger, 11, "Adding a sample of 1 to 10 gave the wrong total.")
       }
     }
 
-    Check("2.8.once", "A sample is evaluated once.") { runs in
+    Check("2.8.once", "Each sample is evaluated exactly once.") { check in
       for fails in [false, true] {
-        try runs.runOnce { simulation in
+        try check.runOnce { simulation in
           let ledger = Ledger(simulation, balances: [1: 10])
           let count = await addSamples(1, to: ledger, fails: fails)[0].evaluationCount.value
-          try runs.expect(
-            count == 1,
-            "One sample was evaluated \(count) times.", [Fact("evaluated", "\(count) times")],
-            reference: "once")
+          try check.expect(
+            count == 1, "One sample was evaluated \(count) times.", expected: "1 evaluation",
+            actual: "\(count) evaluations")
         }
       }
     }
 
-    Check("2.8.holds", "The total is read and written only by the task that holds its lock.") {
-      runs in
-      try runs.runOnce { simulation in
+    Check("2.8.holds", "Only the task that holds the lock reads or writes the total.") {
+      check in
+      try check.runOnce { simulation in
         let ledger = Ledger(simulation, balances: [1: 10])
         await addSamples(1, to: ledger)
-        try ledger.expectNoMisuse(runs)
+        try ledger.expectNoMisuse(check)
       }
     }
 
-    Check("2.8.lets-go", "The lock is always given back; a failure is thrown on, and adds nothing.")
-    { runs in
+    Check("2.8.lets-go", "The lock is always released. An error propagates and adds nothing.") {
+      check in
       for fails in [false, true] {
-        try runs.runOnce { simulation in
+        try check.runOnce { simulation in
           let ledger = Ledger(simulation, balances: [1: 10])
-          let failures = Locked<[String]>([])
-          await addSamples(1, to: ledger, fails: fails, errors: failures)
-          let outcome = fails ? "The sample could not be evaluated" : "A sample was added"
-          try ledger.expectNoLocksHeld(runs, "\(outcome), and afterwards the lock was still held.")
-          try expectTotal(runs, ledger, fails ? 10 : 11, "\(outcome), and the total is wrong.")
+          let errors = Locked<[String]>([])
+          await addSamples(1, to: ledger, fails: fails, errors: errors)
+          let context = fails ? "The evaluation failed" : "The evaluation succeeded"
+          try ledger.expectNoLocksHeld(check, "\(context), but add never released the lock.")
+          try expectTotal(check, ledger, fails ? 10 : 11, "\(context), but the total is wrong.")
           let expected = fails ? ["\(SimulatedSample.unreadable)"] : []
-          if failures.value != expected {
-            let silence = failures.value.isEmpty ? "said nothing of it" : "threw another error"
-            let happened = fails ? silence : "threw an error"
-            throw runs.violation(
-              "\(outcome), and add \(happened).",
-              [Fact("it threw", failures.value.first ?? "nothing")],
-              reference: expected.first ?? "nothing")
+          if errors.value != expected {
+            let problem =
+              !fails
+              ? "threw an error"
+              : errors.value.isEmpty ? "didn't propagate the error" : "threw a different error"
+            throw check.violation(
+              "\(context), but add \(problem).", expected: "throws \(expected.first ?? "nothing")",
+              actual: "throws \(errors.value.first ?? "nothing")")
           }
         }
       }
     }
 
-    Check("2.8.every-sample", "Every sample counts, in whatever order the tasks take turns.") {
-      runs in
-      @Sendable func judge(_ simulation: Simulation, _ tasks: Int) async throws {
+    Check("2.8.every-sample", "No sample is lost, however the tasks interleave.") {
+      check in
+      @Sendable func verify(_ simulation: Simulation, _ tasks: Int) async throws {
         let ledger = Ledger(simulation, balances: [1: 10])
         await addSamples(tasks, to: ledger)
-        try ledger.expectNoMisuse(runs)
+        try ledger.expectNoMisuse(check)
         try expectTotal(
-          runs, ledger, 10 + tasks * (tasks + 1) / 2,
-          "\(tasks) tasks added a sample each, and not all of them are in the total.")
+          check, ledger, 10 + tasks * (tasks + 1) / 2,
+          "\(tasks) tasks each added a sample, but the total doesn't include them all.")
       }
-      for tasks in 2...3 { try runs.runEverySchedule { try await judge($0, tasks) } }
-      try runs.runSeeds(50) { try await judge($0, 10) }
+      for tasks in 2...3 { try check.runEverySchedule { try await verify($0, tasks) } }
+      try check.runSeeds(50) { try await verify($0, 10) }
     }
 
-    Check("2.8.outside", "The lock is held only for what must be done one at a time.") { runs in
-      try runs.runOnce { simulation in
+    Check("2.8.outside", "The lock is held only for work that needs exclusive access.") { check in
+      try check.runOnce { simulation in
         let ledger = Ledger(simulation, balances: [1: 0], accessTime: .milliseconds(5))
         let samples = Locked<[SimulatedSample]>([])
-        let early = await withDiscardingTaskGroup { group in
+        let earlyTotal = await withDiscardingTaskGroup { group in
           group.addTask {
             samples.value = await addSamples(
               3, to: ledger, slow: [1: .seconds(3)], taking: .seconds(1))
@@ -111,69 +111,70 @@ extension CounterChecks {
           try? await simulation.clock.sleep(for: .milliseconds(1500))
           return ledger.balances[1] ?? 0
         }
-        // Two samples of 1 s, side by side, and twice 10 ms with the lock: there by 1.02 s.
-        if early != 2 + 3 {
+        // The two 1 s samples overlap and then hold the lock for 10 ms each, finishing by 1.02 s.
+        if earlyTotal != 2 + 3 {
           let isUnderLock = samples.value.contains(where: \.wasUnderLock.value)
-          var finding = runs.violation(
+          var violation = check.violation(
             isUnderLock
-              ? "A sample was evaluated while its task held the lock, and the others had to wait."
-              : "One sample takes 3 s, two take 1 s, and the two had to wait for the one.",
-            [Fact("total after 1.5 s", "\(early)")], reference: "5")
-          finding.trace = simulation.trace.filter { $0.time <= .milliseconds(1500) }
-          throw finding
+              ? "A sample was evaluated while its task held the lock, so the others had to wait."
+              : "Two 1 s samples had to wait for a 3 s sample.",
+            expected: "total 5 at 1.5 s", actual: "total \(earlyTotal) at 1.5 s")
+          violation.trace = simulation.trace.filter { $0.time <= .milliseconds(1500) }
+          throw violation
         }
       }
     }
 
-    Check("2.8.cancelled", "Cancelled while it waits for the lock, it throws, and adds nothing.") {
-      runs in
-      try runs.runOnce { simulation in
+    Check("2.8.cancelled", "A task cancelled while waiting for the lock throws and adds nothing.") {
+      check in
+      try check.runOnce { simulation in
         let ledger = Ledger(simulation, balances: [1: 10])
-        let failures = Locked<[String]>([])
+        let errors = Locked<[String]>([])
         let state = makeState()
         await simulation.runScheduled([
           ledger.hold(1, by: 2),
           ScheduledTask(1) {
             await simulation.cancel(atSecond: 2, onCancel: { ledger.record(1, "is cancelled") }) {
-              await addSamples(1, on: state, to: ledger, errors: failures)
+              await addSamples(1, on: state, to: ledger, errors: errors)
             }
           },
         ])
-        try ledger.expectNoMisuse(runs)
-        let happened = "Task 1 was cancelled while it waited for the total's lock"
-        try ledger.expectNoLocksHeld(runs, "\(happened), and the lock is still held.")
-        try expectTotal(runs, ledger, 10, "\(happened), and the total changed.")
-        try runs.expect(
-          !failures.value.isEmpty,
-          "\(happened), and its caller does not get to know it.",
-          [Fact("it threw", "nothing")], reference: "CancellationError()")
+        try ledger.expectNoMisuse(check)
+        let context = "Task 1 was cancelled while waiting for the total's lock"
+        try ledger.expectNoLocksHeld(check, "\(context), but the lock is still held.")
+        try expectTotal(check, ledger, 10, "\(context), but the total changed.")
+        try check.expect(
+          !errors.value.isEmpty, "\(context), but add didn't throw.",
+          expected: "throws CancellationError()", actual: "throws nothing")
         await addSamples(1, on: state, to: ledger)
-        try expectTotal(runs, ledger, 11, "\(happened). Then another sample of 1 was added.")
+        try expectTotal(check, ledger, 11, "\(context), and the next add gave the wrong total.")
       }
-      // Reading and writing take 2 s each, and it is cancelled in the middle of both.
+      // The read and the write take 2 s each. Cancel the task in the middle of each one.
       for second in [1, 3] {
-        try runs.runOnce { simulation in
+        try check.runOnce { simulation in
           let ledger = Ledger(simulation, balances: [1: 10], accessTime: .seconds(2))
-          let failures = Locked<[String]>([])
+          let errors = Locked<[String]>([])
           await simulation.cancel(atSecond: second, onCancel: { ledger.record(1, "is cancelled") })
           {
-            await addSamples(1, to: ledger, errors: failures)
+            await addSamples(1, to: ledger, errors: errors)
           }
           try expectTotal(
-            runs, ledger, failures.value.isEmpty ? 11 : 10,
-            "Cancelled while it added 1 to 10, it "
-              + (failures.value.isEmpty ? "threw nothing." : "threw an error."))
+            check, ledger, errors.value.isEmpty ? 11 : 10,
+            "Task 1 was cancelled while adding 1 to 10. "
+              + (errors.value.isEmpty
+                ? "It returned normally, but the total is wrong."
+                : "It threw an error, but the total changed anyway."))
         }
       }
     }
   }
 
-  /// Adds a sample for each task, all at once: task 1 the value 1, task 2 the value 2, and so on.
+  /// Adds one sample per task, concurrently. Task 1 adds 1, task 2 adds 2, and so on.
   @discardableResult
   private static func addSamples(
     _ tasks: Int, on state: State = makeState(), to ledger: Ledger, slow: [Int: Duration] = [:],
     taking duration: Duration = .zero, fails: Bool = false,
-    errors failures: Locked<[String]> = Locked([])
+    errors: Locked<[String]> = Locked([])
   ) async -> [SimulatedSample] {
     let samples = (1...tasks).map {
       SimulatedSample(
@@ -182,7 +183,7 @@ extension CounterChecks {
     await runConcurrently(tasks) { number in
       {
         do { try await state.add(samples[number - 1], to: ledger.account(1, for: number)) } catch {
-          failures.value.append("\(error)")
+          errors.value.append("\(error)")
         }
       }
     }
@@ -190,10 +191,9 @@ extension CounterChecks {
   }
 
   private static func expectTotal(
-    _ runs: CheckContext, _ ledger: Ledger, _ expected: Int, _ happened: String
+    _ check: CheckContext, _ ledger: Ledger, _ expected: Int, _ summary: String
   ) throws {
-    let total = ledger.balances[1] ?? 0
-    try runs.expect(
-      total == expected, happened, [Fact("total", "\(total)")], reference: "\(expected)")
+    try check.expect(
+      summary, equal: ComparedValue("total", expected: expected, actual: ledger.balances[1] ?? 0))
   }
 }

@@ -3,45 +3,47 @@ internal import Grading
 internal import Platform
 internal import Simulator
 
-/// Runs of a learner's own counter, as tables. The same seed gives the same table.
+/// Prints runs of the learner's counter as tables. The same seed always gives the same table.
 extension CounterChecks {
-  /// Several tasks that call `increment(pausing:)` at once: the runs that step 2.2 judges.
+  /// Shows several tasks calling `increment(pausing:)` concurrently, as graded in step 2.2.
   static func explore(_ options: RunOptions) throws -> RunOutput? {
     let (seed, tasks) = (
       options.number("seed", default: UInt64(1)), options.number("tasks", default: 2)
     )
     let title =
-      "\(tasks) tasks call your increment(pausing:) at once. Seed \(seed) chose who goes on:"
+      "\(tasks) tasks call your increment(pausing:) concurrently, scheduled by seed \(seed):"
     return try render(title, seed: seed, width: options.width, command: exploreCommand) {
       await IncrementRun(of: makeState(), in: $0, tasks: tasks, pause: IncrementRun.displayPause)
     } summary: { run, style in
-      let isRight = run.value == tasks && run.returned.sorted() == Array(1...max(tasks, 1))
+      let isCorrect = run.value == tasks && run.returned.sorted() == Array(1...max(tasks, 1))
       return style.wrapped(
         "The value is \(run.value), and the calls returned \(list(run.returned)). "
-          + (isRight
-            ? "Nothing is lost in this run."
-            : "\(tasks) increments should leave \(tasks), and return each number once."),
+          + (isCorrect
+            ? "No updates were lost in this run."
+            : "\(tasks) increments should leave the counter at \(tasks) and return each number "
+              + "once."),
         indent: 0)
     }
   }
 
-  /// Servers that exchange their counts over a bad network: the runs that step 2.7 judges.
+  /// Shows servers exchanging counts over an unreliable network, as graded in step 2.7.
   static func simulate(_ options: RunOptions) throws -> RunOutput? {
     let (seed, servers) = (
       options.number("seed", default: UInt64(1)), options.number("servers", default: 3)
     )
     let title =
-      "\(servers) servers, \(CounterCluster<State>.rounds) exchanges each, over a network that loses,"
-      + " delays, repeats and reorders; then one exchange each without faults. Seed \(seed):"
+      "\(servers) servers each run \(CounterCluster<State>.rounds) exchanges over a network that "
+      + "loses, delays, duplicates, and reorders messages, then one more without faults. "
+      + "Seed \(seed):"
     return try render(title, seed: seed, width: options.width, command: simulateCommand) {
       await CounterCluster<State>(servers: servers, in: $0)
     } summary: { cluster, style in
-      let end =
+      let conclusion =
         cluster.hasConverged
-        ? "No server ever knew more of another than the other had, and in the end all agree."
-        : "Some server still does not know another's count."
+        ? "No server ever overestimated another server's count, and they all agree at the end."
+        : "At least one server still has the wrong count for another."
       return ["What each server knows at the end:", ""] + cluster.table.map { "  " + $0 } + [""]
-        + style.wrapped(cluster.firstViolation.value?.happened ?? end, indent: 0)
+        + style.wrapped(cluster.firstViolation.value?.summary ?? conclusion, indent: 0)
     }
   }
 
@@ -53,24 +55,24 @@ extension CounterChecks {
     "swift run workbook simulate 2 --seed \(seed)"
   }
 
-  /// A title, the table of one run, how it ended, and the command for the next seed.
+  /// Runs `body` and returns its title, trace, and summary, plus the command for the next seed.
   private static func render<Run: Sendable>(
     _ title: String, seed: UInt64, width: Int, command: (UInt64) -> String,
     _ body: @escaping @Sendable (Simulation) async -> Run, summary: (Run, TextStyle) -> [String]
   ) throws -> RunOutput {
     let style = TextStyle(width: width, usesColor: false)
     let simulation = Simulation(schedule: .seeded(seed), seed: seed, limits: .grading)
-    let end: [String]
+    let conclusion: [String]
     do {
-      end = summary(try simulation.run(body), style)
+      conclusion = summary(try simulation.run(body), style)
     } catch SimulationError.deadlock {
-      end = style.wrapped(
-        "Here it ends: everything waits, and nothing is left that could wake it.", indent: 0)
+      conclusion = style.wrapped(
+        "Deadlock: every task is waiting, and nothing is left to wake one.", indent: 0)
     }
     let table = TraceTable(simulation.trace, width: width - 2, maxRows: .max).lines.map {
       "  " + $0
     }
     let next = "Another run: \(command(seed &+ 1))"
-    return .lines(style.wrapped(title, indent: 0) + [""] + table + [""] + end + ["", next])
+    return .lines(style.wrapped(title, indent: 0) + [""] + table + [""] + conclusion + ["", next])
   }
 }

@@ -7,9 +7,9 @@ extension CounterChapter {
   package static var grader: any ChapterGrader.Type { CounterChecks<Self>.self }
 }
 
-/// The checks of chapter 2, on any `State` that keeps its contract.
+/// The grader for chapter 2.
 enum CounterChecks<State: CounterChapter>: ChapterGrader {
-  /// The checks of one step, in the order in which they are made.
+  /// Returns the checks for a step, in the order they run.
   static func checks(for step: String, extraRuns: Int = 0) -> [Check] {
     switch step {
     case "2.1": racePredictionChecks
@@ -24,7 +24,7 @@ enum CounterChecks<State: CounterChapter>: ChapterGrader {
     }
   }
 
-  /// A fresh `State`; objects that a step does not use can be left out.
+  /// Creates a `State`, with defaults for the dependencies that a step doesn't use.
   static func makeState(
     id: ServerID = 1, peers: [ServerID] = [], network: any Network = NoNetwork(),
     tickets: any Guarded = SimulatedMutex()

@@ -4,25 +4,32 @@ internal import Platform
 internal import Raft
 internal import Simulator
 
-/// Servers that send each other their counts over a network that loses, delays, repeats and
-/// reorders messages. The faults are drawn from the simulation's seed.
+/// A cluster of servers that exchange counts over a network that loses, delays, duplicates, and
+/// reorders messages. The simulation's seed determines the faults.
 final class CounterCluster<State: CounterChapter>: Sendable {
+  /// An impossible count that a server held or sent.
+  struct Violation: Sendable {
+    let summary: String
+    let expected: String
+    let actual: String
+    /// The length of the trace when the violation was detected.
+    let eventCount: Int
+  }
+
   static var rounds: Int { 4 }
-  /// How long a sender waits for a reply.
   private static var replyTimeout: Duration { .milliseconds(250) }
 
   private let simulation: Simulation
   private let servers = Locked<[ServerID: State]>([:])
   private let hasFaults = Locked(true)
-  /// What each server knew when it was last looked at, and the count that it last sent.
+  /// Each server's counters when it was last inspected.
   private let known = Locked<[ServerID: [ServerID: Int]]>([:])
   private let lastSent = Locked<[ServerID: Int]>([:])
-  /// What each server knows at the end, by server.
+  /// Each server's counters at the end of the run, in order of server ID.
   let counters = Locked<[[ServerID: Int]]>([])
-  /// The first broken promise, and how many events had been recorded by then.
-  let firstViolation = Locked<(happened: String, events: Int)?>(nil)
+  let firstViolation = Locked<Violation?>(nil)
 
-  /// Runs so many servers: some rounds over a bad network, then one over a good one.
+  /// Runs `count` servers for several rounds with network faults, and then one round without.
   init(servers count: Int, in simulation: Simulation) async {
     self.simulation = simulation
     let ids = (1...count).map { ServerID($0) }
@@ -42,7 +49,7 @@ final class CounterCluster<State: CounterChapter>: Sendable {
         }
       }
     }
-    // Messages that are still under way arrive before the network changes.
+    // Let the messages in flight arrive before the faults stop.
     try? await simulation.clock.sleep(for: .seconds(1))
     hasFaults.value = false
     for state in states { await state.exchange() }
@@ -52,7 +59,14 @@ final class CounterCluster<State: CounterChapter>: Sendable {
     }
   }
 
-  /// Whether every server knows every other's count, as after a round without faults they must.
+  /// Each server's own count at the end of the run.
+  var trueCounts: [ServerID: Int] {
+    counters.value.enumerated().reduce(into: [:]) { counts, server in
+      counts[ServerID(server.offset + 1)] = server.element[ServerID(server.offset + 1)]
+    }
+  }
+
+  /// Whether every server knows every other server's count, as it must after a fault-free round.
   var hasConverged: Bool {
     let counters = counters.value
     return counters.allSatisfy { known in
@@ -60,7 +74,7 @@ final class CounterCluster<State: CounterChapter>: Sendable {
     }
   }
 
-  /// A small table: what each server, one a line, knows of each, one a column.
+  /// A table with one row per server, showing the count it knows for each server.
   var table: [String] {
     let ids = counters.value.indices.map { ServerID($0 + 1) }
     func row(_ head: String, _ cells: [String]) -> String {
@@ -73,10 +87,10 @@ final class CounterCluster<State: CounterChapter>: Sendable {
   }
 }
 
-// MARK: - The network
+// MARK: - Network
 
 extension CounterCluster {
-  /// One server's way into the network.
+  /// One server's connection to the network.
   private struct Endpoint: Network {
     let from: ServerID
     let cluster: CounterCluster
@@ -96,26 +110,27 @@ extension CounterCluster {
     validate(request, from: sender)
     record(sender, "sends \(request.value) to \(peer)")
     guard let server = servers.value[peer], peer != sender else { throw Unreachable(peer) }
-    let (way, back) = (randomDelay(), randomDelay())
-    let (isLost, isReplyLost, isRepeated) = (
+    let (requestDelay, replyDelay) = (randomDelay(), randomDelay())
+    let (isLost, isReplyLost, isDuplicated) = (
       shouldInjectFault(20), shouldInjectFault(20), shouldInjectFault(20)
     )
-    if isRepeated {
+    if isDuplicated {
       _ = deliver(request, to: server, peer, after: randomDelay(), isDuplicate: true)
     }
-    let delivery = isLost ? nil : deliver(request, to: server, peer, after: way, isDuplicate: false)
-    guard let delivery, !isReplyLost, way + back <= Self.replyTimeout else {
+    let delivery =
+      isLost ? nil : deliver(request, to: server, peer, after: requestDelay, isDuplicate: false)
+    guard let delivery, !isReplyLost, requestDelay + replyDelay <= Self.replyTimeout else {
       try await simulation.clock.sleep(for: Self.replyTimeout)
       record(sender, "no reply from \(peer)")
       throw Unreachable(peer)
     }
     let reply = await delivery.value
-    try await simulation.clock.sleep(for: back)
+    try await simulation.clock.sleep(for: replyDelay)
     record(sender, "\(peer) replies \(reply.value)")
     return reply
   }
 
-  /// Brings the request to its receiver, whether or not its sender still waits for the reply.
+  /// Delivers a request after `delay`, even if the sender has already timed out.
   private func deliver(
     _ request: Count, to server: State, _ id: ServerID, after delay: Duration, isDuplicate: Bool
   ) -> Task<Count.Reply, Never> {
@@ -126,19 +141,20 @@ extension CounterCluster {
         validate(id, counters: server.counters)
         return reply
       }
-      record(id, "gets \(request.value) from \(request.sender)" + (isDuplicate ? " again" : ""))
+      record(id, "receives \(request.value) from \(request.sender)" + (isDuplicate ? " again" : ""))
       return reply
     }
   }
 
-  /// Some messages are slower than the deadline, so that one can still arrive after later ones,
-  /// when its sender waits for it no longer.
+  /// Returns a network delay.
+  ///
+  /// Some delays exceed the timeout, so a message can arrive after ones that were sent later.
   private func randomDelay() -> Duration {
     let milliseconds = shouldInjectFault(25) ? 100...600 : 1...50
     return .milliseconds(Int.random(in: milliseconds, using: &simulation.rng))
   }
 
-  /// True so often in a hundred times, as long as the network has faults.
+  /// Returns true with the given probability while faults are enabled.
   private func shouldInjectFault(_ percent: Int) -> Bool {
     Int.random(in: 0..<100, using: &simulation.rng) < percent && hasFaults.value
   }
@@ -146,10 +162,10 @@ extension CounterCluster {
   private func record(_ id: ServerID, _ text: String) { simulation.record("\(id)", text) }
 }
 
-// MARK: - Impossible values
+// MARK: - Invariants
 
 extension CounterCluster {
-  /// Notes what a server knows at the moment.
+  /// Validates a server's current counters.
   private func inspect(_ id: ServerID) async {
     await servers.value[id]?.visit { validate(id, counters: $0.counters) }
   }
@@ -157,25 +173,41 @@ extension CounterCluster {
   private func validate(_ id: ServerID, counters: [ServerID: Int]) {
     for (other, before) in known.value[id] ?? [:] {
       let now = counters[other] ?? 0
-      if now < before { report("\(id) knew \(before) of \(other), and now it knows \(now).") }
+      if now < before {
+        report(
+          "\(id)'s count for \(other) decreased from \(before) to \(now).",
+          expected: "\(other): at least \(before)", actual: "\(other): \(now)")
+      }
     }
     known.value[id] = counters
     for (other, count) in counters where other != id {
       let own = known.value[other]?[other] ?? 0
-      if count > own { report("\(id) knows \(count) of \(other), which is only at \(own).") }
+      if count > own {
+        report(
+          "\(id)'s count for \(other) is \(count), but \(other) has only reached \(own).",
+          expected: "\(other): at most \(own)", actual: "\(other): \(count)")
+      }
     }
   }
 
   private func validate(_ request: Count, from sender: ServerID) {
     if request.sender != sender {
-      report("\(sender) sent a count in the name of \(request.sender).")
+      report(
+        "\(sender) sent a count that names \(request.sender) as its sender.",
+        expected: "sender \(sender)", actual: "sender \(request.sender)")
     }
     let before = lastSent.value[sender] ?? 0
-    if request.value < before { report("\(sender) sent \(request.value) after \(before).") }
+    if request.value < before {
+      report(
+        "\(sender) sent \(request.value) after it had already sent \(before).",
+        expected: "sends at least \(before)", actual: "sends \(request.value)")
+    }
     lastSent.value[sender] = request.value
   }
 
-  private func report(_ happened: String) {
-    if firstViolation.value == nil { firstViolation.value = (happened, simulation.trace.count) }
+  private func report(_ summary: String, expected: String, actual: String) {
+    guard firstViolation.value == nil else { return }
+    firstViolation.value = Violation(
+      summary: summary, expected: expected, actual: actual, eventCount: simulation.trace.count)
   }
 }

@@ -3,7 +3,7 @@ internal import Grading
 internal import Platform
 internal import Simulator
 
-/// Accounts with locks that suspend, and a record of everything that is done to them.
+/// A set of accounts with async locks, which traces every access and detects deadlocks and misuse.
 final class Ledger: Sendable {
   fileprivate struct Waiter {
     let task: Int
@@ -14,15 +14,15 @@ final class Ledger: Sendable {
   let simulation: Simulation
   private let accessTime: Duration
   private let storedBalances: Locked<[Int: Int]>
-  /// Which task holds which account: account, then task.
+  /// The task holding each locked account, keyed by account.
   let holders = Locked<[Int: Int]>([:])
-  /// In the order of arrival.
+  /// The waiting tasks, oldest first.
   private let waiters = Locked<[Waiter]>([])
-  /// The first use of an account without its lock.
-  private let firstMisuse = Locked<String?>(nil)
-  private let ring = Locked<[Fact]>([])
+  /// The first time a task used an account without holding its lock.
+  private let firstMisuse = Locked<(summary: String, task: Int, holder: Int?)?>(nil)
+  private let cycle = Locked<[Fact]>([])
 
-  /// - Parameter access: how long each reading and each writing takes.
+  /// Creates a ledger in which each read and each write takes `accessTime`.
   init(_ simulation: Simulation, balances: [Int: Int], accessTime: Duration = .zero) {
     self.simulation = simulation
     self.accessTime = accessTime
@@ -31,20 +31,20 @@ final class Ledger: Sendable {
 
   var balances: [Int: Int] { storedBalances.value }
 
-  /// Which task holds and wants which account, once some wait for each other in a ring.
-  var deadlock: [Fact] { ring.value }
+  /// What each task in a deadlock holds and is waiting for. It's empty if there's no deadlock.
+  var deadlock: [Fact] { cycle.value }
 
-  /// The account `number`, as the task with that number sees it.
+  /// Returns a handle to an account that attributes every access to `task`.
   func account(_ number: Int, for task: Int) -> any Account {
     LedgerAccount(id: number, task: task, ledger: self)
   }
 
-  /// After a deadlock nothing is recorded: what follows only brings the run to its end.
+  /// Adds an event to the trace, unless the run is just cleaning up after a deadlock.
   func record(_ task: Int, _ text: String) {
     if deadlock.isEmpty { simulation.record("task \(task)", text) }
   }
 
-  /// A task that holds an account for the first ten seconds.
+  /// Returns a task that holds an account's lock for the first ten seconds.
   func hold(_ number: Int, by task: Int) -> ScheduledTask {
     ScheduledTask(0) { [self] in
       let account = account(number, for: task)
@@ -54,19 +54,27 @@ final class Ledger: Sendable {
     }
   }
 
-  func expectNoMisuse(_ runs: CheckContext) throws {
-    if let misuse = firstMisuse.value { throw runs.violation(misuse) }
+  func expectNoMisuse(_ check: CheckContext) throws {
+    guard let misuse = firstMisuse.value else { return }
+    throw check.violation(
+      misuse.summary, expected: "lock held by task \(misuse.task)",
+      actual: misuse.holder.map { "lock held by task \($0)" } ?? "lock not held")
   }
 
-  func expectNoLocksHeld(_ runs: CheckContext, _ happened: String) throws {
+  func expectNoLocksHeld(_ check: CheckContext, _ summary: String) throws {
     let held = holders.value.sorted { $0.key < $1.key }
-    try runs.expect(
-      held.isEmpty, happened, held.map { Fact("account \($0.key)", "is held by task \($0.value)") },
-      reference: "held by no task")
+    try check.expect(
+      held.isEmpty, summary, expected: "no locks held",
+      actual: held.map { "task \($0.value) holds account \($0.key)" }.joined(separator: ", "))
+  }
+
+  func expectNoDeadlock(_ check: CheckContext, _ summary: String) throws {
+    try check.expect(
+      deadlock.isEmpty, summary, deadlock, expected: "every transfer finishes", actual: "deadlock")
   }
 }
 
-/// One account in the hands of one task.
+/// One task's handle to an account.
 private struct LedgerAccount: Account {
   let id: Int
   let task: Int
@@ -78,11 +86,11 @@ private struct LedgerAccount: Account {
   func write(_ balance: Int) async { await ledger.write(balance, to: id, task) }
 }
 
-// MARK: - What an account does
+// MARK: - Account operations
 
 extension Ledger {
   fileprivate func acquire(_ number: Int, _ task: Int) async throws {
-    // Even a free lock takes an instant, in which other tasks may come first.
+    // Suspend even if the lock is free, so that another task can get there first.
     try await simulation.clock.sleep(for: .zero)
     try await withTaskCancellationHandler {
       try await withUnsafeThrowingContinuation {
@@ -94,7 +102,7 @@ extension Ledger {
       removeWaiter { $0.account == number && $0.task == task }?
         .continuation.resume(throwing: CancellationError())
     }
-    record(task, "has account \(number)")
+    record(task, "locks account \(number)")
   }
 
   private func grantOrEnqueue(_ waiter: Waiter) {
@@ -104,21 +112,21 @@ extension Ledger {
     }
     record(waiter.task, "waits for account \(waiter.account)")
     waiters.value.append(waiter)
-    if deadlock.isEmpty { ring.value = waitCycle(from: waiter) }
+    if deadlock.isEmpty { cycle.value = waitCycle(from: waiter) }
     if deadlock.isEmpty { return }
-    // No other task can help. All that wait get an error, so that the run comes to an end.
+    // Nothing can break the deadlock, so fail all the waiters to let the run finish.
     let stuck = waiters.value.sorted { $0.account < $1.account }
     waiters.value = []
     for waiter in stuck { waiter.continuation.resume(throwing: WorkbookError("Deadlock")) }
   }
 
-  /// The tasks that wait for each other in a ring, one line for each; empty if they do not.
+  /// Returns one fact per task in the wait cycle that includes `first`, if there is one.
   private func waitCycle(from first: Waiter) -> [Fact] {
     var facts: [Fact] = []
     var waiter = first
     while let holder = holders.value[waiter.account] {
-      let mine = holders.value.filter { $0.value == waiter.task }.keys.sorted()
-      let holds = mine.map { "account \($0)" }.joined(separator: " and ")
+      let held = holders.value.filter { $0.value == waiter.task }.keys.sorted()
+      let holds = held.map { "account \($0)" }.joined(separator: " and ")
       facts.append(
         Fact("task \(waiter.task)", "holds \(holds), waits for account \(waiter.account)"))
       if holder == first.task { return facts }
@@ -130,14 +138,14 @@ extension Ledger {
     return []
   }
 
-  private func removeWaiter(where isMeant: (Waiter) -> Bool) -> Waiter? {
-    waiters.value.firstIndex(where: isMeant).map { waiters.value.remove(at: $0) }
+  private func removeWaiter(where predicate: (Waiter) -> Bool) -> Waiter? {
+    waiters.value.firstIndex(where: predicate).map { waiters.value.remove(at: $0) }
   }
 
   fileprivate func release(_ number: Int, _ task: Int) {
     record(task, "releases account \(number)")
     guard holders.value[number] == task else {
-      return recordMisuse("Task \(task) released account \(number), which it did not hold.")
+      return requireLock(number, task, "released")
     }
     let next = removeWaiter { $0.account == number }
     holders.value[number] = next?.task
@@ -160,12 +168,10 @@ extension Ledger {
   }
 
   private func requireLock(_ number: Int, _ task: Int, _ verb: String) {
-    if holders.value[number] != task {
-      recordMisuse("Task \(task) \(verb) account \(number) without holding its lock.")
-    }
-  }
-
-  private func recordMisuse(_ happened: String) {
-    firstMisuse.value = firstMisuse.value ?? happened
+    let holder = holders.value[number]
+    guard holder != task, firstMisuse.value == nil else { return }
+    firstMisuse.value = (
+      "Task \(task) \(verb) account \(number) without holding its lock.", task, holder
+    )
   }
 }

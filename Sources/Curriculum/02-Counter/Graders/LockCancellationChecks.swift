@@ -3,175 +3,177 @@ internal import Grading
 internal import Platform
 internal import Simulator
 
-/// 2.4, the difficult half: a task that waits for the lock is cancelled.
+/// Step 2.4, continued: cancelling a task that's waiting for the lock.
 extension CounterChecks {
   @Checks static var lockCancellationChecks: [Check] {
-    Checks.defaults(calling: lockCall, section: "chapter 2, A lock that suspends")
+    Checks.defaults(calling: lockCall, section: "chapter 2, An async lock")
 
     Check(
       "2.4.cancelled",
-      "A task that is cancelled while it waits is woken at once, with CancellationError."
-    ) { runs in
-      try checkCancelledWaiter(runs) { _ in .ignored }
+      "A task that's cancelled while waiting throws CancellationError immediately."
+    ) { check in
+      try checkCancelledWaiter(check) { _ in .ignored }
     }
 
     Check(
       "2.4.resumed",
-      "A task that leaves the queue is resumed with CancellationError, or it waits for ever."
-    ) { runs in
-      try checkCancelledWaiter(runs) {
+      "A task that leaves the queue is resumed with CancellationError, so it doesn't wait forever."
+    ) { check in
+      try checkCancelledWaiter(check) {
         .violatesRuleBecause(
-          "\($0) and it waits for ever: its continuation was never resumed.", in: ["leaveQueue"])
+          "\($0), but its continuation was never resumed.", in: ["leaveQueue"])
       }
     }
 
     Check(
-      "2.4.leaves", "A task that was cancelled is no longer in the queue: the next one is served."
-    ) { runs in
-      let hang = CheckContext.DeadlockPolicy.violatesRuleBecause(
-        "The lock went to a task that had left the queue, and those behind it wait for ever.")
-      try runs.runOnce(onDeadlock: hang) { simulation in
-        let watch = LockMonitor(makeState(), in: simulation)
+      "2.4.leaves", "A cancelled task leaves the queue, and the remaining tasks keep their order."
+    ) { check in
+      let policy = CheckContext.DeadlockPolicy.violatesRuleBecause(
+        "The lock went to a task that had left the queue, so the tasks behind it wait forever.")
+      try check.runOnce(onDeadlock: policy) { simulation in
+        let monitor = LockMonitor(makeState(), in: simulation)
         await simulation.runScheduled([
-          watch.task(1, at: 0, holding: 10),
-          watch.task(2, at: 1),
-          watch.task(3, at: 2, cancelledAt: 5),
-          watch.task(4, at: 3),
-          watch.task(5, at: 4),
-          watch.task(6, at: 20),
+          monitor.task(1, at: 0, holding: 10),
+          monitor.task(2, at: 1),
+          monitor.task(3, at: 2, cancelledAt: 5),
+          monitor.task(4, at: 3),
+          monitor.task(5, at: 4),
+          monitor.task(6, at: 20),
         ])
-        try expectMutualExclusion(runs, watch)
-        try expectOrder(runs, watch, cancelling: 3, order: [1, 2, 4, 5, 6])
+        try expectMutualExclusion(check, monitor)
+        try expectOrder(check, monitor, cancelling: 3, order: [1, 2, 4, 5, 6])
       }
-      // Task 5 comes when task 2 has been served: the queue is as long as it was for task 4.
-      try runs.runOnce(onDeadlock: hang) { simulation in
-        let watch = LockMonitor(makeState(), in: simulation)
+      // Task 5 arrives after task 2 leaves the queue, so it finds the same queue length as task 4.
+      try check.runOnce(onDeadlock: policy) { simulation in
+        let monitor = LockMonitor(makeState(), in: simulation)
         await simulation.runScheduled([
-          watch.task(1, at: 0, holding: 4),
-          watch.task(2, at: 1, holding: 10),
-          watch.task(3, at: 2),
-          watch.task(4, at: 3),
-          watch.task(5, at: 6, cancelledAt: 8),
+          monitor.task(1, at: 0, holding: 4),
+          monitor.task(2, at: 1, holding: 10),
+          monitor.task(3, at: 2),
+          monitor.task(4, at: 3),
+          monitor.task(5, at: 6, cancelledAt: 8),
         ])
-        try expectOrder(runs, watch, cancelling: 5, order: [1, 2, 3, 4])
+        try expectOrder(check, monitor, cancelling: 5, order: [1, 2, 3, 4])
       }
-      // All that wait are cancelled, one after the other. Task 1 still has the lock.
-      try runs.runOnce(onDeadlock: hang) { simulation in
-        let watch = LockMonitor(makeState(), in: simulation)
+      // Every waiter is cancelled in turn while task 1 still holds the lock.
+      try check.runOnce(onDeadlock: policy) { simulation in
+        let monitor = LockMonitor(makeState(), in: simulation)
         await simulation.runScheduled([
-          watch.task(1, at: 0, holding: 10),
-          watch.task(2, at: 1, cancelledAt: 5),
-          watch.task(3, at: 2, cancelledAt: 6),
-          watch.task(4, at: 7),
+          monitor.task(1, at: 0, holding: 10),
+          monitor.task(2, at: 1, cancelledAt: 5),
+          monitor.task(3, at: 2, cancelledAt: 6),
+          monitor.task(4, at: 7),
         ])
-        try expectMutualExclusion(runs, watch)
-        try expectOrder(runs, watch, cancelling: 3, order: [1, 4])
+        try expectMutualExclusion(check, monitor)
+        try expectOrder(check, monitor, cancelling: 3, order: [1, 4])
       }
     }
 
     Check(
       "2.4.never-lost",
-      "Cancelled at the moment of the hand-over, a task has the lock or it threw; never neither."
-    ) { runs in
-      let hang = CheckContext.DeadlockPolicy.violatesRuleBecause(
-        "The lock is lost: no task holds it, and a task that asks for it waits for ever.")
-      @Sendable func judgeOthers(_ watch: LockMonitor<State>) throws {
-        try expectMutualExclusion(runs, watch)
-        if let number = watch.failures.value.keys.first(where: { $0 != 2 }) {
-          throw runs.violation("Task 2 was cancelled, and task \(number) was turned away.")
+      "A task that's cancelled during the handoff either holds the lock or throws without it."
+    ) { check in
+      let policy = CheckContext.DeadlockPolicy.violatesRuleBecause(
+        "The lock was lost: no task holds it, but a task that tries to acquire it waits forever.")
+      @Sendable func verifyOtherTasks(_ monitor: LockMonitor<State>) throws {
+        try expectMutualExclusion(check, monitor)
+        if let (number, failure) = monitor.failures.value.first(where: { $0.key != 2 }) {
+          throw check.violation(
+            "Task 2 was cancelled, but task \(number) got an error.",
+            expected: "task \(number) acquires the lock",
+            actual: "task \(number) throws \(failure.error)")
         }
       }
-      // The task is cancelled as the lock is handed to it, with and without another task in the
-      // queue; and once it arrives at that very moment.
+      // Task 2 is cancelled just as the lock is handed to it, with or without a task behind it. In
+      // the last case, it also calls acquire() at that same instant.
       for (arrival, next) in [(1, nil), (1, 3), (1, 5), (5, nil)] as [(Int, Int?)] {
-        try runs.runEverySchedule(onDeadlock: hang) { simulation in
-          let watch = LockMonitor(makeState(), in: simulation)
-          var entrances = [
-            watch.task(1, at: 0, holding: 5),
-            watch.task(2, at: 1, acquiringAt: arrival, cancelledAt: 5),
+        try check.runEverySchedule(onDeadlock: policy) { simulation in
+          let monitor = LockMonitor(makeState(), in: simulation)
+          var tasks = [
+            monitor.task(1, at: 0, holding: 5),
+            monitor.task(2, at: 1, acquiringAt: arrival, cancelledAt: 5),
           ]
-          if let next { entrances.append(watch.task(3, at: next)) }
-          await simulation.runScheduled(entrances)
-          await watch.state.holdLock(task: 4, monitor: watch)
-          try judgeOthers(watch)
+          if let next { tasks.append(monitor.task(3, at: next)) }
+          await simulation.runScheduled(tasks)
+          await monitor.state.holdLock(task: 4, monitor: monitor)
+          try verifyOtherTasks(monitor)
         }
       }
-      // The cancellation comes so late that the lock has been free, and others wait for it.
-      try runs.runSeeds(300, onDeadlock: hang) { simulation in
-        let watch = LockMonitor(makeState(), in: simulation)
+      // The cancellation arrives after the lock has been free and other tasks have queued for it.
+      try check.runSeeds(300, onDeadlock: policy) { simulation in
+        let monitor = LockMonitor(makeState(), in: simulation)
         await simulation.runScheduled([
-          watch.task(1, at: 0, holding: 5),
-          watch.task(2, at: 1, cancelledAt: 5),
-          watch.task(3, at: 5, holding: 1),
-          watch.task(4, at: 5, holding: 1),
+          monitor.task(1, at: 0, holding: 5),
+          monitor.task(2, at: 1, cancelledAt: 5),
+          monitor.task(3, at: 5, holding: 1),
+          monitor.task(4, at: 5, holding: 1),
         ])
-        try judgeOthers(watch)
+        try verifyOtherTasks(monitor)
       }
     }
   }
 
-  /// Cancels task 2 at 2 s, while task 1 has the lock. If task 2 has thrown nothing at 10 s, task 1
-  /// releases the lock, to see whether task 2 is still in the queue.
+  /// Cancels task 2 at 2 s, while task 1 holds the lock.
   ///
-  /// - Parameter hang: what it means if task 2 gets neither an error nor the lock.
+  /// If task 2 hasn't thrown by 10 s, task 1 releases the lock to see if task 2 is still queued.
+  ///
+  /// - Parameter policy: How to grade a run in which task 2 gets neither an error nor the lock.
   private static func checkCancelledWaiter(
-    _ runs: CheckContext, _ hang: (_ who: String) -> CheckContext.DeadlockPolicy
+    _ check: CheckContext, _ policy: (_ context: String) -> CheckContext.DeadlockPolicy
   ) throws {
     for arrival in [1, 3] {
-      let who =
+      let context =
         arrival < 2
-        ? "Task 2 was cancelled while it waited for the lock,"
-        : "Task 2 asked for the lock when it had been cancelled already,"
-      try runs.runOnce(onDeadlock: hang(who)) { simulation in
-        let watch = LockMonitor(makeState(), in: simulation)
+        ? "Task 2 was cancelled while waiting for the lock"
+        : "Task 2 was already cancelled when it called acquire()"
+      try check.runOnce(onDeadlock: policy(context)) { simulation in
+        let monitor = LockMonitor(makeState(), in: simulation)
         await simulation.runScheduled([
-          ScheduledTask(0) { [state = watch.state] in await state.takeLock(task: 1, monitor: watch)
+          ScheduledTask(0) { [state = monitor.state] in
+            await state.takeLock(task: 1, monitor: monitor)
           },
-          watch.task(2, at: 0, acquiringAt: arrival, cancelledAt: 2),
-          ScheduledTask(10) { [state = watch.state] in
-            guard watch.failures.value[2] == nil else { return }
-            watch.willRelease(1)
+          monitor.task(2, at: 0, acquiringAt: arrival, cancelledAt: 2),
+          ScheduledTask(10) { [state = monitor.state] in
+            guard monitor.failures.value[2] == nil else { return }
+            monitor.willRelease(1)
             await state.release()
           },
         ])
-        try expectCancellationError(runs, watch, who)
+        try expectCancellationError(check, monitor, context)
       }
     }
   }
 
   private static func expectCancellationError(
-    _ runs: CheckContext, _ watch: LockMonitor<State>, _ who: String
+    _ check: CheckContext, _ monitor: LockMonitor<State>, _ context: String
   ) throws {
-    let cancellation = Fact("cancelled", "at 2 s")
-    guard let refusal = watch.failures.value[2] else {
-      let end =
-        watch.overlap.value == nil
-        ? "waited on, until the lock was released."
-        : "went on without an error, as if it had the lock."
-      throw runs.violation(
-        "\(who) and \(end)", [cancellation], reference: "throws CancellationError at 2 s")
+    let expected = "throws CancellationError() at 2 s"
+    guard let failure = monitor.failures.value[2] else {
+      let problem =
+        monitor.overlap.value == nil
+        ? "it kept waiting until the lock was released"
+        : "it continued without an error, as if it held the lock"
+      throw check.violation(
+        "\(context), but \(problem).", expected: expected, actual: "returns normally")
     }
-    if refusal.error != "\(CancellationError())" || refusal.time != .seconds(2) {
-      let time = ResultFormatter.describe(refusal.time)
-      throw runs.violation(
-        "\(who) and did not throw CancellationError at once.",
-        [cancellation, Fact("it threw", "\(refusal.error) at \(time)")],
-        reference: "CancellationError() at 2 s")
-    }
+    try check.expect(
+      failure.error == "\(CancellationError())" && failure.time == .seconds(2),
+      "\(context), but it didn't throw CancellationError immediately.", expected: expected,
+      actual: "throws \(failure.error) at \(ResultFormatter.describe(failure.time))")
   }
 
-  /// Judges which tasks had the lock, one of those that waited having been cancelled.
+  /// Checks the order in which tasks acquired the lock after one waiter was cancelled.
   private static func expectOrder(
-    _ runs: CheckContext, _ watch: LockMonitor<State>, cancelling number: Int, order: [Int]
+    _ check: CheckContext, _ monitor: LockMonitor<State>, cancelling number: Int, order: [Int]
   ) throws {
-    if watch.order.value == order { return }
-    let other = watch.failures.value.keys.sorted().first { $0 != number }
-    var finding = runs.violation(
-      "Task \(number) was cancelled while it waited, and "
-        + (other.map { "task \($0) left the queue in its place." }
-          ?? "the others did not get the lock in their order."),
-      [Fact("order", list(watch.order.value))], reference: list(order))
-    finding.functions = ["leaveQueue"]
-    throw finding
+    if monitor.order.value == order { return }
+    let other = monitor.failures.value.keys.sorted().first { $0 != number }
+    var violation = check.violation(
+      "Task \(number) was cancelled while waiting, but "
+        + (other.map { "task \($0) also left the queue." }
+          ?? "the other tasks didn't acquire the lock in order."),
+      expected: "order \(list(order))", actual: "order \(list(monitor.order.value))")
+    violation.functions = ["leaveQueue"]
+    throw violation
   }
 }

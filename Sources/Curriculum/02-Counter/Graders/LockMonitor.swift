@@ -2,33 +2,32 @@ internal import Contracts
 internal import Platform
 internal import Simulator
 
-/// The lock of one `State`. Notes which tasks get it, in which order, and whether two ever have it
-/// at once.
+/// Records the order in which tasks acquire a `State`'s lock, and detects overlapping holders.
 final class LockMonitor<State: CounterChapter>: Sendable {
-  /// Why, and when, a task went on without the lock.
+  /// The error that a call to `acquire()` threw, and when.
   struct FailedAcquire: Sendable {
     let error: String
     let time: Duration
   }
 
-  /// Two tasks that had the lock at the same time.
+  /// Two tasks that held the lock at the same time.
   struct Overlap: Sendable {
     let first, second: Int
-    /// Whether the second one had waited, so that a release woke it.
+    /// Whether the second task had been waiting, which means that `release()` resumed it.
     let wasWoken: Bool
   }
 
-  /// A task captures it before it starts: work after its last call would be one more job in the
-  /// schedule.
+  /// The state under test. Tasks capture it up front, because any work after their last call would
+  /// add a job to the schedule.
   let state: State
   let simulation: Simulation
-  /// The tasks that have had the lock, in the order in which they got it.
+  /// The tasks that have acquired the lock, in order.
   let order = Locked<[Int]>([])
   let overlap = Locked<Overlap?>(nil)
-  /// The tasks that went on without the lock.
+  /// The failed calls to `acquire()`, keyed by task.
   let failures = Locked<[Int: FailedAcquire]>([:])
   private let holder = Locked<Int?>(nil)
-  /// The task whose question for the lock was the last event.
+  /// The task that just called `acquire()`, if nothing else has happened since.
   private let lastRequester = Locked<Int?>(nil)
 
   init(_ state: State, in simulation: Simulation) {
@@ -36,14 +35,14 @@ final class LockMonitor<State: CounterChapter>: Sendable {
     self.simulation = simulation
   }
 
-  /// A task that comes at this second, takes the lock, holds it for some seconds and gives it back.
+  /// Returns a task that starts at `second`, acquires the lock, holds it, and releases it.
   func task(_ number: Int, at second: Int, holding seconds: Int = 0) -> ScheduledTask {
     ScheduledTask(second) { [state] in
       await state.holdLock(task: number, for: seconds, monitor: self)
     }
   }
 
-  /// A task that is cancelled. It asks for the lock when it comes, or at the second `askingAt`.
+  /// Returns a task that gets cancelled. It calls `acquire()` when it starts, or at `acquiringAt`.
   func task(_ number: Int, at second: Int, acquiringAt: Int? = nil, cancelledAt: Int)
     -> ScheduledTask
   {
@@ -56,12 +55,12 @@ final class LockMonitor<State: CounterChapter>: Sendable {
   }
 
   func willAcquire(_ number: Int) {
-    record(number, "asks for the lock")
+    record(number, "calls acquire()")
     lastRequester.value = number
   }
 
   func didAcquire(_ number: Int) {
-    record(number, "has the lock")
+    record(number, "holds the lock")
     if let first = holder.value, overlap.value == nil {
       overlap.value = Overlap(first: first, second: number, wasWoken: lastRequester.value != number)
     }
@@ -71,7 +70,7 @@ final class LockMonitor<State: CounterChapter>: Sendable {
   }
 
   func willRelease(_ number: Int) {
-    record(number, "releases it")
+    record(number, "calls release()")
     if holder.value == number { holder.value = nil }
     lastRequester.value = nil
   }
@@ -85,8 +84,9 @@ final class LockMonitor<State: CounterChapter>: Sendable {
 }
 
 extension CounterChapter {
-  /// Takes the lock, holds it for a while, and gives it back. It is recorded on the actor, so that
-  /// the events stand in their real order.
+  /// Acquires the lock, holds it for `seconds`, and releases it.
+  ///
+  /// The events are recorded on the actor so that they appear in their true order.
   func holdLock(task number: Int, for seconds: Int = 0, monitor: LockMonitor<Self>) async {
     monitor.willAcquire(number)
     do { try await acquire() } catch { return monitor.didFail(number, error) }
@@ -96,43 +96,43 @@ extension CounterChapter {
     release()
   }
 
-  /// Takes the lock and keeps it.
+  /// Acquires the lock and never releases it.
   func takeLock(task number: Int, monitor: LockMonitor<Self>) async {
     monitor.willAcquire(number)
     do { try await acquire() } catch { return monitor.didFail(number, error) }
     monitor.didAcquire(number)
   }
 
-  /// Holds the lock twice, the second time as soon as possible after the first.
+  /// Holds the lock, releases it, and immediately acquires it again.
   func holdLockTwice(task number: Int, for seconds: Int, monitor: LockMonitor<Self>) async {
     await holdLock(task: number, for: seconds, monitor: monitor)
     await holdLock(task: number, monitor: monitor)
   }
 
-  /// Time spent off the actor, which serves others meanwhile.
+  /// Leaves the actor for `duration`, so that other tasks can run on it.
   private nonisolated func sleepOffActor(for duration: Duration, _ simulation: Simulation) async {
     if duration > .zero { try? await simulation.clock.sleep(for: duration) }
   }
 }
 
-/// What tasks do from a given second on.
+/// A task that starts at a given second of virtual time.
 struct ScheduledTask: Sendable {
   let second: Int
   let body: @Sendable () async -> Void
 
-  init(_ second: Int, _ task: @escaping @Sendable () async -> Void) {
+  init(_ second: Int, _ body: @escaping @Sendable () async -> Void) {
     self.second = second
-    self.body = task
+    self.body = body
   }
 }
 
 extension Simulation {
-  /// Starts each task at its second, the earliest first, and waits for all of them.
-  func runScheduled(_ entrances: [ScheduledTask]) async {
+  /// Starts the tasks, which must be sorted by time, and waits for them all.
+  func runScheduled(_ tasks: [ScheduledTask]) async {
     await withDiscardingTaskGroup { group in
-      for entrance in entrances {
-        await sleep(untilSecond: entrance.second)
-        group.addTask(operation: entrance.body)
+      for task in tasks {
+        await sleep(untilSecond: task.second)
+        group.addTask(operation: task.body)
       }
     }
   }
@@ -142,14 +142,14 @@ extension Simulation {
     if wait > .zero { try? await clock.sleep(for: wait) }
   }
 
-  /// Runs `task` and cancels it at that second.
+  /// Runs `task`, cancels it at the given second, and waits for it to finish.
   func cancel(
-    atSecond second: Int, onCancel tell: () -> Void, _ task: @escaping @Sendable () async -> Void
+    atSecond second: Int, onCancel: () -> Void, _ task: @escaping @Sendable () async -> Void
   ) async {
     await withDiscardingTaskGroup { group in
       group.addTask(operation: task)
       await sleep(untilSecond: second)
-      tell()
+      onCancel()
       group.cancelAll()
     }
   }

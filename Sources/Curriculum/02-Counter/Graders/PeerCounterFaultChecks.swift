@@ -4,13 +4,13 @@ internal import Platform
 internal import Raft
 internal import Simulator
 
-/// 2.7, continued: messages that are lost, and several servers together.
+/// Step 2.7, continued: lost messages and a whole cluster.
 extension CounterChecks {
   @Checks static var peerCounterFaultChecks: [Check] {
     Checks.defaults(calling: "exchange()", section: "chapter 2, A counter per peer")
 
-    Check("2.7.lost", "A message that is lost stops no other message.") { runs in
-      try runs.runSeeds(20) { simulation in
+    Check("2.7.lost", "A lost message doesn't affect any other message.") { check in
+      try check.runSeeds(20) { simulation in
         let network = ScriptedNetwork(
           simulation,
           [
@@ -20,35 +20,38 @@ extension CounterChecks {
         let state = makeState(id: 1, peers: [2, 3, 4], network: network)
         await state.exchange()
         let known = await state.counters
-        if known[3] != 8 || known[4] != 9 || known[2] ?? 0 != 0 {
-          throw runs.violation(
-            "S2 was out of reach, and S1 does not know what S3 and S4 replied.",
-            [Fact("it knows", list(known))], reference: "S1: 1, S3: 8, S4: 9")
-        }
-        try runs.expect(
+        try check.expect(
+          "S2 was unreachable, and S1 ended the exchange with the wrong counts for its peers.",
+          equal: ComparedValue("S2:", expected: 0, actual: known[2] ?? 0),
+          ComparedValue("S3:", expected: 8, actual: known[3] ?? 0),
+          ComparedValue("S4:", expected: 9, actual: known[4] ?? 0))
+        try check.expect(
           network.sentRequests.count == 3,
-          "S2 was out of reach, and S1 did not send to each of its peers once.",
-          [network.recipients], reference: "S2, S3, S4")
+          "S2 was unreachable, and S1 didn't send to each of its peers exactly once.",
+          expected: "sends to S2, S3, S4", actual: "sends to \(network.recipients)")
       }
     }
 
     Check(
       "2.7.cluster",
-      "What a server knows of another never falls, and is never more than the other has."
-    ) { runs in
-      try runs.runSeeds(60, replay: simulateCommand) { simulation in
+      "A server's count for a peer never decreases and never exceeds the peer's own count."
+    ) { check in
+      try check.runSeeds(60, replay: simulateCommand) { simulation in
         let cluster = await CounterCluster<State>(servers: 3, in: simulation)
         if let problem = cluster.firstViolation.value {
-          var finding = runs.violation(
-            problem.happened, [Fact("network", "loses, delays, repeats and reorders")])
-          // The events up to the problem, and the one that is recorded just after it.
-          finding.trace = Array(simulation.trace.prefix(problem.events + 1))
-          throw finding
+          var violation = check.violation(
+            problem.summary, [Fact("network", "loses, delays, duplicates, and reorders messages")],
+            expected: problem.expected, actual: problem.actual)
+          // Include one more event, because a delivery is recorded just after it's validated.
+          violation.trace = Array(simulation.trace.prefix(problem.eventCount + 1))
+          throw violation
         }
-        try runs.expect(
+        try check.expect(
           cluster.hasConverged,
-          "After a round without faults, some server still does not know another's count.",
-          cluster.counters.value.enumerated().map { Fact("S\($0 + 1) knows", list($1)) })
+          "After a round without faults, a server still has the wrong count for another.",
+          expected: "every server has \(list(cluster.trueCounts))",
+          actual: cluster.counters.value.enumerated().map { "S\($0 + 1) has \(list($1))" }
+            .joined(separator: "; "))
       }
     }
   }

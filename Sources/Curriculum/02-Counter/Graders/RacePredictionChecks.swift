@@ -3,23 +3,22 @@ internal import Curriculum
 internal import Grading
 internal import Simulator
 
-/// 2.1: what can happen, before anything is repaired.
+/// Step 2.1: predicting the outcomes of a race condition.
 ///
-/// The right answers are not written down here. They are found by running a counter of the mistaken
-/// kind in every order of its reads and writes, and are the same for every `State`.
+/// The expected answers aren't hard-coded. They come from running a racy counter under different
+/// interleavings of its reads and writes, so they're the same for every `State`.
 extension CounterChecks {
   @Checks static var racePredictionChecks: [Check] {
     boundsChecks
 
     Check(
-      "2.1.no-task", "A counter that no task increments stays where it was.",
-      section: "chapter 2, Predict", calling: "finalValues(tasks: 0)"
-    ) { runs in
-      let said = try predictedRange(tasks: 0)
-      try runs.expect(
-        said == 0...0,
-        "Without any task the counter stays at 0.", [Fact("it said", "\(said)")],
-        reference: "0...0")
+      "2.1.no-task", "A counter that no task increments stays at 0.",
+      section: "chapter 2, Predicting a race", calling: "finalValues(tasks: 0)"
+    ) { check in
+      let range = try predictedRange(tasks: 0)
+      try check.expect(
+        "With no tasks, the counter can only end at 0.",
+        equal: ComparedValue("returns", expected: 0...0, actual: range))
     }
 
     losingScheduleChecks
@@ -30,7 +29,7 @@ extension CounterChecks {
     return try simulation.run { _ in await makeState().finalValues(tasks: tasks) }
   }
 
-  /// The orders to try: all of them for few tasks, and the two extremes for many.
+  /// Returns every interleaving for up to three tasks, or just the two extremes for more.
   private static func interleavings(tasks: Int) -> [[CounterEvent]] {
     guard tasks > 3 else { return ReadWaitWriteCounter.interleavings(tasks: tasks) }
     let numbers = 1...tasks
@@ -41,48 +40,32 @@ extension CounterChecks {
   }
 
   @Checks private static var boundsChecks: [Check] {
-    Checks.defaults(calling: "finalValues(tasks: n)", section: "chapter 2, Predict")
+    Checks.defaults(calling: "finalValues(tasks: n)", section: "chapter 2, Predicting a race")
 
     Check(
-      "2.1.least", "The least value is the one that the worst order of reads and writes leaves."
-    ) { runs in
+      "2.1.least", "The lower bound is the final value after the worst interleaving."
+    ) { check in
       for tasks in [1, 2, 3, 10] {
-        let said = try predictedRange(tasks: tasks)
+        let range = try predictedRange(tasks: tasks)
         let seen = try replays(tasks)
-        guard let least = seen.min(by: { $0.value < $1.value }) else { continue }
-        if least.value < said.lowerBound {
-          throw counterexample(runs, tasks, said, least, "is left with \(least.value)")
-        }
-        if said.lowerBound < least.value {
-          throw runs.violation(
-            "No order of \(describeTasks(tasks)) leaves the counter at \(said.lowerBound).",
-            [
-              Fact("tried", describeSearch(tasks: tasks, seen.count)),
-              Fact("least seen", "\(least.value)"), Fact("it said", "\(said)"),
-            ], reference: "\(least.value)...")
-        }
+        guard let worst = seen.min(by: { $0.value < $1.value }) else { continue }
+        try expectBound(
+          "lower bound", range.lowerBound, of: range, toMatch: worst, among: seen.count,
+          tasks: tasks, check)
       }
     }
 
     Check(
       "2.1.greatest",
-      "The greatest value is the one that the best order of reads and writes leaves."
-    ) { runs in
+      "The upper bound is the final value after the best interleaving."
+    ) { check in
       for tasks in [1, 2, 3, 10] {
-        let said = try predictedRange(tasks: tasks)
+        let range = try predictedRange(tasks: tasks)
         let seen = try replays(tasks)
-        guard let most = seen.max(by: { $0.value < $1.value }) else { continue }
-        if most.value > said.upperBound {
-          throw counterexample(runs, tasks, said, most, "gets to \(most.value)")
-        }
-        if said.upperBound > most.value {
-          throw runs.violation(
-            "No order of \(describeTasks(tasks)) brings the counter to \(said.upperBound).",
-            [
-              Fact("tried", describeSearch(tasks: tasks, seen.count)),
-              Fact("greatest seen", "\(most.value)"), Fact("it said", "\(said)"),
-            ], reference: "...\(most.value)")
-        }
+        guard let best = seen.max(by: { $0.value < $1.value }) else { continue }
+        try expectBound(
+          "upper bound", range.upperBound, of: range, toMatch: best, among: seen.count,
+          tasks: tasks, check)
       }
     }
   }
@@ -93,28 +76,35 @@ extension CounterChecks {
     try interleavings(tasks: tasks).map(ReadWaitWriteCounter.replay)
   }
 
-  private static func counterexample(
-    _ runs: CheckContext, _ tasks: Int, _ said: ClosedRange<Int>, _ replay: ReplayedRun,
-    _ end: String
-  ) -> RuleViolation {
-    var finding = runs.violation(
-      "In the order below, a counter that \(describeTasks(tasks)) increment \(end).",
-      [Fact("it said", "\(said)")])
-    finding.trace = replay.trace
-    return finding
-  }
-
-  private static func describeTasks(_ tasks: Int) -> String {
-    tasks == 1 ? "1 task" : "\(tasks) tasks"
+  /// Throws a violation unless a predicted bound equals the final value of the most extreme run.
+  private static func expectBound(
+    _ name: String, _ bound: Int, of range: ClosedRange<Int>, toMatch extreme: ReplayedRun,
+    among runCount: Int, tasks: Int, _ check: CheckContext
+  ) throws {
+    guard bound != extreme.value else { return }
+    let taskCount = tasks == 1 ? "1 task" : "\(tasks) tasks"
+    let (expected, actual) = ("\(name) \(extreme.value)", "\(name) \(bound)")
+    let returned = Fact("returned", "\(range)")
+    if range.contains(extreme.value) {
+      throw check.violation(
+        "No interleaving of \(taskCount) leaves the counter at \(bound).",
+        [Fact("tried", describeSearch(tasks: tasks, runCount)), returned], expected: expected,
+        actual: actual)
+    }
+    var violation = check.violation(
+      "With \(taskCount), the interleaving below leaves the counter at \(extreme.value).",
+      [returned], expected: expected, actual: actual)
+    violation.trace = extreme.trace
+    throw violation
   }
 
   private static func describeSearch(tasks: Int, _ count: Int) -> String {
-    if tasks > 3 { return "the order that loses most and the one that loses nothing" }
-    return count == 1 ? "the one order there is" : "all \(count) orders"
+    if tasks > 3 { return "the interleavings that lose the most and the fewest updates" }
+    return count == 1 ? "the only interleaving" : "all \(count) interleavings"
   }
 }
 
-// MARK: - The schedule that loses an update
+// MARK: - A schedule that loses an update
 
 extension CounterChecks {
   private static func losingSchedule() throws -> [CounterEvent] {
@@ -123,51 +113,53 @@ extension CounterChecks {
   }
 
   @Checks private static var losingScheduleChecks: [Check] {
-    Checks.defaults(calling: "losingSchedule()", section: "chapter 2, Predict")
+    Checks.defaults(calling: "losingSchedule()", section: "chapter 2, Predicting a race")
 
-    Check("2.1.legal", "Each task reads once, and then writes once.") { runs in
+    Check("2.1.legal", "Each task reads once and then writes once.") { check in
       let order = try losingSchedule()
       if let problem = validationError(in: order) {
-        throw runs.violation(problem, [Fact("it said", describe(order))])
+        throw check.violation(
+          problem, expected: "two or more tasks, each with a read and then a write",
+          actual: describe(order))
       }
     }
 
     Check("2.1.loses", "An update is lost when two tasks read the same value and both write.") {
-      runs in
+      check in
       let order = try losingSchedule()
       let replay = try ReadWaitWriteCounter.replay(order)
       if replay.value == order.count / 2 {
-        var finding = runs.violation(
-          "In this order nothing is lost: the counter ends at \(replay.value), as it should.",
-          [Fact("it said", describe(order))])
-        finding.trace = replay.trace
-        throw finding
+        var violation = check.violation(
+          "This schedule doesn't lose an update.", [Fact("returned", describe(order))],
+          expected: "final value below \(replay.value)", actual: "final value \(replay.value)")
+        violation.trace = replay.trace
+        throw violation
       }
     }
   }
 
   private static func describe(_ order: [CounterEvent]) -> String {
-    order.isEmpty ? "nothing at all" : order.map(\.description).joined(separator: ", ")
+    order.isEmpty ? "an empty schedule" : order.map(\.description).joined(separator: ", ")
   }
 
-  /// What is wrong with an order before it is even run.
+  /// Returns why a schedule is invalid, or nil if it can be run.
   private static func validationError(in order: [CounterEvent]) -> String? {
     var hasWritten: [Int: Bool] = [:]
     for event in order {
       switch event {
       case .read(let number):
-        if hasWritten[number] != nil { return "Task \(number) reads a second time." }
+        if hasWritten[number] != nil { return "Task \(number) reads twice." }
         hasWritten[number] = false
       case .write(let number):
         guard let done = hasWritten[number] else {
-          return "Task \(number) writes before it has read."
+          return "Task \(number) writes before it reads."
         }
-        if done { return "Task \(number) writes a second time." }
+        if done { return "Task \(number) writes twice." }
         hasWritten[number] = true
       }
     }
     if let unfinished = hasWritten.filter({ !$0.value }).keys.min() {
-      return "Task \(unfinished) reads and never writes."
+      return "Task \(unfinished) reads but never writes."
     }
     if hasWritten.count < 2 { return "It takes at least two tasks to lose an update." }
     return nil

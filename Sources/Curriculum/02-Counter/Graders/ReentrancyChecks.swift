@@ -4,18 +4,18 @@ internal import Platform
 internal import Simulator
 
 extension CounterChapter {
-  /// Asks and increments once, recorded on the actor.
+  /// Calls `increment(upTo:asking:)` once, recording the events on the actor.
   func recordIncrement(
-    upTo limit: Int, asking permission: SimulatedWait, into answers: TaskResults<Bool>
+    upTo limit: Int, asking permission: SimulatedWait, into results: TaskResults<Bool>
   ) async {
     permission.record("calls increment")
-    let counted = await increment(upTo: limit, asking: permission)
-    permission.record("returns \(counted), value is \(value)")
-    answers[permission.task] = counted
+    let didIncrement = await increment(upTo: limit, asking: permission)
+    permission.record("returns \(didIncrement), value is \(value)")
+    results[permission.task] = didIncrement
   }
 }
 
-/// Several tasks that ask and increment one counter up to a limit, and what came of it.
+/// The outcome of several tasks concurrently incrementing one counter up to a limit.
 struct LimitedRun: Sendable {
   let limit: Int
   let answers: [Bool]
@@ -46,126 +46,122 @@ struct LimitedRun: Sendable {
     askCounts = permissions.map(\.callCount.value)
   }
 
-  /// How many of the tasks were allowed to count.
+  /// The number of tasks that were granted permission.
   var permittedCount: Int { answers.count { $0 } }
   var successCount: Int { returned.count { $0 } }
 }
 
-/// 2.3: the counter may have changed while the task waited for the answer, so the limit is checked
-/// after it.
+/// Step 2.3: checking the limit after the suspension, because the counter can change during it.
 extension CounterChecks {
   @Checks static var reentrancyChecks: [Check] {
     Checks.defaults(
       calling: "increment(upTo: limit, asking: permission)", section: "chapter 2, Reentrancy")
 
-    Check("2.3.asks", "Each increment asks once before it counts.") { runs in
-      try runs.runOnce { simulation in
+    Check("2.3.asks", "Each increment asks for permission exactly once beforehand.") { check in
+      try check.runOnce { simulation in
         let run = await LimitedRun(of: makeState(), in: simulation, limit: 3, answers: [true])
-        try runs.expect(
+        try check.expect(
           run.askCounts == [1],
           run.askCounts == [0]
-            ? "There was room for one more, and it did not ask for permission."
-            : "One increment asked \(run.askCounts[0]) times.",
-          [Fact("it asked", "\(run.askCounts[0]) times")], reference: "once")
-        if run.returned != [true] || run.value != 1 {
-          throw runs.violation(
-            "There was room, the answer was yes, and the increment did not count.",
-            [Fact("it said", "\(run.returned[0]), value \(run.value)")], reference: "true, value 1")
-        }
+            ? "The counter was below its limit, but the increment didn't ask for permission."
+            : "One increment asked for permission more than once.",
+          expected: "asks once", actual: "asks \(run.askCounts[0]) times")
+        try check.expect(
+          "The counter was below its limit and permission was granted, but the increment failed.",
+          equal: ComparedValue("returns", expected: true, actual: run.returned[0]),
+          ComparedValue("value", expected: 1, actual: run.value))
       }
-      try forEachLimitedRun(runs) { run in
+      try forEachLimitedRun(check) { run in
         if let task = run.askCounts.firstIndex(where: { $0 > 1 }) {
-          throw runs.violation(
-            "\(run.answers.count) tasks incremented at once, and task \(task + 1) asked "
-              + "\(run.askCounts[task]) times.",
-            [Fact("each asked", list(run.askCounts))], reference: "once at the most")
+          throw check.violation(
+            "With \(run.answers.count) concurrent increments, task \(task + 1) asked for "
+              + "permission more than once.",
+            expected: "asks at most once", actual: "asks \(run.askCounts[task]) times")
         }
       }
     }
 
-    Check("2.3.refused", "Without permission nothing is counted.") { runs in
+    Check("2.3.refused", "The counter doesn't change if permission is denied.") { check in
       for before in [0, 1] {
-        try runs.runOnce { simulation in
+        try check.runOnce { simulation in
           let state = makeState()
           for _ in 0..<before {
             _ = await LimitedRun(of: state, in: simulation, limit: 3, answers: [true])
           }
           let run = await LimitedRun(of: state, in: simulation, limit: 3, answers: [false])
-          if run.value != before || run.returned != [false] {
-            throw runs.violation(
-              "The answer was no, and the increment counted all the same.",
-              [Fact("it said", "\(run.returned[0]), value \(run.value)")],
-              reference: "false, value \(before)")
-          }
+          try check.expect(
+            "Permission was denied, but the increment went ahead anyway.",
+            equal: ComparedValue("returns", expected: false, actual: run.returned[0]),
+            ComparedValue("value", expected: before, actual: run.value))
         }
       }
     }
 
-    Check("2.3.limit", "The limit holds when the counter rises, not when the question was asked.") {
-      runs in
-      @Sendable func judge(_ run: LimitedRun) throws {
+    Check("2.3.limit", "The limit applies at the moment of the increment, not when the task asks.")
+    {
+      check in
+      @Sendable func verify(_ run: LimitedRun) throws {
         if run.value > run.limit {
-          throw runs.violation(
-            "\(run.answers.count) tasks asked, and the counter rose past its limit, "
-              + "\(run.limit).",
-            [Fact("value", "\(run.value)")], reference: "\(run.limit) at the most")
+          throw check.violation(
+            "\(run.answers.count) concurrent tasks pushed the counter past its limit.",
+            expected: "value at most \(run.limit)", actual: "value \(run.value)")
         }
       }
-      try forEachLimitedRun(runs, judge)
-      try runs.runEverySchedule { simulation in
-        try judge(
+      try forEachLimitedRun(check, verify)
+      try check.runEverySchedule { simulation in
+        try verify(
           await LimitedRun(
             of: makeState(), in: simulation, limit: 2, answers: [true, true, true]))
       }
-      try runs.runOnce { simulation in
+      try check.runOnce { simulation in
         let state = makeState()
         for (limit, value) in [(2, 1), (2, 2), (1, 2), (3, 3)] {
           let run = await LimitedRun(of: state, in: simulation, limit: limit, answers: [true])
-          try runs.expect(
-            run.value == value,
-            "Four calls had the limits 2, 2, 1 and 3, one after another. Each has its own.",
-            [Fact("value after limit \(limit)", "\(run.value)")], reference: "\(value)")
+          try check.expect(
+            "In a sequence of calls with the limits 2, 2, 1, and 3, a call with limit \(limit) "
+              + "didn't use its own limit.",
+            equal: ComparedValue("value", expected: value, actual: run.value))
         }
       }
     }
 
-    Check("2.3.counts", "It says true exactly when it has counted.") { runs in
-      try forEachLimitedRun(runs) { run in
-        try runs.expect(
-          run.value == run.successCount,
-          "\(run.successCount) of \(run.answers.count) increments said true, "
-            + "and the value is \(run.value).",
-          [Fact("it said", run.returned.map { "\($0)" }.joined(separator: ", "))],
-          reference: "as often true as it counted")
+    Check("2.3.counts", "A call returns true if and only if it incremented the counter.") { check in
+      try forEachLimitedRun(check) { run in
+        try check.expect(
+          "\(run.successCount) of \(run.answers.count) calls returned true, but the counter "
+            + "ended at \(run.value).",
+          [Fact("returned", run.returned.map { "\($0)" }.joined(separator: ", "))],
+          equal: ComparedValue("value", expected: run.successCount, actual: run.value))
       }
     }
 
-    Check("2.3.room", "A task that has permission counts as long as there is room.") { runs in
-      try forEachLimitedRun(runs) { run in
-        let due = min(run.limit, run.permittedCount)
-        if run.value < due {
-          throw runs.violation(
-            "\(run.permittedCount) of \(run.answers.count) tasks may count, there is room for"
-              + " \(run.limit), and yet a task was turned away.",
-            [Fact("value", "\(run.value)")], reference: "\(due)")
+    Check("2.3.room", "A task with permission increments the counter if it's below the limit.") {
+      check in
+      try forEachLimitedRun(check) { run in
+        let expected = min(run.limit, run.permittedCount)
+        if run.value < expected {
+          throw check.violation(
+            "\(run.permittedCount) of \(run.answers.count) tasks had permission and the limit was "
+              + "\(run.limit), but a task was rejected unnecessarily.",
+            expected: "value \(expected)", actual: "value \(run.value)")
         }
       }
     }
 
-    Check("2.3.together", "No task waits for another task's answer.") { runs in
-      try runs.runOnce { simulation in
+    Check("2.3.together", "No task waits for another task's permission.") { check in
+      try check.runOnce { simulation in
         let run = await LimitedRun(
           of: makeState(), in: simulation, limit: 10, answers: Array(repeating: true, count: 10),
           asking: .seconds(1))
         if run.duration > .seconds(1) {
-          throw runs.violation(
-            "Ten tasks asked, each answer took 1 s, and they asked one after the other.",
-            [Fact("it took", ResultFormatter.describe(run.duration))], reference: "1 s")
+          throw check.violation(
+            "Ten concurrent tasks asked for permission one at a time, taking 1 s each.",
+            expected: "takes 1 s", actual: "takes \(ResultFormatter.describe(run.duration))")
         }
       }
-      try runs.runOnce { simulation in
+      try check.runOnce { simulation in
         let state = makeState()
-        let early = await withDiscardingTaskGroup { group in
+        let earlyValue = await withDiscardingTaskGroup { group in
           group.addTask {
             _ = await LimitedRun(
               of: state, in: simulation, limit: 3, answers: [true, true, true],
@@ -174,53 +170,53 @@ extension CounterChecks {
           await simulation.sleep(untilSecond: 2)
           return await state.value
         }
-        try runs.expect(
-          early == 2,
-          "Task 1 has its answer after 3 s, tasks 2 and 3 after 1 s. They waited for task 1.",
-          [Fact("value after 2 s", "\(early)")], reference: "2")
+        try check.expect(
+          "Tasks 2 and 3 get permission after 1 s, but they waited for task 1, which takes 3 s.",
+          equal: ComparedValue("value at 2 s:", expected: 2, actual: earlyValue))
       }
     }
 
-    // Kills: a count of its own calls, instead of `value`.
-    Check("2.3.one-counter", "Both functions raise the same counter, `value`.") { runs in
-      try runs.runOnce { simulation in
+    // Catches code that counts its own calls instead of using `value`.
+    Check("2.3.one-counter", "Both increment methods update the same counter, `value`.") { check in
+      try check.runOnce { simulation in
         let state = makeState()
-        var said: [String] = []
+        var results: [String] = []
         for limit in [nil, 2, nil, 3] {
           if let limit {
             let run = await LimitedRun(of: state, in: simulation, limit: limit, answers: [true])
-            said.append("\(run.returned[0])")
+            results.append("\(run.returned[0])")
           } else {
             let pause = SimulatedWait(simulation: simulation, task: 1)
-            said.append("\(await state.increment(pausing: pause))")
+            results.append("\(await state.increment(pausing: pause))")
           }
         }
         let value = await state.value
-        try runs.expect(
-          said == ["1", "true", "3", "false"] && value == 3,
-          "The increments of steps 2.2 and 2.3 were called in turn. The last one had the limit 3.",
-          [Fact("it said", said.joined(separator: ", ")), Fact("value", "\(value)")],
-          reference: "1, true, 3, false, and value 3")
+        try check.expect(
+          "Alternating calls to the two increment methods didn't share one counter.",
+          [Fact("calls", "pausing, up to 2, pausing, up to 3")],
+          equal: ComparedValue("returns", expected: ["1", "true", "3", "false"], actual: results) {
+            $0.joined(separator: ", ")
+          }, ComparedValue("value", expected: 3, actual: value))
       }
     }
   }
 
-  /// Runs `judge` for each number of tasks, limit and set of answers worth telling apart.
+  /// Calls `verify` for each interesting combination of tasks, limit, and answers.
   private static func forEachLimitedRun(
-    _ runs: CheckContext, _ judge: @escaping @Sendable (LimitedRun) throws -> Void
+    _ check: CheckContext, _ verify: @escaping @Sendable (LimitedRun) throws -> Void
   ) throws {
     let cases: [(limit: Int, answers: [Bool])] = [
       (1, [true, true]), (2, [true, true]), (1, [false, true]), (0, [true, true]),
     ]
     for (limit, answers) in cases {
-      try runs.runEverySchedule { simulation in
-        try judge(
+      try check.runEverySchedule { simulation in
+        try verify(
           await LimitedRun(of: makeState(), in: simulation, limit: limit, answers: answers))
       }
     }
-    try runs.runSeeds(50) { simulation in
+    try check.runSeeds(50) { simulation in
       let answers = (1...10).map { $0 % 3 != 0 }
-      try judge(await LimitedRun(of: makeState(), in: simulation, limit: 4, answers: answers))
+      try verify(await LimitedRun(of: makeState(), in: simulation, limit: 4, answers: answers))
     }
   }
 }

@@ -3,16 +3,15 @@ internal import Grading
 internal import Platform
 internal import Simulator
 
-/// A number behind a mutex that no thread waits for: it shows what real threads could do.
+/// A mutex that simulates thread interleavings on a single thread.
 ///
-/// Real threads cannot be steered, so they are played on one. Between two uses of the mutex another
-/// thread may run: there, another thread's whole call is put in.
+/// Real threads can't be scheduled deterministically. Instead, whenever thread 1 unlocks the mutex,
+/// a check can run another simulated thread's entire call.
 final class SimulatedMutex: Guarded {
-  /// Whether a body asked for the mutex that its own thread was holding.
+  /// Whether a thread tried to lock the mutex while already holding it.
   let wasReentered = Locked(false)
-  /// How often the mutex was used.
   let lockCount = Locked(0)
-  /// Runs whenever thread 1 has given the mutex back.
+  /// Called each time thread 1 unlocks the mutex.
   let onUnlock = Locked<@Sendable () -> Void>({})
   private let number = Locked(0)
   private let thread = Locked(1)
@@ -24,37 +23,37 @@ final class SimulatedMutex: Guarded {
     var after = before
     if isHeld.value {
       wasReentered.value = true
-      record("asks for the lock that it holds")
+      record("tries to lock again")
       return body(&after)
     }
     isHeld.value = true
     lockCount.value += 1
-    record("takes the lock")
+    record("locks")
     let result = body(&after)
-    record(after == before ? "reads \(before)" : "\(before) becomes \(after)")
+    record(after == before ? "reads \(before)" : "changes \(before) to \(after)")
     number.value = after
     isHeld.value = false
-    record("gives it back")
+    record("unlocks")
     if thread.value == 1 { onUnlock.value() }
     return result
   }
 
-  /// Runs `call` as the thread with this number.
+  /// Runs `call` as the given simulated thread.
   func run(asThread other: Int, _ call: () -> Int) -> Int {
     let before = thread.value
     thread.value = other
     defer { thread.value = before }
     record("calls nextTicket()")
     let ticket = call()
-    record("has ticket \(ticket)")
+    record("gets ticket \(ticket)")
     return ticket
   }
 
-  /// The finding, with what the threads did as its trace.
-  func attachingTrace(_ finding: RuleViolation) -> RuleViolation {
-    var finding = finding
-    finding.trace = trace.value
-    return finding
+  /// Returns the violation with the threads' events as its trace.
+  func attachingTrace(_ violation: RuleViolation) -> RuleViolation {
+    var violation = violation
+    violation.trace = trace.value
+    return violation
   }
 
   private func record(_ text: String) {

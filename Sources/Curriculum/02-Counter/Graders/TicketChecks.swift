@@ -4,93 +4,94 @@ internal import Platform
 internal import Raft
 internal import Simulator
 
-/// 2.5: numbers for real threads, which an actor does not keep apart.
+/// Step 2.5: a counter for real threads, which an actor can't protect.
 extension CounterChecks {
   @Checks static var ticketChecks: [Check] {
-    Checks.defaults(calling: "nextTicket()", section: "chapter 2, Tickets for threads")
+    Checks.defaults(calling: "nextTicket()", section: "chapter 2, A thread-safe counter")
 
-    Check("2.5.nested", "A thread never asks for a mutex that it holds: it would wait for itself.")
-    { runs in
-      try runs.runOnce { _ in
-        let record = SimulatedMutex()
-        _ = takeTickets(1, [makeState(tickets: record)], record)
-        if record.wasReentered.value {
-          throw record.attachingTrace(
-            runs.violation(
-              "withLock was called inside of withLock. A real thread stops there for ever."))
+    Check("2.5.nested", "A thread never locks a mutex that it already holds.") { check in
+      try check.runOnce { _ in
+        let mutex = SimulatedMutex()
+        _ = takeTickets(1, [makeState(tickets: mutex)], mutex)
+        if mutex.wasReentered.value {
+          throw mutex.attachingTrace(
+            check.violation(
+              "withLock was called inside withLock, which would deadlock a real thread.",
+              expected: "locks once at a time", actual: "locks while holding the lock"))
         }
       }
     }
 
-    Check("2.5.consecutive", "The first ticket is 1, and each next one is one more.") { runs in
-      try runs.runOnce { _ in
-        let record = SimulatedMutex()
-        let tickets = takeTickets(3, [makeState(tickets: record)], record)
+    Check("2.5.consecutive", "Tickets start at 1 and increase by one.") { check in
+      try check.runOnce { _ in
+        let mutex = SimulatedMutex()
+        let tickets = takeTickets(3, [makeState(tickets: mutex)], mutex)
         if tickets != [1, 2, 3] {
-          throw record.attachingTrace(
-            runs.violation(
-              "Three threads drew a ticket, one after the other, and got the wrong numbers.",
-              [Fact("it said", list(tickets))], reference: "1, 2, 3"))
+          throw mutex.attachingTrace(
+            check.violation(
+              "Three threads took a ticket in sequence, but got the wrong numbers.",
+              expected: "tickets 1, 2, 3", actual: "tickets \(list(tickets))"))
         }
       }
     }
 
-    Check("2.5.overtaken", "Whatever belongs together happens in one use of the mutex.") { runs in
-      try runs.runOnce { _ in
-        let quiet = SimulatedMutex()
-        _ = takeTickets(1, [makeState(tickets: quiet)], quiet)
-        for (gap, times) in (0..<quiet.lockCount.value).flatMap({ [($0, 1), ($0, 9)] }) {
-          let record = SimulatedMutex()
-          let state = makeState(id: 1, peers: [2], tickets: record)
-          // The second call is made on another server: on the same one it could wait for a lock of
-          // the learner's own that the first call still holds.
-          let other = makeState(id: 2, peers: [1], tickets: record)
-          // Thread 2 comes in once the mutex has been used more than `gap` times, and again after
-          // each further use, up to `times`.
+    Check("2.5.overtaken", "The read and the increment happen in one critical section.") { check in
+      try check.runOnce { _ in
+        let uncontended = SimulatedMutex()
+        _ = takeTickets(1, [makeState(tickets: uncontended)], uncontended)
+        for (gap, times) in (0..<uncontended.lockCount.value).flatMap({ [($0, 1), ($0, 9)] }) {
+          let mutex = SimulatedMutex()
+          let state = makeState(id: 1, peers: [2], tickets: mutex)
+          // Thread 2 uses another server, because on the same one it could block on a private lock
+          // that thread 1 still holds.
+          let other = makeState(id: 2, peers: [1], tickets: mutex)
+          // Thread 2 runs once the mutex has been locked more than `gap` times, and again after
+          // each later unlock, up to `times` times.
           let second = Locked<[Int]>([])
-          record.onUnlock.value = {
-            guard record.lockCount.value > gap, second.value.count < times else { return }
-            second.value.append(record.run(asThread: 2) { other.nextTicket() })
+          mutex.onUnlock.value = {
+            guard mutex.lockCount.value > gap, second.value.count < times else { return }
+            second.value.append(mutex.run(asThread: 2) { other.nextTicket() })
           }
-          let first = record.run(asThread: 1) { state.nextTicket() }
+          let first = mutex.run(asThread: 1) { state.nextTicket() }
           let tickets = [first] + second.value
           if tickets.sorted() != Array(1...tickets.count) {
-            throw record.attachingTrace(
-              runs.violation(
-                "Thread 2 came in between, and "
+            throw mutex.attachingTrace(
+              check.violation(
+                "Thread 2 ran in the middle of thread 1's call, and "
                   + (first == second.value.first
-                    ? "both threads have ticket \(first)."
-                    : "the tickets are \(list(tickets.sorted()))."),
-                [Fact("it said", list(tickets))], reference: "1 and 2, one to each"))
+                    ? "both threads got ticket \(first)." : "the tickets came out wrong."),
+                expected: "tickets \(list(Array(1...tickets.count))) in any order",
+                actual: "tickets \(list(tickets))"))
           }
         }
       }
     }
 
-    Check("2.5.shared", "Every ticket comes from the number that was handed in.") { runs in
-      try runs.runOnce { _ in
-        let record = SimulatedMutex()
+    Check("2.5.shared", "Every ticket comes from the injected `tickets` counter.") { check in
+      try check.runOnce { _ in
+        let mutex = SimulatedMutex()
         let states = [
-          makeState(id: 1, peers: [2], tickets: record),
-          makeState(id: 2, peers: [1], tickets: record),
+          makeState(id: 1, peers: [2], tickets: mutex),
+          makeState(id: 2, peers: [1], tickets: mutex),
         ]
-        let tickets = takeTickets(4, states, record)
+        let tickets = takeTickets(4, states, mutex)
         if tickets != [1, 2, 3, 4] {
-          throw record.attachingTrace(
-            runs.violation(
-              "Two servers share one number and drew tickets in turn. The numbers are wrong.",
-              [Fact("it said", list(tickets))], reference: "1, 2, 3, 4"))
+          throw mutex.attachingTrace(
+            check.violation(
+              "Two servers that share a counter took turns issuing tickets, but got the wrong "
+                + "numbers.",
+              expected: "tickets 1, 2, 3, 4", actual: "tickets \(list(tickets))"))
         }
       }
     }
   }
 
-  /// Tickets drawn by one thread after the other, from `states` in turn.
-  private static func takeTickets(_ count: Int, _ states: [State], _ record: SimulatedMutex)
+  /// Takes `count` tickets, each on a new thread, cycling through `states`.
+  private static func takeTickets(_ count: Int, _ states: [State], _ mutex: SimulatedMutex)
     -> [Int]
   {
     (0..<count).map { index in
-      record.run(asThread: index + 1) { states[index % states.count].nextTicket() }
+      mutex.run(asThread: index + 1) { states[index % states.count].nextTicket() }
     }
   }
 }

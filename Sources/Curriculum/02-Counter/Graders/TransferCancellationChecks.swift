@@ -3,97 +3,97 @@ internal import Grading
 internal import Platform
 internal import Simulator
 
-/// 2.6, continued: a task that is cancelled while it moves an amount.
+/// Step 2.6, continued: cancelling a task during a transfer.
 extension CounterChecks {
   static var transferCancellationCheck: Check {
     Check(
       "2.6.cancelled",
-      "Cancelled while it waits for a lock, it throws and gives the other one back.",
-      section: "chapter 2, A transfer", calling: transferCall
-    ) { runs in
+      "A transfer that's cancelled while waiting for a lock throws and releases the other lock.",
+      section: "chapter 2, Lock ordering", calling: transferCall
+    ) { check in
       for (source, target) in [(1, 2), (2, 1), (1, 1)] {
         for busy in Set([source, target]).sorted() {
-          try runs.runOnce { simulation in
-            let order = TransferRequest(4, from: source, to: target)
-            try await checkCancelledTransfer(order, waitingFor: busy, simulation, runs)
+          try check.runOnce { simulation in
+            let request = TransferRequest(4, from: source, to: target)
+            try await checkCancelledTransfer(request, waitingFor: busy, simulation, check)
           }
         }
       }
-      try runs.runOnce { try await checkConcurrentTransferSucceeds($0, runs) }
-      // Reading and writing take 2 s each, and it is cancelled in the middle of every one.
+      try check.runOnce { try await checkConcurrentTransferSucceeds($0, check) }
+      // Each read and write takes 2 s. Cancel the task in the middle of each one.
       for second in [1, 3, 5, 7] {
-        try runs.runOnce { simulation in
+        try check.runOnce { simulation in
           let ledger = Ledger(simulation, balances: [1: 10, 2: 0], accessTime: .seconds(2))
-          let ends = Locked<[TransferResult]>([])
+          let results = Locked<[TransferResult]>([])
           await simulation.cancel(atSecond: second, onCancel: { ledger.record(1, "is cancelled") })
           {
-            ends.value = await runTransfers([TransferRequest(4, from: 1, to: 2)], in: ledger)
+            results.value = await runTransfers([TransferRequest(4, from: 1, to: 2)], in: ledger)
           }
-          let isDone = ends.value == [.returned(true)]
-          if ledger.balances != (isDone ? [1: 6, 2: 4] : [1: 10, 2: 0]) {
-            throw runs.violation(
-              "Task 1 was cancelled while it moved 4 from 10 in one account to the other.",
-              facts(ledger, ends.value),
-              reference: "true, balances 6, 4; or an error, balances 10, 0")
-          }
+          let isDone = results.value == [.returned(true)]
+          try check.expect(
+            "Task 1 was cancelled while transferring 4, and the balances don't match its result.",
+            [Fact("result", describe(results.value))],
+            equal: balances(of: ledger, expected: isDone ? [1: 6, 2: 4] : [1: 10, 2: 0]))
         }
       }
     }
   }
 
-  /// Task 1 waits for account 2 and is cancelled. So account 1 has 10 all the time, and task 2 can
-  /// have 6 of them.
+  /// Checks that a transfer that's later cancelled doesn't make a concurrent one fail.
+  ///
+  /// Task 1 never gets account 2's lock, so account 1 keeps its 10 and task 2 can take 6.
   private static func checkConcurrentTransferSucceeds(
-    _ simulation: Simulation, _ runs: CheckContext
+    _ simulation: Simulation, _ check: CheckContext
   ) async throws {
     let ledger = Ledger(simulation, balances: [1: 10, 2: 0, 3: 0])
     let state = makeState()
-    let ends = TaskResults<TransferResult>()
+    let results = TaskResults<TransferResult>()
     await simulation.runScheduled([
       ledger.hold(2, by: 3),
       ScheduledTask(1) {
         await simulation.cancel(atSecond: 3, onCancel: { ledger.record(1, "is cancelled") }) {
           await runTransfer(
-            TransferRequest(6, from: 1, to: 2), task: 1, on: state, in: ledger, ends)
+            TransferRequest(6, from: 1, to: 2), task: 1, on: state, in: ledger, results)
         }
       },
       ScheduledTask(2) {
-        await runTransfer(TransferRequest(6, from: 1, to: 3), task: 2, on: state, in: ledger, ends)
+        await runTransfer(
+          TransferRequest(6, from: 1, to: 3), task: 2, on: state, in: ledger, results)
       },
     ])
-    if ends[2] != .returned(true) || ledger.balances != [1: 4, 2: 0, 3: 6] {
-      throw runs.violation(
-        "Task 1 wanted 6 from an account with 10, and was cancelled while it waited for the other "
-          + "account. Task 2 wanted 6 as well, and there was enough for it.",
-        facts(ledger, ends.inOrder), reference: "task 2: true, balances 4, 0, 6")
-    }
+    try check.expect(
+      "Tasks 1 and 2 each tried to transfer 6 out of 10. Task 1 was cancelled while waiting for "
+        + "its second lock, so task 2 should have succeeded.",
+      equal: ComparedValue("task 2", expected: .returned(true), actual: results[2]) {
+        $0?.description ?? "never finishes"
+      }, balances(of: ledger, expected: [1: 4, 2: 0, 3: 6]))
   }
 
   private static func checkCancelledTransfer(
-    _ order: TransferRequest, waitingFor busy: Int, _ simulation: Simulation, _ runs: CheckContext
+    _ request: TransferRequest, waitingFor busy: Int, _ simulation: Simulation,
+    _ check: CheckContext
   ) async throws {
-    let before = [order.target: 0].merging([order.source: 10]) { $1 }
+    let before = [request.target: 0].merging([request.source: 10]) { $1 }
     let ledger = Ledger(simulation, balances: before)
     let state = makeState()
-    let ends = TaskResults<TransferResult>()
+    let results = TaskResults<TransferResult>()
     await simulation.runScheduled([
       ledger.hold(busy, by: 2),
       ScheduledTask(1) {
         await simulation.cancel(atSecond: 2, onCancel: { ledger.record(1, "is cancelled") }) {
-          await runTransfer(order, task: 1, on: state, in: ledger, ends)
+          await runTransfer(request, task: 1, on: state, in: ledger, results)
         }
       },
     ])
-    try ledger.expectNoMisuse(runs)
-    try ledger.expectNoLocksHeld(
-      runs, "Task 1 was cancelled while it waited for account \(busy), and a lock is still held.")
-    guard case .threw = ends[1], ledger.balances == before else {
-      throw runs.violation(
-        "Task 1 was cancelled while it waited for account \(busy), and did not just throw.",
-        [
-          Fact("balances", describe(ledger.balances)),
-          Fact("it said", ends[1]?.description ?? "nothing"),
-        ], reference: "throws CancellationError, balances \(describe(before))")
+    try ledger.expectNoMisuse(check)
+    let context = "Task 1 was cancelled while waiting for account \(busy)"
+    try ledger.expectNoLocksHeld(check, "\(context), but a lock is still held.")
+    guard case .threw = results[1] else {
+      throw check.violation(
+        "\(context), but the transfer didn't throw.", expected: "throws CancellationError()",
+        actual: results[1]?.description ?? "never finishes")
     }
+    try check.expect(
+      "\(context), but the balances changed.", equal: balances(of: ledger, expected: before))
   }
 }

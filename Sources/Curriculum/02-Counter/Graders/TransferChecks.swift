@@ -2,7 +2,7 @@ internal import Contracts
 internal import Grading
 internal import Simulator
 
-/// One transfer that a task is to make.
+/// A transfer for one task to perform.
 struct TransferRequest: Sendable {
   let amount: Int
   let source: Int
@@ -15,122 +15,121 @@ struct TransferRequest: Sendable {
   }
 }
 
-/// What a transfer came to.
 enum TransferResult: Hashable, Sendable, CustomStringConvertible {
   case returned(Bool)
   case threw(String)
 
   var description: String {
     switch self {
-    case .returned(let answer): "\(answer)"
-    case .threw(let error): "threw \(error)"
+    case .returned(let result): "returns \(result)"
+    case .threw(let error): "throws \(error)"
     }
   }
 }
 
-/// 2.6: two locks, and no ring of tasks that wait for each other.
+/// Step 2.6: acquiring two locks without deadlock.
 extension CounterChecks {
   @Checks static var transferChecks: [Check] {
-    Checks.defaults(calling: transferCall, section: "chapter 2, A transfer")
+    Checks.defaults(calling: transferCall, section: "chapter 2, Lock ordering")
 
-    Check("2.6.moves", "The amount leaves one account and arrives in the other.") { runs in
+    Check("2.6.moves", "A transfer debits the source and credits the target.") { check in
       try checkSingleTransfer(
-        runs, 4, returns: true, leaving: [1: 6, 2: 4],
-        "4 were to go from 10 in one account to the other.")
+        check, 4, returns: true, leaving: [1: 6, 2: 4],
+        "A transfer of 4 from an account with 10 gave the wrong result.")
       try checkSingleTransfer(
-        runs, 10, returns: true, leaving: [1: 0, 2: 10], "All 10 were to go; that is not too much.")
+        check, 10, returns: true, leaving: [1: 0, 2: 10],
+        "A transfer of the full balance of 10 gave the wrong result.")
     }
 
-    Check("2.6.too-little", "If there is too little, it returns false and nothing changes.") {
-      runs in
+    Check("2.6.too-little", "If the balance is too low, it returns false and changes nothing.") {
+      check in
       try checkSingleTransfer(
-        runs, 11, returns: false, leaving: [1: 10, 2: 0], "11 were to go, and there were only 10.")
+        check, 11, returns: false, leaving: [1: 10, 2: 0],
+        "A transfer of 11 from an account with only 10 gave the wrong result.")
     }
 
-    Check("2.6.holds", "An account is read and written only by the task that holds its lock.") {
-      runs in
+    Check("2.6.holds", "Only the task that holds an account's lock reads or writes it.") {
+      check in
       for amount in [4, 11] {
-        try runs.runOnce { simulation in
+        try check.runOnce { simulation in
           let ledger = Ledger(simulation, balances: [1: 10, 2: 0])
           await runTransfers([TransferRequest(amount, from: 1, to: 2)], in: ledger)
-          try ledger.expectNoMisuse(runs)
+          try ledger.expectNoMisuse(check)
         }
       }
     }
 
-    Check("2.6.lets-go", "Whatever the outcome, both locks are given back.") { runs in
-      // In both directions: code that always locks the source first takes the locks in two orders.
+    Check("2.6.lets-go", "Both locks are released, whatever the outcome.") { check in
+      // Try both directions, because the code may take a different path for each lock order.
       for (source, target) in [(1, 2), (2, 1)] {
-        for (amount, outcome) in [(4, "4 of 10 were moved"), (11, "11 were too much to move")] {
-          try runs.runOnce { simulation in
+        for amount in [4, 11] {
+          try check.runOnce { simulation in
             let ledger = Ledger(simulation, balances: [source: 10, target: 0])
             await runTransfers([TransferRequest(amount, from: source, to: target)], in: ledger)
-            try ledger.expectNoLocksHeld(runs, "\(outcome), and afterwards a lock was still held.")
+            try ledger.expectNoLocksHeld(
+              check, "A lock was still held after a transfer of \(amount) from an account with 10.")
           }
         }
       }
     }
 
-    Check("2.6.order", "Tasks that need several locks all take them in the same order.") { runs in
+    Check("2.6.order", "Tasks that need several locks all acquire them in the same order.") {
+      check in
       let opposite = [TransferRequest(3, from: 1, to: 3), TransferRequest(5, from: 3, to: 1)]
-      let ring = [
+      let cycle = [
         TransferRequest(3, from: 1, to: 2), TransferRequest(4, from: 2, to: 3),
         TransferRequest(5, from: 3, to: 1),
       ]
-      for (orders, end) in [(opposite, [1: 12, 3: 8]), (ring, [1: 12, 2: 9, 3: 9])] {
-        try runs.runEverySchedule { simulation in
-          let ledger = Ledger(simulation, balances: end.mapValues { _ in 10 })
-          let ends = await runTransfers(orders, in: ledger)
-          try runs.expect(
-            ledger.deadlock.isEmpty,
-            "Deadlock: \(orders.count) tasks wait for each other, and none can go on.",
-            ledger.deadlock)
-          try ledger.expectNoMisuse(runs)
-          if ends.contains(where: { $0 != .returned(true) }) || ledger.balances != end {
-            throw runs.violation(
-              "\(orders.count) transfers ran at once. Each account had enough. The end is wrong.",
-              facts(ledger, ends), reference: "true each time, balances \(describe(end))")
-          }
+      for (requests, finalBalances) in [(opposite, [1: 12, 3: 8]), (cycle, [1: 12, 2: 9, 3: 9])] {
+        try check.runEverySchedule { simulation in
+          let ledger = Ledger(simulation, balances: finalBalances.mapValues { _ in 10 })
+          let results = await runTransfers(requests, in: ledger)
+          try ledger.expectNoDeadlock(
+            check, "Deadlock: \(requests.count) tasks are waiting for each other's locks.")
+          try ledger.expectNoMisuse(check)
+          try expectOutcome(
+            results, requests.map { _ in .returned(true) }, in: ledger, balances: finalBalances,
+            check,
+            "\(requests.count) concurrent transfers all had enough funds, but the result is wrong.")
         }
       }
     }
 
     Check(
-      "2.6.same-account", "From an account to itself: one lock, taken once, and nothing moves.",
+      "2.6.same-account", "A transfer to the same account locks it once and moves nothing.",
       calling: "transfer(amount, from: source, to: source)"
-    ) { runs in
-      for (amount, answer) in [(4, true), (10, true), (11, false)] {
-        try runs.runOnce { simulation in
+    ) { check in
+      for (amount, succeeds) in [(4, true), (10, true), (11, false)] {
+        try check.runOnce { simulation in
           let ledger = Ledger(simulation, balances: [1: 10])
-          let ends = await runTransfers([TransferRequest(amount, from: 1, to: 1)], in: ledger)
-          try runs.expect(
-            ledger.deadlock.isEmpty,
-            "The task waits for a lock that it holds itself: for ever.", ledger.deadlock)
-          try ledger.expectNoMisuse(runs)
-          try ledger.expectNoLocksHeld(runs, "Afterwards the lock was still held.")
-          if ends != [.returned(answer)] || ledger.balances != [1: 10] {
-            throw runs.violation(
-              "\(amount) were to go from an account with 10 to itself, and the end is wrong.",
-              facts(ledger, ends, label: "balance"), reference: "\(answer), balance 10")
-          }
+          let results = await runTransfers([TransferRequest(amount, from: 1, to: 1)], in: ledger)
+          try ledger.expectNoDeadlock(
+            check, "Deadlock: the task is waiting for a lock that it already holds.")
+          try ledger.expectNoMisuse(check)
+          try ledger.expectNoLocksHeld(check, "The lock was still held after the transfer.")
+          try expectOutcome(
+            results, [.returned(succeeds)], in: ledger, balances: [1: 10], check,
+            "A transfer of \(amount) from an account with 10 to itself gave the wrong result.")
         }
       }
     }
 
     Check(
-      "2.6.enough", "Looking whether there is enough and moving it happen under the same locks."
-    ) { runs in
-      try runs.runEverySchedule { simulation in
+      "2.6.enough", "The balance check and the transfer happen under the same locks."
+    ) { check in
+      try check.runEverySchedule { simulation in
         let ledger = Ledger(simulation, balances: [1: 10, 2: 0, 3: 0])
-        let ends = await runTransfers(
+        let results = await runTransfers(
           [TransferRequest(6, from: 1, to: 2), TransferRequest(6, from: 1, to: 3)], in: ledger)
-        try ledger.expectNoMisuse(runs)
-        let done = ends.map { $0 == .returned(true) ? 6 : 0 }
-        if done.reduce(0, +) != 6 || ledger.balances != [1: 4, 2: done[0], 3: done[1]] {
-          throw runs.violation(
-            "Two tasks at once wanted 6 each from an account with 10, and the result is wrong.",
-            facts(ledger, ends), reference: "true for one of them, false for the other, 4 left")
-        }
+        try ledger.expectNoMisuse(check)
+        let moved = results.map { $0 == .returned(true) ? 6 : 0 }
+        let summary = "Two concurrent transfers of 6 from an account with 10 gave the wrong result."
+        try check.expect(
+          moved.reduce(0, +) == 6, summary, [Fact("balances", describe(ledger.balances))],
+          expected: "exactly one returns true", actual: describe(results))
+        try check.expect(
+          summary, [Fact("results", describe(results))],
+          equal: balances(of: ledger, expected: [1: 4, 2: moved[0], 3: moved[1]]))
       }
     }
 
@@ -139,59 +138,69 @@ extension CounterChecks {
 
   static var transferCall: String { "transfer(amount, from: source, to: target)" }
 
-  /// Carries out one order for each task, all at once, and returns what each came to.
+  /// Runs each transfer in its own task, concurrently, and returns the results in order.
   @discardableResult
-  static func runTransfers(_ orders: [TransferRequest], in ledger: Ledger) async -> [TransferResult]
+  static func runTransfers(_ requests: [TransferRequest], in ledger: Ledger) async
+    -> [TransferResult]
   {
     let state = makeState()
-    let ends = TaskResults<TransferResult>()
-    await runConcurrently(orders.count) { number in
-      { await runTransfer(orders[number - 1], task: number, on: state, in: ledger, ends) }
+    let results = TaskResults<TransferResult>()
+    await runConcurrently(requests.count) { number in
+      { await runTransfer(requests[number - 1], task: number, on: state, in: ledger, results) }
     }
-    return ends.inOrder
+    return results.inOrder
   }
 
   static func runTransfer(
-    _ order: TransferRequest, task: Int, on state: State, in ledger: Ledger,
-    _ ends: TaskResults<TransferResult>
+    _ request: TransferRequest, task: Int, on state: State, in ledger: Ledger,
+    _ results: TaskResults<TransferResult>
   ) async {
-    ledger.record(task, "\(order.amount) from \(order.source) to \(order.target)")
+    ledger.record(task, "moves \(request.amount) from \(request.source) to \(request.target)")
     do {
-      let answer = try await state.transfer(
-        order.amount, from: ledger.account(order.source, for: task),
-        to: ledger.account(order.target, for: task))
-      ledger.record(task, "returns \(answer)")
-      ends[task] = .returned(answer)
+      let succeeds = try await state.transfer(
+        request.amount, from: ledger.account(request.source, for: task),
+        to: ledger.account(request.target, for: task))
+      ledger.record(task, "returns \(succeeds)")
+      results[task] = .returned(succeeds)
     } catch {
       ledger.record(task, "throws \(error)")
-      ends[task] = .threw("\(error)")
+      results[task] = .threw("\(error)")
     }
   }
 
-  /// A transfer from an account with 10 to one with 0, and what must come of it.
+  /// Checks one transfer from an account with 10 to an empty account.
   private static func checkSingleTransfer(
-    _ runs: CheckContext, _ amount: Int, returns answer: Bool, leaving balances: [Int: Int],
-    _ happened: String
+    _ check: CheckContext, _ amount: Int, returns succeeds: Bool, leaving balances: [Int: Int],
+    _ summary: String
   ) throws {
-    try runs.runOnce { simulation in
+    try check.runOnce { simulation in
       let ledger = Ledger(simulation, balances: [1: 10, 2: 0])
-      let ends = await runTransfers([TransferRequest(amount, from: 1, to: 2)], in: ledger)
-      if ends != [.returned(answer)] || ledger.balances != balances {
-        throw runs.violation(
-          happened, facts(ledger, ends), reference: "\(answer), balances \(describe(balances))")
-      }
+      let results = await runTransfers([TransferRequest(amount, from: 1, to: 2)], in: ledger)
+      try expectOutcome(
+        results, [.returned(succeeds)], in: ledger, balances: balances, check, summary)
     }
+  }
+
+  private static func expectOutcome(
+    _ results: [TransferResult], _ expected: [TransferResult], in ledger: Ledger,
+    balances expectedBalances: [Int: Int], _ check: CheckContext,
+    _ summary: @autoclosure () -> String
+  ) throws {
+    try check.expect(
+      summary(),
+      equal: ComparedValue("transfer", expected: expected, actual: results, describe: describe),
+      balances(of: ledger, expected: expectedBalances))
+  }
+
+  static func balances(of ledger: Ledger, expected: [Int: Int]) -> ComparedValue {
+    ComparedValue("balances", expected: expected, actual: ledger.balances, describe: describe)
   }
 
   static func describe(_ balances: [Int: Int]) -> String {
     list(balances.sorted { $0.key < $1.key }.map(\.value))
   }
 
-  /// What the accounts have, and what the transfers came to.
-  static func facts(_ ledger: Ledger, _ ends: [TransferResult], label: String = "balances")
-    -> [Fact]
-  {
-    let said = ends.map(\.description).joined(separator: ", ")
-    return [Fact(label, describe(ledger.balances)), Fact("it said", said)]
+  static func describe(_ results: [TransferResult]) -> String {
+    results.map(\.description).joined(separator: ", ")
   }
 }

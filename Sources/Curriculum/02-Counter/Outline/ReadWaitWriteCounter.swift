@@ -2,15 +2,15 @@ package import Contracts
 internal import Grading
 package import Simulator
 
-/// The counter of the workshop's slides: it reads, waits and writes. It is an actor, and still
-/// loses counts.
+/// The racy counter from the workshop slides. It reads, waits, and writes, so it loses updates even
+/// though it's an actor.
 package actor ReadWaitWriteCounter {
   private(set) var value = 0
   private let simulation: Simulation
 
   init(_ simulation: Simulation) { self.simulation = simulation }
 
-  /// Increments with a wait in the middle, during which others are served.
+  /// Increments the counter, suspending between the read and the write.
   func increment(task number: Int, waiting wait: @Sendable () async -> Void) async {
     let read = value
     simulation.record("task \(number)", "reads \(read)")
@@ -19,9 +19,9 @@ package actor ReadWaitWriteCounter {
     simulation.record("task \(number)", "writes \(read + 1)")
   }
 
-  /// What the counter ends with when its tasks read and write in this order, and how it came about.
+  /// Runs the reads and writes in the given order, and returns the final value and the trace.
   ///
-  /// The first event happens at 1 s, the second at 2 s: each waits for its own second.
+  /// The order is enforced by running the first event at 1 s, the second at 2 s, and so on.
   package static func replay(_ order: [CounterEvent]) throws -> (value: Int, trace: [TaskEvent]) {
     let simulation = Simulation(schedule: .inOrder, limits: .grading)
     let value = try simulation.run { simulation in
@@ -44,7 +44,7 @@ package actor ReadWaitWriteCounter {
     return (value, simulation.trace)
   }
 
-  /// Every order in which `tasks` tasks can read and then write.
+  /// Returns every interleaving of `tasks` tasks that each read and then write.
   package static func interleavings(tasks: Int) -> [[CounterEvent]] {
     guard tasks > 0 else { return [[]] }
     var orders: [[CounterEvent]] = []

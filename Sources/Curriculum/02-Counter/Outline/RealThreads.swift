@@ -3,55 +3,55 @@ internal import Grading
 internal import Platform
 internal import Synchronization
 
-/// Real threads on real cores. Shown and not graded: no two runs are the same.
+/// A demonstration of lost updates on real threads. It isn't graded, because every run differs.
 public enum RealThreads {
   private static let threadCount = 4
   private static let incrementsPerThread = 1_000_000
 
-  /// What four threads make of a counter without protection, and of one behind a mutex.
+  /// Returns the results of four threads incrementing a counter, without and with a mutex.
   ///
-  /// The first loads and stores atomically, so that losing is all it does: without atomics, two
-  /// threads at one variable have no meaning at all in Swift.
+  /// The unlocked counter uses atomic loads and stores, so lost updates are its only problem. A
+  /// plain variable would be a data race, which is undefined behavior in Swift.
   public static func lines() -> [String] {
-    let loose = Atomic(0)
-    let looseEnd = run {
-      loose.store(loose.load(ordering: .relaxed) + 1, ordering: .relaxed)
+    let unlocked = Atomic(0)
+    let unlockedTotal = run {
+      unlocked.store(unlocked.load(ordering: .relaxed) + 1, ordering: .relaxed)
     } reading: {
-      loose.load(ordering: .relaxed)
+      unlocked.load(ordering: .relaxed)
     }
-    let guarded = Mutex(0)
-    let guardedEnd = run {
-      guarded.withLock { $0 += 1 }
+    let locked = Mutex(0)
+    let lockedTotal = run {
+      locked.withLock { $0 += 1 }
     } reading: {
-      guarded.withLock { $0 }
+      locked.withLock { $0 }
     }
-    let due = threadCount * incrementsPerThread
+    let expected = threadCount * incrementsPerThread
     return [
-      "\(threadCount) real threads add one to a counter, \(grouped(incrementsPerThread)) times each.",
+      "\(threadCount) real threads each increment a counter \(grouped(incrementsPerThread)) times.",
       "",
-      line("load, then store", looseEnd, due),
-      line("Mutex.withLock", guardedEnd, due),
+      line("load, then store", unlockedTotal, expected),
+      line("Mutex.withLock", lockedTotal, expected),
       "",
-      looseEnd == due
-        ? "Nothing was lost this time. That proves nothing: run it again."
-        : "The threads took turns by chance, so the next run loses another number.",
-      "The simulator chooses: swift run workbook explore 2 --seed 7",
+      unlockedTotal == expected
+        ? "No updates were lost this time, but that doesn't prove anything. Run it again."
+        : "The threads interleave unpredictably, so the next run will lose a different number.",
+      "For a reproducible schedule, use the simulator: swift run workbook explore 2 --seed 7",
     ]
   }
 
-  private static func line(_ name: String, _ end: Int, _ due: Int) -> String {
+  private static func line(_ name: String, _ total: Int, _ expected: Int) -> String {
     let name = name.padded(to: 18)
-    let lost = due - end
-    return "  \(name) \(grouped(end)) of \(grouped(due)), "
+    let lost = expected - total
+    return "  \(name) \(grouped(total)) of \(grouped(expected)), "
       + (lost == 0 ? "none lost" : "\(grouped(lost)) lost")
   }
 
-  /// Calls `increment` as often as said on each thread, waits for all, and reads the end.
+  /// Calls `increment` repeatedly on each thread, waits for them all, and returns the final value.
   ///
-  /// No thread begins before all are running. Else the first is done before the last is there, and
-  /// nothing is lost.
+  /// The threads wait for each other before they start. Otherwise, the first could finish before
+  /// the last begins, and no updates would be lost.
   private static func run(
-    _ increment: @escaping @Sendable () -> Void, reading end: () -> Int
+    _ increment: @escaping @Sendable () -> Void, reading finalValue: () -> Int
   ) -> Int {
     let running = DispatchGroup()
     let arrived = Atomic(0)
@@ -65,10 +65,10 @@ public enum RealThreads {
       }.start()
     }
     running.wait()
-    return end()
+    return finalValue()
   }
 
-  /// A number with its thousands apart: "400,000".
+  /// Formats a number with thousands separators, as in "400,000".
   private static func grouped(_ number: Int) -> String {
     var digits = Array(String(number))
     for index in stride(from: digits.count - 3, to: 0, by: -3) { digits.insert(",", at: index) }
