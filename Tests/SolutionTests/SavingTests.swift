@@ -4,12 +4,11 @@ import Testing
 
 @testable import Solution09
 
-/// What a server of chapter 9 knows while its disk is busy.
+/// The state of a chapter 9 server while its disk is busy.
 @Suite(.concurrent) struct SavingTests {
-  /// Two logs are compared at once if one is a beginning of the other, and else entry by entry. A
-  /// leader compares its log with what the disk has at every command: entry by entry, this took so
-  /// long that its heartbeats came too late.
-  @Test func `while a snapshot is saved, the disk has a beginning of the log`() async throws {
+  /// Comparing two logs is fast if one is a prefix of the other, and linear otherwise. A leader
+  /// compares its log with the saved one on every command, so the slow path would delay heartbeats.
+  @Test func `the saved log remains a prefix of the log while a snapshot is saved`() async throws {
     let folder = ObservedFolder()
     let server = makeServer(State.self, folder)
     await folder.observe { file in
@@ -29,9 +28,9 @@ import Testing
     #expect(saved.baseIndex == 6 && saved.lastIndex == 8)
   }
 
-  @Test func `a leader from before the snapshot's term puts nothing behind it`() async {
+  @Test func `a leader older than the snapshot's term can't append after it`() async {
     let server = makeServer(State.self, ObservedFolder())
-    // The power failed when the disk had a leader's snapshot, and not yet its term.
+    // The power failed after a leader's snapshot was saved, but before its term was.
     await server.visit { ($0.currentTerm, $0.log) = (2, Log([], after: 3, of: 5)) }
     let entries = Array(repeating: LogEntry(term: 2, command: "no-op"), count: 4)
     let reply = await server.deliver(
@@ -40,7 +39,7 @@ import Testing
     #expect(await server.log.isEmpty)
   }
 
-  /// Made through the protocol, as hosts do it.
+  /// Creates a server through the protocol, as hosts do.
   private func makeServer<Server: RaftServer>(_: Server.Type, _ folder: any DataFolder) -> Server {
     Server(
       ServerSetup(
@@ -49,14 +48,14 @@ import Testing
   }
 }
 
-/// A folder that keeps nothing. Before something is written, a test may look at the server.
+/// A folder that stores nothing, and lets a test inspect the server before each write.
 private actor ObservedFolder: DataFolder {
   typealias Observer = @Sendable (_ file: String) async -> (log: Log, saved: Log)?
 
   private(set) var observed: (log: Log, saved: Log)?
   private var observer: Observer = { _ in nil }
 
-  func observe(_ look: @escaping Observer) { self.observer = look }
+  func observe(_ observer: @escaping Observer) { self.observer = observer }
 
   func append(_ bytes: [UInt8], to file: String) async {
     observed = await observer(file) ?? observed
@@ -64,7 +63,7 @@ private actor ObservedFolder: DataFolder {
   func read(_ file: String) -> [UInt8]? { nil }
   func cut(_ file: String, to length: Int) {}
   func sync(_ file: String) {}
-  func replace(_ file: String, with draft: String) {}
+  func replace(_ file: String, with temporary: String) {}
   func syncFolder() {}
 }
 

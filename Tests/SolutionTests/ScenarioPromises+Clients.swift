@@ -5,7 +5,7 @@ import Tracing
 extension ScenarioPromise {
   /// The promises of chapter 7.
   static let clients: [ScenarioPromise] = [
-    ScenarioPromise("none", "Clients are served, and no answer is lost.") { run in
+    ScenarioPromise("none", "Clients are served, and no response is lost.") { run in
       run.isCalm && !run.moments.acknowledgments.isEmpty
     },
     ScenarioPromise(
@@ -50,14 +50,14 @@ extension ScenarioPromise {
       return run.isCalm && hasWrites && !run.answeredReads.isEmpty && !isLogged
     },
     ScenarioPromise(
-      "old-leader", "A replaced leader that still thinks it leads gets a read, and refuses it."
+      "old-leader", "A replaced leader that still thinks it leads gets a read, and rejects it."
     ) { run in
       run.isolations.contains { period in
-        let own: [Moment] = period.during.at(period.server)
+        let serverMoments: [Moment] = period.during.at(period.server)
         guard period.replacesLeader, let write = period.during.acknowledgments.first,
-          let read = own.all(.submitted).first(where: { $0.command == "get x" })
+          let read = serverMoments.all(.submitted).first(where: { $0.command == "get x" })
         else { return false }
-        let isRefused = own.refusals.contains { $0.event.number == read.event.number }
+        let isRefused = serverMoments.refusals.contains { $0.event.number == read.event.number }
         return read.isLeader && write.position < read.position && isRefused
       }
     },
@@ -65,13 +65,16 @@ extension ScenarioPromise {
       "no-majority", "A leader without a quorum steps down by itself, and releases its client."
     ) { run in
       run.periods(where: { moment, id in !moment.reachesQuorum(id) }).contains { period in
-        let own: [Moment] = period.during.at(period.server)
-        guard period.wasLeader, let stepDown = own.becoming(.follower).first else { return false }
+        let serverMoments: [Moment] = period.during.at(period.server)
+        guard period.wasLeader, let stepDown = serverMoments.becoming(.follower).first else {
+          return false
+        }
         let isSameTerm = stepDown.term == period.start.term(of: period.server)
-        return isSameTerm && own.contains { $0.reports(.unknown) }
+        return isSameTerm && serverMoments.contains { $0.reports(.unknown) }
       }
     },
-    ScenarioPromise("minority-cut", "The leader stays in office with a minority isolated.") { run in
+    ScenarioPromise("minority-cut", "The leader keeps leading while a minority is isolated.") {
+      run in
       let isolated: [Period] = run.isolations.filter { $0.wasFollower && $0.milliseconds > 1_000 }
       guard isolated.count == (run.servers.count - 1) / 2, run.moments.elections.count == 1 else {
         return false

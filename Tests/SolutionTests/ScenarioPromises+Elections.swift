@@ -5,7 +5,7 @@ extension ScenarioPromise {
   /// The promises of chapter 3.
   static let elections: [ScenarioPromise] = [
     ScenarioPromise(
-      "none", "One leader is elected, and it stays in office.",
+      "none", "One leader is elected, and it's never replaced.",
       runs: [Options(), Options(servers: 4, seed: 2), Options(servers: 5, seed: 7)]
     ) { run in
       run.isCalm

@@ -3,7 +3,7 @@ import Tracing
 
 /// A kind of fault that leaves evidence in a trace.
 enum ObservedFault: Hashable, Sendable {
-  case crash, powerCut, pause, partition, lostMessage, duplicateMessage, lateMessage, lostAnswer
+  case crash, powerFailure, pause, partition, lostMessage, duplicateMessage, lateMessage, lostAnswer
 }
 
 extension RecordedRun {
@@ -15,7 +15,7 @@ extension RecordedRun {
     for moment in moments {
       let event = moment.event
       switch event.kind {
-      case .crashed: found.insert(event.word == "power" ? .powerCut : .crash)
+      case .crashed: found.insert(event.word == "power" ? .powerFailure : .crash)
       case .paused: found.insert(.pause)
       case .resumed: resumed[moment.server] = moment.milliseconds
       case .duplicated: found.insert(.duplicateMessage)
@@ -83,7 +83,7 @@ extension ScenarioPromise {
   static let randomFaults: [Int: Set<ObservedFault>] = [
     3: [.crash, .pause, .partition, .lostMessage, .duplicateMessage, .lateMessage],
     4: [.crash, .pause, .partition, .lostMessage, .duplicateMessage, .lateMessage],
-    5: [.crash, .powerCut, .lostMessage, .duplicateMessage, .lateMessage],
+    5: [.crash, .powerFailure, .lostMessage, .duplicateMessage, .lateMessage],
     7: [.crash, .pause, .partition, .lostMessage, .lostAnswer],
     8: [.crash, .pause, .partition, .lostMessage, .duplicateMessage, .lateMessage],
     9: [.crash, .partition, .lostMessage, .duplicateMessage, .lateMessage],

@@ -5,11 +5,12 @@ import Tracing
 extension ScenarioPromise {
   /// The promises of chapter 10.
   static let membership: [ScenarioPromise] = [
-    ScenarioPromise("none", "Clients are served, and the configuration stays as it is.") { run in
+    ScenarioPromise("none", "Clients are served, and the configuration never changes.") { run in
       run.isCalm && !run.moments.acknowledgments.isEmpty && run.configurations.isEmpty
     },
     ScenarioPromise(
-      "replaced", "Three servers become six, and then the other three.", runs: [Options(servers: 6)]
+      "replaced", "Three servers become six, and then the original three are removed.",
+      runs: [Options(servers: 6)]
     ) { run in
       run.configurations.map(\.count) == [4, 5, 6, 5, 4, 3] && run.configurations.last == [4, 5, 6]
     },
@@ -20,7 +21,9 @@ extension ScenarioPromise {
       run.configurations == [[4, 5, 6]] && run.narration.contains("votes for")
         && !run.narration.contains("in term 0")
     },
-    ScenarioPromise("removed-server", "A removed server keeps asking for pre-votes in vain.") {
+    ScenarioPromise(
+      "removed-server", "A removed server keeps asking for pre-votes without success."
+    ) {
       run in
       guard let rest = run.configurations.first else { return false }
       return run.moments.elections.count == 1
@@ -40,7 +43,7 @@ extension ScenarioPromise {
         && run.moments.becoming(.follower).contains { !$0.reachesQuorum($0.server) }
     },
     ScenarioPromise(
-      "run-of-2015", "S5 is added behind a partition, and the next leader refuses its own change.",
+      "run-of-2015", "S5 is added behind a partition, and the next leader rejects its own change.",
       runs: (1...4).map { Options(seed: $0) }
     ) { run in
       let leaders = run.moments.elections.map(\.server)

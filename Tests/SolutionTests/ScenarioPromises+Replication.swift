@@ -5,7 +5,7 @@ import Tracing
 extension ScenarioPromise {
   /// The promises of chapter 4 that are about commands and traffic.
   static let replicationCommands: [ScenarioPromise] = [
-    ScenarioPromise("none", "Followers refuse commands, and the leader serves clients.") { run in
+    ScenarioPromise("none", "Followers reject commands, and the leader serves clients.") { run in
       run.isCalm && !run.moments.refusals.isEmpty && !run.moments.acknowledgments.isEmpty
     },
     ScenarioPromise("minority-down", "Entries commit although a minority never runs.") { run in
@@ -42,9 +42,9 @@ extension ScenarioPromise {
       "blocked-consumer", "The leader keeps committing while nobody reads its commits."
     ) { run in
       run.periods(from: .consumerBlocked, to: .consumerUnblocked).contains { period in
-        let own: [Moment] = period.during.at(period.server)
+        let serverMoments: [Moment] = period.during.at(period.server)
         let backlog: Int = period.after.at(period.server).all(.applied).count
-        return !own.commits.isEmpty && own.all(.applied).isEmpty && backlog > 0
+        return !serverMoments.commits.isEmpty && serverMoments.all(.applied).isEmpty && backlog > 0
       }
     },
     ScenarioPromise("rpc-bytes", "Each large command is sent to each peer about once.") { run in
@@ -146,7 +146,7 @@ extension ScenarioPromise {
       }
     },
     ScenarioPromise(
-      "leader-briefly", "A briefly isolated leader stays in office and commits its entries."
+      "leader-briefly", "A briefly isolated leader keeps leading and commits its entries."
     ) { run in
       guard run.moments.candidacies.allSatisfy({ $0.term == 1 }) else { return false }
       return run.stalledLeaders.contains { period in
@@ -171,8 +171,8 @@ extension RecordedRun {
   /// The periods in which a leader without a quorum accepts commands and commits none.
   fileprivate var stalledLeaders: [Period] {
     periods(where: { moment, id in !moment.reachesQuorum(id) }).filter { period in
-      let own: [Moment] = period.during.at(period.server)
-      return !own.writes.isEmpty && own.commits.isEmpty
+      let serverMoments: [Moment] = period.during.at(period.server)
+      return !serverMoments.writes.isEmpty && serverMoments.commits.isEmpty
     }
   }
 }

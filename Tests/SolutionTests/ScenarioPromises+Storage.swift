@@ -14,23 +14,23 @@ extension ScenarioPromise {
     ScenarioPromise(
       "forgotten-write", "A write survives although its only reachable copy loses power."
     ) { run in
-      guard let write = run.moments.acknowledgments.first, let cut = run.powerFailures.first,
+      guard let write = run.moments.acknowledgments.first, let outage = run.powerFailures.first,
         let leader = run.crashes.first(where: { $0.server == write.server })
       else { return false }
       let holders: [ServerID] = run.servers.filter { leader.start.lastIndex(of: $0) > 0 }
-      let expected: Set<ServerID> = [leader.server, cut.server]
+      let expected: Set<ServerID> = [leader.server, outage.server]
       guard holders.count == 2, Set(holders) == expected, leader.after.isEmpty else { return false }
-      return cut.after.contains { $0.answers(.value("1")) }
+      return outage.after.contains { $0.answers(.value("1")) }
     },
     ScenarioPromise(
       "power-cut", "One server loses power while it saves an entry, and restarts without it.",
       runs: [Options(seed: 31)]
     ) { run in
-      guard run.powerFailures.count == 1, let cut = run.powerFailures.first, cut.catchesUp,
-        let delivery = run.before(cut.start).at(cut.server).all(.delivered).last,
+      guard run.powerFailures.count == 1, let outage = run.powerFailures.first, outage.catchesUp,
+        let delivery = run.before(outage.start).at(outage.server).all(.delivered).last,
         let sent = run.moments.first(where: { $0.sends(delivery.event.number) }),
         let request = sent.event.message?.base as? AppendEntries,
-        let recovered = cut.after.first?.event.after?.lastIndex
+        let recovered = outage.after.first?.event.after?.lastIndex
       else { return false }
       let isAnswered = run.moments.contains { $0.event.answers == sent.event.number }
       return !isAnswered && !request.entries.isEmpty && recovered == request.prevLogIndex
@@ -47,7 +47,8 @@ extension ScenarioPromise {
     ) { run in
       run.stopsServerWithStuckDisk
     },
-    ScenarioPromise("random", "Clients are served despite power cuts and a new leader.") { run in
+    ScenarioPromise("random", "Clients are served despite power failures and a new leader.") {
+      run in
       !run.powerFailures.isEmpty && run.servesClientsDespiteFaults
     },
   ]
@@ -65,9 +66,10 @@ extension ScenarioPromise {
     ) { run in
       let absences: [Period] = run.isolations + run.crashes
       return absences.contains { period in
-        let own: [Moment] = period.after.at(period.server)
-        guard period.wasFollower, let install = own.first(where: { $0.event.installed != nil }),
-          let append = own.first(where: { !$0.appended.isEmpty })
+        let serverMoments: [Moment] = period.after.at(period.server)
+        guard period.wasFollower,
+          let install = serverMoments.first(where: { $0.event.installed != nil }),
+          let append = serverMoments.first(where: { !$0.appended.isEmpty })
         else { return false }
         return install.position < append.position
       }
@@ -76,12 +78,13 @@ extension ScenarioPromise {
       "power-cut", "One server loses power while it opens or saves its files, and catches up.",
       runs: [Options(), Options(seed: 60)]
     ) { run in
-      guard run.powerFailures.count == 1, let cut = run.powerFailures.first, cut.catchesUp else {
+      guard run.powerFailures.count == 1, let outage = run.powerFailures.first, outage.catchesUp
+      else {
         return false
       }
       // A server that is still opening its files has no events yet.
-      guard let last = run.before(cut.start).at(cut.server).last else { return true }
-      return last.event.kind == .saved && cut.start.milliseconds - last.milliseconds <= 2
+      guard let last = run.before(outage.start).at(outage.server).last else { return true }
+      return last.event.kind == .saved && outage.start.milliseconds - last.milliseconds <= 2
     },
     ScenarioPromise("all-lose-power", "All servers lose power, and recover snapshots.") { run in
       guard run.powerFailures.count == run.servers.count, run.recoversFromTotalOutage else {

@@ -14,7 +14,7 @@ struct RecordedRun: Sendable {
   /// never affect a message, and they would split one isolation into several.
   let moments: [Moment]
 
-  init(command: String, trace: Trace, story: String) {
+  init(command: String, trace: Trace, narration: String) {
     let servers: [ServerID] = (1...trace.header.servers).map { ServerID($0) }
     var moments: [Moment] = []
     var states: [ServerID: Trace.State] = [:]
@@ -38,7 +38,7 @@ struct RecordedRun: Sendable {
       }
     }
     self.command = command
-    self.narration = story
+    self.narration = narration
     self.servers = servers
     self.moments = moments
   }

@@ -64,8 +64,8 @@ private final class Anchor {}
     var controls: [[Int]: RecordedRun] = [:]
     for promise in promises(of: chapter) where promise.scenario != "none" {
       for options in promise.runs {
-        let wanted = try options.servers ?? defaultServers(for: promise.scenario, of: chapter)
-        let servers = try min(wanted, sizes(of: "none", in: chapter).upperBound)
+        let preferred = try options.servers ?? defaultServers(for: promise.scenario, of: chapter)
+        let servers = try min(preferred, sizes(of: "none", in: chapter).upperBound)
         let key = [servers, options.seed]
         if controls[key] == nil {
           let same = ScenarioPromise.Options(servers: servers, seed: options.seed)
@@ -121,14 +121,15 @@ private final class Anchor {}
     let file = FileManager.default.temporaryDirectory
       .appendingPathComponent("workbook-\(UUID().uuidString).jsonl")
     defer { try? FileManager.default.removeItem(at: file) }
-    let words: [String] = [
+    let arguments: [String] = [
       "simulate", "\(chapter.number)", "--faults", scenario, "--servers", "\(servers)",
       "--seed", "\(options.seed)",
     ]
-    let examiner = StepRunner.forTests(of: chapter, anchor: Anchor.self)
-    let story = try await examiner.output(
-      for: words + ["--subject", "solution", "--trace", file.path])
+    let runner = StepRunner.forTests(of: chapter, anchor: Anchor.self)
+    let narration = try await runner.output(
+      for: arguments + ["--subject", "solution", "--trace", file.path])
     let trace = try Trace(jsonLines: Data(contentsOf: file))
-    return RecordedRun(command: words.joined(separator: " "), trace: trace, story: story)
+    return RecordedRun(
+      command: arguments.joined(separator: " "), trace: trace, narration: narration)
   }
 }

@@ -61,9 +61,11 @@ import Testing
   }
 
   @Test(arguments: [9, 10], 1...5 as ClosedRange<UInt64>)
-  func `it answers like chapter 7, whenever it's restored`(_ chapter: Int, _ seed: UInt64) throws {
-    var random = SeededGenerator(seed: seed)
-    func draw(_ range: ClosedRange<Int>) -> Int { Int.random(in: range, using: &random) }
+  func `the store matches chapter 7's no matter when it's restored`(_ chapter: Int, _ seed: UInt64)
+    throws
+  {
+    var rng = SeededGenerator(seed: seed)
+    func draw(_ range: ClosedRange<Int>) -> Int { Int.random(in: range, using: &rng) }
     var (store, model) = (try store(of: chapter), Solution07.State.Machine())
     for time in 1...400 {
       let first = time / 20 + draw(1...3)
@@ -79,7 +81,7 @@ import Testing
 
   /// In that snapshot, client 1 has swapped x from 1 to 2, and client 2 has only registered.
   @Test(arguments: [9, 10])
-  func `a snapshot of the first edition opens with its sessions`(_ chapter: Int) throws {
+  func `a snapshot in the original format is restored with its sessions`(_ chapter: Int) throws {
     let file = StepRunner.root().appendingPathComponent(
       "Tests/Stored/chapter-\(chapter)/S2/snapshot")
     let old = try store(

@@ -10,93 +10,93 @@ extension Chapter {
   fileprivate var stepRunner: StepRunner { StepRunner.forTests(of: self, anchor: Anchor.self) }
 }
 
-/// The reference, graded exactly as a learner's file is.
+/// The reference solution, graded exactly like a learner's file.
 @Suite(.concurrent) struct Reference {
   @Test("passes", arguments: Curriculum.chapters.flatMap { chapter in chapter.steps.map(\.number) })
   func passes(_ number: String) async throws {
     let (chapter, step) = try #require(Curriculum.step(number))
-    let verdict = try await chapter.stepRunner.grade(step, of: chapter, target: .solution)
-    #expect(verdict.status == .passed, Comment(rawValue: ResultFormatter.testOutput(for: verdict)))
-    #expect(verdict.notes == [])
+    let result = try await chapter.stepRunner.grade(step, of: chapter, target: .solution)
+    #expect(result.status == .passed, Comment(rawValue: ResultFormatter.testOutput(for: result)))
+    #expect(result.notes == [])
   }
 }
 
-/// The same seed gives the same story, in every process.
-@Suite(.concurrent) struct Stories {
+/// The same seed produces the same output in every process.
+@Suite(.concurrent) struct Simulations {
   @Test(
-    "are told alike by three processes",
+    "print the same output in three processes",
     arguments: Curriculum.chapters.filter { ![nil, .parts].contains($0.simulation?.kind) }, [3, 8])
-  func areRepeated(_ chapter: Chapter, _ seed: Int) async throws {
-    var words = ["simulate", "\(chapter.number)", "--subject", "solution", "--seed", "\(seed)"]
-    if !chapter.scenarios.isEmpty { words += ["--servers", "5", "--faults", "random"] }
-    let first = try await chapter.stepRunner.output(for: words)
+  func areDeterministic(_ chapter: Chapter, _ seed: Int) async throws {
+    var arguments = ["simulate", "\(chapter.number)", "--subject", "solution", "--seed", "\(seed)"]
+    if !chapter.scenarios.isEmpty { arguments += ["--servers", "5", "--faults", "random"] }
+    let first = try await chapter.stepRunner.output(for: arguments)
     #expect(first.split(separator: "\n").count > 10)
-    for _ in 2...3 { #expect(try await chapter.stepRunner.output(for: words) == first) }
+    for _ in 2...3 { #expect(try await chapter.stepRunner.output(for: arguments) == first) }
   }
 
-  @Test func `chapter 7 opens with what explore 7 shows`() async throws {
+  @Test func `chapter 7 opens with the output of explore 7`() async throws {
     let chapter = try #require(Curriculum.chapter(7))
     let text = try String(
       contentsOf: StepRunner.root().appendingPathComponent("Chapters/\(chapter.folder)/README.md"),
       encoding: .utf8)
     let opening = text.components(separatedBy: "```")[1]
-    let shown = try await chapter.stepRunner.output(for: ["explore", "7", "--subject", "solution"])
-    #expect(shown.contains("S3 answers") && opening.contains(shown))
+    let output = try await chapter.stepRunner.output(for: ["explore", "7", "--subject", "solution"])
+    #expect(output.contains("S3 responds") && opening.contains(output))
   }
 }
 
-/// What `rules` shows.
+/// The output of the `rules` command.
 @Suite(.concurrent) struct RuleLists {
-  @Test("have something for every step", arguments: Curriculum.chapters.map(\.number))
+  @Test("cover every step", arguments: Curriculum.chapters.map(\.number))
   func areComplete(_ number: Int) async throws {
     let chapter = try #require(Curriculum.chapter(number))
-    let shown = try await chapter.stepRunner.output(for: [
+    let output = try await chapter.stepRunner.output(for: [
       "rules", "\(number)", "--subject", "solution",
     ])
-    let parts = shown.components(separatedBy: "\n\n").filter { !$0.isEmpty }
+    let parts = output.components(separatedBy: "\n\n").filter { !$0.isEmpty }
     #expect(parts.count == chapter.steps.count)
     for (part, step) in zip(parts, chapter.steps) {
       #expect(part.hasPrefix("\(step.heading)\n  - "))
     }
   }
 
-  @Test func `name the sections of the paper`() async throws {
+  @Test func `cite the sections of the paper`() async throws {
     let chapter = try #require(Curriculum.chapter(4))
-    let shown = try await chapter.stepRunner.output(for: ["rules", "4.4", "--subject", "solution"])
-    #expect(shown.hasPrefix("4.4 The consistency check\n"))
-    #expect(shown.contains("(Figure 2, AppendEntries RPC 3)"))
-    #expect(!shown.contains("4.5"))
+    let output = try await chapter.stepRunner.output(for: ["rules", "4.4", "--subject", "solution"])
+    #expect(output.hasPrefix("4.4 The consistency check\n"))
+    #expect(output.contains("(Figure 2, AppendEntries RPC 3)"))
+    #expect(!output.contains("4.5"))
   }
 }
 
-/// The skeletons match the solutions they were cut from.
+/// The skeletons match the solutions they were generated from.
 @Suite(.concurrent, .requiresUntouchedChapters) struct Skeletons {
   private func text(_ path: String) throws -> String {
     try String(contentsOf: StepRunner.root().appendingPathComponent(path), encoding: .utf8)
   }
 
-  @Test("equal what is cut from the solution", arguments: Curriculum.chapters.map(\.number))
-  func areCut(_ number: Int) throws {
+  @Test("match what's generated from the solution", arguments: Curriculum.chapters.map(\.number))
+  func areUpToDate(_ number: Int) throws {
     let chapter = try #require(Curriculum.chapter(number))
     #expect(try text(chapter.statePath) == MarkedSource(text(chapter.solutionPath)).skeleton)
-    for inheritance in chapter.inheritedFiles {
-      let path = chapter.path(of: inheritance)
-      #expect(try text(path) == text(chapter.solutionPath(of: inheritance)))
+    for file in chapter.inheritedFiles {
+      let path = chapter.path(of: file)
+      #expect(try text(path) == text(chapter.solutionPath(of: file)))
     }
   }
 
-  @Test("leave every step to be written", arguments: Curriculum.chapters.map(\.number))
+  @Test("leave every step unimplemented", arguments: Curriculum.chapters.map(\.number))
   func areUnsolved(_ number: Int) async throws {
     let chapter = try #require(Curriculum.chapter(number))
-    let verdicts = try await chapter.stepRunner.grade(chapter, target: .learner)
-    #expect(verdicts.map(\.step) == chapter.steps)
-    for verdict in verdicts {
-      #expect(verdict.status == .todo, "\(verdict.step.heading)")
-      let unwritten = try #require(verdict.unimplementedStep)
+    let results = try await chapter.stepRunner.grade(chapter, target: .learner)
+    #expect(results.map(\.step) == chapter.steps)
+    for result in results {
+      #expect(result.status == .todo, "\(result.step.heading)")
+      let unimplemented = try #require(result.unimplementedStep)
       let headings = chapter.steps.map(\.heading)
-      let place = try #require(headings.firstIndex(of: unwritten))
-      // A step may wait for an earlier one, whose rules it needs, but never for a later one.
-      #expect(headings[place...].contains(verdict.step.heading), "\(verdict.step.heading)")
+      let index = try #require(headings.firstIndex(of: unimplemented))
+      // A step may be blocked by an earlier one whose handlers it needs, but never by a later one.
+      #expect(headings[index...].contains(result.step.heading), "\(result.step.heading)")
     }
   }
 }

@@ -11,7 +11,7 @@ import Tracing
 
   private func milliseconds(_ time: Int64) -> Int64 { time * 1_000_000 }
 
-  /// S1 stands, S2 votes for it, S3 does not hear of it; S1 leads, and is silent on its heartbeats.
+  /// S1 wins with S2's vote while its request to S3 is lost, then sends heartbeats and crashes.
   private var election: Trace {
     var events: [Trace.Event] = (1...3).map { number in
       var event = Trace.Event(at: 0, .started, ServerID(number))
@@ -54,16 +54,16 @@ import Tracing
       header: .init(chapter: 3, servers: 3, seed: 1, scenario: "none"), events: events)
   }
 
-  @Test func `an election, row by row`() {
+  @Test func `an election is drawn row by row`() {
     #expect(
       SequenceDiagram(election).lines(width: 64) == [
         "    time    S1               S2               S3",
-        "  0.150 s   ● stands         │                │",
+        "  0.150 s   ● starts an election              │",
         "  0.150 s   ├─RequestVote, term 1────────────✗│",
         "  0.155 s   ├─RequestVote 1─▶│                │",
         "  0.155 s   ┊                ● votes for S1   │",
         "  0.160 s   ┊◀─────granted 1─┤                │",
-        "  0.160 s   ● leads          │                │",
+        "  0.160 s   ● becomes leader │                │",
         "  0.165 s   ├─heartbeat 1───▶│                │",
         "      ⋮        7 heartbeats and replies       │",
         "  0.600 s   ● crashes        │                │",
@@ -71,13 +71,13 @@ import Tracing
   }
 
   @Test(arguments: [40, 60, 80, 100, 200])
-  func `a line keeps to the width`(_ width: Int) {
+  func `no line exceeds the width`(_ width: Int) {
     let lines = SequenceDiagram(election).lines(width: width)
     #expect(lines.count == 10)
     for line in lines { #expect(line.count <= width) }
   }
 
-  @Test func `the end of a diagram says how much is missing`() {
+  @Test func `a tail says how many rows it omits`() {
     let lines = SequenceDiagram(election).tail(2).lines(width: 64)
     #expect(
       lines == [
@@ -89,7 +89,7 @@ import Tracing
     #expect(SequenceDiagram(election).tail(8).lines(width: 64)[0] == "… 1 earlier row")
   }
 
-  @Test func `a breach is marked on the lane of its server`() {
+  @Test func `a violation is marked on its server's lane`() {
     var trace = election
     var broken = Trace.Event(at: milliseconds(610), .broken, 2)
     broken.word = "Election Safety"
@@ -97,13 +97,13 @@ import Tracing
     #expect(
       SequenceDiagram(trace).lines(width: 64).last
         == "  0.610 s                    ✗ Election Safety")
-    let breach = SequenceDiagram(trace).lines(width: 64)
+    let throughViolation = SequenceDiagram(trace).lines(width: 64)
     trace.events.append(Trace.Event(at: milliseconds(700), .crashed, 3))
-    #expect(SequenceDiagram(trace).lines(width: 64).count == breach.count + 1)
-    #expect(SequenceDiagram(trace).tail(20).lines(width: 64) == breach)
+    #expect(SequenceDiagram(trace).lines(width: 64).count == throughViolation.count + 1)
+    #expect(SequenceDiagram(trace).tail(20).lines(width: 64) == throughViolation)
   }
 
-  @Test func `a snapshot is sent until it arrives, and its loss is told once`() {
+  @Test func `a repeatedly lost snapshot is shown once, followed by its delivery`() {
     var trace = election
     let request = InstallSnapshot(
       term: 1, leaderID: 1,
@@ -113,8 +113,8 @@ import Tracing
       let time = milliseconds(Int64(number) * 10)
       var sent = Trace.Event(at: time, .sent, 1, peer: 3, number: number)
       sent.message = .init(request)
-      let end: Trace.Kind = number < 52 ? .lost : .delivered
-      trace.events += [sent, Trace.Event(at: time, end, 3, peer: 1, number: number)]
+      let outcome: Trace.Kind = number < 52 ? .lost : .delivered
+      trace.events += [sent, Trace.Event(at: time, outcome, 3, peer: 1, number: number)]
     }
     var called = Trace.Event(at: milliseconds(520), .called, 3, peer: 1, number: 52)
     (called.before, called.after) = (state(1, .follower), state(1, .follower, last: 4))
@@ -133,10 +133,10 @@ import Tracing
     #expect(lines[0].contains("├─snapshot up to 4, term 1") && lines[0].contains("✗"))
     #expect(lines[1].contains("├─snapshot up to 4, term 1") && lines[1].contains("▶"))
     #expect(lines[2].contains("installs a snapshot up to 4") && !lines[2].contains("commits"))
-    #expect(lines[3].contains("makes a snapshot up to 3"))
+    #expect(lines[3].contains("takes a snapshot up to 3"))
   }
 
-  @Test func `a long command is cut, and a trace stays small`() {
+  @Test func `long commands and batches are abbreviated`() {
     let long = LogEntry(term: 1, command: Command(String(repeating: "é", count: 500)))
     let text = Trace.abbreviated(long).command.text
     #expect(text.count == 60 && text.hasSuffix("…"))

@@ -6,7 +6,7 @@ import Tracing
     Timeline(operations.map { .init(client: $0, $1, called: $2, returned: $3) }).lines
   }
 
-  @Test func `what overlaps, and what comes after`() {
+  @Test func `bars show overlap and order`() {
     #expect(
       lines(
         ("C", "get x → no value", 60, 70), ("A", "put x 1 → done", 0, 20),
@@ -18,18 +18,18 @@ import Tracing
         ])
   }
 
-  @Test func `an operation without an answer has no end`() {
+  @Test func `an operation without a response has an open end`() {
     #expect(
       lines(("A", "put x 1", 0, nil), ("B", "get x → 1", 10, 20))
         == ["A   ├┄┄┄┄┄┄   put x 1", "B     ├─┤     get x → 1"])
   }
 
-  @Test func `what touches overlaps`() {
+  @Test func `a call at the instant of a return overlaps it`() {
     #expect(
       lines(("A", "put", 0, 5), ("B", "get", 5, 5)) == ["A   ├───┤   put", "B     ├─┤   get"])
   }
 
-  @Test func `no operations, no lines`() {
+  @Test func `an empty timeline has no lines`() {
     #expect(lines().isEmpty)
   }
 }

@@ -8,7 +8,7 @@ import Testing
 @testable import Benchmarks
 @testable import CLI
 
-/// How figures are shown, judged and written. The figures themselves come from `bench`.
+/// Formatting and recording benchmark results. These tests don't run any benchmarks.
 @Suite(.concurrent) struct BenchTests {
   private let machine = MachineInfo(
     processor: "Abacus 7", cores: 2, memory: 25_276_502_016, system: "Debian 12")
@@ -26,7 +26,7 @@ import Testing
         .init(
           title: "servers",
           figures: [
-            Metric("one write", .milliseconds(0.71), .milliseconds(1.25, label: "99 %"))
+            Metric("one write", .milliseconds(0.71), .milliseconds(1.25, label: "p99"))
           ]),
       ])
   }
@@ -37,30 +37,30 @@ import Testing
         "Abacus 7, 2 cores, 25 GB, Debian 12. Swift 6.3.1, debug build.",
         "",
         "graders",
-        "  ✓ watch               3.4×, 0.50 s   target: at most 3.5×",
-        "  ✗ memory                    123 MB   target: under 100 MB",
+        "  ✓ watch              3.4×, 0.50 s   target: at most 3.5×",
+        "  ✗ memory                   123 MB   target: under 100 MB",
         "",
         "servers",
-        "  · one write   0.7 ms, 99 %: 1.2 ms",
+        "  · one write   0.7 ms, p99: 1.2 ms",
       ])
   }
 
-  @Test func `the table in Markdown says the same`() {
+  @Test func `the Markdown table has the same contents`() {
     #expect(
       report.markdown() == [
         "Abacus 7, 2 cores, 25 GB, Debian 12. Swift 6.3.1, debug build.",
         "",
-        "| figure | measured | target |",
+        "| metric | measured | target |",
         "| --- | ---: | --- |",
         "| **graders** |  |  |",
         "| watch | 3.4×, 0.50 s | ✓ at most 3.5× |",
         "| memory | 123 MB | ✗ under 100 MB |",
         "| **servers** |  |  |",
-        "| one write | 0.7 ms, 99 %: 1.2 ms |  |",
+        "| one write | 0.7 ms, p99: 1.2 ms |  |",
       ])
   }
 
-  @Test func `the record keeps the parts that were not measured now`() {
+  @Test func `recording keeps the parts that weren't measured this time`() {
     let old = report.markdown().map { $0.replacingOccurrences(of: "3.4", with: "2.9") }
     let builds = BenchReport(
       machine: machine, toolchain: "Swift 6.3.1", build: "debug",
@@ -70,15 +70,15 @@ import Testing
     #expect(report.markdown(keeping: both) == report.markdown() + both.suffix(2))
   }
 
-  @Test func `the record keeps no figures of another build under this one's name`() {
+  @Test func `recording drops the results of a different build`() {
     let release = BenchReport(
       machine: machine, toolchain: "Swift 6.3.1", build: "release",
       parts: [.init(title: "builds", figures: [Metric("edit", .milliseconds(3_060))])])
     #expect(release.markdown(keeping: report.markdown()) == release.markdown())
   }
 
-  @Test func `the record drops a table with different columns`() {
-    let old = [report.markdown()[0], "| figure | measured | wanted |", "| **builds** |  |  |"]
+  @Test func `recording drops a table with different columns`() {
+    let old = [report.markdown()[0], "| metric | measured | wanted |", "| **builds** |  |  |"]
     #expect(report.markdown(keeping: old) == report.markdown())
   }
 
@@ -112,10 +112,10 @@ import Testing
   }
 
   @Test(arguments: [
-    (["  ✓ 1.1  In turn", "", "Watching State.swift."], true),
-    (["  ✗ 1.1  In turn", "", "Watching State.swift."], false),
-    (["State.swift:3: error: oops", "Watching State.swift.", "  ✓ 1.1  In turn"], false),
-    (["  ✓ 1.1  In turn"], false),
+    (["  ✓ 1.1  Sequential awaits", "", "Watching State.swift."], true),
+    (["  ✗ 1.1  Sequential awaits", "", "Watching State.swift."], false),
+    (["State.swift:3: error: oops", "Watching State.swift.", "  ✓ 1.1  Sequential awaits"], false),
+    (["  ✓ 1.1  Sequential awaits"], false),
   ])
   func `only a complete pass counts as a result of watch`(_ lines: [String], _ counts: Bool) async {
     var output = AsyncStream<String> { continuation in
@@ -126,7 +126,7 @@ import Testing
     #expect(passed == counts)
   }
 
-  @Test func `a program reads numbers, units and verdicts`() throws {
+  @Test func `the JSON has numbers, units and whether each target was met`() throws {
     let machine =
       #""machine":{"cores":2,"memory":25276502016,"processor":"Abacus 7","system":"Debian 12"}"#
     let watch =
@@ -137,7 +137,7 @@ import Testing
       + #""wanted":"under 100 MB"}"#
     let write =
       #"{"name":"one write","values":[{"unit":"ms","value":0.71},"#
-      + #"{"label":"99 %","unit":"ms","value":1.25}]}"#
+      + #"{"label":"p99","unit":"ms","value":1.25}]}"#
     #expect(
       try report.json
         == #"{"build":"debug",\#(machine),"parts":[{"figures":[\#(watch),\#(memory)],"#
@@ -149,19 +149,21 @@ import Testing
     (Metric.Target.under(2), 1.99, true), (.under(2), 2, false), (.atMost(2), 2, true),
     (.atMost(2), 2.01, false),
   ])
-  func `a limit is met or not`(_ limit: Metric.Target, _ number: Double, _ isMet: Bool) {
-    #expect(Metric("x", .init(number: number, unit: "s"), target: limit).isMet == isMet)
+  func `only an inclusive target is met at its bound`(
+    _ target: Metric.Target, _ number: Double, _ isMet: Bool
+  ) {
+    #expect(Metric("x", .init(number: number, unit: "s"), target: target).isMet == isMet)
   }
 
-  @Test func `what redis-benchmark prints is read by its names`() {
-    let head = #""test","rps","avg_latency_ms","p50_latency_ms","p99_latency_ms""#
+  @Test func `the output of redis-benchmark is parsed by column name`() {
+    let header = #""test","rps","avg_latency_ms","p50_latency_ms","p99_latency_ms""#
     let writes = RedisBenchmarkResult([
-      "WARNING: no", head, #""SET","19900.50","9.1","1.5","2.75""#,
+      "WARNING: no", header, #""SET","19900.50","9.1","1.5","2.75""#,
     ])
     #expect(
       writes?.perSecond == 19_900.5 && writes?.medianLatency == 1.5 && writes?.p99Latency == 2.75)
     #expect(
-      RedisBenchmarkResult(["Could not connect"]) == nil && RedisBenchmarkResult([head]) == nil)
+      RedisBenchmarkResult(["Could not connect"]) == nil && RedisBenchmarkResult([header]) == nil)
   }
 
   @Test(arguments: ["--all --cluster", "--all --feedback", "--cluster --feedback"])
@@ -180,7 +182,7 @@ import Testing
 
   @Test func `a failure is reported by its errors, however much was printed after them`() {
     let noise = (1...50).map { "✔ Test \($0) passed" }
-    let failed = "✘ Test hers() recorded an issue at Hers.swift:7"
+    let failed = "✘ Test example() recorded an issue at Example.swift:7"
     #expect(Bench.relevantLines(["a.swift:1: error: none", failed] + noise).last == failed)
     #expect(Bench.relevantLines(noise) == noise.suffix(20))
     #expect(Bench.relevantLines(noise.map { "\($0): error: no" }).count == 20)

@@ -1,21 +1,22 @@
 import Curriculum
 import Grading
+import Platform
 import Testing
 
 @testable import CLI
 @testable import MutationTesting
 
-/// Entries that change several of a chapter's files, or are written apart from the solution.
+/// Entries that change several of a chapter's files, or replace whole files.
 @Suite(.concurrent) struct CatalogFileTests {
   /// A sample applies only its own entries, so this is what notices a diff that no longer fits.
   @Test(arguments: Curriculum.chapters.map(\.number))
-  func `every entry applies to today's solution`(_ number: Int) throws {
+  func `every entry applies to the current solution`(_ number: Int) throws {
     let chapter = try #require(Curriculum.chapter(number))
-    let surroundings = CommandContext(root: TestWorkbook.repositoryRoot, screen: .silent)
-    #expect(try Catalog.entries(of: [chapter], in: surroundings).count > 100)
+    let context = CommandContext(root: TestWorkbook.repositoryRoot, console: .silent)
+    #expect(try Catalog.entries(of: [chapter], in: context).count > 100)
   }
 
-  @Test func `a diff finds its function in whichever file it stands`() async throws {
+  @Test func `a diff finds its function in any of the chapter's files`() async throws {
     let folder = try TestWorkbook()
     defer { folder.remove() }
     func entry(_ name: String) -> String {
@@ -32,8 +33,8 @@ import Testing
 
       """
     }
-    let catalogue = "Tests/Mutants/04-Replication.md"
-    try folder.write("## Mutants\n" + entry("once"), to: catalogue)
+    let catalog = "Tests/Mutants/04-Replication.md"
+    try folder.write("## Mutants\n" + entry("once"), to: catalog)
     let chapter = Curriculum.chapters[3]
     let entries = try Catalog.entries(of: [chapter], in: folder.context)
     let files = entries[0].entry.files
@@ -41,12 +42,12 @@ import Testing
     #expect(
       files["Chapters/04-Replication/Elections.swift"]?
         .contains("becomeLeader() {\n    hasLed = true\n    role = .leader\n") == true)
-    try folder.write("## Mutants\n" + entry("once") + entry("twice"), to: catalogue)
+    try folder.write("## Mutants\n" + entry("once") + entry("twice"), to: catalog)
     #expect(await folder.run("certify 4") == 1)
-    #expect(folder.errors.text == "\(catalogue):11: twice is the same code as once\n")
+    #expect(folder.errors.text == "\(catalog):11: twice has the same code as once\n")
   }
 
-  @Test func `an entry may be whole files, in a folder of their own`() async throws {
+  @Test func `an entry can replace whole files with those in a folder`() async throws {
     let folder = try TestWorkbook()
     defer { folder.remove() }
     let text = """
@@ -55,7 +56,7 @@ import Testing
       - whole: Different/04-Other
       - runs: 1000
 
-      Written apart.
+      Written independently.
 
       ### nowhere: 4.10
       - whole: Different/Nowhere
@@ -68,8 +69,8 @@ import Testing
     }
     #expect(
       error?.description
-        == "Tests/Mutants/04-Replication.md:8: nowhere: no learner's file of chapter 4 is in "
-        + "Tests/Mutants/Different/Nowhere")
+        == "Tests/Mutants/04-Replication.md:8: nowhere: Tests/Mutants/Different/Nowhere has no "
+        + "learner file for chapter 4")
     try folder.write("// no elections", to: "Tests/Mutants/Different/Nowhere/Elections.swift")
     let entries = try Catalog.entries(of: [chapter], in: folder.context)
     #expect(entries.map(\.entry.extraRuns) == [1_000, 0, 0])
@@ -84,11 +85,12 @@ import Testing
   @Test(arguments: [
     (
       "### a: 1.1\n- whole: W\n```diff x\n+ y\n```",
-      "M.md:2: a: it is whole in W, and has a ```diff as well"
+      "M.md:2: a: can't have both 'whole: W' and a ```diff"
     ),
-    ("### a: 1.1\n- whole: W\n- runs: many", "M.md:4: 'many' is no number of runs"),
+    ("### a: 1.1\n- whole: W\n- runs: many", "M.md:4: 'many' isn't a valid number of runs"),
   ])
-  func `a mistake in such an entry is named with its line`(_ text: String, _ problem: String) {
+  func `an error in a whole-file entry is reported with its line`(_ text: String, _ problem: String)
+  {
     let errors = Catalog("## Variants\n" + text, file: "M.md").errors.map(\.description)
     #expect(errors == [problem])
   }

@@ -8,12 +8,12 @@ import Testing
 
 @Suite(.concurrent) struct CatalogTests {
   private static let text = """
-    # Chapter 1, Tasks: mistakes and variants
+    # Chapter 1, Tasks: mutants and variants
 
     ## Mutants
 
     ### reads-nothing: 1.1.contents
-    Why people make this mistake.
+    A description of the bug.
     ```diff readInTurn
     + return []
     ```
@@ -32,8 +32,8 @@ import Testing
 
     ### swapped: 1.3.order
     ```diff
-      for try await (place, text) in group {
-    -   contents[place] = text
+      for try await (index, text) in group {
+    -   contents[index] = text
     +   contents.append(text)
       }
     ```
@@ -54,10 +54,10 @@ import Testing
 
   private let tasks = Curriculum.chapters[0]
 
-  @Test func `an entry has a step, a rule and changes`() {
-    let catalogue = Catalog(Self.text, file: "M.md")
-    let mutants = catalogue.mutants
-    #expect(catalogue.errors == [])
+  @Test func `an entry has a step, a rule and patches`() {
+    let catalog = Catalog(Self.text, file: "M.md")
+    let mutants = catalog.mutants
+    #expect(catalog.errors == [])
     #expect(
       mutants.map(\.name) == [
         "reads-nothing", "two-functions", "swapped", "real-time", "in-one-line",
@@ -84,59 +84,60 @@ import Testing
     #expect(
       texts[2]
         == solution.text.replacingOccurrences(
-          of: "contents[place] = text", with: "contents.append(text)"))
+          of: "contents[index] = text", with: "contents.append(text)"))
   }
 
-  /// A catalogue's text after `## Mutants`, and what is wrong with it.
+  /// Each case is the text after `## Mutants`, and the errors it causes.
   @Test(arguments: [
-    ("### a\n```diff x\n+ y\n```", "M.md:2: a mutant is '### NAME: RULE'"),
-    ("### a: 1.1\n```diff x\n+ y\n```", "M.md:2: a mutant is '### NAME: RULE'"),
-    ("### a: 1.99.r\n```diff x\n+ y\n```", "M.md:2: there is no step 1.99"),
-    ("### a: 1.1.r", "M.md:2: a: it changes nothing: no ```diff follows"),
+    ("### a\n```diff x\n+ y\n```", "M.md:2: expected '### NAME: RULE'"),
+    ("### a: 1.1\n```diff x\n+ y\n```", "M.md:2: expected '### NAME: RULE'"),
+    ("### a: 1.99.r\n```diff x\n+ y\n```", "M.md:2: unknown step 1.99"),
+    ("### a: 1.1.r", "M.md:2: a: missing ```diff"),
     (
       "### a: 1.1.r\n```swift\ny\n```",
-      "M.md:2: a: it changes nothing: no ```diff follows\nM.md:3: a change is a ```diff"
+      "M.md:2: a: missing ```diff\nM.md:3: expected a ```diff block"
     ),
     (
       "### a: 1.1.r\n```diff x\n+ y",
-      "M.md:2: a: it changes nothing: no ```diff follows\nM.md:3: this fence is not closed"
+      "M.md:2: a: missing ```diff\nM.md:3: unclosed code fence"
     ),
     (
       "### a: 1.1.r\n```diff x\n- y\n```\n```diff x\n- y\n…\nz\n```",
-      "M.md:9: a line of a diff begins with '-', '+' or a space"
+      "M.md:9: each line of a diff must begin with '-', '+' or a space"
     ),
     (
       "### a: 1.1.r\n```diff x\n- y\n```\n```diff\n+ y\n```",
-      "M.md:7: show a line beside the new ones, or, for a whole body, name its function"
+      "M.md:7: add a context line, or name the function to replace its whole body"
     ),
     (
       "### a: 1.1.r\n```diff x\n- y\n```\n```diff x\n  y\n```",
       "M.md:7: this diff changes nothing"
     ),
-    ("## Others", "M.md:2: there is no section 'Others': only Mutants, Variants and Experiments"),
+    ("## Others", "M.md:2: unknown section 'Others': expected Mutants, Variants or Experiments"),
     (
       "### a: 1.1.r\n```diff x\n+ y\n```\n## Variants\n### a: 1.1\n```diff x\n+ z\n```",
-      "M.md:7: there are two entries called 'a'"
+      "M.md:7: duplicate entry 'a'"
     ),
     (
       "## Variants\n### a: 1.1.r\n```diff x\n+ z\n```",
-      "M.md:3: a variant is '### NAME: STEP'"
+      "M.md:3: expected '### NAME: STEP'"
     ),
   ])
-  func `a mistake is named with its file and line`(_ text: String, _ problems: String) {
+  func `a syntax error is reported with its file and line`(_ text: String, _ problems: String) {
     let errors = Catalog("## Mutants\n" + text, file: "M.md").errors.map(\.description)
     #expect(errors == problems.components(separatedBy: "\n"))
   }
 
   @Test(arguments: [
     ("```diff nowhere\n+ x\n```", "the solution has no function nowhere"),
-    ("```diff\n- not there\n```", "these lines are not in the solution"),
+    ("```diff\n- not there\n```", "these lines aren't in the solution"),
     (
       "```diff\n- let twice = 1\n```",
-      "these lines are in the solution 2 times: name the function after ```diff, or show a line more"
+      "these lines occur 2 times in the solution: name the function after ```diff, or add a "
+        + "context line"
     ),
   ])
-  func `a change that does not fit is named with its file and line`(
+  func `a patch that doesn't apply is reported with its file and line`(
     _ change: String, _ problem: String
   ) throws {
     let text = "## Mutants\n### a: 1.1.r\n" + change
@@ -147,7 +148,7 @@ import Testing
     #expect(error?.description == "M.md:4: \(problem)")
   }
 
-  /// A change to `f`, and what is between its braces then.
+  /// Each case is a diff of `f`, and the resulting body.
   @Test(arguments: [
     ("-   b()", "a()\n    // Why.\n    c {\n      d()\n    }"),
     ("+ a()\n…\n- a()", nil),
@@ -155,20 +156,20 @@ import Testing
     ("  a()\n+ b()\n…\n- b()", "a()\n    b()\n    // Why.\n    c {\n      d()\n    }"),
     ("+ e {\n+   f()\n+ }", "e {\n      f()\n    }"),
   ])
-  func `code is found without its comments, and a line may move`(
+  func `matching ignores comments, and a patch can move a line`(
     _ diff: String, _ body: String?
   ) throws {
     let text = "## Mutants\n### a: 1.1.r\n```diff f\n\(diff)\n```"
-    let catalogue = Catalog(text, file: "M.md")
-    #expect(catalogue.errors.isEmpty == (body != nil))
+    let catalog = Catalog(text, file: "M.md")
+    #expect(catalog.errors.isEmpty == (body != nil))
     guard let body else { return }
     let head = "actor A {\n  func f() {\n    "
     let solution = head + "a()\n    // Why.\n    b()\n    c {\n      d()\n    }\n  }\n}"
-    let changed = try catalogue.mutants[0].applied(to: SourceFile(solution))
+    let changed = try catalog.mutants[0].applied(to: SourceFile(solution))
     #expect(changed == head + body + "\n  }\n}")
   }
 
-  @Test func `a base name that several functions have needs labels`() throws {
+  @Test func `an overloaded function needs its argument labels`() throws {
     let counter = Curriculum.chapters[1]
     let text = "## Mutants\n### a: 2.2.r\n```diff increment\n+ x\n```"
     let mutant = try #require(Catalog(text, file: "M.md").mutants.first)
@@ -177,10 +178,12 @@ import Testing
     }
     #expect(
       error?.description
-        == "M.md:4: there are several functions increment: say which, with its labels")
+        == "M.md:4: increment is ambiguous: add its argument labels")
   }
 
-  @Test func `twins and copies of the solution are found before anything is built`() async throws {
+  @Test func `duplicates and copies of the solution are found before anything is built`()
+    async throws
+  {
     let folder = try TestWorkbook()
     defer { folder.remove() }
     try folder.write(
@@ -204,88 +207,19 @@ import Testing
     #expect(await folder.run("certify 1") == 1)
     #expect(
       folder.errors.text
-        == "Tests/Mutants/01-Tasks.md:6: other is the same code as one\n"
-        + "Tests/Mutants/01-Tasks.md:11: none is the same code as the solution\n")
+        == "Tests/Mutants/01-Tasks.md:6: other has the same code as one\n"
+        + "Tests/Mutants/01-Tasks.md:11: none has the same code as the solution\n")
     #expect(!folder.exists(".build"))
   }
 
-  @Test func `a name that is not there gets a suggestion`() async throws {
+  @Test func `an unknown name gets a suggestion`() async throws {
     let folder = try TestWorkbook()
     defer { folder.remove() }
     try folder.write(Self.text, to: "Tests/Mutants/01-Tasks.md")
     #expect(await folder.run("certify 1 --only two-function") == 2)
     #expect(
       folder.errors.text
-        == "There is no mutant or variant 'two-function'. Did you mean 'two-functions'?\n"
+        == "Unknown mutant or variant 'two-function'. Did you mean 'two-functions'?\n"
         + "  swift run workbook help certify\n")
-  }
-}
-
-@Suite(.concurrent) struct CertificateTests {
-  private let tasks = Curriculum.chapters[0]
-
-  private func mutant(_ name: String, breaks: String?) -> Mutant {
-    Mutant(
-      name: name, place: SourcePosition(file: "M.md", line: 7), step: tasks.steps[1],
-      kind: breaks.map { .mutant(rule: $0) } ?? .variant)
-  }
-
-  private func grade(_ rules: [String?]) -> Certifier.Grade {
-    let verdicts = zip(tasks.steps, rules).map { step, rule in
-      StepResult(
-        step: step, status: rule == nil ? .passed : .failed,
-        violation: rule.map { RuleViolation(Rule($0, "The rule.", section: "§1"), "It happened.") })
-    }
-    return .results(verdicts)
-  }
-
-  @Test func `a mutant is killed at its step by its rule and in no other way`() {
-    func status(_ breaks: String?, _ rules: [String?]) -> Certificate.Status {
-      Certificate(of: mutant("m", breaks: breaks), graded: grade(rules)).status
-    }
-    #expect(status("1.2.a", [nil, "1.2.a"]) == .killed)
-    #expect(status("1.2.a", [nil, nil]) == .survived)
-    #expect(status("1.2.a", [nil, "1.2.b"]) == .misattributed(step: "1.2", rule: "1.2.b"))
-    #expect(status("1.2.a", ["1.1.a", "1.2.a"]) == .misattributed(step: "1.1", rule: "1.1.a"))
-    #expect(status(nil, [nil, nil, nil]) == .accepted)
-    #expect(
-      status(nil, [nil, nil, "1.3.a"])
-        == .rejected(step: "1.3", rule: "1.3.a", message: "It happened."))
-    let extra = Curriculum.chapters[3].steps[10]
-    let open = StepResult(step: extra, status: .todo, unimplementedStep: extra.heading)
-    #expect(
-      Certificate(of: mutant("m", breaks: nil), graded: .results([open])).status == .accepted)
-  }
-
-  @Test func `the matrix shows each step of each mutant and what went wrong`() {
-    let certificates = [
-      Certificate(of: mutant("killed", breaks: "1.2.a"), graded: grade([nil, "1.2.a"])),
-      Certificate(of: mutant("survivor", breaks: "1.2.a"), graded: grade([nil, nil])),
-      Certificate(
-        of: mutant("typo", breaks: "1.2.a"), graded: .doesNotCompile("cannot find 'x' in scope")),
-      Certificate(
-        of: mutant("right", breaks: nil), graded: grade(Array(repeating: nil, count: 10))),
-    ]
-    #expect(
-      certificates.matrix(of: tasks, style: .plain) == [
-        "01 Tasks",
-        "  mutants   1.1  1.2  1.3  1.4  1.5  1.6  1.7  1.8  1.9  1.10",
-        "  killed      ✓    ✗    ·    ·    ·    ·    ·    ·    ·     ·",
-        "  survivor    ✓    ✓    ·    ·    ·    ·    ·    ·    ·     ·",
-        "  typo        ·    ·    ·    ·    ·    ·    ·    ·    ·     ·",
-        "",
-        "  variants  1.1  1.2  1.3  1.4  1.5  1.6  1.7  1.8  1.9  1.10",
-        "  right       ✓    ✓    ✓    ✓    ✓    ✓    ✓    ✓    ✓     ✓",
-        "",
-        "  M.md:7: survivor survived: nothing found that it breaks 1.2.a.",
-        "  M.md:7: typo does not compile: cannot find 'x' in scope",
-      ])
-    #expect(
-      certificates.summary
-        == "1 of 3 mutants killed at their step by their rule, 1 of 1 variants accepted; 1 survived; "
-        + "1 do not compile.")
-    let narrow = certificates.matrix(of: tasks, style: TextStyle(width: 60, usesColor: false))
-    #expect(
-      narrow[3...4] == ["  killed", "    ✓    ✗    ·    ·    ·    ·    ·    ·    ·     ·"])
   }
 }

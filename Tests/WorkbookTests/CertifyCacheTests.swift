@@ -7,7 +7,7 @@ import Testing
 @testable import CLI
 @testable import MutationTesting
 
-/// What lets `certify` skip work without missing anything.
+/// The shortcuts that let `certify` skip work without missing anything.
 @Suite(.concurrent) struct CertifyCacheTests {
   @Test func `only whole comment lines outside strings are ignored`() {
     let code = "let a = 1  // one\nlet b = \"\"\"\n  // text\n\n  \"\"\""
@@ -16,25 +16,30 @@ import Testing
 
   @Test func `a chapter's graders include what they import, and no other chapter`() throws {
     let sources = GraderSources(
-      surroundings: CommandContext(root: TestWorkbook.repositoryRoot, screen: .silent))
+      context: CommandContext(root: TestWorkbook.repositoryRoot, console: .silent))
     let (tasks, replication) = (Curriculum.chapters[0], Curriculum.chapters[3])
     let roots = try sources.roots(of: replication)
-    #expect(roots.contains("Sources/RaftLab") && roots.contains("Sources/Curriculum/03-Elections"))
+    #expect(roots.contains("Sources/RaftTesting"))
+    #expect(roots.contains("Sources/Curriculum/03-Elections"))
     #expect(!roots.contains("Sources/Curriculum/05-Disks"))
-    #expect(try !sources.roots(of: tasks).contains("Sources/RaftLab"))
+    #expect(try !sources.roots(of: tasks).contains("Sources/RaftTesting"))
+    for root in roots {
+      let path = TestWorkbook.repositoryRoot.appendingPathComponent(root).path
+      #expect(FileManager.default.fileExists(atPath: path), "\(root)")
+    }
   }
 
   @Test func `results survive a torn write, and belong to one version`() throws {
     let folder = try TestWorkbook()
     defer { folder.remove() }
-    let place = folder.url.appendingPathComponent("cache")
-    try ResultCache<Int>(in: place, version: "a").store(1, for: "one")
+    let location = folder.url.appendingPathComponent("cache")
+    try ResultCache<Int>(in: location, version: "a").store(1, for: "one")
     try folder.write(folder.read("cache/a.jsonl") + "\n{\"key\":\"tw", to: "cache/a.jsonl")
-    try ResultCache<Int>(in: place, version: "a").store(3, for: "three")
-    let cache = try ResultCache<Int>(in: place, version: "a")
+    try ResultCache<Int>(in: location, version: "a").store(3, for: "three")
+    let cache = try ResultCache<Int>(in: location, version: "a")
     #expect(cache["one"] == 1 && cache["two"] == nil && cache["three"] == 3)
-    #expect(try ResultCache<Int>(in: place, version: "b")["one"] == nil)
-    for version in 1...20 { _ = try ResultCache<Int>(in: place, version: "\(version)") }
+    #expect(try ResultCache<Int>(in: location, version: "b")["one"] == nil)
+    for version in 1...20 { _ = try ResultCache<Int>(in: location, version: "\(version)") }
     #expect(folder.list("cache").count == 8)
   }
 
@@ -53,7 +58,7 @@ import Testing
   private func changed(_ path: String, _ old: String, _ new: String) -> [[String]] {
     let tasks = Curriculum.chapters[0]
     let steps = ChangedSteps(
-      [.init(path: path, old: old, new: new)], graderRoots: [tasks: ["Sources/Lab"]])
+      [.init(path: path, old: old, new: new)], graderRoots: [tasks: ["Sources/Raft"]])
     return [steps.direct, steps.indirect].map { tasks.steps.filter($0.contains).map(\.number) }
   }
 
@@ -64,8 +69,8 @@ import Testing
     #expect(changed(grader, "Check(\"1.10.a\") {}", "Check(\"1.10.a\") { b }") == [["1.10"], []])
     #expect(changed(grader, "Check(\"1.3.a\")", "// Why.\nCheck(\"1.3.a\")") == [[], []])
     #expect(changed(grader, "", "func helper() {}") == [[], all])
-    #expect(changed("Sources/Lab/A.swift", "a", "b") == [[], all])
-    #expect(changed("Sources/Laboratory/A.swift", "a", "b") == [[], []])
+    #expect(changed("Sources/Raft/A.swift", "a", "b") == [[], all])
+    #expect(changed("Sources/RaftTesting/A.swift", "a", "b") == [[], []])
     let edited = solution.replacing("// END 1.3", with: "_ = 1\n// END 1.3")
     #expect(changed(tasks.solutionPath, solution, edited) == [["1.3"], []])
     #expect(changed(tasks.solutionPath, solution, solution + "let a = 1") == [[], all])
@@ -80,13 +85,16 @@ import Testing
     ("- run: check 1\n- says: x\n- sasy: y", "M.md:5: unknown key 'sasy'"),
     ("- run: check 1\n- says: x\n- exit: one", "M.md:5: 'one' isn't an exit code"),
   ])
-  func `an experiment that wouldn't check anything is an error`(_ facts: String, _ error: String) {
-    let catalog = Catalog("## Mutants\n### a: 1.1.r\n\(facts)\n```diff f\n+ x\n```", file: "M.md")
+  func `an experiment that wouldn't check anything is an error`(
+    _ attributes: String, _ error: String
+  ) {
+    let catalog = Catalog(
+      "## Mutants\n### a: 1.1.r\n\(attributes)\n```diff f\n+ x\n```", file: "M.md")
     #expect(catalog.errors.map(\.description) == [error])
   }
 
   @Test func `an experiment compares the exit code, phrases and quoted lines`() {
-    var experiment = Experiment(command: "check 1", place: SourcePosition(file: "M.md", line: 1))
+    var experiment = Experiment(command: "check 1", position: SourcePosition(file: "M.md", line: 1))
     experiment.phrases = ["two words"]
     func passes(_ code: Int32, _ output: String) -> Bool {
       experiment.mismatch(exitCode: code, output: output, quotedLines: ["  a line"]) == nil

@@ -3,28 +3,28 @@ import Foundation
 import Grading
 import Testing
 
-/// `certify` from end to end, on small catalogs.
+/// End-to-end tests of `certify` on small catalogs.
 @Suite(.concurrent, .fastPath) struct CertifyTests {
   private let catalog = "Tests/Mutants/01-Tasks.md"
   private let libraries = ".build/platform/debug/Submissions"
 
   private func mutant(_ heading: String, in function: String, _ lines: String...) -> String {
-    let (facts, body) = (lines.dropLast(), lines[lines.count - 1])
-    return (["### \(heading)"] + facts + ["```diff \(function)", "+ \(body)", "```", ""])
+    let (attributes, body) = (lines.dropLast(), lines[lines.count - 1])
+    return (["### \(heading)"] + attributes + ["```diff \(function)", "+ \(body)", "```", ""])
       .joined(separator: "\n")
   }
 
   @Test func `a second run compiles nothing, until a grader's code changes`() async throws {
     let folder = try TestWorkbook()
     defer { folder.remove() }
-    let surroundings = try folder.withProducts()
+    let context = try folder.withProducts()
     try folder.write(
       "## Mutants\n" + mutant("empty: 1.1.contents", in: "readInTurn", "return []")
         + mutant("elsewhere: 1.2.contents", in: "readAtOnce", "does not compile"), to: catalog)
     func librariesNeeded(withGrader code: String) async throws -> Int {
-      try folder.write(code, to: "Sources/Lab/Grader.swift")
+      try folder.write(code, to: "Sources/Grading/Grader.swift")
       try? FileManager.default.removeItem(at: folder.url.appendingPathComponent(libraries))
-      #expect(await folder.run("certify 1.1", in: surroundings) == 0, "\(folder.output.text)")
+      #expect(await folder.run("certify 1.1", in: context) == 0, "\(folder.output.text)")
       return folder.list(libraries).count { $0.hasSuffix(".so") }
     }
     // The reference is always compiled, to see whether the fast path works.
@@ -37,26 +37,26 @@ import Testing
   @Test func `a shared stub doesn't hide a bug that an earlier step catches`() async throws {
     let folder = try TestWorkbook()
     defer { folder.remove() }
-    let surroundings = try folder.withProducts()
+    let context = try folder.withProducts()
     let entries = (1...3).map { mutant("m\($0): 1.2.contents", in: "readInTurn", "[\"\($0)\"]") }
     try folder.write("## Mutants\n" + entries.joined(), to: catalog)
-    #expect(await folder.run("certify 1 --sample 3", in: surroundings) == 1)
-    #expect(folder.output.text.components(separatedBy: "blamed on 1.1, ").count == 4)
+    #expect(await folder.run("certify 1 --sample 3", in: context) == 1)
+    #expect(folder.output.text.components(separatedBy: "failed 1.1 (").count == 4)
   }
 
   @Test func `an experiment fails if its command prints something else`() async throws {
     let folder = try TestWorkbook()
     defer { folder.remove() }
-    let surroundings = try folder.withProducts()
+    let context = try folder.withProducts()
     let before = try folder.read(Curriculum.chapters[0].statePath)
-    for (phrase, code) in [("and read nothing.", 0), ("and read everything.", 1)] {
+    for (phrase, code) in [("each file exactly once.", 0), ("each file twice.", 1)] {
       let entry = mutant(
         "empty: 1.1.contents", in: "readInTurn", "- run: check 1.1", "- exit: 1",
         "- says: \(phrase)", "return []")
       try folder.write("## Mutants\n" + entry, to: catalog)
-      #expect(await folder.run("certify 1 --only empty", in: surroundings) == code)
+      #expect(await folder.run("certify 1 --only empty", in: context) == code)
     }
-    #expect(folder.output.text.contains("everything.'"))
+    #expect(folder.output.text.contains("twice.'"))
     #expect(try folder.read(Curriculum.chapters[0].statePath) == before)
     #expect(!folder.exists(".workbook"))
   }

@@ -10,9 +10,9 @@ import Testing
 @Suite(.concurrent) struct GeneratedMutantTests {
   private let tasks = Curriculum.chapters[0]
 
-  /// What is made of one body, as the operator's name and the lines that take the old ones' place.
+  /// Returns the operator name and replacement lines of each mutant of a function body.
   private func mutations(of code: String) throws -> [(name: String, code: String)] {
-    let solution = "func f() {\n// BEGIN 1.1 In turn\n\(code)\n// END 1.1\n}\n"
+    let solution = "func f() {\n// BEGIN 1.1 Sequential awaits\n\(code)\n// END 1.1\n}\n"
     return try GeneratedMutant.all(of: tasks, solution: solution).map { mutant in
       (
         name: String(mutant.id.dropFirst("1.1-".count).dropLast("-0000".count)),
@@ -83,10 +83,10 @@ import Testing
     ("arithmetic", "a + b", ["a - b"]), ("arithmetic", "a -= b", ["a += b"]),
     ("arithmetic", "f(-b)", []),
   ])
-  func `an operator changes what it is meant to, and that alone`(
-    _ name: String, _ code: String, _ wanted: [String]
+  func `each operator makes exactly its intended changes`(
+    _ name: String, _ code: String, _ expected: [String]
   ) throws {
-    #expect(try mutations(of: code).filter { $0.name == name }.map(\.code) == wanted)
+    #expect(try mutations(of: code).filter { $0.name == name }.map(\.code) == expected)
   }
 
   @Test func `comments and strings are never changed`() throws {
@@ -96,7 +96,7 @@ import Testing
       let y = #"a == b, c \\"# // a + b
       """
     #expect(try mutations(of: code).isEmpty)
-    // What a string interpolates is code.
+    // An interpolation is code, so it's mutated.
     #expect(
       try mutations(of: "let x = \"1 == \\(a == b)\"").map(\.code) == [
         "let x = \"1 == \\(a != b)\""
@@ -112,25 +112,25 @@ import Testing
       #expect(Set(mutants.map(\.source)).count == mutants.count)
       let skeleton = try MarkedSource(solution).skeleton.split(separator: "\n")
       for mutant in mutants {
-        // What is left of the solution is what the skeleton has, in its order.
+        // Every line of the skeleton must still be there, in order.
         var rest = mutant.source.split(separator: "\n")[...]
         for line in skeleton where !line.lowercased().contains("todo") {
-          guard let place = rest.firstIndex(of: line) else {
-            Issue.record("\(mutant.id) has lost: \(line)")
+          guard let index = rest.firstIndex(of: line) else {
+            Issue.record("\(mutant.id) is missing: \(line)")
             break
           }
-          rest = rest[(place + 1)...]
+          rest = rest[(index + 1)...]
         }
       }
     }
   }
 
-  @Test func `an id depends on the code and not on its place`() throws {
+  @Test func `an ID depends on the code, not on its position`() throws {
     let solution = try TestWorkbook.solution(of: tasks)
     let ids = try GeneratedMutant.all(of: tasks, solution: solution).map(\.id)
     #expect(ids == (try GeneratedMutant.all(of: tasks, solution: solution).map(\.id)))
     let moved =
-      "// A line more.\n" + solution.replacing("    total += chunk", with: "      total += chunk")
+      "// An extra line.\n" + solution.replacing("    total += chunk", with: "      total += chunk")
     #expect(ids == (try GeneratedMutant.all(of: tasks, solution: moved).map(\.id)))
     #expect(ids.contains("1.6-boolean-f832"))
     let changed = solution.replacing("fulfilled == nil", with: "nil == fulfilled")
@@ -149,7 +149,7 @@ import Testing
     #expect(EntrySample(count: 1_000, seed: 1).draw(from: all).count == all.count)
   }
 
-  @Test func `every mutant that is listed as right is one that is made`() throws {
+  @Test func `every mutant listed as equivalent is still generated`() throws {
     let text = try String(
       contentsOf: TestWorkbook.repositoryRoot.appendingPathComponent(EquivalentMutants.path),
       encoding: .utf8)
@@ -161,40 +161,40 @@ import Testing
     #expect(equivalents.staleIDs(given: mutants, of: Curriculum.chapters) == [])
   }
 
-  @Test func `a list of equivalents that does not hold is refused before anything is built`()
+  @Test func `an invalid list of equivalent mutants is rejected before anything is built`()
     async throws
   {
     let folder = try TestWorkbook()
     defer { folder.remove() }
     try folder.write(
-      "# Right\n\n- `1.1-negate-0000`: It was.\n- no id\n- `1.2-x-1`: a\n- `1.2-x-1`: b\n"
-        + "- `2.1-negate-0000`: Of another chapter.\n", to: EquivalentMutants.path)
+      "# Equivalent\n\n- `1.1-negate-0000`: Stale.\n- no id\n- `1.2-x-1`: a\n- `1.2-x-1`: b\n"
+        + "- `2.1-negate-0000`: From another chapter.\n", to: EquivalentMutants.path)
     #expect(await folder.run("certify 1 --generate") == 1)
     #expect(
       folder.errors.text == """
-        Tests/Mutants/equivalent.md:4: an entry is one line: - `ID`: the reason
-        Tests/Mutants/equivalent.md:6: 1.2-x-1 stands here twice
-        Tests/Mutants/equivalent.md: no operator makes 1.1-negate-0000 any more; take it out.
-        Tests/Mutants/equivalent.md: no operator makes 1.2-x-1 any more; take it out.
+        Tests/Mutants/equivalent.md:4: expected '- `ID`: reason' on one line
+        Tests/Mutants/equivalent.md:6: 1.2-x-1 is listed twice
+        Tests/Mutants/equivalent.md: 1.1-negate-0000 is no longer generated. Remove it.
+        Tests/Mutants/equivalent.md: 1.2-x-1 is no longer generated. Remove it.
 
         """)
     #expect(!folder.exists(".build"))
   }
 
   @Test(arguments: [
-    ("certify 1 --list", "--list goes with --generate."),
-    ("certify 1 --seed 3", "--seed goes with --sample."),
-    ("certify 1 --generate --seed 3", "--seed goes with --sample."),
-    ("certify 1 --generate --only x --sample 1", "--only and --sample do not go together."),
+    ("certify 1 --list", "--list requires --generate."),
+    ("certify 1 --seed 3", "--seed requires --sample."),
+    ("certify 1 --generate --seed 3", "--seed requires --sample."),
+    ("certify 1 --generate --only x --sample 1", "--only can't be used with --sample."),
     (
       "certify 1 --generate --only 1.6-boolean-f833",
-      "There is no generated mutant '1.6-boolean-f833'. Did you mean '1.6-boolean-f832'?"
+      "Unknown generated mutant '1.6-boolean-f833'. Did you mean '1.6-boolean-f832'?"
     ),
   ])
-  func `options that do not go together say so`(_ line: String, _ message: String) async throws {
+  func `invalid options are rejected`(_ line: String, _ message: String) async throws {
     let folder = try TestWorkbook()
     defer { folder.remove() }
-    try folder.write("# Right\n", to: EquivalentMutants.path)
+    try folder.write("# Equivalent\n", to: EquivalentMutants.path)
     #expect(await folder.run(line) == 2)
     #expect(folder.errors.text == message + "\n  swift run workbook help certify\n")
   }

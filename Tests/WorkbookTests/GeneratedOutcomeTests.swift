@@ -8,10 +8,15 @@ import Testing
   private let tasks = Curriculum.chapters[0]
 
   private func grade(_ statuses: [StepResult.Status]) -> Certifier.Grade {
-    .results(zip(tasks.steps, statuses).map { StepResult(step: $0, status: $1) })
+    let violation = RuleViolation(
+      Rule("1.1.a", "The rule.", section: "§1"), "It failed.", expected: "1", actual: "2")
+    return .results(
+      zip(tasks.steps, statuses).map { step, status in
+        StepResult(step: step, status: status, violation: status == .failed ? violation : nil)
+      })
   }
 
-  @Test func `any step kills, and what is listed as right may not be killed`() {
+  @Test func `any step can kill a mutant, but an equivalent one must survive`() {
     let (first, second) = (tasks.steps[0], tasks.steps[1])
     #expect(GeneratedOutcome(grade([.failed]), reason: nil) == .killed(first))
     #expect(GeneratedOutcome(grade([.passed, .timeout]), reason: nil) == .killed(second))
@@ -24,37 +29,44 @@ import Testing
     #expect(GeneratedOutcome.equivalent("why").isSuccess)
   }
 
+  @Test func `a failure without expected and actual values is a problem`() {
+    let failure = StepResult(step: tasks.steps[0], status: .failed)
+    #expect(
+      GeneratedOutcome(.results([failure]), reason: nil).problem
+        == "was killed, but the message for 1.1 has no expected and actual values.")
+  }
+
   @Test func `the table counts each step's outcomes`() throws {
     let mutants = try GeneratedMutant.all(of: tasks, solution: TestWorkbook.solution(of: tasks))
-    let own = mutants.filter { $0.step.number == "1.5" }
+    let stepMutants = mutants.filter { $0.step.number == "1.5" }
     let outcomes: [GeneratedOutcome] = [
       .killed(tasks.steps[4]), .killed(tasks.steps[3]), .stillborn, .equivalent("why"), .survived,
     ]
     let table = GeneratedOutcome.table(
-      of: Array(zip(own, outcomes).map { (mutant: $0, outcome: $1) }), in: [tasks],
+      of: Array(zip(stepMutants, outcomes).map { (mutant: $0, outcome: $1) }), in: [tasks],
       style: .plain)
     #expect(
       table == [
-        "  step    made  killed  by another step  stillborn  equivalent  unexplained",
-        "  1.5        5       2                1          1           1            1",
-        "  all        5       2                1          1           1            1",
+        "  step    total  killed  by another step  stillborn  equivalent  unexplained",
+        "  1.5         5       2                1          1           1            1",
+        "  all         5       2                1          1           1            1",
       ])
   }
 
-  @Test func `a survivor is shown with its change and what to do about it`() throws {
+  @Test func `a survivor is shown with its diff and what to do about it`() throws {
     let mutants = try GeneratedMutant.all(of: tasks, solution: TestWorkbook.solution(of: tasks))
     let mutant = try #require(mutants.first { $0.id == "1.6-boolean-f832" })
-    let complaint = try #require(GeneratedOutcome.survived.problem)
+    let problem = try #require(GeneratedOutcome.survived.problem)
     #expect(
-      mutant.lines(complaint, style: .plain) == [
-        "Solutions/01-Tasks/State.swift:97: 1.6-boolean-f832 survived: no check refuses it. Add one, or say",
-        "  in Tests/Mutants/equivalent.md why it is right.",
+      mutant.lines(problem, style: .plain) == [
+        "Solutions/01-Tasks/State.swift:97: 1.6-boolean-f832 survived. Add a check, or explain in",
+        "  Tests/Mutants/equivalent.md why it's equivalent.",
         "    - guard fulfilled == nil else { return false }",
         "    + guard fulfilled == nil else { return true }",
       ])
     #expect(
       GeneratedOutcome.notEquivalent(tasks.steps[2]).problem
-        == "is listed as right, and step 1.3 refused it: take it out of "
+        == "is listed as equivalent, but step 1.3 rejected it. Remove it from "
         + "Tests/Mutants/equivalent.md.")
     #expect(GeneratedOutcome.killed(tasks.steps[2]).problem == nil)
   }
@@ -62,11 +74,11 @@ import Testing
   @Test func `the list shows every mutant and grades none`() async throws {
     let folder = try TestWorkbook()
     defer { folder.remove() }
-    try folder.write("# Right\n\n- `1.6-boolean-f832`: Because.\n", to: EquivalentMutants.path)
+    try folder.write("# Equivalent\n\n- `1.6-boolean-f832`: Because.\n", to: EquivalentMutants.path)
     #expect(await folder.run("certify 1 --generate --list --only 1.6-boolean-f832") == 0)
     #expect(
       folder.output.text == """
-        Solutions/01-Tasks/State.swift:97: 1.6-boolean-f832 is right: Because.
+        Solutions/01-Tasks/State.swift:97: 1.6-boolean-f832 is equivalent: Because.
             - guard fulfilled == nil else { return false }
             + guard fulfilled == nil else { return true }
         1 mutant

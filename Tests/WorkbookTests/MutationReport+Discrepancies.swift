@@ -5,44 +5,46 @@ import Grading
 @testable import MutationTesting
 
 extension MutationReport {
-  /// The figures that cannot be of the present catalogues, solutions and operators, and the command
-  /// that renews them. There is no complaint about what has never been run.
-  func discrepancies(in surroundings: CommandContext) throws -> [String] {
-    let notFound = Self.undetected(in: surroundings)
-    let equivalents = EquivalentMutants(try surroundings.read(EquivalentMutants.path)).reasons.keys
-    var complaints: [String] = []
+  /// Describes each recorded count that doesn't match the current catalogs, solutions and
+  /// operators, with the command that updates it. Steps that have never been run are skipped.
+  func discrepancies(in context: CommandContext) throws -> [String] {
+    let currentUndetected = Self.undetected(in: context)
+    let equivalents = EquivalentMutants(try context.read(EquivalentMutants.path)).reasons.keys
+    var discrepancies: [String] = []
     for chapter in Curriculum.chapters {
-      let mutants = try Catalog(of: chapter, in: surroundings).mutants
-      let made = try GeneratedMutant.all(
-        of: chapter, solution: surroundings.read(chapter.solutionPath))
+      let mutants = try Catalog(of: chapter, in: context).mutants
+      let generatedMutants = try GeneratedMutant.all(
+        of: chapter, solution: context.read(chapter.solutionPath))
       for step in chapter.steps {
-        func compare(_ said: String, with now: String, option: String = "") {
-          guard said != now else { return }
-          complaints.append(
-            "\(RecordedTable.path) says of \(step.number): \(said). It should be: \(now). Type: "
+        func compare(_ recorded: String, with current: String, option: String = "") {
+          guard recorded != current else { return }
+          discrepancies.append(
+            "\(RecordedTable.path), step \(step.number): expected \(current), but found "
+              + "\(recorded). Run: "
               + Subcommand.invocation("certify \(chapter.number)\(option) --record"))
         }
         if !catalog.isEmpty {
-          let (old, new) = (self.undetected[step.number] ?? 0, notFound[step.number] ?? 0)
-          compare("\(old) not found yet", with: "\(new) not found yet")
+          let (old, new) = (self.undetected[step.number] ?? 0, currentUndetected[step.number] ?? 0)
+          compare("\(old) undetected", with: "\(new) undetected")
         }
-        if let known = catalog[step.number] {
-          let wrong = mutants.count { $0.step == step && $0.brokenRule != nil }
-          let right = mutants.count { $0.step == step && $0.isVariant }
-          let now = CatalogCounts(killed: wrong, mutants: wrong, accepted: right, variants: right)
-          compare(known.summary, with: now.summary)
+        if let recorded = catalog[step.number] {
+          let bugs = mutants.count { $0.step == step && $0.brokenRule != nil }
+          let variants = mutants.count { $0.step == step && $0.isVariant }
+          let current = CatalogCounts(
+            killed: bugs, mutants: bugs, accepted: variants, variants: variants)
+          compare(recorded.summary, with: current.summary)
         }
         if let generated = generated[step.number] {
-          let now = GeneratedCounts(
-            made: made.count { $0.step == step },
+          let current = GeneratedCounts(
+            total: generatedMutants.count { $0.step == step },
             killed: generated.total - generated.stillborn - generated.equivalent,
             stillborn: generated.stillborn,
             equivalent: equivalents.count { $0.hasPrefix("\(step.number)-") })
-          compare(generated.summary, with: now.summary, option: " --generate")
+          compare(generated.summary, with: current.summary, option: " --generate")
         }
       }
     }
-    return complaints
+    return discrepancies
   }
 }
 

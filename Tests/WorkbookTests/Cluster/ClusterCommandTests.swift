@@ -1,6 +1,7 @@
 import Contracts
 import Foundation
 import Grading
+import Platform
 import Testing
 
 @testable import CLI
@@ -22,76 +23,77 @@ import Testing
     ("slow S3, 4 0", .slow(.servers([3, 4]), milliseconds: 0)),
     ("slow leader 10000", .slow(.leader, milliseconds: 10_000)),
     ("elect 3", .elect(.servers([3]))),
-    ("put colour dark  blue ", .store(.put(key: "colour", value: "dark  blue"))),
+    ("put color dark  blue ", .store(.put(key: "color", value: "dark  blue"))),
     ("put größe 12 µm", .store(.put(key: "größe", value: "12 µm"))),
-    ("get colour", .store(.get(key: "colour"))),
-    ("delete colour", .store(.delete(key: "colour"))),
+    ("get color", .store(.get(key: "color"))),
+    ("delete color", .store(.delete(key: "color"))),
     ("log leader", .log(.leader)), ("status", .status), ("wait leader", .waitForLeader),
     ("help", .help), ("quit", .quit),
   ])
-  func `a line is read`(_ line: String, _ command: ClusterCommand) throws {
+  func `a valid line is parsed`(_ line: String, _ command: ClusterCommand) throws {
     #expect(try ClusterCommand(line, servers: 1...5) == command)
   }
 
   @Test(arguments: ["", "   ", "# a comment", "  # another"])
-  func `nothing is no mistake`(_ line: String) throws {
+  func `blank lines and comments are ignored`(_ line: String) throws {
     #expect(try ClusterCommand(line, servers: 1...5) == nil)
   }
 
   @Test(arguments: [
-    ("klil 3", "There is no command `klil`. Did you mean `kill`?"),
-    ("frobnicate", "There is no command `frobnicate`. `help` lists what there is."),
+    ("klil 3", "Unknown command `klil`. Did you mean `kill`?"),
+    ("frobnicate", "Unknown command `frobnicate`. Type `help` for a list of commands."),
     ("kill", "`kill` needs a server, such as `kill 5`."),
-    ("kill 6", "'6' is no server. They are numbered from 1 to 5."),
-    ("kill three", "'three' is no server. They are numbered from 1 to 5."),
-    ("restart leader", "'leader' is no server. They are numbered from 1 to 5."),
-    ("cut 1,2 | 2,3", "A server stands on one side of a cut: `cut 1,2 | 3,4,5`."),
+    ("kill 6", "Unknown server '6'. Servers are numbered from 1 to 5."),
+    ("kill three", "Unknown server 'three'. Servers are numbered from 1 to 5."),
+    ("restart leader", "Unknown server 'leader'. Servers are numbered from 1 to 5."),
+    ("cut 1,2 | 2,3", "A server can be on only one side, as in `cut 1,2 | 3,4,5`."),
     ("cut 1 |", "`cut` needs a server, such as `cut 5`."),
-    ("slow", "`slow` needs a server and milliseconds: `slow 5 200`."),
-    ("slow 3", "`slow` needs a server and milliseconds: `slow 5 200`."),
-    ("slow 3 fast", "'fast' is no number of milliseconds from 0 to 10000: `slow 5 200`."),
-    ("slow 3 -1", "'-1' is no number of milliseconds from 0 to 10000: `slow 5 200`."),
-    ("slow 6 200", "'6' is no server. They are numbered from 1 to 5."),
+    ("slow", "`slow` needs a server and a delay in milliseconds, as in `slow 5 200`."),
+    ("slow 3", "`slow` needs a server and a delay in milliseconds, as in `slow 5 200`."),
+    ("slow 3 fast", "The delay must be from 0 to 10000 ms, as in `slow 5 200`, not 'fast'."),
+    ("slow 3 -1", "The delay must be from 0 to 10000 ms, as in `slow 5 200`, not '-1'."),
+    ("slow 6 200", "Unknown server '6'. Servers are numbered from 1 to 5."),
     ("elect", "`elect` needs a server, such as `elect 5`."),
-    ("elect leader", "'leader' is no server. They are numbered from 1 to 5."),
-    ("put colour", "`put` needs a key and a value: `put colour blue`."),
-    ("get", "`get` needs a key: `get colour`."),
-    ("wait", "`wait` waits for one thing: `wait leader`."),
-    ("status 3", "`status` stands alone on its line."),
+    ("elect leader", "Unknown server 'leader'. Servers are numbered from 1 to 5."),
+    ("put color", "`put` needs a key and a value, as in `put color blue`."),
+    ("get", "`get` needs a key, as in `get color`."),
+    ("wait", "The only form of `wait` is `wait leader`."),
+    ("status 3", "`status` takes no arguments."),
   ])
-  func `a line that is not understood says what would be`(
+  func `an invalid line gets a helpful error`(
     _ line: String, _ message: String
   ) throws {
     #expect(throws: WorkbookError(message)) { try ClusterCommand(line, servers: 1...5) }
   }
 
-  @Test func `every command of the list is one`() throws {
+  @Test func `every example in the help is a valid command`() throws {
     for line in ClusterCommand.helpLines {
       #expect(try ClusterCommand(line.term, servers: 1...5) != nil, "\(line.term)")
     }
   }
 
-  @Test func `a script is read to its end before anything is started`() {
+  @Test func `a whole script is validated before any server starts`() {
     let script = ClusterScript(name: "play", text: "# first\nwait leader\n\n  kill 9\nklil 2\n")
     #expect(
       throws: WorkbookError(
-        "play, line 4, `kill 9`: '9' is no server. They are numbered from 1 to 5.")
+        "play, line 4, `kill 9`: Unknown server '9'. Servers are numbered from 1 to 5.")
     ) { try script.validate(servers: 1...5) }
     #expect(
       throws: WorkbookError(
-        "play, line 5, `klil 2`: There is no command `klil`. Did you mean `kill`?")
+        "play, line 5, `klil 2`: Unknown command `klil`. Did you mean `kill`?")
     ) { try script.validate(servers: 1...9) }
   }
 
-  @Test func `a script that is not there is reported`() async throws {
+  @Test func `a missing script is reported`() async throws {
     let folder = try TestWorkbook()
     defer { folder.remove() }
     #expect(await folder.run("cluster --script \(folder.url.path)/none") == 1)
-    #expect(folder.errors.text.contains("/none cannot be read"))
+    let errors = folder.errors.text.replacing("\n", with: " ")
+    #expect(errors.contains("Can't read \(folder.url.path)/none."))
   }
 
   @Test(arguments: ["cluster --trace", "finale --html", "soak --trace"])
-  func `a file that cannot be written is reported before anything is started`(
+  func `an unwritable file is reported before any server starts`(
     _ line: String
   ) async throws {
     let folder = try TestWorkbook()
@@ -99,21 +101,21 @@ import Testing
     #expect(await folder.run("\(line) /nowhere/file") == 1)
     #expect(
       folder.errors.text.contains(
-        "/nowhere/file cannot be written: the folder is missing, or read-only."))
+        "Can't write /nowhere/file. Its folder is missing or read-only."))
   }
 
   @Test(arguments: [
-    ("cluster --servers 10", "--servers takes a whole number from 1 to 9, and '10' is none."),
-    ("cluster --chapter 2", "--chapter takes 3, 4, 5, 7, 8, 9 or 10, and not '2'."),
-    ("finale --servers 2", "--servers takes a whole number from 3 to 9, and '2' is none."),
-    ("finale --chapter 3", "--chapter takes 4, 5, 7, 8, 9 or 10, and not '3'."),
-    ("soak --seconds 0", "--seconds takes a whole number from 1 to 3600, and '0' is none."),
-    ("soak --seed x", "--seed takes a whole number from 0, and 'x' is none."),
-    ("records", "'records' needs a server's folder, such as .workbook/cluster/S1."),
+    ("cluster --servers 10", "--servers must be an integer from 1 to 9, not '10'."),
+    ("cluster --chapter 2", "--chapter must be 3, 4, 5, 7, 8, 9 or 10, not '2'."),
+    ("finale --servers 2", "--servers must be an integer from 3 to 9, not '2'."),
+    ("finale --chapter 3", "--chapter must be 4, 5, 7, 8, 9 or 10, not '3'."),
+    ("soak --seconds 0", "--seconds must be an integer from 1 to 3600, not '0'."),
+    ("soak --seed x", "--seed must be a nonnegative integer, not 'x'."),
+    ("records", "'records' needs a server's data folder, such as .workbook/cluster/S1."),
     ("compose", "'compose' needs the number of servers, such as 5."),
-    ("compose many", "'many' is no number of servers from 1 to 9."),
+    ("compose many", "The number of servers must be from 1 to 9, not 'many'."),
   ])
-  func `an option that makes no sense is refused`(_ line: String, _ message: String) async throws {
+  func `an invalid option is rejected`(_ line: String, _ message: String) async throws {
     let folder = try TestWorkbook()
     defer { folder.remove() }
     #expect(await folder.run(line) == 2)
@@ -121,7 +123,7 @@ import Testing
     #expect(folder.errors.text == "\(message)\n  swift run workbook help \(command)\n")
   }
 
-  @Test func `the table shows what is known`() {
+  @Test func `the status table shows dashes for unknown values`() {
     let status = NodeStatus(
       server: 1, role: "leader", term: 12, commitIndex: 7, lastApplied: 7, lastIndex: 9)
     let views = [

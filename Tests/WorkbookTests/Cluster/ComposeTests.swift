@@ -7,11 +7,11 @@ import Server
 import Testing
 
 @Suite(.concurrent) struct ComposeTests {
-  @Test func `there is a service, a port, a name and a volume for each server`() async throws {
+  @Test func `each server gets a service, a port, a name and a volume`() async throws {
     let folder = try TestWorkbook()
     defer { folder.remove() }
     #expect(await folder.run("compose 5 --solution") == 0)
-    #expect(folder.output.text.contains("Nothing was built or run."))
+    #expect(folder.output.text.contains("Nothing has been built or started."))
     let lines = try folder.read(".workbook/compose/compose.yaml").components(separatedBy: "\n")
     #expect(lines.count { $0 == "    image: raft-workbook" } == 5)
     #expect(lines.count { $0 == "    networks: [raft]" } == 5)
@@ -22,19 +22,21 @@ import Testing
       #expect(lines.contains("    ports: [\"127.0.0.1:\(8100 + server):8100\"]"))
       #expect(lines.contains("    volumes: [\"data\(server):/data\"]"))
       #expect(lines.contains("  data\(server):"))
-      let words =
+      let arguments =
         ["node", "4", "--subject", "solution", "--id", "\(server)", "--data", "/data"]
         + ["--peers", all.joined(separator: ","), "--client", "0.0.0.0:8100", "--open", "--tell"]
-      let list = words.map { "\"\($0)\"" }.joined(separator: ", ")
+      let list = arguments.map { "\"\($0)\"" }.joined(separator: ", ")
       #expect(lines.contains("    command: [\(list)]"))
     }
     #expect(!lines.contains("  node6:"))
     #expect(lines.count { $0 == "    pull_policy: never" } == 5)
-    // One that is started by itself starts no other.
+    // Starting one service must not start any other.
     #expect(!lines.contains { $0.contains("depends_on") })
   }
 
-  @Test func `what a room has stored stays, and other chapters store elsewhere`() async throws {
+  @Test func `chapter 4 keeps the plain volume names, and other chapters get their own`()
+    async throws
+  {
     let folder = try TestWorkbook()
     defer { folder.remove() }
     var volumes: [Int: String] = [:]
@@ -49,27 +51,27 @@ import Testing
     #expect(Set(volumes.values).count == Curriculum.withClusters.count)
   }
 
-  @Test func `a server understands what it is started with`() async throws {
+  @Test func `each service's arguments are valid server settings`() async throws {
     let folder = try TestWorkbook()
     defer { folder.remove() }
     #expect(await folder.run("compose 3") == 0)
     let file = try folder.read(".workbook/compose/compose.yaml")
     let commands = file.split(separator: "\n").filter { $0.hasPrefix("    command: ") }
     try #require(commands.count == 3)
-    for (place, line) in commands.enumerated() {
+    for (index, line) in commands.enumerated() {
       let list = Data(line.dropFirst("    command: ".count).utf8)
-      let words = try JSONDecoder().decode([String].self, from: list)
-      try #require(words.prefix(4) == ["node", "4", "--subject", "learner"])
-      let settings = try NodeSettings(arguments: Array(words.dropFirst(4)))
-      #expect(settings.id.number == place + 1)
+      let arguments = try JSONDecoder().decode([String].self, from: list)
+      try #require(arguments.prefix(4) == ["node", "4", "--subject", "learner"])
+      let settings = try NodeSettings(arguments: Array(arguments.dropFirst(4)))
+      #expect(settings.id.number == index + 1)
       #expect(settings.isOpen)
       #expect(!settings.allowsFaultInjection)
-      #expect(settings.servers[settings.id]?.peer.description == "node\(place + 1):7100")
+      #expect(settings.servers[settings.id]?.peer.description == "node\(index + 1):7100")
       #expect(settings.servers.count == 3)
     }
   }
 
-  @Test func `chapter 10 has spares, which aren't founders and don't start by default`()
+  @Test func `chapter 10 has spares, which aren't initial members and don't start by default`()
     async throws
   {
     let folder = try TestWorkbook()
@@ -80,14 +82,13 @@ import Testing
     let services = file.split(separator: "    command: ").dropFirst()
     #expect(services.map { $0.contains("profiles: [spare]") } == (1...6).map { $0 > 3 })
     for service in services {
-      let words = try JSONDecoder().decode(
+      let arguments = try JSONDecoder().decode(
         [String].self, from: Data(service.prefix { $0 != "\n" }.utf8))
-      let settings = try NodeSettings(arguments: Array(words.dropFirst(4)))
+      let settings = try NodeSettings(arguments: Array(arguments.dropFirst(4)))
       #expect(settings.founders == [1, 2, 3] && settings.servers.count == 6)
     }
   }
 
-  /// The build goes from the workbook's folder, and does not see what is not part of it.
   @Test func `the image is built from the workbook's folder`() async throws {
     let folder = try TestWorkbook()
     defer { folder.remove() }
@@ -102,7 +103,7 @@ import Testing
     #expect(ignored.split(separator: "\n") == [".build", ".git", ".swiftpm", ".workbook"])
   }
 
-  @Test func `another folder finds the workbook by its path`() async throws {
+  @Test func `an outside folder refers to the workbook by its absolute path`() async throws {
     let folder = try TestWorkbook()
     defer { folder.remove() }
     let other = folder.url.path + "-compose"
@@ -114,17 +115,17 @@ import Testing
   }
 
   @Test(arguments: ["", "/Sources/compose", "/compose"])
-  func `nothing of it goes among the workbook's own files`(_ path: String) async throws {
+  func `an output folder among the workbook's own files is rejected`(_ path: String) async throws {
     let folder = try TestWorkbook()
     defer { folder.remove() }
     let before = folder.list("")
     #expect(await folder.run("compose 3 --output \(folder.url.path)\(path)") == 1)
-    let said = folder.errors.text.replacing("\n", with: " ")
-    #expect(said.contains("is among the workbook's own files"))
+    let errors = folder.errors.text.replacing("\n", with: " ")
+    #expect(errors.contains("is among the workbook's own files"))
     #expect(folder.list("") == before)
   }
 
-  @Test func `nor by way of a link to them`() async throws {
+  @Test func `a symbolic link can't bypass the output folder check`() async throws {
     let folder = try TestWorkbook()
     defer { folder.remove() }
     let link = folder.url.path + "-link"

@@ -10,7 +10,7 @@ import Tracing
 @testable import ClusterTools
 @testable import Platform
 
-/// What several processes have written, as one trace.
+/// Merging the traces of several processes.
 @Suite(.concurrent) struct LocalClusterTraceTests {
   private let folder = FileManager.default.temporaryDirectory
     .appendingPathComponent("workbook-trace-\(UUID().uuidString)")
@@ -45,30 +45,30 @@ import Tracing
     }
   }
 
-  @Test func `what several wrote is put in order, and arrives as it was sent`() throws {
+  @Test func `events from several servers are merged in time order`() throws {
     defer { try? FileManager.default.removeItem(at: folder) }
     let trace = try LocalClusterTrace(folder)
     try write([sent(1, at: 10, from: 1, to: 2), sent(2, at: 11, from: 1, to: 3)], of: 1, trace)
     try write([delivered(1, at: 12, from: 1, to: 2)], of: 2, trace)
     let merged = try trace.merged(header)
     #expect(summaries(merged) == ["sent S1 S2 1", "sent S1 S3 2", "delivered S2 S1 1"])
-    // Its message stands where it was sent.
+    // Only the send event keeps the message.
     #expect(merged.events[0].message == vote && merged.events[2].message == nil)
   }
 
-  @Test func `what a killed server could not write is known from its receivers`() throws {
+  @Test func `a send that a killed server didn't record is recovered from its receiver`() throws {
     defer { try? FileManager.default.removeItem(at: folder) }
     let trace = try LocalClusterTrace(folder)
     try write([], of: 1, trace)
     try write([delivered(1, at: 12, from: 1, to: 2)], of: 2, trace)
-    // It came too late, and its contents are unknown.
+    // This message arrived too late, so its contents are unknown.
     try write([Trace.Event(at: 13, .lost, 3, peer: 1, number: 2)], of: 3, trace)
     let merged = try trace.merged(header)
     #expect(summaries(merged) == ["sent S1 S2 1", "delivered S2 S1 1"])
     #expect(merged.events[0].message == vote && merged.events[0].time == 12)
   }
 
-  @Test func `what never arrives is lost with its receiver, or at a cut`() throws {
+  @Test func `an undelivered message is marked lost at a crash or a partition`() throws {
     defer { try? FileManager.default.removeItem(at: folder) }
     let trace = try LocalClusterTrace(folder)
     try write([sent(1, at: 0, from: 1, to: 2), sent(2, at: 0, from: 1, to: 3)], of: 1, trace)
@@ -86,7 +86,7 @@ import Tracing
       ])
   }
 
-  @Test func `a server that was killed at once wrote nothing, and nonsense is reported`() throws {
+  @Test func `missing and incomplete files are skipped, but a malformed one is reported`() throws {
     defer { try? FileManager.default.removeItem(at: folder) }
     let trace = try LocalClusterTrace(folder)
     _ = trace.file(for: 1)
@@ -94,43 +94,43 @@ import Tracing
     #expect(try trace.merged(header).events.isEmpty)
     let file = trace.file(for: 3)
     try Data("nonsense\n".utf8).write(to: file)
-    let message = "This is no trace: line 1, it does not begin with a trace's header."
+    let message = "Invalid trace: line 1 isn't a trace header."
     #expect(throws: WorkbookError("\(file.path): \(message)")) { try trace.merged(header) }
   }
 }
 
 extension LocalClusterTests {
-  /// What every run with these faults has.
+  /// The kinds of events that every run with these faults contains.
   private static let kinds: Set<Trace.Kind> = [
     .started, .crashed, .paused, .resumed, .cut, .healed, .conditions, .sent, .delivered, .lost,
     .timerSet, .timerStopped, .timerFired, .timerElapsed, .called, .changed, .role, .saved,
     .submitted, .answered, .applied,
   ]
 
-  @Test func `servers as processes write the same events as the simulator`() async throws {
+  @Test func `real servers record the same kinds of events as the simulator`() async throws {
     defer { try? FileManager.default.removeItem(at: folder) }
     var plan = try plan(3)
     plan.isTraced = true
-    let fleet = try LocalCluster(plan)
-    try await fleet.run {
-      let client = StoreClient(ports: fleet.clientPorts)
+    let cluster = try LocalCluster(plan)
+    try await cluster.run {
+      let client = StoreClient(ports: cluster.clientPorts)
       put("1", at: "a", client)
-      let old = try await leader(of: fleet)
-      try await fleet.kill(old.server)
+      let old = try await leader(of: cluster)
+      try await cluster.kill(old.server)
       put("2", at: "a", client)
-      try await fleet.restart(old.server)
-      let other = try await leader(of: fleet).server
-      let follower = try #require(fleet.servers.first { $0 != other })
-      try fleet.slow(follower, by: 20)
-      try fleet.partition([[follower]])
+      try await cluster.restart(old.server)
+      let other = try await leader(of: cluster).server
+      let follower = try #require(cluster.servers.first { $0 != other })
+      try cluster.slow(follower, by: 20)
+      try cluster.partition([[follower]])
       put("3", at: "a", client)
-      try fleet.heal()
-      try fleet.pause(follower)
-      try fleet.resume(follower)
-      try await fleet.waitUntil(follower, holds: 3)
+      try cluster.heal()
+      try cluster.pause(follower)
+      try cluster.resume(follower)
+      try await cluster.waitUntil(follower, holds: 3)
     }
     let header = Trace.Header(chapter: 4, servers: 3, seed: nil, scenario: "test")
-    let trace = try #require(fleet.trace).merged(header)
+    let trace = try #require(cluster.trace).merged(header)
     #expect(Set(trace.events.map(\.kind)).isSuperset(of: Self.kinds))
     let times = trace.events.map(\.time)
     #expect(times == times.sorted())
@@ -139,34 +139,35 @@ extension LocalClusterTests {
     #expect(String(decoding: page, as: UTF8.self).contains("\"scenario\":\"test\""))
   }
 
-  @Test func `after Ctrl-C the servers end, and what happened is written`() async throws {
+  @Test func `Ctrl-C stops the servers and still writes the trace`() async throws {
     defer { try? FileManager.default.removeItem(at: folder) }
-    let own = try TestWorkbook()
-    defer { own.remove() }
-    let file = own.url.appendingPathComponent("trace.jsonl")
-    let record = try LocalClusterRecorder(
-      Arguments(["--trace", file.path], for: .cluster), in: own.context)
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let file = workbook.url.appendingPathComponent("trace.jsonl")
+    let recorder = try LocalClusterRecorder(
+      Arguments(["--trace", file.path], for: .cluster), in: workbook.context)
     var plan = try plan(3)
     plan.isTraced = true
-    let fleet = try LocalCluster(plan)
+    let cluster = try LocalCluster(plan)
     let run = Task {
-      try await record.run(fleet) {
-        _ = try await leader(of: fleet)
+      try await recorder.run(cluster) {
+        _ = try await leader(of: cluster)
         let interrupt = try #require(Interrupts.takeInterceptor())
         interrupt()
         try await Task.sleep(for: Self.timeout)
       }
     }
     await #expect(throws: CancellationError.self) { try await run.value }
-    #expect(fleet.running.isEmpty && Interrupts.takeInterceptor() == nil)
+    #expect(cluster.running.isEmpty && Interrupts.takeInterceptor() == nil)
     let trace = try Trace(jsonLines: Data(contentsOf: file))
     #expect(trace.events.contains { $0.word == "leader" })
-    // They end because the run is over, and not because of a fault.
+    // The final shutdown must not appear as a crash.
     #expect(!trace.events.contains { $0.kind == .crashed })
-    #expect(own.output.text.contains("\(trace.events.count) events are in trace.jsonl."))
+    #expect(workbook.output.text.contains("Wrote \(trace.events.count) events to trace.jsonl."))
   }
 
-  /// Whatever arrives was sent, once; replies answer what was sent; terms never fall.
+  /// Checks that each message is sent once before it arrives or gets a reply, and that terms never
+  /// decrease.
   private func expectOrder(_ trace: Trace) {
     var sent: Set<Int> = []
     var terms: [ServerID: Term] = [:]
@@ -174,7 +175,7 @@ extension LocalClusterTests {
       switch event.kind {
       case .sent:
         #expect(sent.insert(event.number ?? 0).inserted, "\(event)")
-        if let asked = event.answers { #expect(sent.contains(asked), "\(event)") }
+        if let request = event.answers { #expect(sent.contains(request), "\(event)") }
       case .delivered, .lost: #expect(sent.contains(event.number ?? 0), "\(event)")
       default: break
       }
@@ -191,13 +192,13 @@ extension LocalClusterTests {
 }
 
 extension LocalCluster {
-  /// Waits until a server holds so many entries.
+  /// Waits until a server's log has at least `count` entries.
   fileprivate func waitUntil(_ server: Int, holds count: Int) async throws {
     let deadline = ContinuousClock.now + LocalClusterTests.timeout
     while ContinuousClock.now < deadline {
       if let last = status(of: server)?.lastIndex, last >= count { return }
       try await Task.sleep(for: .milliseconds(20))
     }
-    Issue.record("S\(server) does not hold \(count) entries")
+    Issue.record("S\(server) doesn't have \(count) entries")
   }
 }

@@ -7,24 +7,24 @@ import Testing
 
 @testable import ClusterTools
 
-/// The sentences about a run that did not come to its end.
+/// The reports for runs that fail.
 @Suite(.concurrent) struct ServerExitTests {
   private let root = URL(fileURLWithPath: "/raft")
 
-  @Test func `a server that ended says its last word`() {
+  @Test func `an exit is explained by the server's last output`() {
     #expect(
       ServerExit(
-        3, status: .exited(3), lines: ["4.3 X is not written yet: /raft/Chapters/a/State.swift:41"],
+        3, status: .exited(3), lines: ["4.3 X isn't implemented: /raft/Chapters/a/State.swift:41"],
         root: root
-      ).message == "S3 ended: 4.3 X is not written yet: Chapters/a/State.swift:41.")
+      ).message == "S3 exited: 4.3 X isn't implemented: Chapters/a/State.swift:41.")
     #expect(
       ServerExit(
-        3, status: .exited(73), lines: ["Another program uses this port (listening).", ""],
+        3, status: .exited(73), lines: ["The port is already in use.", ""],
         root: root
-      ).message == "S3 ended: Another program uses this port (listening).")
+      ).message == "S3 exited: The port is already in use.")
     #expect(
       ServerExit(3, status: .exited(71), lines: [], root: root).message
-        == "S3 ended with exit code 71.")
+        == "S3 exited with code 71.")
     let trap = [
       "State/State.swift:38: Fatal error: Index out of range",
       "*** Program crashed: Illegal instruction",
@@ -35,44 +35,46 @@ import Testing
         == "S3 crashed: Index out of range (Chapters/04-Replication/State.swift:38).")
   }
 
-  private func makeCluster(_ subject: GradingTarget, in folder: TestWorkbook) throws -> LocalCluster
+  private func makeCluster(_ target: GradingTarget, in folder: TestWorkbook) throws -> LocalCluster
   {
     try LocalCluster(
       LocalCluster.Plan(
-        chapter: try #require(Curriculum.chapter(4)), subject: subject, servers: 3,
+        chapter: try #require(Curriculum.chapter(4)), target: target, servers: 3,
         folder: folder.url.appendingPathComponent(".workbook/finale"), root: root), runner: root)
   }
 
-  @Test func `a promise that does not hold is reported with its rule and what to type`() throws {
+  @Test func `a violation is reported with its rule and the commands to try next`() throws {
     let folder = try TestWorkbook()
     defer { folder.remove() }
     let failure = RuleViolation(
-      Rule("promise", "A candidate leads once a majority voted.", section: "§5.2"),
-      "S2 leads term 7, and 2 of 5 servers run.",
-      facts: [Fact("S2", "leader, term 7")])
+      Rule("promise", "A candidate needs votes from a quorum.", section: "§5.2"),
+      "S2 won term 7 with only 2 of 5 servers running.",
+      facts: [Fact("S2", "leader, term 7")], expected: "no leader", actual: "S2 is the leader")
     #expect(
       try makeCluster(.learner, in: folder).failureReport(for: failure, style: .plain) == [
-        "    ✗ S2 leads term 7, and 2 of 5 servers run.",
-        "      A candidate leads once a majority voted (§5.2).",
-        "        S2   leader, term 7",
+        "    ✗ S2 won term 7 with only 2 of 5 servers running.",
+        "      A candidate needs votes from a quorum (§5.2).",
+        "        S2         leader, term 7",
+        "        expected   no leader",
+        "        actual     S2 is the leader",
         "", "Next:",
-        "  swift run workbook check 4   judges every step, and says where",
-        "  swift run workbook cluster   the same servers, to look at and to try",
+        "  swift run workbook check 4   grade each step to locate the bug",
+        "  swift run workbook cluster   explore the same servers interactively",
       ])
   }
 
-  @Test func `a chapter that is not finished is no failure of the servers`() throws {
+  @Test func `an unfinished chapter isn't reported as a failure`() throws {
     let folder = try TestWorkbook()
     defer { folder.remove() }
-    let fleet = try makeCluster(.learner, in: folder)
-    fleet.unexpectedExits.withLock {
-      $0 = [ServerExit(1, status: .exited(3), lines: ["4.1 X is not written yet: a:1"], root: root)]
+    let cluster = try makeCluster(.learner, in: folder)
+    cluster.unexpectedExits.withLock {
+      $0 = [ServerExit(1, status: .exited(3), lines: ["4.1 X isn't implemented: a:1"], root: root)]
     }
     #expect(
-      fleet.failureReport(for: WorkbookError("There is no leader."), style: .plain) == [
+      cluster.failureReport(for: WorkbookError("There is no leader."), style: .plain) == [
         "",
-        "Chapter 4 is not finished yet. S1 ended: 4.1 X is not written yet: a:1.",
-        "  swift run workbook check 4   judges every step, and says where",
+        "Chapter 4 isn't finished yet. S1 exited: 4.1 X isn't implemented: a:1.",
+        "  swift run workbook check 4   grade each step to locate the bug",
       ])
   }
 }

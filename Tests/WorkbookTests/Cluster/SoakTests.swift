@@ -49,7 +49,7 @@ import Testing
     #expect(ClientHistory([operation]).jsonLines == line + "\n")
   }
 
-  @Test func `a history is in order of the calls`() {
+  @Test func `a history is sorted by call time`() {
     let operations = [5, 2, 9].map {
       ClientOperation(client: 1, .get(key: "k"), called: $0, returned: 10, ending: .unknown)
     }
@@ -58,30 +58,30 @@ import Testing
     #expect(calls == [#"{"call":2"#, #"{"call":5"#, #"{"call":9"#])
   }
 
-  @Test func `a seed does the same every time, and another one something else`() {
+  @Test func `the seed determines the rounds`() {
     let plan = SoakRound.generate(seed: 7, servers: 5, duration: .seconds(60))
     #expect(plan == SoakRound.generate(seed: 7, servers: 5, duration: .seconds(60)))
     #expect(plan != SoakRound.generate(seed: 8, servers: 5, duration: .seconds(60)))
   }
 
-  @Test func `the story of a failure is told around the operations that it is about`() {
-    let story = SoakHistory(start: 0)
-    for second in 1...6 { story.record("trouble \(second)", at: Int64(second) * 1_000_000_000) }
-    #expect(story.lines.count == 6)
-    story.add([
+  @Test func `a failure's history shows the faults around its operations`() {
+    let history = SoakHistory(start: 0)
+    for second in 1...6 { history.record("fault \(second)", at: Int64(second) * 1_000_000_000) }
+    #expect(history.lines.count == 6)
+    history.add([
       ClientOperation(
         client: 3, .put(key: "k", value: "v"), called: 3_500_000_000, returned: 3_512_000_000,
         ending: .ok(.done))
     ])
     #expect(
-      story.lines == [
-        "       …", "  2.000 s  trouble 2", "  3.000 s  trouble 3",
-        "  3.500 s  client 3: put k v → done, after 12 ms", "  4.000 s  trouble 4",
-        "  5.000 s  trouble 5", "       …",
+      history.lines == [
+        "       …", "  2.000 s  fault 2", "  3.000 s  fault 3",
+        "  3.500 s  client 3: put k v → done, after 12 ms", "  4.000 s  fault 4",
+        "  5.000 s  fault 5", "       …",
       ])
   }
 
-  @Test func `trouble never lasts, and everything there is happens`() {
+  @Test func `faults are brief, and every kind occurs`() {
     var seen: Set<String> = []
     for seed in 1...20 {
       let plan = SoakRound.generate(seed: UInt64(seed), servers: 5, duration: .seconds(60))
@@ -94,6 +94,6 @@ import Testing
       let time = plan.reduce(Duration.zero) { $0 + $1.quietTime + $1.faultTime }
       #expect((Duration.seconds(60)..<Duration.seconds(63)).contains(time))
     }
-    #expect(seen == ["kill", "killAll", "pause", "cut", "slow"])
+    #expect(seen == ["kill", "killAll", "pause", "isolate", "slow"])
   }
 }

@@ -14,13 +14,13 @@ import Testing
     (.compareAndSet(key: "a", expected: "x", value: "z"), ["SET", "a", "z", "IFEQ", "x"]),
     (.compareAndSet(key: "a", expected: nil, value: "z"), ["SET", "a", "z", "NX"]),
   ])
-  func `an operation is asked for as any client of Redis does`(
-    _ operation: KeyValue.Operation, _ words: [String]
+  func `an operation is encoded as a standard Redis command`(
+    _ operation: KeyValue.Operation, _ arguments: [String]
   ) {
-    #expect(operation.redisArguments == words)
+    #expect(operation.redisArguments == arguments)
   }
 
-  @Test func `a command with a number is asked for by that, and has the answer of its operation`() {
+  @Test func `a numbered command wraps its operation and returns the same answer`() {
     let command = NumberedCommand(
       client: 3, number: 8, firstAwaited: 6, .compareAndSet(key: "a", expected: "x", value: "z"))
     let request = ClientRequest.command(command)
@@ -31,58 +31,58 @@ import Testing
     #expect(ClientRequest.register.interpret(.integer(3), from: "S1") == .answered(.registered(3)))
   }
 
-  @Test func `an operation that failed is told apart from one with an unknown outcome`() {
+  @Test func `a definite failure is distinguished from an unknown outcome`() {
     let get = KeyValue.Operation.get(key: "a")
     let put = KeyValue.Operation.put(key: "a", value: "1")
     let delete = KeyValue.Operation.delete(key: "a")
     let swap = KeyValue.Operation.compareAndSet(key: "a", expected: "1", value: "2")
-    func meaning(_ operation: KeyValue.Operation, _ answer: RedisValue) -> StoreClient.Response {
-      operation.interpret(answer, from: "S1")
+    func interpret(_ operation: KeyValue.Operation, _ value: RedisValue) -> StoreClient.Response {
+      operation.interpret(value, from: "S1")
     }
-    #expect(meaning(put, .ok) == .answered(.done))
-    #expect(meaning(delete, .integer(1)) == .answered(.deleted(true)))
-    #expect(meaning(get, .text("1")) == .answered(.value("1")))
-    #expect(meaning(get, .null) == .answered(.value(nil)))
-    #expect(meaning(swap, .ok) == .answered(.swapped(true)))
-    #expect(meaning(swap, .null) == .answered(.swapped(false)))
-    #expect(meaning(put, .error("CLUSTERDOWN later")) == .retryable("later"))
-    #expect(meaning(put, .error("TRYAGAIN later")) == .retryable("later"))
-    #expect(meaning(put, .error("ERR no store")) == .rejected("no store"))
-    #expect(meaning(put, .error("UNKNOWN ?")) == .unknown("?"))
-    #expect(meaning(put, .error("MISMATCH no fit")) == .mismatched("no fit"))
-    #expect(meaning(put, .null) == .unknown("S1 gave an answer that does not fit."))
+    #expect(interpret(put, .ok) == .answered(.done))
+    #expect(interpret(delete, .integer(1)) == .answered(.deleted(true)))
+    #expect(interpret(get, .text("1")) == .answered(.value("1")))
+    #expect(interpret(get, .null) == .answered(.value(nil)))
+    #expect(interpret(swap, .ok) == .answered(.swapped(true)))
+    #expect(interpret(swap, .null) == .answered(.swapped(false)))
+    #expect(interpret(put, .error("CLUSTERDOWN later")) == .retryable("later"))
+    #expect(interpret(put, .error("TRYAGAIN later")) == .retryable("later"))
+    #expect(interpret(put, .error("ERR no store")) == .rejected("no store"))
+    #expect(interpret(put, .error("UNKNOWN ?")) == .unknown("?"))
+    #expect(interpret(put, .error("MISMATCH no fit")) == .mismatched("no fit"))
+    #expect(interpret(put, .null) == .unknown("S1 sent an unexpected response."))
   }
 
-  @Test func `no client is sent on to another machine`() {
+  @Test func `a redirect to another machine isn't followed`() {
     #expect(StoreClient.redirectPort(in: .error("MOVED 9502 127.0.0.1:8102")) == 8_102)
     #expect(StoreClient.redirectPort(in: .error("MOVED 9502 192.0.2.1:8102")) == nil)
     #expect(StoreClient.redirectPort(in: .error("CLUSTERDOWN 9502 127.0.0.1:8102")) == nil)
     #expect(StoreClient.redirectPort(in: .text("MOVED 9502 127.0.0.1:8102")) == nil)
   }
 
-  @Test func `a reply is read once it is whole`() throws {
+  @Test func `an HTTP response is parsed only when it's complete`() throws {
     let text =
       "HTTP/1.1 404 Not Found\r\ncontent-length: 2\r\nConnection: close\r\n\r\n"
     #expect(NodeResponse(Array(text.utf8.dropLast())) == nil)
     #expect(NodeResponse(Array((text + "{").utf8)) == nil)
-    let reply = try #require(NodeResponse(Array((text + "{}").utf8)))
-    #expect(reply.status == 404 && !reply.keepsAlive)
-    #expect(reply.body == Data("{}".utf8))
+    let response = try #require(NodeResponse(Array((text + "{}").utf8)))
+    #expect(response.status == 404 && !response.keepsAlive)
+    #expect(response.body == Data("{}".utf8))
   }
 
-  @Test func `a port is given once, also where no program has opened it yet`() throws {
+  @Test func `a port is allocated only once, even if nothing has opened it yet`() throws {
     let all = try (1...5).flatMap { _ in
-      var chance = SeededGenerator(seed: 2)
-      return try #require(LoopbackPort.allocate(4, using: &chance))
+      var rng = SeededGenerator(seed: 2)
+      return try #require(LoopbackPort.allocate(4, using: &rng))
     }
     #expect(Set(all).count == 20)
   }
 
-  @Test func `where no program listens, nothing has happened`() throws {
-    var chance = SeededGenerator(seed: 1)
-    let ports = try #require(LoopbackPort.allocate(1, using: &chance))
+  @Test func `a refused connection is safe to retry`() throws {
+    var rng = SeededGenerator(seed: 1)
+    let ports = try #require(LoopbackPort.allocate(1, using: &rng))
     let client = StoreClient(ports: ports)
     let put = KeyValue.Operation.put(key: "a", value: "1")
-    #expect(client.attempt(put, timeout: .seconds(5)) == .retryable("S1 is not there."))
+    #expect(client.attempt(put, timeout: .seconds(5)) == .retryable("S1 is unreachable."))
   }
 }
