@@ -69,7 +69,7 @@ import Testing
     #expect(changes.map(\.delay) == [400_000_000, 0])
     #expect(
       changes.map(\.sentence) == [
-        "what S\(id) sends arrives 400 ms later", "S\(id) is slow no longer",
+        "S\(id)'s messages are delayed by 400 ms", "S\(id)'s messages are no longer delayed",
       ])
     let sent = Dictionary(
       events.filter { $0.kind == .sent && $0.server == leader }.map { ($0.number, $0.time) },

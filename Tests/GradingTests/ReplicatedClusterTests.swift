@@ -50,8 +50,8 @@ import Testing
     #expect(lines.first == "3 servers, faults: none, seed 1")
     #expect(lines.contains { $0.hasPrefix("index ") })
     #expect(
-      lines.contains { $0.contains("commands answered") && $0.contains("per virtual second") })
-    #expect(lines.last?.hasPrefix("In the end S") == true)
+      lines.contains { $0.contains("operations completed") && $0.contains("per virtual second") })
+    #expect(lines.last?.hasPrefix("At the end, S") == true)
   }
 
   @Test func `the replay command identifies the run`() {
@@ -67,7 +67,7 @@ import Testing
     let violation = try #require(
       try runWithoutQuorum().violation, "two of three servers were down")
     #expect(violation.rule == .elects)
-    #expect(violation.summary.hasSuffix("the servers had not agreed on a leader."))
+    #expect(violation.summary.hasPrefix("The servers still hadn't agreed on a leader "))
     #expect(violation.facts.map(\.label) == ["S1", "S2", "S3"])
   }
 

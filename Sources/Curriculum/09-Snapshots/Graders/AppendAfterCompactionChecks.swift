@@ -20,8 +20,7 @@ extension SnapshotsChecks {
       "9.4.keeps-rest", "A delayed request doesn't remove entries that arrived after it was sent.",
       [(1, 7, 7), (5, 6, 6), (7, 7, 7), (8, 8, 8), (5, 7, 8)])
 
-    Check("9.4.same-sender", "The trimmed request keeps the original's term and leader.") {
-      check in
+    Check("9.4.same-sender", "The trimmed request keeps the original's term and leader.") { check in
       for (term, count) in [(8, 7), (8, 3), (11, 7), (11, 3)] as [(Term, Int)] {
         try check.withServer(State.self) { harness in
           await harness.follow(upTo: 8, applying: 6)
@@ -35,8 +34,7 @@ extension SnapshotsChecks {
             [
               Fact("S1 before", "follower of S2, term 9, snapshot up to 6, entries 7 to 8"),
               Fact("S3's log", "has a different entry 7"),
-            ],
-            equal: ComparedValue("success", expected: isHigher, actual: reply?.success == true),
+            ], equal: ComparedValue("success", expected: isHigher, actual: reply?.success == true),
             ComparedValue("currentTerm", expected: isHigher ? term : 9, actual: report.currentTerm),
             ComparedValue("leader", expected: isHigher ? 3 : 2, actual: report.leader) {
               $0.shortDescription
@@ -69,8 +67,7 @@ extension SnapshotsChecks {
             [
               Fact("S1 before", "snapshot up to 6, entries 7 to 8, commitIndex 6"),
               Fact("leaderCommit", "\(commit)"), Fact("S1 after", report.snapshotDescription),
-            ],
-            equal: ComparedValue("success", expected: true, actual: reply?.success == true),
+            ], equal: ComparedValue("success", expected: true, actual: reply?.success == true),
             ComparedValue("lastIndex", expected: end, actual: report.log.lastIndex.number),
             report.comparedEntries(after: 6, upTo: end),
             ComparedValue(

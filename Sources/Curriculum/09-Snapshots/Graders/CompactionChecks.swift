@@ -35,8 +35,7 @@ extension SnapshotsChecks {
       try withSnapshot(check, 10, 6) { _, snapshot in
         try check.expect(
           snapshot.servers.sorted() == [1, 2, 3], "S1's snapshot lists the wrong servers.",
-          expected: "S1, S2 and S3",
-          actual: snapshot.servers.listed)
+          expected: "S1, S2 and S3", actual: snapshot.servers.listed)
       }
     }
 

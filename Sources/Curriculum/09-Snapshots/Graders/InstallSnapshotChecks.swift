@@ -87,8 +87,7 @@ extension SnapshotsChecks {
       "9.8.leader",
       "A snapshot counts as a heartbeat: the receiver follows the sender and restarts its "
         + "election timer, unless the sender's term is stale."
-    ) {
-      check in
+    ) { check in
       for (term, applied) in [4, 12].flatMap({ [(9, $0), (10, $0), (12, $0)] }) as [(Term, Int)] {
         try check.withServer(State.self) { harness in
           await harness.follow(upTo: applied, applying: applied)

@@ -54,8 +54,7 @@ extension SnapshotsChecks {
           let isDurable = await harness.isDurable(
             saved, leaving: powerFailureOutcomes[simulation.randomInt(below: 4)])
           try check.expect(
-            isDurable,
-            "With several saves in flight, one returned before its state was durable.",
+            isDurable, "With several saves in flight, one returned before its state was durable.",
             [harness.filesFact],
             expected: "entries up to \(saved.log.lastIndex) survive a power failure",
             actual: "some of that state is lost")

@@ -59,13 +59,11 @@ extension SnapshotsChecks {
           await harness.run(until: .milliseconds(500))
           let count = harness.appendEntries(to: 3).count { $0.acknowledgedIndex != nil }
           try check.expect(
-            count >= 8,
-            "S1 completed too few heartbeats with S3 in ten intervals.",
+            count >= 8, "S1 completed too few heartbeats with S3 in ten intervals.",
             [
               Fact("S2", "fails each snapshot after \(delay) ms"),
               Fact("S3", "replies after 30 ms"),
-            ],
-            expected: "about 10 replies from S3", actual: "\(count) replies from S3")
+            ], expected: "about 10 replies from S3", actual: "\(count) replies from S3")
         }
       }
     }

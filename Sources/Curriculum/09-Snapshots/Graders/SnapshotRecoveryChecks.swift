@@ -215,8 +215,7 @@ extension SnapshotsChecks {
                 [
                   Fact(
                     "history", "S1 crashed while saving a snapshot, then lost power during startup")
-                ],
-                expected: before.durableSummary,
+                ], expected: before.durableSummary,
                 actual: recovered?.summary(comparedWith: before) ?? "`open` threw")
             }
           }

@@ -20,19 +20,18 @@ extension SnapshotsChecks {
 /// The properties of a cluster that compacts its logs.
 extension Rule {
   static let agrees = Rule(
-    "9.10.agrees", "A leader accepts client commands, and every server eventually applies them.",
+    "9.10.agrees", "A leader accepts client commands, and every server promptly applies them.",
     section: "§5.3")
   static let catchesUp = Rule(
     "9.10.catches-up",
-    "A server that needs compacted entries catches up from the leader's snapshot.",
-    section: "§7")
+    "A server that needs compacted entries catches up from the leader's snapshot.", section: "§7")
   static let durable = Rule(
     "9.10.keeps", "Every response to a client stays valid, no matter when the power fails.",
     section: "§8, §7")
   static let safe = Rule(
     "9.10.safe", "Compaction never loses a committed entry.", section: "Figure 3, §7")
   static let traffic = Rule(
-    "9.10.manners", "A server sends messages only to its peers, and doesn't flood the network.",
+    "9.10.manners", "A server sends messages only to its peers, and doesn't flood them.",
     section: "chapter 9, The cluster")
 }
 

@@ -11,8 +11,7 @@ extension MembershipChecks {
 
     Check(
       "10.4.waits", "A new server can't join while its rounds take longer than an election timeout."
-    ) {
-      check in
+    ) { check in
       try verifyJoinUnderLoad(check, roundTrip: 400, expectingJoin: false)
     }
 

@@ -20,8 +20,7 @@ extension CheckContext {
   ) throws {
     if before == after { return }
     try expect(
-      summary, facts,
-      equal: ComparedValue("role", expected: before.role, actual: after.role),
+      summary, facts, equal: ComparedValue("role", expected: before.role, actual: after.role),
       ComparedValue("currentTerm", expected: before.currentTerm, actual: after.currentTerm),
       ComparedValue("votedFor", expected: before.votedFor, server: after.votedFor),
       ComparedValue("leader", expected: before.leader, server: after.leader),

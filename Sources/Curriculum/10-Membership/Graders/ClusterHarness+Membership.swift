@@ -41,8 +41,7 @@ extension ClusterHarness {
     guard let second = cluster.latestLeader, others.contains(second) else {
       throw Rule.elects.violation(
         "Three of the four servers can reach each other, but they didn't elect a leader.",
-        serverFacts,
-        expected: "a leader within 3 s", actual: "no leader")
+        serverFacts, expected: "a leader within 3 s", actual: "no leader")
     }
     let rest = others.filter { $0 != second }
     cluster.apply(.partition([[first, 5], [second, rest[0]], [rest[1]]]))

@@ -109,8 +109,7 @@ extension MembershipChecks {
       }
       for isGranted in [true, false] {
         try check.withServer(State.self, disk: DiskContents(), peers: voters(isGranted, after: 60))
-        {
-          harness in
+        { harness in
           await harness.follow(["put x 1"])
           harness.fireElectionTimer()
           await harness.wait(until: .milliseconds(30))
@@ -121,8 +120,7 @@ extension MembershipChecks {
             "S1 heard from its leader, S2, during the pre-vote, but didn't keep following it.",
             [
               Fact("pre-vote", "\(isGranted ? "granted" : "rejected") after S2's heartbeat arrived")
-            ],
-            equal: ComparedValue("role", expected: .follower, actual: report.role),
+            ], equal: ComparedValue("role", expected: .follower, actual: report.role),
             ComparedValue("currentTerm", expected: 9, actual: report.currentTerm),
             ComparedValue("leader", expected: 2, server: report.leader))
         }
@@ -246,8 +244,7 @@ extension MembershipChecks {
               [
                 Fact("configuration", "“\(configuration)”"),
                 Fact("history", "S1 won term 10, and its timer fired every 200 ms for a second"),
-              ],
-              equal: ComparedValue("role", expected: role, actual: report.role),
+              ], equal: ComparedValue("role", expected: role, actual: report.role),
               ComparedValue("currentTerm", expected: 10, actual: report.currentTerm),
               ComparedValue("votedFor", expected: 1, server: report.votedFor),
               .electionTimer(wasRestarted: wasRestarted))

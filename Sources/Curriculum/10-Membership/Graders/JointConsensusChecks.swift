@@ -12,8 +12,7 @@ extension MembershipChecks {
 
     Check(
       "10.10.follows", "Once the joint configuration is committed, the leader appends the new one."
-    ) {
-      check in
+    ) { check in
       try withJointConfiguration(check) { harness in
         await harness.run(until: .seconds(2))
         let report = await harness.server.report
@@ -27,8 +26,7 @@ extension MembershipChecks {
     }
 
     Check("10.10.committed-first", "The new configuration waits until the joint one is committed.")
-    {
-      check in
+    { check in
       for earlier: [Command] in [[], ["servers 1 2 3 then 1 2", "servers 1 2", "servers 1 2 3"]] {
         try withJointConfiguration(check, after: 90, precededBy: earlier) { harness in
           await harness.run(until: .milliseconds(320))
@@ -54,8 +52,7 @@ extension MembershipChecks {
           [
             Fact(
               "history", "S1 received an uncommitted “servers 1 2 3 then 4 5 6”, and was elected")
-          ],
-          expected: "only the joint configuration", actual: "the new configuration too")
+          ], expected: "only the joint configuration", actual: "the new configuration too")
       }
     }
 
@@ -196,8 +193,7 @@ extension MembershipChecks {
     let saved = PersistentState(currentTerm: isInherited ? 9 : 0, log: log)
     let followers = ModelFollowers([2, 4, 5], saved: [2: saved])
     try check.withServer(State.self, disk: DiskContents(), peers: followers.replying(after: delay))
-    {
-      harness in
+    { harness in
       if !earlier.isEmpty { await harness.follow(earlier, committing: earlier.count) }
       if isInherited { await harness.follow([joint]) }
       await harness.lead(withVotesOf: [2, 3, 4, 5, 6])

@@ -24,16 +24,16 @@ extension MembershipChecks {
 /// The properties of a cluster whose membership changes.
 extension Rule {
   static let agrees = Rule(
-    "10.9.agrees", "A leader accepts client commands, and every server eventually applies them.",
+    "10.9.agrees", "A leader accepts client commands, and every server promptly applies them.",
     section: "§5.3")
   static let changes = Rule(
-    "10.9.changes", "A configuration change that a client keeps retrying eventually succeeds.",
+    "10.9.changes", "A configuration change that a client keeps retrying soon succeeds.",
     section: "§6")
   static let undisturbed = Rule(
     "10.9.undisturbed", "A removed or isolated server doesn't depose the leader.",
     section: "dissertation, §4.2.3")
   static let elects = Rule(
-    "10.9.elects", "A quorum of servers that can reach each other eventually elects a leader.",
+    "10.9.elects", "A quorum of servers that can reach each other soon elects a leader.",
     section: "dissertation, §6.2")
   static let safe = Rule(
     "10.9.safe",
@@ -41,7 +41,7 @@ extension Rule {
       + "stays valid.",
     section: "Figure 3")
   static let traffic = Rule(
-    "10.9.manners", "A server sends messages only to other servers, and doesn't flood the network.",
+    "10.9.manners", "A server sends messages only to other servers, and doesn't flood them.",
     section: "chapter 10, The cluster")
   static let jointConsensus = Rule(
     "10.10.cluster", "Every server can be replaced in one change while clients write.",
