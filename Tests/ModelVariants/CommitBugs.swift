@@ -3,11 +3,11 @@ import Raft
 import RaftTesting
 import Simulator
 
-// Servers that commit or apply wrongly.
+// Variants with bugs in committing or applying entries.
 
 // MARK: - Leaders
 
-/// Commits what a majority holds, of whatever term it is (Figure 8).
+/// Commits any entry that's on a quorum, even one from an earlier term (Figure 8).
 struct CommitsOldTerms: ModelVariant {
   func afterHandler(on server: inout ModelServer, since before: ServerReport) {
     guard server.report.role == .leader else { return }
@@ -15,7 +15,7 @@ struct CommitsOldTerms: ModelVariant {
   }
 }
 
-/// Commits what half of the servers hold.
+/// Commits an entry that's on only half of the servers.
 struct CommitsWithHalf: ModelVariant {
   func afterHandler(on server: inout ModelServer, since before: ServerReport) {
     let index = server.highestIndex(replicatedOn: (server.quorum.servers + 1) / 2)
@@ -25,16 +25,16 @@ struct CommitsWithHalf: ModelVariant {
   }
 }
 
-/// Commits an entry as soon as it has it.
+/// Commits an entry as soon as it's appended.
 struct CommitsWithoutQuorum: ModelVariant {
   func propose(_ command: Command, on server: inout ModelServer) -> Proposal {
-    let said = server.propose(command)
-    if case .accepted(let index, _) = said { server.commit(index) }
-    return said
+    let proposal = server.propose(command)
+    if case .accepted(let index, _) = proposal { server.commit(index) }
+    return proposal
   }
 }
 
-/// Tells followers that its whole log is committed.
+/// Tells followers that its entire log is committed.
 struct OverstatesLeaderCommit: ModelVariant {
   func entries(for peer: ServerID, of server: ModelServer) -> AppendEntries {
     server.entries(for: peer).with(leaderCommit: server.log.lastIndex)
@@ -43,7 +43,7 @@ struct OverstatesLeaderCommit: ModelVariant {
 
 // MARK: - Followers
 
-/// Commits its whole log with every message that fits it.
+/// Commits its entire log after every successful AppendEntries.
 struct CommitsItsWholeLog: ModelVariant {
   func receive(_ request: AppendEntries, on server: inout ModelServer) -> AppendEntries.Reply {
     let reply = server.receive(request)
@@ -52,7 +52,7 @@ struct CommitsItsWholeLog: ModelVariant {
   }
 }
 
-/// Believes every message's commit index, be it an earlier one.
+/// Adopts every request's `leaderCommit`, even if it's lower.
 struct LowersCommitIndex: ModelVariant {
   func receive(_ request: AppendEntries, on server: inout ModelServer) -> AppendEntries.Reply {
     let reply = server.receive(request)
@@ -63,7 +63,7 @@ struct LowersCommitIndex: ModelVariant {
   }
 }
 
-/// Commits one entry more than the leader, whether it has it or not.
+/// Commits one entry past `leaderCommit`, whether or not it has that entry.
 struct CommitsPastTheEnd: ModelVariant {
   func receive(_ request: AppendEntries, on server: inout ModelServer) -> AppendEntries.Reply {
     let reply = server.receive(request)
@@ -74,28 +74,27 @@ struct CommitsPastTheEnd: ModelVariant {
 
 // MARK: - Applying
 
-/// Goes back by one when it has applied three entries.
+/// Moves `lastApplied` back to 2 after it reaches 3.
 struct LowersLastApplied: ModelVariant {
   func afterHandler(on server: inout ModelServer, since before: ServerReport) {
     if before.lastApplied == 3 { server.report.lastApplied = 2 }
   }
 }
 
-/// Applies one entry more than is committed.
 struct AppliesPastCommitIndex: ModelVariant {
   func afterHandler(on server: inout ModelServer, since before: ServerReport) {
     server.report.lastApplied = min(server.report.commitIndex.next, server.log.lastIndex)
   }
 }
 
-/// Hands on what it appends, and not what is committed.
+/// Publishes entries when they're appended instead of when they're committed.
 struct AppliesTooEarly: ModelVariant {
   func publish(_: [Commit], of server: ModelServer, since before: ServerReport) -> [Commit] {
     server.commits(after: before.log.lastIndex, upTo: server.log.lastIndex)
   }
 }
 
-/// Hands on entries with the term that it is in, and not with theirs.
+/// Publishes entries with the current term instead of their own.
 struct PublishesCurrentTerm: ModelVariant {
   func publish(_ commits: [Commit], of server: ModelServer, since _: ServerReport) -> [Commit] {
     commits.map { Commit(index: $0.index, term: server.term, command: $0.command) }

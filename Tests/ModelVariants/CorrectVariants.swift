@@ -3,11 +3,10 @@ import Raft
 import RaftTesting
 import Simulator
 
-// Servers that differ from the model, and are right.
+// Variants that differ from the model but are still correct.
 
 // MARK: - Elections
 
-/// Restarts its election timer whenever it sees a later term.
 struct RestartsTimerOnHigherTerm: ModelVariant {
   func afterHandler(on server: inout ModelServer, since before: ServerReport) {
     if server.term > before.currentTerm, server.electionTimer == nil {
@@ -16,7 +15,8 @@ struct RestartsTimerOnHigherTerm: ModelVariant {
   }
 }
 
-/// Lets its election timer run while it leads, and so need not restart it when it steps down.
+/// Keeps its election timer running as leader, so it doesn't need to restart it after stepping
+/// down.
 struct LetsTimersRun: ModelVariant {
   func observe(_ term: Term, on server: inout ModelServer) {
     server.observe(term)
@@ -27,7 +27,7 @@ struct LetsTimersRun: ModelVariant {
   }
 }
 
-/// As long as it follows a leader, refuses its vote to all others, and stays in its term (§6).
+/// Rejects other candidates and ignores their terms while it's following a leader (§6).
 struct SticksWithLeader: ModelVariant {
   func receive(_ request: RequestVote, on server: inout ModelServer) -> RequestVote.Reply {
     if server.report.role == .follower, let leader = server.report.leader,
@@ -39,7 +39,7 @@ struct SticksWithLeader: ModelVariant {
   }
 }
 
-/// Does not read votes of an election that is over.
+/// Ignores replies from an election that has ended.
 struct DropsStaleReplies: ModelVariant {
   func receive(
     _ reply: RequestVote.Reply, from peer: ServerID, to request: RequestVote,
@@ -50,7 +50,6 @@ struct DropsStaleReplies: ModelVariant {
   }
 }
 
-/// Never says whom it takes for the leader.
 struct NeverReportsLeader: ModelVariant {
   func afterHandler(on server: inout ModelServer, since before: ServerReport) {
     server.report.leader = nil
@@ -59,14 +58,14 @@ struct NeverReportsLeader: ModelVariant {
 
 // MARK: - Leaders
 
-/// Begins its term with an entry of its own (§8).
+/// Starts its term by appending a no-op (§8).
 struct AppendsNoOpWhenElected: ModelVariant {
   func afterHandler(on server: inout ModelServer, since before: ServerReport) {
     if server.hasWon(since: before) { _ = server.propose("no-op") }
   }
 }
 
-/// Takes nothing for granted at winning, and sends its whole log.
+/// Assumes that its followers have nothing, and sends its entire log.
 struct SendsFromTheFirstEntry: ModelVariant {
   func afterHandler(on server: inout ModelServer, since before: ServerReport) {
     guard server.hasWon(since: before) else { return }
@@ -74,19 +73,19 @@ struct SendsFromTheFirstEntry: ModelVariant {
   }
 }
 
-/// Has a matchIndex for itself as well.
+/// Keeps a `matchIndex` for itself.
 struct CountsItselfInMatchIndex: ModelVariant {
   func afterHandler(on server: inout ModelServer, since before: ServerReport) {
     if server.report.role == .leader { server.report.matchIndex[server.id] = server.log.lastIndex }
   }
 }
 
-/// Does not wait for the next heartbeat when it has a new entry.
+/// Sends a new entry without waiting for the next heartbeat.
 struct SendsImmediately: ModelVariant {
   func propose(_ command: Command, on server: inout ModelServer) -> Proposal {
-    let said = server.propose(command)
-    if case .accepted = said { server.heartbeatTimer = .fired }
-    return said
+    let proposal = server.propose(command)
+    if case .accepted = proposal { server.heartbeatTimer = .fired }
+    return proposal
   }
 }
 
@@ -98,7 +97,7 @@ struct SendsOneEntry: ModelVariant {
   }
 }
 
-/// Tells a follower only of commits that the follower is known to hold.
+/// Tells a follower about a commit only if it's known to have the entry.
 struct CapsLeaderCommitAtMatchIndex: ModelVariant {
   func entries(for peer: ServerID, of server: ModelServer) -> AppendEntries {
     let match = server.report.matchIndex[peer] ?? 0
@@ -106,7 +105,7 @@ struct CapsLeaderCommitAtMatchIndex: ModelVariant {
   }
 }
 
-/// After a refusal, goes back by half of the log, not by one entry.
+/// Halves `nextIndex` after a rejection instead of decrementing it.
 struct BacksUpByHalf: ModelVariant {
   func receive(
     _ reply: AppendEntries.Reply, from peer: ServerID, to request: AppendEntries,
@@ -122,7 +121,7 @@ struct BacksUpByHalf: ModelVariant {
 
 // MARK: - Followers
 
-/// Refuses a message that does not fit its log, and removes the entry that differs at once.
+/// Removes the conflicting entry as soon as the consistency check fails.
 struct TruncatesOnMismatch: ModelVariant {
   func receive(_ request: AppendEntries, on server: inout ModelServer) -> AppendEntries.Reply {
     let reply = server.receive(request)
@@ -133,7 +132,7 @@ struct TruncatesOnMismatch: ModelVariant {
   }
 }
 
-/// Applies what is committed only when the next message comes. Alone, it gets none.
+/// Applies committed entries at the next message. A single server gets none, so it doesn't wait.
 struct AppliesLater: ModelVariant {
   func afterHandler(on server: inout ModelServer, since before: ServerReport) {
     if !server.peers.isEmpty { server.report.lastApplied = before.commitIndex }
@@ -142,12 +141,12 @@ struct AppliesLater: ModelVariant {
 
 // MARK: - Snapshots
 
-/// Takes a snapshot after every entry that it has applied.
+/// Takes a snapshot after every applied entry.
 struct TakesSnapshots: ModelVariant {
   func takesSnapshot(_ server: ModelServer) -> Bool { true }
 }
 
-/// Takes one now and then, so that some entries are left, and others come with messages.
+/// Takes a snapshot at every seventh index, so that followers get both entries and snapshots.
 struct TakesOccasionalSnapshots: ModelVariant {
   func takesSnapshot(_ server: ModelServer) -> Bool {
     server.report.lastApplied.number.isMultiple(of: 7)

@@ -3,16 +3,16 @@ import Raft
 import RaftTesting
 import Simulator
 
-// Servers that hold elections wrongly.
+// Variants with bugs in elections.
 
 // MARK: - Terms and disks
 
-/// Begins every life as if it were the first.
+/// Discards its persistent state at every restart.
 struct IgnoresTheDisk: ModelVariant {
   func start(_ setup: ServerSetup) -> ModelServer { ModelServer(setup.id, peers: setup.peers) }
 }
 
-/// Goes back to an earlier term when a leader of that term sends something.
+/// Returns to a lower term when it hears from that term's leader.
 struct AdoptsLowerTerm: ModelVariant {
   func receive(_ request: AppendEntries, on server: inout ModelServer) -> AppendEntries.Reply {
     server.report.persistent.currentTerm = min(server.term, request.term)
@@ -20,7 +20,7 @@ struct AdoptsLowerTerm: ModelVariant {
   }
 }
 
-/// Goes on leading in a later term that it hears of.
+/// Remains leader after seeing a higher term.
 struct KeepsLeading: ModelVariant {
   func observe(_ term: Term, on server: inout ModelServer) {
     let role = server.report.role
@@ -29,9 +29,9 @@ struct KeepsLeading: ModelVariant {
   }
 }
 
-// MARK: - Giving votes
+// MARK: - Granting votes
 
-/// Votes for every candidate that asks, even if another one has its vote.
+/// Votes for every candidate, even if it has already voted in that term.
 struct VotesTwice: ModelVariant {
   func receive(_ request: RequestVote, on server: inout ModelServer) -> RequestVote.Reply {
     if request.term == server.term { server.report.persistent.votedFor = nil }
@@ -39,7 +39,7 @@ struct VotesTwice: ModelVariant {
   }
 }
 
-/// Gives its vote, and does not note it.
+/// Grants a vote without recording it.
 struct ForgetsItsVote: ModelVariant {
   func receive(_ request: RequestVote, on server: inout ModelServer) -> RequestVote.Reply {
     let reply = server.receive(request)
@@ -48,14 +48,14 @@ struct ForgetsItsVote: ModelVariant {
   }
 }
 
-/// Votes in a term that is over, as if it were its own.
+/// Treats a RequestVote with a stale term as if it were current.
 struct GrantsStaleRequests: ModelVariant {
   func receive(_ request: RequestVote, on server: inout ModelServer) -> RequestVote.Reply {
     server.receive(request.with(term: max(request.term, server.term)))
   }
 }
 
-/// Goes on to the next term each time that it is asked for its vote.
+/// Increments its term after every RequestVote.
 struct RaisesItsTermWhenAsked: ModelVariant {
   func receive(_ request: RequestVote, on server: inout ModelServer) -> RequestVote.Reply {
     let reply = server.receive(request)
@@ -64,9 +64,9 @@ struct RaisesItsTermWhenAsked: ModelVariant {
   }
 }
 
-// MARK: - Standing
+// MARK: - Starting elections
 
-/// Stands for election in the term that it is in, not in the next.
+/// Starts an election without incrementing its term.
 struct KeepsItsTerm: ModelVariant {
   func becomeCandidate(on server: inout ModelServer) -> RequestVote {
     server.report.persistent.currentTerm = Term(server.term.number - 1)
@@ -74,7 +74,6 @@ struct KeepsItsTerm: ModelVariant {
   }
 }
 
-/// Counts its own vote as that of S1.
 struct CountsOwnVoteAsS1: ModelVariant {
   func becomeCandidate(on server: inout ModelServer) -> RequestVote {
     let request = server.becomeCandidate()
@@ -83,7 +82,7 @@ struct CountsOwnVoteAsS1: ModelVariant {
   }
 }
 
-/// Asks for votes in a term that it has not reached.
+/// Requests votes for the term after its own.
 struct RequestsVotesInHigherTerm: ModelVariant {
   func becomeCandidate(on server: inout ModelServer) -> RequestVote {
     let request = server.becomeCandidate()
@@ -97,7 +96,6 @@ struct SendsWrongCandidateID: ModelVariant {
   }
 }
 
-/// Sends heartbeats as soon as it is a candidate.
 struct SendsHeartbeatsAsCandidate: ModelVariant {
   func becomeCandidate(on server: inout ModelServer) -> RequestVote {
     let request = server.becomeCandidate()
@@ -109,7 +107,7 @@ struct SendsHeartbeatsAsCandidate: ModelVariant {
 
 // MARK: - Winning
 
-/// Takes half of the votes for a majority.
+/// Treats half of the votes as a majority.
 struct WinsWithHalf: ModelVariant {
   func receive(
     _ reply: RequestVote.Reply, from peer: ServerID, to request: RequestVote,
@@ -123,7 +121,7 @@ struct WinsWithHalf: ModelVariant {
   }
 }
 
-/// Counts the votes of all its elections together, where no report shows it.
+/// Accumulates votes across elections, in state that its report doesn't show.
 struct CountsOldVotes: ModelVariant {
   private var count = 0
 
@@ -146,7 +144,7 @@ struct SendsWrongLeaderID: ModelVariant {
   }
 }
 
-// MARK: - Disturbing the host
+// MARK: - Misusing the host
 
 struct SendsToItself: ModelVariant {
   func start(_ setup: ServerSetup) -> ModelServer {
@@ -160,7 +158,7 @@ struct SendsToNonPeer: ModelVariant {
   }
 }
 
-/// Sends the next heartbeats as soon as anybody has answered.
+/// Sends another round of heartbeats after every reply.
 struct FloodsHeartbeats: ModelVariant {
   func receive(
     _ reply: AppendEntries.Reply, from peer: ServerID, to request: AppendEntries,
@@ -171,7 +169,7 @@ struct FloodsHeartbeats: ModelVariant {
   }
 }
 
-/// Stands for the next election as soon as it stands.
+/// Starts another election as soon as it becomes a candidate.
 struct FloodsElections: ModelVariant {
   func becomeCandidate(on server: inout ModelServer) -> RequestVote {
     let request = server.becomeCandidate()

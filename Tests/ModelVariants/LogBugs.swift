@@ -3,11 +3,11 @@ import Raft
 import RaftTesting
 import Simulator
 
-// Servers that keep or compare logs wrongly, and those that apply them wrongly.
+// Variants with bugs in storing or comparing logs.
 
 // MARK: - Voting
 
-/// Takes every candidate's log for as good as its own.
+/// Treats every candidate's log as up to date.
 struct VotesForAnybody: ModelVariant {
   func receive(_ request: RequestVote, on server: inout ModelServer) -> RequestVote.Reply {
     let log = server.log
@@ -15,14 +15,14 @@ struct VotesForAnybody: ModelVariant {
   }
 }
 
-/// Takes the longer log for the better one, whatever its last term.
+/// Compares logs by length, ignoring the last term.
 struct ComparesLengthOnly: ModelVariant {
   func receive(_ request: RequestVote, on server: inout ModelServer) -> RequestVote.Reply {
     server.receive(request.with(lastLogTerm: server.log.lastTerm))
   }
 }
 
-/// Loses its last entry when it gets a vote.
+/// Drops its last entry when it receives a vote.
 struct LosesItsTail: ModelVariant {
   func receive(
     _ reply: RequestVote.Reply, from peer: ServerID, to request: RequestVote,
@@ -37,7 +37,7 @@ struct LosesItsTail: ModelVariant {
 
 // MARK: - Followers
 
-/// Appends whatever comes, as if it always continued its log.
+/// Appends every request's entries to the end of its log, without the consistency check.
 struct AppendsBlindly: ModelVariant {
   func receive(_ request: AppendEntries, on server: inout ModelServer) -> AppendEntries.Reply {
     let log = server.log
@@ -45,14 +45,14 @@ struct AppendsBlindly: ModelVariant {
   }
 }
 
-/// Asks whether it has an entry before the new ones, and not of which term.
+/// Checks that it has an entry at `prevLogIndex`, but not that entry's term.
 struct IgnoresPrevLogTerm: ModelVariant {
   func receive(_ request: AppendEntries, on server: inout ModelServer) -> AppendEntries.Reply {
     server.receive(request.with(prevLogTerm: server.log.term(at: request.prevLogIndex)))
   }
 }
 
-/// Keeps its own entries where the leader has others.
+/// Keeps its own entries when they conflict with the leader's.
 struct KeepsConflict: ModelVariant {
   func receive(_ request: AppendEntries, on server: inout ModelServer) -> AppendEntries.Reply {
     let own = server.log.suffix(from: request.prevLogIndex.next).prefix(request.entries.count)
@@ -61,7 +61,7 @@ struct KeepsConflict: ModelVariant {
   }
 }
 
-/// Replaces entries that conflict, and keeps those after them.
+/// Replaces conflicting entries, but keeps the ones after them.
 struct KeepsTail: ModelVariant {
   func receive(_ request: AppendEntries, on server: inout ModelServer) -> AppendEntries.Reply {
     let before = server.log
@@ -71,7 +71,7 @@ struct KeepsTail: ModelVariant {
   }
 }
 
-/// Writes something else into its log than the leader sent.
+/// Stores different commands than the leader sent.
 struct GarblesCommands: ModelVariant {
   func receive(_ request: AppendEntries, on server: inout ModelServer) -> AppendEntries.Reply {
     let entries = request.entries.map { LogEntry(term: $0.term, command: "?") }
@@ -79,7 +79,7 @@ struct GarblesCommands: ModelVariant {
   }
 }
 
-/// Says that it holds whatever it is sent.
+/// Replies with success to every request.
 struct AcknowledgesBlindly: ModelVariant {
   func receive(_ request: AppendEntries, on server: inout ModelServer) -> AppendEntries.Reply {
     AppendEntries.Reply(term: server.receive(request).term, success: true)
@@ -88,7 +88,7 @@ struct AcknowledgesBlindly: ModelVariant {
 
 // MARK: - Leaders
 
-/// Changes its last entry when a follower refuses it.
+/// Overwrites its last entry when a follower rejects a request.
 struct ChangesItsOwnLog: ModelVariant {
   func receive(
     _ reply: AppendEntries.Reply, from peer: ServerID, to request: AppendEntries,
@@ -101,18 +101,18 @@ struct ChangesItsOwnLog: ModelVariant {
   }
 }
 
-/// Writes the next term into new entries.
+/// Gives new entries the next term instead of the current one.
 struct AppendsWithHigherTerm: ModelVariant {
   func propose(_ command: Command, on server: inout ModelServer) -> Proposal {
-    let said = server.propose(command)
-    if case .accepted(_, let term) = said {
+    let proposal = server.propose(command)
+    if case .accepted(_, let term) = proposal {
       server.log.replaceLast(with: LogEntry(term: term.next, command: command))
     }
-    return said
+    return proposal
   }
 }
 
-/// Leaves out an entry between the one that it names and those that it sends.
+/// Omits the entry that follows `prevLogIndex`.
 struct SkipsEntries: ModelVariant {
   func entries(for peer: ServerID, of server: ModelServer) -> AppendEntries {
     let request = server.entries(for: peer)
@@ -120,7 +120,7 @@ struct SkipsEntries: ModelVariant {
   }
 }
 
-/// Takes every entry of its log for one of its own term.
+/// Sends its current term as `prevLogTerm`.
 struct SendsWrongPrevLogTerm: ModelVariant {
   func entries(for peer: ServerID, of server: ModelServer) -> AppendEntries {
     let request = server.entries(for: peer)
@@ -128,9 +128,9 @@ struct SendsWrongPrevLogTerm: ModelVariant {
   }
 }
 
-// MARK: - What followers hold
+// MARK: - Tracking followers
 
-/// At winning, takes its followers' logs for the same as its own.
+/// Initializes `matchIndex` to the end of its own log.
 struct AssumesFollowersMatch: ModelVariant {
   func afterHandler(on server: inout ModelServer, since before: ServerReport) {
     guard server.hasWon(since: before) else { return }
@@ -138,7 +138,7 @@ struct AssumesFollowersMatch: ModelVariant {
   }
 }
 
-/// Takes a success for one of its whole log, with what came to it after the message had left.
+/// Treats a success as covering its entire log, including entries appended after the request.
 struct SetsMatchIndexToLogEnd: ModelVariant {
   func receive(
     _ reply: AppendEntries.Reply, from peer: ServerID, to request: AppendEntries,
@@ -149,7 +149,6 @@ struct SetsMatchIndexToLogEnd: ModelVariant {
   }
 }
 
-/// Takes a refusal for a success.
 struct TreatsRejectionAsSuccess: ModelVariant {
   func receive(
     _ reply: AppendEntries.Reply, from peer: ServerID, to request: AppendEntries,

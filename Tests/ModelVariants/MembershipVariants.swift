@@ -3,9 +3,9 @@ import Raft
 import RaftTesting
 import Simulator
 
-// Servers that are replaced while the cluster runs: an entry in the log says which ones there are.
+// Variants that support membership changes through configuration entries in the log.
 
-/// Changes one server at a time (Ongaro's dissertation, §4).
+/// Adds or removes one server at a time (Ongaro's dissertation, §4).
 struct ChangesMembership: ModelVariant {
   func start(_ setup: ServerSetup) -> ModelServer {
     var server = ModelServer(setup.id, peers: setup.peers, saved: setup.saved)
@@ -15,8 +15,7 @@ struct ChangesMembership: ModelVariant {
 
   func propose(_ command: Command, on server: inout ModelServer) -> Proposal {
     guard let servers = command.servers else { return server.propose(command) }
-    // What an earlier leader has begun may still be committed, or not: an entry of this term that is
-    // committed decides it.
+    // An earlier leader's change is in doubt until an entry from this term commits.
     guard server.log.term(at: server.report.commitIndex) == server.term else {
       return .refused(leader: server.report.leader)
     }
@@ -28,8 +27,8 @@ struct ChangesMembership: ModelVariant {
   }
 }
 
-/// A new leader begins a change before anything of its own term is committed: the mistake that
-/// Raft's author found in 2015.
+/// Starts a change before committing an entry from its own term: the bug that Ongaro reported in
+/// 2015.
 struct ChangesMembershipTooSoon: ModelVariant {
   func start(_ setup: ServerSetup) -> ModelServer { ChangesMembership().start(setup) }
   func propose(_ command: Command, on server: inout ModelServer) -> Proposal {
@@ -41,7 +40,7 @@ struct ChangesMembershipTooSoon: ModelVariant {
 }
 
 extension ModelServer {
-  /// Takes a change into the log, unless another one is under way.
+  /// Appends a configuration entry, unless another change is in progress.
   fileprivate mutating func proposeConfiguration(_ servers: [ServerID]) -> Proposal {
     let last = log.entries.lastIndex { $0.command.servers != nil }.map { LogIndex($0 + 1) } ?? 0
     guard report.role == .leader, last <= report.commitIndex else {

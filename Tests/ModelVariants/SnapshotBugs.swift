@@ -3,9 +3,9 @@ import Raft
 import RaftTesting
 import Simulator
 
-// Servers that are wrong about snapshots.
+// Variants with bugs in snapshots.
 
-/// Takes its whole log out, with what is not committed yet.
+/// Compacts its entire log, including uncommitted entries.
 struct CompactsUncommittedEntries: ModelVariant {
   func takesSnapshot(_ server: ModelServer) -> Bool { true }
   func afterHandler(on server: inout ModelServer, since before: ServerReport) {
@@ -14,7 +14,7 @@ struct CompactsUncommittedEntries: ModelVariant {
   }
 }
 
-/// Keeps its entries behind a snapshot, whatever stood before them.
+/// Keeps the entries after an installed snapshot, even if its log conflicted with the snapshot.
 struct KeepsConflictingSuffix: ModelVariant {
   func takesSnapshot(_ server: ModelServer) -> Bool { true }
   func receive(
@@ -29,7 +29,7 @@ struct KeepsConflictingSuffix: ModelVariant {
   }
 }
 
-/// Says that it has a snapshot, and leaves it.
+/// Acknowledges a snapshot without installing it.
 struct IgnoresSnapshots: ModelVariant {
   func takesSnapshot(_ server: ModelServer) -> Bool { true }
   func receive(

@@ -2,10 +2,8 @@ import Raft
 import RaftTesting
 import Simulator
 
-// What habits are written with.
-
 extension RequestVote {
-  /// The same request, but for what is given.
+  /// Returns a copy with the given fields replaced.
   func with(
     term: Term? = nil, candidateID: ServerID? = nil, lastLogIndex: LogIndex? = nil,
     lastLogTerm: Term? = nil
@@ -17,7 +15,7 @@ extension RequestVote {
 }
 
 extension AppendEntries {
-  /// The same message, but for what is given.
+  /// Returns a copy with the given fields replaced.
   func with(
     leaderID: ServerID? = nil, prevLogIndex: LogIndex? = nil, prevLogTerm: Term? = nil,
     entries: [LogEntry]? = nil, leaderCommit: LogIndex? = nil

@@ -5,14 +5,14 @@ import Simulator
 import Synchronization
 import Testing
 
-/// Clients of a simulated cluster: what they do, and what they say of it.
+/// Tests the simulated clients and the histories that they record.
 @Suite(.concurrent) struct ClientTests {
   private func history(
     _ count: Int, seed: UInt64, plan: FaultPlan = .none, load: ClientWorkload = ClientWorkload(),
     seconds: Int = 4
   ) throws -> ClientHistory {
     let history = Mutex(ClientHistory())
-    let run = ClusterRun(replicas(count), seed: seed, plan: plan, duration: .zero)
+    let run = ClusterRun(modelNodes(count), seed: seed, plan: plan, duration: .zero)
     let outcome = try run.outcome { cluster in
       let clients = ClientPool(of: cluster, load, seed: seed)
       await cluster.run(for: .seconds(seconds))
@@ -26,7 +26,7 @@ import Testing
   }
 
   @Test(arguments: 1...5)
-  func `with nothing in their way, every operation is answered`(_ count: Int) throws {
+  func `every operation completes when there are no faults`(_ count: Int) throws {
     let history = try history(count, seed: 5)
     #expect(history.counts.ok > 40)
     #expect(history.counts.unknown == 0)
@@ -36,7 +36,7 @@ import Testing
     #expect(Set(history.operations.map(\.client)) == [1, 2, 3])
   }
 
-  @Test func `faults leave operations unknown, and the rest linearizable`() throws {
+  @Test func `faults cause unknown outcomes, but the history stays linearizable`() throws {
     var counts = (ok: 0, failed: 0, unknown: 0)
     for seed in 1...30 as ClosedRange<UInt64> {
       let history = try history(
@@ -49,7 +49,7 @@ import Testing
     #expect(counts.unknown > 20)
   }
 
-  @Test func `an operation that no server takes has failed, and is asked once at a time`() throws {
+  @Test func `operations fail without a quorum, and each client runs one at a time`() throws {
     let plan = FaultPlan([(.zero, .crash(2)), (.zero, .crash(3))])
     let history = try history(3, seed: 2, plan: plan)
     #expect(history.operations.allSatisfy { $0.ending == .failed })
@@ -71,7 +71,7 @@ import Testing
     #expect(Set(values).count == values.count)
   }
 
-  @Test func `one seed gives one history`() throws {
+  @Test func `the same seed produces the same history`() throws {
     let plan = FaultPlan.seeded(4, servers: 5, until: .seconds(3))
     let first = try history(5, seed: 4, plan: plan)
     for _ in 0..<5 { #expect(try history(5, seed: 4, plan: plan) == first) }

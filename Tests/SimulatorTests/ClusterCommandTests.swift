@@ -5,17 +5,12 @@ import Simulator
 import Testing
 import Tracing
 
-/// `count` servers that keep the contract of chapter 4.
-func replicas(_ count: Int) -> [any RaftServer.Type] {
-  Array(repeating: ModelNode.self, count: count)
-}
-
-/// Whether every server's commits have been read up to an index.
+/// Returns a condition that's true once every server has applied `index`.
 func isEverywhere(_ index: LogIndex) -> @Sendable (Cluster) -> Bool {
   { cluster in cluster.servers.allSatisfy { cluster.lastApplied(by: $0) ?? 0 >= index } }
 }
 
-/// Commands reach a cluster of chapter 4, and its consumers get what is committed.
+/// Tests submitting commands to a cluster and consuming its commits.
 @Suite(.concurrent) struct ClusterCommandTests {
   private func run(
     _ count: Int, seed: UInt64 = 3, _ options: ClusterOptions = ClusterOptions(),
@@ -25,7 +20,7 @@ func isEverywhere(_ index: LogIndex) -> @Sendable (Cluster) -> Bool {
     var options = options
     (options.isTraced, options.disks) = (true, disks)
     let outcome = try ClusterRun(
-      replicas(count), seed: seed, duration: .zero, options: options
+      modelNodes(count), seed: seed, duration: .zero, options: options
     ).outcome(body)
     #expect(outcome.violations == [])
     #expect(outcome.misuses == [])
@@ -38,7 +33,7 @@ func isEverywhere(_ index: LogIndex) -> @Sendable (Cluster) -> Bool {
   }
 
   @Test(arguments: 1...5)
-  func `a command handed to the leader is read from every server`(_ count: Int) throws {
+  func `a command proposed to the leader is applied on every server`(_ count: Int) throws {
     let outcome = try run(count) { cluster in
       let leader = try await Self.leader(cluster)
       for number in 1...5 {
@@ -49,13 +44,13 @@ func isEverywhere(_ index: LogIndex) -> @Sendable (Cluster) -> Bool {
       #expect(await cluster.wait(atMost: .seconds(1), until: isEverywhere(5)))
     }
     for id in 1...count {
-      let read = outcome.events.filter { $0.kind == .applied && $0.server == ServerID(id) }
-      #expect(read.compactMap(\.command) == (1...5).map { "x = \($0)" })
-      #expect(read.compactMap(\.index) == (1...5).map { LogIndex($0) })
+      let applied = outcome.events.filter { $0.kind == .applied && $0.server == ServerID(id) }
+      #expect(applied.compactMap(\.command) == (1...5).map { "x = \($0)" })
+      #expect(applied.compactMap(\.index) == (1...5).map { LogIndex($0) })
     }
   }
 
-  @Test func `a follower refuses, and a server that is down is not there`() throws {
+  @Test func `a follower rejects commands, and a crashed server is unreachable`() throws {
     _ = try run(3) { cluster in
       let leader = try await Self.leader(cluster)
       let others = cluster.servers.filter { $0 != leader }
@@ -70,18 +65,18 @@ func isEverywhere(_ index: LogIndex) -> @Sendable (Cluster) -> Bool {
   }
 
   @Test(arguments: 1...5)
-  func `a client is answered once its command is applied`(_ count: Int) throws {
+  func `a client gets a response once its command is applied`(_ count: Int) throws {
     _ = try run(count) { cluster in
       let leader = try await Self.leader(cluster)
-      let put = KeyValue.Operation.put(key: "colour", value: "blue").command
+      let put = KeyValue.Operation.put(key: "color", value: "blue").command
       #expect(await cluster.submit(put, at: leader) == .answered(.applied(.done)))
       #expect(cluster.disk(of: leader)?.log.lastIndex == 1)
-      let get = KeyValue.Operation.get(key: "colour").command
+      let get = KeyValue.Operation.get(key: "color").command
       #expect(await cluster.submit(get, at: leader) == .answered(.applied(.value("blue"))))
     }
   }
 
-  @Test func `a client hears of a crash, and waits as long as it wants`() throws {
+  @Test func `a client times out on schedule and is notified of a crash`() throws {
     _ = try run(3) { cluster in
       let leader = try await Self.leader(cluster)
       cluster.apply(.isolate(leader))
@@ -94,20 +89,20 @@ func isEverywhere(_ index: LogIndex) -> @Sendable (Cluster) -> Bool {
     }
   }
 
-  @Test func `a client hears that leadership was lost, and after a pause`() throws {
+  @Test func `a client of a paused leader learns that it lost leadership`() throws {
     _ = try run(3) { cluster in
       let leader = try await Self.leader(cluster)
       cluster.apply(.pause(leader))
       cluster.schedule(FaultPlan([(.seconds(2), .resume(leader))]))
       let start = cluster.now
-      let heard = await cluster.submit("x", at: leader)
+      let result = await cluster.submit("x", at: leader)
       #expect(cluster.now - start >= .seconds(2))
       let new = cluster.liveness.agreement?.leader
-      #expect([.answered(.unknown), .answered(.refused(leader: new))].contains(heard))
+      #expect([.answered(.unknown), .answered(.refused(leader: new))].contains(result))
     }
   }
 
-  @Test func `a consumer that stands still delays no server, and loses nothing`() throws {
+  @Test func `a blocked consumer delays no server and loses no commits`() throws {
     let outcome = try run(3) { cluster in
       let leader = try await Self.leader(cluster)
       for id in cluster.servers { cluster.apply(.blockConsumer(id)) }
@@ -127,7 +122,7 @@ func isEverywhere(_ index: LogIndex) -> @Sendable (Cluster) -> Bool {
     #expect(outcome.events.count { $0.kind == .consumerBlocked && $0.server == 1 } == 1)
   }
 
-  @Test func `a slow consumer takes its time over each commit`() throws {
+  @Test func `a slow consumer pauses after each commit`() throws {
     var options = ClusterOptions()
     options.consumerDelay = .milliseconds(100)
     _ = try run(1, options) { cluster in
@@ -139,7 +134,7 @@ func isEverywhere(_ index: LogIndex) -> @Sendable (Cluster) -> Bool {
     }
   }
 
-  @Test func `servers start from what is on their disks`() throws {
+  @Test func `servers start from their initial disks`() throws {
     let log = Log([LogEntry(term: 1, command: "a"), LogEntry(term: 2, command: "b")])
     let disk = PersistentState(currentTerm: 3, votedFor: nil, log: log)
     _ = try run(3, disks: [disk, disk]) { cluster in
@@ -153,7 +148,7 @@ func isEverywhere(_ index: LogIndex) -> @Sendable (Cluster) -> Bool {
     }
   }
 
-  @Test func `after a crash the commits are read again from the first`() throws {
+  @Test func `commits are replayed from the beginning after a restart`() throws {
     _ = try run(3) { cluster in
       let leader = try await Self.leader(cluster)
       for number in 1...3 { await cluster.propose(Command("\(number)"), at: leader) }

@@ -5,9 +5,9 @@ import Simulator
 import Testing
 import Tracing
 
-/// Faults do what they say, and a cluster gets over them.
+/// Tests each fault's effect, and that a cluster recovers from it.
 @Suite(.concurrent) struct ClusterFaultTests {
-  private static let long = ClusterOptions().maxElectionTimeout * 10
+  private static let electionTimeLimit = ClusterOptions().maxElectionTimeout * 10
 
   private func run<Value: Sendable>(
     _ count: Int, seed: UInt64 = 11,
@@ -24,13 +24,13 @@ import Tracing
 
   /// Waits until the servers agree on a leader.
   @Sendable private static func leader(_ cluster: Cluster) async throws -> ServerID {
-    let agrees = await cluster.wait(atMost: long) { $0.liveness.agreement != nil }
+    let agrees = await cluster.wait(atMost: electionTimeLimit) { $0.liveness.agreement != nil }
     #expect(agrees)
     return try #require(cluster.liveness.agreement?.leader)
   }
 
   @Test(arguments: 3...5)
-  func `a crashed leader is replaced, and comes back as a follower`(_ count: Int) throws {
+  func `a crashed leader is replaced and restarts as a follower`(_ count: Int) throws {
     _ = try run(count) { cluster in
       let first = try await Self.leader(cluster)
       cluster.apply(.crash(first))
@@ -46,7 +46,7 @@ import Tracing
     }
   }
 
-  @Test func `a paused leader is replaced, and learns of it when it goes on`() throws {
+  @Test func `a paused leader is replaced and steps down when it resumes`() throws {
     _ = try run(3) { cluster in
       let first = try await Self.leader(cluster)
       cluster.apply(.pause(first))
@@ -60,7 +60,7 @@ import Tracing
     }
   }
 
-  @Test func `an isolated leader is replaced, and gives way when it is back`() throws {
+  @Test func `an isolated leader is replaced and steps down when the network heals`() throws {
     _ = try run(5) { cluster in
       let first = try await Self.leader(cluster)
       cluster.apply(.isolate(first))
@@ -74,7 +74,7 @@ import Tracing
     }
   }
 
-  @Test func `without a majority no server leads, and with one again a server does`() throws {
+  @Test func `there is no leader without a quorum, until the partition heals`() throws {
     _ = try run(5) { cluster in
       let first = try await Self.leader(cluster)
       cluster.apply(.partition([[1, 2], [3, 4], [5]]))
@@ -86,7 +86,7 @@ import Tracing
     }
   }
 
-  @Test func `a cut goes one way`() throws {
+  @Test func `a blocked link affects only one direction`() throws {
     let outcome = try run(2) { cluster in
       cluster.apply(.blockLink(from: 1, to: 2))
       await cluster.run(for: .seconds(2))
@@ -98,7 +98,7 @@ import Tracing
   }
 
   @Test(arguments: 1...12)
-  func `a crash after any number of messages loses no promise`(_ messages: Int) throws {
+  func `a crash after any number of messages violates no invariant`(_ messages: Int) throws {
     for seed in 0..<10 as Range<UInt64> {
       let outcome = try run(3, seed: seed) { cluster in
         for id in cluster.servers { cluster.apply(.crashAfterSending(id, messages: messages)) }
@@ -115,7 +115,7 @@ import Tracing
     }
   }
 
-  @Test func `the whole cluster crashes, and remembers its terms`() throws {
+  @Test func `terms survive a crash of the whole cluster`() throws {
     _ = try run(4) { cluster in
       _ = try await Self.leader(cluster)
       let term = cluster.liveness.highestTerm
@@ -128,7 +128,7 @@ import Tracing
   }
 
   @Test(arguments: 1...5)
-  func `once faults stop, a leader appears within ten times the longest timeout`(
+  func `a leader is elected within ten election timeouts after faults stop`(
     _ count: Int
   ) throws {
     for seed in 0..<40 as Range<UInt64> {
@@ -143,15 +143,15 @@ import Tracing
         await cluster.run(for: end)
         _ = try await Self.leader(cluster)
         await cluster.run(for: .seconds(1))
-        let calm = cluster.now
+        let stableSince = cluster.now
         await cluster.run(for: .seconds(3))
-        #expect(cluster.liveness.termChanges(since: calm) == 0)
+        #expect(cluster.liveness.termChanges(since: stableSince) == 0)
       }
       #expect(!outcome.liveness.messagesPerSecond.contains { $0 > 100 * count })
     }
   }
 
-  @Test func `a plan drawn from a seed is the same each time, and puts everything right`() {
+  @Test func `a seeded plan is deterministic and ends by repairing every fault`() {
     let plan = FaultPlan.seeded(4, servers: 5, until: .seconds(20))
     #expect(plan == .seeded(4, servers: 5, until: .seconds(20)))
     #expect(plan != .seeded(5, servers: 5, until: .seconds(20)))

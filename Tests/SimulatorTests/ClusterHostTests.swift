@@ -5,7 +5,7 @@ import Simulator
 import Testing
 import Tracing
 
-/// Hosts do what the contract promises, as the trace of many runs shows.
+/// Checks the host contract against the traces of many runs.
 @Suite(.concurrent) struct ClusterHostTests {
   private static func outcome(_ seed: UInt64, _ count: Int = 5) throws -> ClusterOutcome {
     var options = ClusterOptions()
@@ -17,7 +17,7 @@ import Tracing
     ).outcome()
   }
 
-  /// A run's events. Where a message arrives, they have what was sent, too.
+  /// Returns a run's events, with each delivery's message copied from its `sent` event.
   private static func events(_ seed: UInt64) throws -> [Trace.Event] {
     var sent: [Int?: Trace.Event] = [:]
     return try outcome(seed).events.map { event in
@@ -30,7 +30,7 @@ import Tracing
     }
   }
 
-  @Test func `what a message promises is saved before it leaves`() throws {
+  @Test func `terms and votes are persisted before a message is sent`() throws {
     var votes = 0
     for seed in 0..<10 as Range<UInt64> {
       var disks: [ServerID?: Trace.State] = [:]
@@ -48,7 +48,7 @@ import Tracing
     #expect(votes > 0)
   }
 
-  @Test func `a server starts again from what was saved`() throws {
+  @Test func `a server restarts from its persistent state`() throws {
     var restarts = 0
     for seed in 0..<10 as Range<UInt64> {
       var disks: [ServerID?: Trace.State] = [:]
@@ -64,7 +64,7 @@ import Tracing
     #expect(restarts > 0)
   }
 
-  @Test func `nothing is delivered to a server that is down or stands still`() throws {
+  @Test func `nothing is delivered to a crashed or paused server`() throws {
     var eventsDuringOutage = 0
     for seed in 0..<10 as Range<UInt64> {
       var absent: Set<ServerID?> = []
@@ -82,15 +82,16 @@ import Tracing
     #expect(eventsDuringOutage > 0)
   }
 
-  @Test func `a reply to a life that is over is dropped`() throws {
+  @Test func `a reply to an earlier incarnation is dropped`() throws {
     var unawaited = 0
     for seed in 0..<20 as Range<UInt64> {
-      var asked: [Int?: ServerID] = [:]
+      var requesters: [Int?: ServerID] = [:]
       for event in try Self.events(seed) {
         switch event.kind {
-        case .sent where event.answers == nil: asked[event.number] = event.server
-        case .crashed: asked = asked.filter { $0.value != event.server }
-        case .delivered where event.answers != nil: #expect(asked[event.answers] == event.server)
+        case .sent where event.answers == nil: requesters[event.number] = event.server
+        case .crashed: requesters = requesters.filter { $0.value != event.server }
+        case .delivered where event.answers != nil:
+          #expect(requesters[event.answers] == event.server)
         case .lost where event.word == "unawaited": unawaited += 1
         default: break
         }
@@ -99,7 +100,7 @@ import Tracing
     #expect(unawaited > 0)
   }
 
-  @Test func `a timer elapses only when it is due, and no more once it is stopped`() throws {
+  @Test func `a timer fires only when it's due, and never after it's stopped`() throws {
     var timeouts = 0
     for seed in 0..<10 as Range<UInt64> {
       var due: [ServerID?: [TimerKind?: Int64]] = [:]
@@ -119,7 +120,7 @@ import Tracing
     #expect(timeouts > 0)
   }
 
-  @Test func `votes of an election long over still arrive`() throws {
+  @Test func `replies from old elections still arrive`() throws {
     var stale = 0
     for seed in 0..<20 as Range<UInt64> {
       var terms: [ServerID?: Term] = [:]
@@ -133,14 +134,14 @@ import Tracing
     #expect(stale > 0)
   }
 
-  @Test func `election timeouts are drawn anew at each restart`() throws {
+  @Test func `each restart picks a new election timeout`() throws {
     let set = try Self.events(1).filter { $0.kind == .timerSet && $0.timer == .election }
-    let drawn = Set(set.map { ($0.due ?? 0) - $0.time })
-    #expect(drawn.allSatisfy { (150_000_000...300_000_000).contains($0) })
-    #expect(drawn.count > 50)
+    let timeouts = Set(set.map { ($0.due ?? 0) - $0.time })
+    #expect(timeouts.allSatisfy { (150_000_000...300_000_000).contains($0) })
+    #expect(timeouts.count > 50)
   }
 
-  @Test func `the network loses, repeats, delays and reorders`() throws {
+  @Test func `the network drops, duplicates, delays and reorders messages`() throws {
     let events = try Self.events(3)
     var sent: [Int: Int64] = [:]
     var (isSlow, isReordered) = (false, false)
@@ -149,17 +150,17 @@ import Tracing
       guard let number = event.number else { continue }
       if event.kind == .sent { sent[number] = event.time }
       guard event.kind == .delivered, let start = sent[number] else { continue }
-      let way = [event.peer, event.server]
+      let link = [event.peer, event.server]
       isSlow = isSlow || event.time - start > 300_000_000
-      isReordered = isReordered || number < latest[way] ?? 0
-      latest[way] = max(latest[way] ?? 0, number)
+      isReordered = isReordered || number < latest[link] ?? 0
+      latest[link] = max(latest[link] ?? 0, number)
     }
     #expect(events.contains { $0.kind == .duplicated } && isSlow && isReordered)
     let losses = Set(events.filter { $0.kind == .lost }.map(\.word))
     #expect(losses.isSuperset(of: ["dropped", "cut", "down", "unawaited"]))
   }
 
-  @Test func `a client's answer comes after the save`() throws {
+  @Test func `a proposal is persisted before the client gets a response`() throws {
     let run = ClusterRun(
       Array(repeating: ModelNode.self, count: 3), seed: 2, duration: .zero)
     _ = try run.outcome { cluster in

@@ -6,7 +6,12 @@ import Testing
 
 @testable import ModelVariants
 
-/// Clusters of one kind of server, over several seeds, with faults.
+extension InvariantViolation {
+  /// The summary with the expected and actual values, for matching in tests.
+  var message: String { "\(summary) expected: \(expected); actual: \(actual)" }
+}
+
+/// Returns the violations in faulty runs of one type of server, across several seeds.
 private func violations(
   by kind: (some RaftServer).Type, _ count: Int, saving: Bool = true, seeds: Range<UInt64> = 0..<40
 ) throws -> [InvariantViolation] {
@@ -23,88 +28,85 @@ private func violations(
   }
 }
 
-/// Each invariant falls to a server that breaks it, and to no server that keeps the contract.
+/// Tests that the election invariants catch buggy servers and accept correct ones.
 @Suite(.concurrent) struct ClusterInvariantTests {
   @Test(arguments: 1...5)
-  func `nothing is found where nothing is wrong`(_ count: Int) throws {
+  func `correct servers violate no invariant`(_ count: Int) throws {
     #expect(try violations(by: ModelNode.self, count, seeds: 0..<60) == [])
   }
 
-  @Test func `a log does not disturb what elections need`() throws {
-    #expect(try violations(by: ModelNode.self, 3, seeds: 0..<20) == [])
+  @Test func `detects a server that votes twice`() throws {
+    let found = try violations(by: VariantNode<VotesTwice>.self, 5)
+    #expect(Set(found.map(\.number)).isSuperset(of: [1, 7, 11]))
+    #expect(found.contains { $0.summary.contains(" both became leader in term ") })
+    #expect(found.contains { $0.summary.contains(" voted twice in term ") })
+    #expect(found.contains { $0.summary.contains(", although it had already voted for ") })
   }
 
-  @Test func `a server that votes twice`() throws {
-    let broken = try violations(by: VariantNode<VotesTwice>.self, 5)
-    #expect(Set(broken.map(\.number)).isSuperset(of: [1, 7, 11]))
-    #expect(broken.contains { $0.summary.contains(" both lead term ") })
-    #expect(broken.contains { $0.summary.contains(" voted twice in term ") })
-    #expect(broken.contains { $0.summary.contains(", and had voted for ") })
+  @Test func `detects a vote that isn't recorded`() throws {
+    let found = try violations(by: VariantNode<ForgetsItsVote>.self, 5)
+    #expect(Set(found.map(\.number)).isSuperset(of: [7, 10]))
+    #expect(found.contains { $0.summary.contains("without persisting the vote") })
   }
 
-  @Test func `a server that grants a vote and does not note it`() throws {
-    let broken = try violations(by: VariantNode<ForgetsItsVote>.self, 5)
-    #expect(Set(broken.map(\.number)).isSuperset(of: [7, 10]))
-    #expect(broken.contains { $0.summary.contains("its disk did not know") })
-  }
-
-  @Test func `a server that leads with half of the votes`() throws {
-    let broken = try violations(by: VariantNode<WinsWithHalf>.self, 4)
+  @Test func `detects a leader elected with half of the votes`() throws {
+    let found = try violations(by: VariantNode<WinsWithHalf>.self, 4)
     #expect(
-      broken.contains {
-        $0.number == 1 && $0.summary.contains("with the votes of 2 of 4 servers: 3 are a majority")
+      found.contains {
+        $0.number == 1 && $0.expected == "votes from at least 3 of 4 servers"
+          && $0.actual == "votes from 2 of 4 servers"
       })
   }
 
-  @Test func `half of an odd number is a majority, so nothing is wrong there`() throws {
+  @Test func `an odd-sized cluster hides the half-of-the-votes bug`() throws {
     #expect(try violations(by: VariantNode<WinsWithHalf>.self, 5) == [])
   }
 
-  @Test func `a server whose term falls`() throws {
-    let broken = try violations(by: VariantNode<AdoptsLowerTerm>.self, 3)
-    #expect(broken.contains { $0.number == 6 && $0.summary.contains(" back to term ") })
+  @Test func `detects a term that decreases`() throws {
+    let found = try violations(by: VariantNode<AdoptsLowerTerm>.self, 3)
+    #expect(found.contains { $0.number == 6 && $0.summary.contains(" back to term ") })
   }
 
-  @Test func `a server that forgets its term at a restart`() throws {
-    let broken = try violations(by: VariantNode<IgnoresTheDisk>.self, 3)
-    #expect(Set(broken.map(\.number)).isSuperset(of: [6, 7]))
+  @Test func `detects a term that's lost in a restart`() throws {
+    let found = try violations(by: VariantNode<IgnoresTheDisk>.self, 3)
+    #expect(Set(found.map(\.number)).isSuperset(of: [6, 7]))
   }
 
-  @Test func `a candidate that sends heartbeats`() throws {
-    let broken = try violations(by: VariantNode<SendsHeartbeatsAsCandidate>.self, 3)
-    #expect(broken.contains { $0.number == 12 && $0.summary.contains("which it did not lead") })
+  @Test func `detects a candidate that sends heartbeats`() throws {
+    let found = try violations(by: VariantNode<SendsHeartbeatsAsCandidate>.self, 3)
+    #expect(found.contains { $0.number == 12 && $0.summary.contains("wasn't that term's leader") })
   }
 
-  @Test func `a message of a term that its sender has not reached`() throws {
-    let broken = try violations(by: VariantNode<RequestsVotesInHigherTerm>.self, 3)
-    #expect(broken.contains { $0.number == 12 && $0.summary.contains("and was in term") })
+  @Test func `detects a message with a higher term than its sender's`() throws {
+    let found = try violations(by: VariantNode<RequestsVotesInHigherTerm>.self, 3)
+    #expect(found.contains { $0.number == 12 && $0.summary.contains("while it was in term") })
   }
 
-  @Test func `a request in another's name`() throws {
+  @Test func `detects a request with another server's ID`() throws {
     let asking = try violations(by: VariantNode<SendsWrongCandidateID>.self, 3)
-    #expect(asking.contains { $0.number == 12 && $0.summary.contains("in the name of") })
+    #expect(asking.contains { $0.number == 12 && $0.summary.contains("another server's ID") })
     let leading = try violations(by: VariantNode<SendsWrongLeaderID>.self, 3)
-    #expect(leading.contains { $0.number == 12 && $0.summary.contains("in the name of") })
+    #expect(leading.contains { $0.number == 12 && $0.summary.contains("another server's ID") })
   }
 
-  @Test func `a message that changes something each time it comes`() throws {
-    let broken = try violations(by: VariantNode<RaisesItsTermWhenAsked>.self, 3)
-    #expect(broken.contains { $0.number == 13 })
+  @Test func `detects a duplicate message that changes state`() throws {
+    let found = try violations(by: VariantNode<RaisesItsTermWhenAsked>.self, 3)
+    #expect(found.contains { $0.number == 13 })
   }
 
-  @Test func `a vote granted in a term long over`() throws {
-    let broken = try violations(by: VariantNode<GrantsStaleRequests>.self, 3)
-    #expect(broken.contains { $0.number == 11 && $0.summary.contains("was in term") })
+  @Test func `detects a vote granted in a stale term`() throws {
+    let found = try violations(by: VariantNode<GrantsStaleRequests>.self, 3)
+    #expect(found.contains { $0.number == 11 && $0.summary.contains("was already in term") })
   }
 
-  @Test func `a promise is lost when the host does not save it`() throws {
-    let broken = try violations(by: ModelNode.self, 3, saving: false)
-    #expect(Set(broken.map(\.number)).isSuperset(of: [6, 7, 10]))
-    #expect(broken.contains { $0.number == 7 && $0.summary.contains(" voted twice in term ") })
-    #expect(broken.contains { $0.number == 10 && $0.summary.contains("its disk knew term 0") })
+  @Test func `detects a host that doesn't persist votes`() throws {
+    let found = try violations(by: ModelNode.self, 3, saving: false)
+    #expect(Set(found.map(\.number)).isSuperset(of: [6, 7, 10]))
+    #expect(found.contains { $0.number == 7 && $0.summary.contains(" voted twice in term ") })
+    #expect(found.contains { $0.number == 10 && $0.actual == "currentTerm 0 on disk" })
   }
 
-  @Test func `a run ends at the first finding, at its time`() throws {
+  @Test func `a run stops at its first violation`() throws {
     var options = ClusterOptions()
     options.persistsBeforeSending = false
     let outcome = try ClusterRun(

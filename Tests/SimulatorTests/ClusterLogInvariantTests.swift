@@ -6,8 +6,8 @@ import Testing
 @testable import ModelVariants
 @testable import RaftTesting
 
-/// Every few milliseconds, hands a command to each server that takes itself for the leader: by the
-/// rule and by the conversation in turn.
+/// Sends a command every few milliseconds to each server that believes it's the leader, alternating
+/// between `propose` and `submit`.
 @Sendable func load(_ cluster: Cluster, until end: Duration) async {
   await withDiscardingTaskGroup { group in
     var number = 0
@@ -28,44 +28,45 @@ import Testing
   }
 }
 
-/// Clusters of one kind of server, over several seeds, under load and with faults; `end` comes last.
+/// Runs one type of server under load and faults for each seed, calling `end` at the end of each
+/// run.
 private func outcomes(
   of kind: (some RaftServer).Type, _ count: Int, seeds: Range<UInt64>, _ options: ClusterOptions,
   end: @escaping @Sendable (Cluster) async throws -> Void = { _ in }
 ) throws -> [ClusterOutcome] {
   try seeds.map { seed in
-    let calm = Duration.seconds(4)
+    let faultsEnd = Duration.seconds(4)
     let plan = FaultPlan.seeded(
-      seed, servers: count, until: calm,
+      seed, servers: count, until: faultsEnd,
       kinds: seed.isMultiple(of: 2) ? .all : FaultPlan.Kinds.all.union(.consumers))
     return try ClusterRun(
       Array(repeating: kind, count: count), seed: seed, plan: plan, duration: .zero,
       options: options
     ).outcome { cluster in
-      await load(cluster, until: calm + .seconds(1))
+      await load(cluster, until: faultsEnd + .seconds(1))
       try await end(cluster)
     }
   }
 }
 
-private var rough: ClusterOptions {
+private var unreliableOptions: ClusterOptions {
   var options = ClusterOptions()
   options.conditions = .unreliable
   return options
 }
 
-/// Servers that are right: they commit, every consumer reads that, and no invariant is broken.
+/// Tests that correct servers commit and apply commands without violating any invariant.
 @Suite(.concurrent) struct CorrectLogVariantTests {
-  private func findsNothing(
+  private func expectNoViolations(
     _ kind: (some RaftServer).Type, _ count: Int, seeds: Range<UInt64> = 0..<6
   ) throws {
-    let outcomes = try outcomes(of: kind, count, seeds: seeds, rough) { cluster in
+    let outcomes = try outcomes(of: kind, count, seeds: seeds, unreliableOptions) { cluster in
       #expect(await cluster.wait(atMost: .seconds(3)) { $0.liveness.agreement != nil })
       guard let leader = cluster.liveness.agreement?.leader else { return }
       await cluster.propose("the last", at: leader)
       let last = cluster.state(of: leader)?.log.lastIndex ?? 0
-      let isRead = await cluster.wait(atMost: .seconds(60), until: isEverywhere(last))
-      #expect(isRead && cluster.commitIndex >= last)
+      let isApplied = await cluster.wait(atMost: .seconds(60), until: isEverywhere(last))
+      #expect(isApplied && cluster.commitIndex >= last)
     }
     for outcome in outcomes {
       #expect(outcome.violations == [])
@@ -74,123 +75,136 @@ private var rough: ClusterOptions {
   }
 
   @Test(arguments: 1...5)
-  func `nothing is found where nothing is wrong`(_ count: Int) throws {
-    try findsNothing(ModelNode.self, count, seeds: 0..<20)
+  func `the model violates no invariant`(_ count: Int) throws {
+    try expectNoViolations(ModelNode.self, count, seeds: 0..<20)
   }
 
   @Test(arguments: 1...5)
-  func `nothing is found where servers differ, and are right`(_ count: Int) throws {
-    try findsNothing(VariantNode<AppendsNoOpWhenElected>.self, count)
-    try findsNothing(VariantNode<CountsItselfInMatchIndex>.self, count)
-    try findsNothing(VariantNode<AppliesLater>.self, count)
-    try findsNothing(VariantNode<SendsOneEntry>.self, count)
-    try findsNothing(VariantNode<TruncatesOnMismatch>.self, count)
-    try findsNothing(VariantNode<CapsLeaderCommitAtMatchIndex>.self, count)
-    try findsNothing(VariantNode<SendsImmediately>.self, count)
-    try findsNothing(VariantNode<SendsFromTheFirstEntry>.self, count)
+  func `correct variants violate no invariant`(_ count: Int) throws {
+    try expectNoViolations(VariantNode<AppendsNoOpWhenElected>.self, count)
+    try expectNoViolations(VariantNode<CountsItselfInMatchIndex>.self, count)
+    try expectNoViolations(VariantNode<AppliesLater>.self, count)
+    try expectNoViolations(VariantNode<SendsOneEntry>.self, count)
+    try expectNoViolations(VariantNode<TruncatesOnMismatch>.self, count)
+    try expectNoViolations(VariantNode<CapsLeaderCommitAtMatchIndex>.self, count)
+    try expectNoViolations(VariantNode<SendsImmediately>.self, count)
+    try expectNoViolations(VariantNode<SendsFromTheFirstEntry>.self, count)
   }
 
   @Test(arguments: 1...5)
-  func `nothing is found where snapshots stand in for logs`(_ count: Int) throws {
-    try findsNothing(VariantNode<TakesSnapshots>.self, count)
-    try findsNothing(VariantNode<TakesOccasionalSnapshots>.self, count)
+  func `variants that take snapshots violate no invariant`(_ count: Int) throws {
+    try expectNoViolations(VariantNode<TakesSnapshots>.self, count)
+    try expectNoViolations(VariantNode<TakesOccasionalSnapshots>.self, count)
   }
 }
 
-/// Servers that are wrong, and the invariants that they break.
+/// Tests that the log invariants catch buggy servers.
 @Suite(.concurrent) struct ClusterLogInvariantTests {
-  private func broken(
+  private func violations(
     by kind: (some RaftServer).Type, saving: Bool = true, seeds: Range<UInt64> = 0..<6
   ) throws -> [InvariantViolation] {
-    var options = rough
+    var options = unreliableOptions
     options.persistsBeforeSending = saving
     options.stopsAtFirstFailure = false
     return try outcomes(of: kind, 3, seeds: seeds, options).flatMap(\.violations)
   }
 
-  /// Whether `kind` breaks the invariant, and says so with these words.
-  private func breaks(
-    _ number: Int, _ kind: (some RaftServer).Type, saying words: String, saving: Bool = true,
+  /// Expects `kind` to violate the numbered invariant with a message that contains `fragment`.
+  private func expectViolation(
+    _ number: Int, _ kind: (some RaftServer).Type, saying fragment: String, saving: Bool = true,
     location: SourceLocation = #_sourceLocation
   ) throws {
-    let broken = try broken(by: kind, saving: saving)
+    let found = try violations(by: kind, saving: saving)
     #expect(
-      broken.contains { $0.number == number && $0.summary.contains(words) },
-      "\(broken.map { "\($0.number) \($0.summary)" })", sourceLocation: location)
+      found.contains { $0.number == number && $0.message.contains(fragment) },
+      "\(found.map { "\($0.number) \($0.message)" })", sourceLocation: location)
+    #expect(found.filter { $0.expected == $0.actual } == [], sourceLocation: location)
   }
 
-  @Test func `a leader that changes its own log`() throws {
-    try breaks(2, VariantNode<ChangesItsOwnLog>.self, saying: "changed its own log after index")
+  @Test func `detects a leader that changes its own log`() throws {
+    try expectViolation(
+      2, VariantNode<ChangesItsOwnLog>.self, saying: "changed its own log after index")
   }
 
-  @Test func `logs that do not match`() throws {
-    try breaks(3, VariantNode<AppendsBlindly>.self, saying: " of term ")
-    try breaks(3, VariantNode<GarblesCommands>.self, saying: " holds “?” at index ")
-    try breaks(
+  @Test func `detects violations of Log Matching`() throws {
+    try expectViolation(3, VariantNode<AppendsBlindly>.self, saying: "term ")
+    try expectViolation(3, VariantNode<GarblesCommands>.self, saying: " has “?” at index ")
+    try expectViolation(
       3, VariantNode<AppendsWithHigherTerm>.self,
-      saying: "holds an entry of term 2, and is in term 1.")
-    try breaks(3, VariantNode<KeepsTail>.self, saying: "different ones before it.")
+      saying: "has an entry from term 2, but it's only in term 1.")
+    try expectViolation(3, VariantNode<KeepsTail>.self, saying: "entries before it.")
   }
 
-  @Test func `a leader that lacks what is committed`() throws {
-    try breaks(4, VariantNode<VotesForAnybody>.self, saying: " was committed in term ")
-    try breaks(4, VariantNode<LosesItsTail>.self, saying: " and its log ends at index ")
+  @Test func `detects a leader that's missing committed entries`() throws {
+    try expectViolation(4, VariantNode<VotesForAnybody>.self, saying: " was committed in term ")
+    try expectViolation(
+      4, VariantNode<LosesItsTail>.self, saying: "actual: a log that ends at index ")
   }
 
-  @Test func `commits that are none, or are others`() throws {
-    try breaks(
-      5, VariantNode<AppliesTooEarly>.self, saying: " handed on index 1, and only those up to")
-    try breaks(5, VariantNode<PublishesCurrentTerm>.self, saying: ": the entry is of term ")
-    try breaks(
-      5, VariantNode<AppliesWrongCommand>.self, saying: " handed on “?” at index 1, where “")
+  @Test func `detects applied entries that are uncommitted or wrong`() throws {
+    try expectViolation(
+      5, VariantNode<AppliesTooEarly>.self, saying: " applied index 1 before it was committed.")
+    try expectViolation(5, VariantNode<PublishesCurrentTerm>.self, saying: " with the wrong term.")
+    try expectViolation(
+      5, VariantNode<AppliesWrongCommand>.self,
+      saying: #" applied the wrong command at index 1. expected: ""#)
   }
 
-  @Test func `indices that fall, or run ahead`() throws {
-    try breaks(6, VariantNode<LowersCommitIndex>.self, saying: " had commitIndex ")
-    try breaks(6, VariantNode<CommitsPastTheEnd>.self, saying: ", and its log is empty.")
-    try breaks(6, VariantNode<LowersLastApplied>.self, saying: " had lastApplied 3, and then 2.")
-    try breaks(6, VariantNode<AppliesPastCommitIndex>.self, saying: " has applied index ")
+  @Test func `detects indexes that decrease or run ahead`() throws {
+    try expectViolation(
+      6, VariantNode<LowersCommitIndex>.self, saying: " decreased its commitIndex.")
+    try expectViolation(6, VariantNode<CommitsPastTheEnd>.self, saying: ", but its log is empty.")
+    try expectViolation(
+      6, VariantNode<LowersLastApplied>.self,
+      saying: "lastApplied at least 3; actual: lastApplied 2")
+    try expectViolation(
+      6, VariantNode<AppliesPastCommitIndex>.self, saying: ", but its commitIndex is only ")
   }
 
-  @Test func `commits that no majority holds`() throws {
-    try breaks(8, VariantNode<CommitsWithoutQuorum>.self, saying: ": 1 of 3 servers hold it.")
-    try breaks(8, VariantNode<CommitsItsWholeLog>.self, saying: " committed index ")
-    try breaks(
-      8, VariantNode<OverstatesLeaderCommit>.self, saying: " told that the entries up to index ")
+  @Test func `detects commits without a quorum`() throws {
+    try expectViolation(
+      8, VariantNode<CommitsWithoutQuorum>.self, saying: "actual: stored on 1 of 3 servers")
+    try expectViolation(8, VariantNode<CommitsItsWholeLog>.self, saying: " committed index ")
+    try expectViolation(
+      8, VariantNode<OverstatesLeaderCommit>.self, saying: " sent a leaderCommit that covers ")
   }
 
-  @Test func `a matchIndex ahead of the truth`() throws {
-    try breaks(9, VariantNode<AssumesFollowersMatch>.self, saying: " with matchIndex ")
-    try breaks(9, VariantNode<TreatsRejectionAsSuccess>.self, saying: ", whose log ends at index ")
+  @Test func `detects a matchIndex that's too high`() throws {
+    try expectViolation(9, VariantNode<AssumesFollowersMatch>.self, saying: " has matchIndex ")
+    try expectViolation(
+      9, VariantNode<TreatsRejectionAsSuccess>.self, saying: ", whose log ends at index ")
   }
 
-  @Test func `what is acknowledged, and is not there`() throws {
-    try breaks(10, VariantNode<AcknowledgesBlindly>.self, saying: " that it holds index ")
-    try breaks(10, ModelNode.self, saying: " sent its entries up to index ", saving: false)
-    try breaks(10, ModelNode.self, saying: ", and its disk is empty.", saving: false)
+  @Test func `detects entries that are sent or acknowledged without being persisted`() throws {
+    try expectViolation(10, VariantNode<AcknowledgesBlindly>.self, saying: " acknowledged index ")
+    try expectViolation(10, ModelNode.self, saying: " sent entries up to index ", saving: false)
+    try expectViolation(
+      10, ModelNode.self, saying: "actual: a log on disk that is empty", saving: false)
   }
 
-  @Test func `a vote for a candidate whose log is behind`() throws {
-    try breaks(11, VariantNode<VotesForAnybody>.self, saying: ", whose log was behind its own.")
+  @Test func `detects a vote for a candidate whose log is behind`() throws {
+    try expectViolation(
+      11, VariantNode<VotesForAnybody>.self, saying: "log was less up to date than its own.")
   }
 
-  @Test func `a message that is no piece of its leader's log`() throws {
-    try breaks(12, VariantNode<SkipsEntries>.self, saying: " for index ")
-    try breaks(
-      12, VariantNode<SendsWrongPrevLogTerm>.self, saying: " sent AppendEntries after index ")
+  @Test func `detects a request that doesn't match the leader's log`() throws {
+    try expectViolation(12, VariantNode<SkipsEntries>.self, saying: " for index ")
+    try expectViolation(
+      12, VariantNode<SendsWrongPrevLogTerm>.self, saying: "prevLogTerm that don't match its log.")
   }
 
-  @Test func `a message that appends again when it comes again`() throws {
-    try breaks(13, VariantNode<AppendsBlindly>.self, saying: " the same message of ")
+  @Test func `detects a duplicate request that appends again`() throws {
+    try expectViolation(13, VariantNode<AppendsBlindly>.self, saying: " the same message from ")
   }
 
-  @Test func `snapshots of what is not committed, or not there`() throws {
-    try breaks(8, VariantNode<CompactsUncommittedEntries>.self, saying: "that is not committed.")
-    try breaks(3, VariantNode<KeepsConflictingSuffix>.self, saying: "different ones before it.")
-    try breaks(10, VariantNode<IgnoresSnapshots>.self, saying: " that it holds index ")
+  @Test func `detects snapshots that are uncommitted, conflicting or ignored`() throws {
+    try expectViolation(
+      8, VariantNode<CompactsUncommittedEntries>.self, saying: "which isn't committed.")
+    try expectViolation(3, VariantNode<KeepsConflictingSuffix>.self, saying: "entries before it.")
+    try expectViolation(10, VariantNode<IgnoresSnapshots>.self, saying: " acknowledged index ")
   }
 
-  @Test func `a server that loses its first snapshot in a crash knows the cluster again`() {
+  @Test func `a server that loses its first snapshot in a crash regains its configurations`() {
     let log = Log([LogEntry(term: 1, command: "a"), LogEntry(term: 1, command: "servers 1 2")])
     var history = LogHistory(servers: 3, initialMembers: [1, 2, 3])
     _ = history.update(1, to: log) { _, _, _ in }
@@ -201,21 +215,23 @@ private var rough: ClusterOptions {
     #expect(history.configurations(of: 1).map(\.servers) == [[1, 2, 3], [1, 2]])
   }
 
-  @Test func `commits that are left out or repeated`() throws {
-    try breaks(14, VariantNode<SkipsACommit>.self, saying: " handed on index 4 after index 2.")
-    try breaks(14, VariantNode<RepeatsACommit>.self, saying: " handed on index 3 after index 3.")
-    try breaks(14, VariantNode<AppliesTooEarly>.self, saying: " first.")
+  @Test func `detects skipped and repeated commits`() throws {
+    try expectViolation(
+      14, VariantNode<SkipsACommit>.self, saying: " applied index 4 after index 2.")
+    try expectViolation(
+      14, VariantNode<RepeatsACommit>.self, saying: " applied index 3 after index 3.")
+    try expectViolation(14, VariantNode<AppliesTooEarly>.self, saying: " first.")
   }
 
-  /// Figure 8, from (c) on: the entry of term 2 on a majority, and none of term 4.
-  @Test func `Figure 8, an older entry that a majority holds is not committed by that`() throws {
+  /// Figure 8, starting at (c): the entry from term 2 is on a quorum, but none from term 4 is.
+  @Test func `an earlier term's entry isn't committed just by being on a quorum`() throws {
     func log(_ terms: Term...) -> PersistentState {
       let entries = terms.map { LogEntry(term: $0, command: Command("of term \($0)")) }
       return PersistentState(currentTerm: 3, votedFor: nil, log: Log(entries))
     }
     var options = ClusterOptions()
     options.disks = [log(1, 2), log(1, 2), log(1), log(1), log(1, 3)]
-    func play(_ kind: (some RaftServer).Type) throws -> ClusterOutcome {
+    func run(_ kind: (some RaftServer).Type) throws -> ClusterOutcome {
       try ClusterRun(
         Array(repeating: kind, count: 5), seed: 1, duration: .zero, options: options
       ).outcome { cluster in
@@ -227,10 +243,10 @@ private var rough: ClusterOptions {
         }
       }
     }
-    #expect(try play(ModelNode.self).violations == [])
-    let broken = try #require(try play(VariantNode<CommitsOldTerms>.self).violations.first)
-    #expect(broken.number == 8)
+    #expect(try run(ModelNode.self).violations == [])
+    let violation = try #require(try run(VariantNode<CommitsOldTerms>.self).violations.first)
+    #expect(violation.number == 8)
     #expect(
-      broken.summary.contains(" committed index 2 of term 2: a majority holds it, and none "))
+      violation.summary.contains(" committed index 2 (term 2), which can still be overwritten"))
   }
 }

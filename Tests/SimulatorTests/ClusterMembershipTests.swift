@@ -6,14 +6,14 @@ import Testing
 
 @testable import ModelVariants
 
-/// Clusters whose servers change, by entries in their logs.
+/// Tests the invariants across configuration changes.
 @Suite(.concurrent) struct ClusterMembershipTests {
-  /// Proposes until a leader takes it and a majority holds it.
+  /// Proposes a configuration until a leader commits it.
   private func change(_ cluster: Cluster, to servers: [ServerID]) async {
     for number in 0..<200 where !cluster.hasFailures {
       let leaders = cluster.servers.filter { cluster.state(of: $0)?.role == .leader }
       for leader in leaders {
-        // The first one of its term, so that it may begin a change.
+        // A leader must commit an entry from its own term before it can start a change.
         await cluster.propose(Command("\(number)"), at: leader)
         await cluster.run(for: .milliseconds(200))
         let proposal = await cluster.propose(Command(servers: servers), at: leader)
@@ -29,7 +29,7 @@ import Testing
   }
 
   @Test(arguments: 0..<10 as Range<UInt64>)
-  func `all servers are replaced, one after the other`(_ seed: UInt64) throws {
+  func `every server can be replaced, one at a time`(_ seed: UInt64) throws {
     var options = ClusterOptions()
     options.initialMemberCount = 3
     options.conditions = .unreliable
@@ -42,7 +42,7 @@ import Testing
         await change(cluster, to: before.dropFirst() + [new])
         cluster.apply(.crash(old))
       }
-      // A new leader commits what it has with the first entry of its own.
+      // A new leader commits earlier entries along with the first one from its own term.
       cluster.apply(.conditions(.reliable))
       #expect(await cluster.wait(atMost: .seconds(5)) { $0.liveness.agreement != nil })
       let leader = try #require(cluster.liveness.agreement?.leader)
@@ -57,36 +57,37 @@ import Testing
     #expect(outcome.misuses == [])
   }
 
-  /// S1 adds S5, and reaches only S5. S2 removes S1, and that is committed. With the five servers
-  /// that it knows of, S1 is elected again.
-  private func playRunOf2015(_ kind: (some RaftServer).Type) throws -> [InvariantViolation] {
+  /// S1 adds S5 but reaches only S5. S2 then commits the removal of S1. S1 is reelected under its
+  /// five-server configuration.
+  private func runMembershipBugOf2015(_ kind: (some RaftServer).Type) throws -> [InvariantViolation]
+  {
     var options = ClusterOptions()
     options.initialMemberCount = 4
     let members = Array(repeating: kind, count: 5)
     return try ClusterRun(members, seed: 1, duration: .zero, options: options).outcome { cluster in
-      func lead(_ id: ServerID, among groups: [[ServerID]]) async {
+      func elect(_ id: ServerID, among groups: [[ServerID]]) async {
         cluster.apply(.partition(groups))
         for _ in 0..<3 where cluster.state(of: id)?.role != .leader {
           cluster.apply(.forceElection(id))
           await cluster.run(for: .milliseconds(60))
         }
       }
-      await lead(1, among: [[1, 2, 3, 4]])
+      await elect(1, among: [[1, 2, 3, 4]])
       cluster.apply(.partition([[1, 5], [2, 3, 4]]))
       await cluster.propose(Command(servers: [1, 2, 3, 4, 5]), at: 1)
       await cluster.run(for: .milliseconds(60))
-      await lead(2, among: [[1, 5], [2, 3, 4]])
+      await elect(2, among: [[1, 5], [2, 3, 4]])
       cluster.apply(.partition([[1, 5], [2, 3], [4]]))
       await cluster.propose(Command(servers: [2, 3, 4]), at: 2)
       await cluster.run(for: .milliseconds(120))
-      await lead(1, among: [[1, 4, 5], [2, 3]])
+      await elect(1, among: [[1, 4, 5], [2, 3]])
       await cluster.run(for: .seconds(1))
     }.violations
   }
 
-  @Test func `the mistake of 2015 is found, and only where it is made`() throws {
-    #expect(try playRunOf2015(VariantNode<ChangesMembership>.self) == [])
-    let broken = try playRunOf2015(VariantNode<ChangesMembershipTooSoon>.self)
-    #expect(broken.contains { $0.name == "Leader Completeness" }, "\(broken)")
+  @Test func `the 2015 membership bug is detected only in the buggy variant`() throws {
+    #expect(try runMembershipBugOf2015(VariantNode<ChangesMembership>.self) == [])
+    let violations = try runMembershipBugOf2015(VariantNode<ChangesMembershipTooSoon>.self)
+    #expect(violations.contains { $0.name == "Leader Completeness" }, "\(violations)")
   }
 }

@@ -6,7 +6,7 @@ import Testing
 
 @testable import ModelVariants
 
-/// What a server must not do to its host becomes a finding, and the run comes to its end.
+/// Tests that misusing the host is reported and doesn't hang the run.
 @Suite(.concurrent) struct ClusterMisuseTests {
   private func misuses(_ kind: (some RaftServer).Type, count: Int = 3) throws -> [HostMisuse] {
     try ClusterRun(
@@ -14,26 +14,26 @@ import Testing
     ).outcome().misuses
   }
 
-  @Test func `a message to oneself`() throws {
+  @Test func `detects a server that sends to itself`() throws {
     let found = try misuses(VariantNode<SendsToItself>.self)
     #expect(found.first?.kind == .sentToItself)
     #expect(found.first?.summary.hasSuffix("sent a message to itself.") == true)
   }
 
-  @Test func `a message to a stranger`() throws {
+  @Test func `detects a message to a server that isn't a peer`() throws {
     let found = try misuses(VariantNode<SendsToNonPeer>.self)
     #expect(found.first?.kind == .sentToNonPeer(9))
   }
 
-  @Test func `a leader that sends without a pause is stopped`() throws {
+  @Test func `a leader that floods heartbeats is stopped`() throws {
     let found = try misuses(VariantNode<FloodsHeartbeats>.self)
     #expect(found.first?.kind == .flood(count: 2_000))
   }
 
   @Test(arguments: [1, 3])
-  func `a server that stands without a pause is stopped`(_ count: Int) throws {
+  func `a server that floods elections is stopped`(_ count: Int) throws {
     let found = try misuses(VariantNode<FloodsElections>.self, count: count)
-    // Alone, it wins at once and stands no more.
+    // A single server wins immediately, so it never starts another election.
     #expect(found.first?.kind == (count == 1 ? nil : .flood(count: 2_000)))
   }
 }

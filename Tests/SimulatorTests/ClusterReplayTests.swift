@@ -6,7 +6,7 @@ import Tracing
 
 @testable import Simulator
 
-/// The same seed gives the same run, and a run costs no more than what it keeps.
+/// Tests that cluster runs are deterministic and don't leak memory.
 @Suite(.concurrent) struct ClusterReplayTests {
   private func run(
     _ members: [any RaftServer.Type] = modelNodes(5), seed: UInt64, isTraced: Bool = true,
@@ -22,29 +22,29 @@ import Tracing
     ).outcome()
   }
 
-  @Test func `one seed gives one trace, however often`() throws {
+  @Test func `the same seed always produces the same trace`() throws {
     let first = try run(seed: 42)
     for _ in 0..<20 { #expect(try run(seed: 42) == first) }
   }
 
-  @Test func `one seed gives one trace, with commands too`() throws {
-    func play() throws -> ClusterOutcome {
+  @Test func `the same seed produces the same trace under load`() throws {
+    func runUnderLoad() throws -> ClusterOutcome {
       var options = ClusterOptions()
       options.conditions = .unreliable
       options.isTraced = true
       let end = Duration.seconds(3)
       return try ClusterRun(
-        replicas(5), seed: 6, plan: .seeded(6, servers: 5, until: end), duration: end,
+        modelNodes(5), seed: 6, plan: .seeded(6, servers: 5, until: end), duration: end,
         options: options
       ).outcome { await load($0, until: end) }
     }
-    let first = try play()
+    let first = try runUnderLoad()
     let applied = first.events.count { if case .applied = $0.kind { true } else { false } }
     #expect(applied > 100)
-    for _ in 0..<5 { #expect(try play() == first) }
+    for _ in 0..<5 { #expect(try runUnderLoad() == first) }
   }
 
-  @Test func `a message that is lost leaves chance as it was for all others`() throws {
+  @Test func `dropping one message doesn't change the random choices for others`() throws {
     func events(losing lost: Set<Int>) throws -> [Trace.Event] {
       var options = ClusterOptions()
       options.conditions = .unreliable
@@ -64,34 +64,30 @@ import Tracing
     }
   }
 
-  @Test func `different seeds give different runs`() throws {
+  @Test func `different seeds produce different runs`() throws {
     let traces = Set(try (0..<30 as Range<UInt64>).map { try run(seed: $0).events })
     #expect(traces.count == 30)
   }
 
-  @Test func `a run that keeps no trace takes the same course`() throws {
+  @Test func `tracing doesn't change a run`() throws {
     for seed in 0..<10 as Range<UInt64> {
-      let told = try run(seed: seed)
-      let silent = try run(seed: seed, isTraced: false)
-      #expect(silent.events.isEmpty)
-      #expect(silent.liveness == told.liveness)
-      #expect(silent.steps == told.steps)
+      let traced = try run(seed: seed)
+      let untraced = try run(seed: seed, isTraced: false)
+      #expect(untraced.events.isEmpty)
+      #expect(untraced.liveness == traced.liveness)
+      #expect(untraced.steps == traced.steps)
     }
   }
 
-  @Test func `servers of several kinds elect together`() throws {
-    let mixed: [any RaftServer.Type] = [
-      ModelNode.self, ModelNode.self,
-      ModelNode.self, ModelNode.self,
-    ]
+  @Test func `a four-server cluster elects a leader despite faults`() throws {
     for seed in 0..<20 as Range<UInt64> {
-      let outcome = try run(mixed, seed: seed)
+      let outcome = try run(modelNodes(4), seed: seed)
       #expect(outcome.violations == [])
       #expect(!outcome.liveness.agreements.isEmpty)
     }
   }
 
-  @Test func `what waits for later does not pile up`() throws {
+  @Test func `scheduled wake-ups don't accumulate`() throws {
     let simulation = Simulation(schedule: .seeded(1), limits: SimulationLimits(maxSteps: .max))
     try simulation.run { simulation in
       let cluster = Cluster(modelNodes(5), in: simulation, seed: 1)
@@ -103,30 +99,30 @@ import Tracing
     }
   }
 
-  @Test(arguments: [modelNodes(3), replicas(3)])
-  func `a cluster that has ended is let go`(_ members: [any RaftServer.Type]) throws {
+  @Test func `a cluster is deallocated after it shuts down`() throws {
     let simulation = Simulation(schedule: .seeded(1), limits: SimulationLimits(maxSteps: .max))
-    let weakly = try simulation.run { simulation in
-      let cluster = Cluster(members, in: simulation, seed: 1)
+    let reference = try simulation.run { simulation in
+      let cluster = Cluster(modelNodes(3), in: simulation, seed: 1)
       cluster.schedule(.seeded(1, servers: 3, until: .seconds(3)))
       for _ in 0..<20 {
         await cluster.run(for: .milliseconds(100))
         for id in cluster.servers { await cluster.propose("x", at: id) }
       }
       cluster.shutDown()
-      return Weakly(cluster)
+      return WeakCluster(cluster)
     }
-    #expect(weakly.cluster == nil)
+    #expect(reference.cluster == nil)
   }
 }
 
-private final class Weakly: @unchecked Sendable {
+/// Written on the simulation's thread, and read only after the simulation has ended.
+private final class WeakCluster: @unchecked Sendable {
   weak var cluster: Cluster?
   init(_ cluster: Cluster) { self.cluster = cluster }
 }
 
 extension Trace.Event {
-  /// The number of the message that arrives.
+  /// The message's number, if this event is a delivery.
   fileprivate var arrival: Int? {
     kind == .delivered ? number : nil
   }

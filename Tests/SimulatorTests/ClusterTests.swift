@@ -4,15 +4,14 @@ import RaftTesting
 import Simulator
 import Testing
 
-/// `count` servers that keep the contract of chapter 3.
+/// Returns `count` correct servers.
 func modelNodes(_ count: Int) -> [any RaftServer.Type] {
   Array(repeating: ModelNode.self, count: count)
 }
 
-/// Clusters of servers that keep the contract: they elect, and nothing is found.
 @Suite(.concurrent) struct ClusterTests {
   @Test(arguments: 1...5)
-  func `a cluster of any size elects a leader, and keeps it`(_ count: Int) throws {
+  func `a cluster of any size elects a leader and keeps it`(_ count: Int) throws {
     var options = ClusterOptions()
     options.isTraced = true
     let outcome = try ClusterRun(

@@ -1,7 +1,7 @@
 import Contracts
 import Simulator
 
-/// A counter that reads, waits and writes: the race that every test here is about.
+/// A counter with a race condition: it suspends between reading and writing.
 actor RacyCounter {
   private(set) var value = 0
 
@@ -14,16 +14,16 @@ actor RacyCounter {
   func set(_ value: Int) { self.value = value }
 }
 
-/// A counter whose increment has no suspension inside.
+/// A counter whose increment has no suspension point.
 actor Counter {
   private(set) var value = 0
 
   func increment() { value += 1 }
 }
 
-/// Lets `tasks` tasks at once read the counter, and then write one more; returns what it ends with.
+/// Runs concurrent read-then-write increments, and returns the final value.
 ///
-/// Two calls and no yield, which would cost two jobs more and inflate the search.
+/// It makes two actor calls instead of yielding, which would add two jobs and enlarge the search.
 @Sendable func race(_ tasks: Int) async -> Int {
   let counter = RacyCounter()
   await withDiscardingTaskGroup { group in
@@ -37,7 +37,7 @@ actor Counter {
   return await counter.value
 }
 
-/// The same with the counter that is right.
+/// Runs concurrent atomic increments, and returns the final value.
 @Sendable func count(_ tasks: Int) async -> Int {
   let counter = Counter()
   await withDiscardingTaskGroup { group in
@@ -46,14 +46,14 @@ actor Counter {
   return await counter.value
 }
 
-/// A run that uses every construct that learners write, telling each step to the trace.
+/// Uses every concurrency construct that learners do, tracing each step.
 @Sendable func exerciseAllConstructs(_ simulation: Simulation) async throws {
   let counter = RacyCounter()
   let (stream, numbers) = AsyncStream<Int>.makeStream()
   async let consumer: Void = {
     for await number in stream { simulation.record("stream", "\(number)") }
   }()
-  let loose = (0..<3).map { number in
+  let unstructured = (0..<3).map { number in
     Task(priority: number.isMultiple(of: 2) ? .high : .background) {
       await counter.increment()
       numbers.yield(number)
@@ -76,7 +76,7 @@ actor Counter {
     for await number in group { simulation.record("group", "\(number)") }
   }
   victim.cancel()
-  for task in loose { await task.value }
+  for task in unstructured { await task.value }
   await detached.value
   await victim.value
   await MainActor.run { simulation.record("main", "here") }

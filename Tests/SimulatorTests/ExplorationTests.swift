@@ -2,14 +2,15 @@ import Contracts
 import Simulator
 import Testing
 
-/// Systematic search: it sees every outcome, and says whether it saw every schedule.
+/// Tests that exploration finds every outcome and reports whether it was exhaustive.
 @Suite(.concurrent) struct ExplorationTests {
-  /// The final values over every schedule, and how many schedules there were.
+  /// Returns the distinct results across schedules, and the search's coverage.
   private func outcomes(
-    most: Int = .max, delays: Int? = nil, _ body: @escaping @Sendable (Simulation) async -> Int
+    maxSchedules: Int = .max, delays: Int? = nil,
+    _ body: @escaping @Sendable (Simulation) async -> Int
   ) throws -> (values: Set<Int>, coverage: Coverage) {
     var values: Set<Int> = []
-    let coverage = try Simulation.explore(maxSchedules: most, maxDelays: delays, body) {
+    let coverage = try Simulation.explore(maxSchedules: maxSchedules, maxDelays: delays, body) {
       _, result in
       values.insert(try result.get())
       return true
@@ -18,7 +19,7 @@ import Testing
   }
 
   @Test(arguments: [1, 2, 3])
-  func `a racy counter can end with anything from one to the number of tasks`(_ tasks: Int)
+  func `a racy counter can end anywhere from one to the number of tasks`(_ tasks: Int)
     throws
   {
     let (values, coverage) = try outcomes { _ in await race(tasks) }
@@ -27,7 +28,7 @@ import Testing
   }
 
   @Test(arguments: [1, 2, 3])
-  func `a counter without a suspension inside ends right on every schedule`(_ tasks: Int) throws {
+  func `a counter without a suspension point is correct under every schedule`(_ tasks: Int) throws {
     let (values, coverage) = try outcomes { _ in await count(tasks) }
     #expect(values == [tasks])
     #expect(coverage.isComplete)
@@ -54,25 +55,25 @@ import Testing
     #expect(seen.count == coverage.schedules)
   }
 
-  @Test func `a search that was cut short says so`() throws {
-    let (_, coverage) = try outcomes(most: 5) { _ in await race(2) }
+  @Test func `a truncated search reports that it's incomplete`() throws {
+    let (_, coverage) = try outcomes(maxSchedules: 5) { _ in await race(2) }
     #expect(coverage == Coverage(schedules: 5, isComplete: false))
-    #expect(coverage.description == "5 schedules (there are more)")
+    #expect(coverage.description == "5 schedules (not exhaustive)")
   }
 
-  @Test func `a bound on delays is kept, and is no complete search`() throws {
-    var most = 0
+  @Test func `a delay bound is respected and makes the search incomplete`() throws {
+    var maxDelayCount = 0
     let coverage = try Simulation.explore(
       maxDelays: 2, { _ in await race(2) },
       shouldContinue: { simulation, _ in
-        most = max(most, simulation.decisions.reduce(0) { $0 + $1.pick })
+        maxDelayCount = max(maxDelayCount, simulation.decisions.reduce(0) { $0 + $1.pick })
         return true
       })
-    #expect(most == 2)
+    #expect(maxDelayCount == 2)
     #expect(!coverage.isComplete)
   }
 
-  @Test func `the schedule that fails replays`() throws {
+  @Test func `a failing schedule can be replayed`() throws {
     var failing: [Int]?
     _ = try Simulation.explore(
       { _ in await race(2) },
@@ -85,7 +86,7 @@ import Testing
     #expect(try replayed.run { _ in await race(2) } == 1)
   }
 
-  @Test func `code that draws on chance of its own is found out`() throws {
+  @Test func `code with its own source of randomness is detected`() throws {
     var runs = 0
     #expect(throws: SimulationError.notReproducible) {
       try Simulation.explore(
@@ -103,7 +104,8 @@ import Testing
   }
 }
 
-/// Chance that no seed holds: each flip differs from the last.
+/// Nondeterminism that no seed controls: each flip differs from the last. Runs use it one at a
+/// time.
 private let coin = Coin()
 private final class Coin: @unchecked Sendable {
   private var flips = 0

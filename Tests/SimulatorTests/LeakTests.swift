@@ -3,7 +3,7 @@ import Foundation
 import Simulator
 import Testing
 
-/// What leaves the simulation is held in virtual time where it can be, and always reported.
+/// Tests that attempts to escape the simulation are contained where possible, and always reported.
 @Suite(.concurrent) struct LeakTests {
   private func leaks(_ body: @escaping @Sendable (Simulation) async throws -> Void) throws
     -> [SimulationLeak]
@@ -17,18 +17,18 @@ import Testing
     #expect(try leaks(exerciseAllConstructs).isEmpty)
   }
 
-  @Test func `a sleep on a real clock is virtual, and reported`() throws {
+  @Test func `a sleep on a real clock runs in virtual time and is reported`() throws {
     let simulation = Simulation(schedule: .inOrder)
     try simulation.run { _ in try await Task.sleep(for: .seconds(100)) }
     #expect(simulation.leaks == [.realSleep])
     #expect(simulation.now >= .seconds(99) && simulation.now <= .seconds(100))
   }
 
-  @Test func `a sleep counted in nanoseconds is reported as well`() throws {
+  @Test func `a sleep in nanoseconds is reported too`() throws {
     #expect(try leaks { _ in try await Task.sleep(nanoseconds: 5_000_000) } == [.realSleep])
   }
 
-  @Test func `yielding in an actor called from an unstructured task stays inside`() throws {
+  @Test func `yielding in an actor called from an unstructured task doesn't leak`() throws {
     #expect(
       try leaks { _ in
         let counter = RacyCounter()
@@ -37,23 +37,23 @@ import Testing
       }.isEmpty)
   }
 
-  @Test func `a task may sleep on the clock that was handed in`() throws {
+  @Test func `a task may sleep on the injected clock`() throws {
     let simulation = Simulation(schedule: .inOrder)
     try simulation.run { try await Task.sleep(for: .seconds(3), clock: $0.clock) }
     #expect(simulation.leaks.isEmpty)
     #expect(simulation.now == .seconds(3))
   }
 
-  @Test func `a task that is cancelled yields all the same`() throws {
+  @Test func `a canceled task still yields`() throws {
     let simulation = Simulation(schedule: .inOrder)
     try simulation.run { simulation in
       let cancelled = Task {
         while !Task.isCancelled { await Task.yield() }
         await Task.yield()
-        simulation.record("cancelled", "goes on")
+        simulation.record("cancelled", "continues")
       }
       cancelled.cancel()
-      let other = Task { simulation.record("other", "has its turn") }
+      let other = Task { simulation.record("other", "runs") }
       await cancelled.value
       await other.value
     }
@@ -62,7 +62,7 @@ import Testing
 
   @Test func `a wake-up by a real thread is reported`() throws {
     let leaks = try leaks { simulation in
-      // The body stays runnable, so that the simulation is there when the thread comes back.
+      // Keep the body runnable, so that the simulation is still going when the thread resumes it.
       let gate = Gate()
       Thread { gate.open() }.start()
       await gate.wait(yieldingOn: simulation)
@@ -70,7 +70,7 @@ import Testing
     #expect(leaks == [.realThread])
   }
 
-  @Test func `outside of a simulation tasks run as they always do`() async throws {
+  @Test func `tasks run normally outside a simulation`() async throws {
     try Simulation(schedule: .inOrder).run(exerciseAllConstructs)
     await Task.yield()
     let start = ContinuousClock.now
@@ -82,7 +82,7 @@ import Testing
   }
 }
 
-/// Opened by a real thread, waited for by a task of the simulation.
+/// A gate that a real thread opens for a simulated task. `lock` guards its state.
 private final class Gate: @unchecked Sendable {
   private let lock = NSLock()
   private var waiter: CheckedContinuation<Void, Never>?
@@ -104,7 +104,7 @@ private final class Gate: @unchecked Sendable {
           waiter = continuation
           return self.isOpen
         }
-        // Too early for the thread to have found us: let another one come.
+        // The thread ran before the waiter was set, so resume from another one.
         if isOpen { Thread { continuation.resume() }.start() }
       }
       lock.withLock { isThrough = true }

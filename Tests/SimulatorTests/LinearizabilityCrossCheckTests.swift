@@ -2,43 +2,44 @@ import Contracts
 import RaftTesting
 import Testing
 
-/// The search beside one that simply tries every order, and under load.
+/// Compares the checker with a brute-force search, and tests it on a large history.
 @Suite(.concurrent) struct LinearizabilityCrossCheckTests {
-  @Test func `small histories by chance are judged as by trying every order`() {
-    var verdicts = [true: 0, false: 0]
+  @Test func `agrees with brute force on small random histories`() {
+    var resultCounts = [true: 0, false: 0]
     for seed in 0..<20_000 as Range<UInt64> {
       let history = HistoryGenerator(
         clientCount: 2 + Int(seed % 3), keyCount: 1, operationCount: 4 + Int(seed % 4),
-        valueCount: 3, rejectedPercent: 5,
-        unansweredPercent: 20, stalePercent: 30
+        valueCount: 3, rejectedPercent: 5, unansweredPercent: 20, stalePercent: 30
       ).history(seed: seed)
-      let expected = EveryOrder.isLinearizable(history.operations)
-      verdicts[expected, default: 0] += 1
-      let verdict = LinearizabilityChecker.result(for: history)
-      #expect((verdict == .linearizable) == expected, "seed \(seed): \(history)")
-      if case .violated(let violation) = verdict {
+      let expected = BruteForceChecker.isLinearizable(history.operations)
+      resultCounts[expected, default: 0] += 1
+      let result = LinearizabilityChecker.result(for: history)
+      #expect((result == .linearizable) == expected, "seed \(seed): \(history)")
+      if case .violated(let violation) = result {
         #expect(violation.operations.allSatisfy(history.operations.contains), "seed \(seed)")
         #expect(isProof(violation.operations, in: history), "seed \(seed): \(violation)")
       }
     }
-    #expect(verdicts.values.allSatisfy { $0 > 2_000 }, "\(verdicts)")
+    #expect(resultCounts.values.allSatisfy { $0 > 2_000 }, "\(resultCounts)")
   }
 
-  /// Whether the named operations have no order, whatever became of the others. Operations that
-  /// were over before are left out, so the key may have any value to begin with.
+  /// Returns whether the named operations can't be ordered, whatever the others' outcomes. Earlier
+  /// operations may be omitted, in which case the key can start with any value.
   private func isProof(_ named: [ClientOperation], in history: ClientHistory) -> Bool {
     let others = history.operations.filter { !named.contains($0) }
     func hasNoOrder(from start: Int64, _ values: [String?]) -> Bool {
-      let left = (others + named.filter { $0.called < start })
+      let remaining = (others + named.filter { $0.called < start })
         .filter { $0.ending == .unknown || $0.returned >= start }.map(\.unanswered)
       let certain = named.filter { $0.called >= start }
-      return values.allSatisfy { !EveryOrder.isLinearizable(certain + left, from: $0) }
+      return values.allSatisfy { !BruteForceChecker.isLinearizable(certain + remaining, from: $0) }
     }
     return hasNoOrder(from: .min, [nil])
       || named.contains { hasNoOrder(from: $0.called, [nil, "0", "1", "2"]) }
   }
 
-  @Test func `thousands of operations of forty clients, a sixth of them unknown`() throws {
+  @Test func `handles thousands of operations from forty clients, with many unknown outcomes`()
+    throws
+  {
     var history = HistoryGenerator(
       clientCount: 40, operationCount: 6_000, rejectedPercent: 5, unansweredPercent: 15
     )
@@ -60,50 +61,51 @@ import Testing
         client: 42, read, called: last + 3, returned: last + 4, ending: .ok(.value(old))),
     ]
     guard case .violated(let violation) = LinearizabilityChecker.result(for: history) else {
-      Issue.record("an old value came back, and nothing was found")
+      Issue.record("The stale read wasn't detected.")
       return
     }
     #expect(
-      violation.summary == "Client 42 read \"\(old)\" at \"x\", though client \(put.client) had "
-        + "put \"\(old)\", and then client 41 had put \"last\".")
+      violation.summary == "Client 42 read \"\(old)\" at key \"x\", even though client "
+        + "\(put.client) had put \"\(old)\", and then client 41 had put \"last\".")
   }
 }
 
 extension ClientOperation {
-  /// The same operation without an answer. One that only read, or failed, had no effect.
+  /// The same operation with its response removed. One that was known to change nothing counts as
+  /// failed.
   fileprivate var unanswered: ClientOperation {
-    let isIdle =
+    let hadNoEffect =
       ending == .failed || ending == .ok(.swapped(false)) || ending == .ok(.deleted(false))
     return ClientOperation(
       client: client, operation, called: called, returned: returned,
-      ending: isIdle ? .failed : .unknown)
+      ending: hadNoEffect ? .failed : .unknown)
   }
 }
 
-/// Tries every order of a history's operations.
-private enum EveryOrder {
+/// A brute-force checker that tries every ordering.
+private enum BruteForceChecker {
   static func isLinearizable(_ operations: [ClientOperation], from value: String? = nil) -> Bool {
     var store = KeyValue.Store()
     if let value { _ = store.apply(.put(key: "x", value: value)) }
-    return place(operations.filter { $0.ending != .failed }, store)
+    return canOrder(operations.filter { $0.ending != .failed }, store)
   }
 
-  private static func place(_ left: [ClientOperation], _ store: KeyValue.Store) -> Bool {
-    let certain = left.filter { $0.ending != .unknown }
+  private static func canOrder(_ remaining: [ClientOperation], _ store: KeyValue.Store) -> Bool {
+    let certain = remaining.filter { $0.ending != .unknown }
     if certain.isEmpty { return true }
-    for (number, next) in left.enumerated() {
-      // It can't be next if another was over before it began.
+    for (number, next) in remaining.enumerated() {
+      // An operation can't go next if another one returned before it was called.
       if certain.contains(where: { $0.returned < next.called }) { continue }
       var after = store
       let answer = after.apply(next.operation)
-      // Of a delete, only that it found nothing is held against an order.
+      // Like the real checker, constrain a delete only if it found nothing.
       let isExplained =
         next.ending == .unknown || next.ending == .ok(answer)
         || next.ending == .ok(.deleted(true))
       guard isExplained else { continue }
-      var rest = left
+      var rest = remaining
       rest.remove(at: number)
-      if place(rest, after) { return true }
+      if canOrder(rest, after) { return true }
     }
     return false
   }

@@ -5,7 +5,7 @@ import Simulator
 import Testing
 import Tracing
 
-/// An operation of client `client` on the key "x", or on `key`.
+/// Parses an operation such as "put 1" or "swap 1 2".
 func operation(
   _ client: Int, _ words: String, _ time: ClosedRange<Int64>, _ ending: ClientOperation.Ending,
   key: String = "x"
@@ -34,21 +34,21 @@ func read(_ client: Int, _ value: String?, _ time: ClosedRange<Int64>) -> Client
   operation(client, "get", time, .ok(.value(value)))
 }
 
-/// Histories whose verdict is known.
+/// Tests the checker on histories with known results.
 @Suite(.concurrent) struct LinearizabilityTests {
   private func isLinearizable(_ operations: ClientOperation...) -> Bool {
     LinearizabilityChecker.result(for: ClientHistory(operations)) == .linearizable
   }
 
-  /// The sentence about a history that is not linearizable, and how many operations it names.
-  private func complaint(_ operations: ClientOperation...) -> (String, Int) {
+  /// Returns a violation's summary and its number of operations.
+  private func violation(_ operations: ClientOperation...) -> (String, Int) {
     guard
       case .violated(let violation) = LinearizabilityChecker.result(for: ClientHistory(operations))
     else { return ("", 0) }
     return (violation.summary, violation.operations.count)
   }
 
-  @Test func `nothing, and one thing after another`() {
+  @Test func `empty and sequential histories are linearizable`() {
     #expect(isLinearizable())
     #expect(
       isLinearizable(
@@ -57,7 +57,7 @@ func read(_ client: Int, _ value: String?, _ time: ClosedRange<Int64>) -> Client
         read(1, "2", 10...11), done(1, "delete", 12...13), read(2, nil, 14...15)))
   }
 
-  @Test func `what overlaps may come in either order`() {
+  @Test func `overlapping operations may take effect in either order`() {
     #expect(isLinearizable(done(1, "put 1", 0...9), read(2, nil, 1...2), read(2, "1", 3...4)))
     #expect(isLinearizable(done(1, "put 1", 0...9), read(2, "1", 1...2)))
     #expect(
@@ -66,28 +66,28 @@ func read(_ client: Int, _ value: String?, _ time: ClosedRange<Int64>) -> Client
       isLinearizable(done(1, "put 1", 0...9), done(2, "put 2", 0...9), read(3, "2", 10...11)))
   }
 
-  @Test func `one moment is no order`() {
+  @Test func `operations that share a timestamp are concurrent`() {
     #expect(isLinearizable(done(1, "put 1", 0...5), read(2, nil, 5...6)))
     #expect(!isLinearizable(done(1, "put 1", 0...5), read(2, nil, 6...6)))
   }
 
-  @Test func `a stale read`() {
-    let (sentence, count) = complaint(
+  @Test func `detects a stale read`() {
+    let (summary, count) = violation(
       done(4, "put 0", 0...1), done(1, "put 1", 2...3), read(3, "1", 4...5),
       done(2, "put 2", 6...7), read(4, "2", 8...9), read(3, "1", 10...11), read(1, "2", 12...13))
     #expect(
-      sentence == #"Client 3 read "1" at "x", though client 1 had put "1", and then "#
+      summary == #"Client 3 read "1" at key "x", even though client 1 had put "1", and then "#
         + #"client 2 had put "2"."#)
     #expect(count == 3)
   }
 
-  @Test func `the operations are drawn, and the answer that can't be is marked`() throws {
-    let verdict = LinearizabilityChecker.result(
+  @Test func `the timeline marks the impossible response`() throws {
+    let result = LinearizabilityChecker.result(
       for: ClientHistory([
         done(1, "put 1", 0...4), read(2, "1", 2...6), read(3, nil, 8...9), read(1, "1", 10...11),
       ]))
-    guard case .violated(let violation) = verdict else {
-      Issue.record("a value that had been read was gone")
+    guard case .violated(let violation) = result else {
+      Issue.record("The lost write wasn't detected.")
       return
     }
     #expect(
@@ -98,7 +98,7 @@ func read(_ client: Int, _ value: String?, _ time: ClosedRange<Int64>) -> Client
     #expect(violation.time == .nanoseconds(9))
   }
 
-  @Test func `the text of chapter 4 shows such a picture`() throws {
+  @Test func `chapter 4 shows a timeline in the current format`() throws {
     let text = try String(
       contentsOfFile: #filePath.replacing(
         "Tests/SimulatorTests/LinearizabilityTests.swift",
@@ -110,60 +110,61 @@ func read(_ client: Int, _ value: String?, _ time: ClosedRange<Int64>) -> Client
 
   @Test(arguments: [
     (ClientOperation.Ending.ok(.value("1")), "get x → “1”"), (.ok(.value(nil)), "get x → no value"),
-    (.failed, "get x → refused"), (.unknown, "get x → no answer"),
+    (.failed, "get x → rejected"), (.unknown, "get x → no response"),
   ])
-  func `an operation in words`(_ ending: ClientOperation.Ending, _ text: String) {
+  func `an operation's summary includes its result`(
+    _ ending: ClientOperation.Ending, _ text: String
+  ) {
     #expect(operation(1, "get", 0...1, ending).summary == text)
   }
 
-  @Test func `a write that was lost`() {
-    let (sentence, count) = complaint(
+  @Test func `detects a lost write`() {
+    let (summary, count) = violation(
       done(1, "put 1", 0...1), read(2, "1", 2...3), read(2, nil, 4...5))
     #expect(count == 2)
-    #expect(sentence == #"Client 2 found nothing at "x", though client 1 had put "1"."#)
+    #expect(summary == #"Client 2 found nothing at key "x", even though client 1 had put "1"."#)
     #expect(
-      complaint(done(1, "put 1", 0...1), read(2, nil, 2...3))
-        == (#"Client 2 found nothing at "x", though client 1 had put "1"."#, 2))
+      violation(done(1, "put 1", 0...1), read(2, nil, 2...3))
+        == (#"Client 2 found nothing at key "x", even though client 1 had put "1"."#, 2))
   }
 
-  @Test func `a value out of nowhere`() {
+  @Test func `detects a value that no client wrote`() {
     #expect(
-      complaint(done(1, "put 1", 0...1), read(2, "7", 2...3))
-        == (#"Client 2 read "7" at "x", and no client had put that there."#, 1))
+      violation(done(1, "put 1", 0...1), read(2, "7", 2...3))
+        == (#"Client 2 read "7" at key "x", but no client had written that value."#, 1))
     #expect(!isLinearizable(read(2, "7", 0...1), done(1, "put 7", 2...3)))
   }
 
-  @Test func `reads that go back in time`() {
+  @Test func `detects reads that go back in time`() {
     #expect(
-      complaint(
+      violation(
         done(1, "put 1", 0...1), done(2, "put 2", 2...20), read(3, "2", 4...5), read(4, "1", 6...7)
       )
         == (
-          #"Client 4 read "1" at "x", though client 1 had put "1", and then client 3 had read "#
-            + #""2"."#, 3
+          #"Client 4 read "1" at key "x", even though client 1 had put "1", and then client 3 "#
+            + #"had read "2"."#, 3
         ))
   }
 
-  @Test func `a command applied twice`() {
-    // The swap took effect, another client put the old value back, and the swap took effect once
-    // more.
-    let (sentence, count) = complaint(
+  @Test func `detects a command that's applied twice`() {
+    // The swap was applied, another client restored the old value, and the swap was applied again.
+    let (summary, count) = violation(
       done(1, "put 1", 0...1), done(2, "swap 1 2", 2...3), done(1, "put 1", 4...5),
       read(3, "2", 6...7))
     #expect(count == 3)
     #expect(
-      sentence == #"Client 3 read "2" at "x", though client 2 had put "2" in place of "1", "#
+      summary == #"Client 3 read "2" at key "x", even though client 2 had replaced "1" with "2", "#
         + #"and then client 1 had put "1"."#)
   }
 
-  @Test func `a value where none was expected`() {
+  @Test func `detects a failed swap on an absent key`() {
     let put = operation(2, "swap nothing 1", 2...3, .ok(.swapped(false)))
-    #expect(complaint(put) == (#"Client 2 found a value at "x", and that can't be."#, 1))
+    #expect(violation(put) == (#"Client 2 found a value at key "x", which is impossible."#, 1))
   }
 
-  @Test func `two swaps of one value`() {
+  @Test func `only one of two swaps from the same value can succeed`() {
     #expect(
-      complaint(
+      violation(
         done(1, "put 1", 0...1), done(2, "swap 1 2", 2...9), done(3, "swap 1 3", 2...10)
       ).1 == 3)
     #expect(
@@ -173,47 +174,47 @@ func read(_ client: Int, _ value: String?, _ time: ClosedRange<Int64>) -> Client
     #expect(isLinearizable(done(1, "swap nothing 1", 0...1), done(1, "swap 1 2", 2...3)))
   }
 
-  @Test func `a delete that found nothing has looked`() {
-    let emptyHanded = operation(2, "delete", 4...5, .ok(.deleted(false)))
-    #expect(isLinearizable(done(1, "put 1", 0...1), done(1, "delete", 2...3), emptyHanded))
+  @Test func `a delete that finds nothing counts as a read`() {
+    let noOpDelete = operation(2, "delete", 4...5, .ok(.deleted(false)))
+    #expect(isLinearizable(done(1, "put 1", 0...1), done(1, "delete", 2...3), noOpDelete))
     #expect(
-      complaint(done(1, "put 1", 0...1), emptyHanded)
-        == (#"Client 2 found nothing to delete at "x", though client 1 had put "1"."#, 2))
+      violation(done(1, "put 1", 0...1), noOpDelete)
+        == (#"Client 2 found nothing to delete at key "x", even though client 1 had put "1"."#, 2))
   }
 }
 
-/// Histories with operations whose outcome is unknown.
+/// Tests histories that include operations with an unknown outcome.
 @Suite(.concurrent) struct UnknownOutcomeTests {
   private func isLinearizable(_ operations: ClientOperation...) -> Bool {
     LinearizabilityChecker.result(for: ClientHistory(operations)) == .linearizable
   }
 
-  @Test func `an unknown put shows late, or never`() {
+  @Test func `an unknown put may take effect late or never`() {
     let put = operation(1, "put 1", 0...1, .unknown)
     #expect(isLinearizable(put, read(2, nil, 2...3), read(2, "1", 50...51)))
     #expect(isLinearizable(put, read(2, nil, 2...3), read(2, nil, 50...51)))
     #expect(isLinearizable(put, done(2, "put 2", 2...3), read(2, "1", 4...5)))
   }
 
-  @Test func `it shows once`() {
+  @Test func `an unknown put takes effect at most once`() {
     let put = operation(1, "put 1", 0...1, .unknown)
     #expect(!isLinearizable(put, read(2, "1", 2...3), read(2, nil, 4...5)))
     #expect(
       !isLinearizable(
         put, read(2, "1", 2...3), done(2, "put 2", 4...5), read(2, "2", 6...7), read(2, "1", 8...9))
     )
-    // Two of them may show twice.
+    // Two such puts can take effect twice.
     #expect(
       isLinearizable(
         put, operation(3, "put 1", 0...1, .unknown), read(2, "1", 2...3), done(2, "put 2", 4...5),
         read(2, "2", 6...7), read(2, "1", 8...9)))
   }
 
-  @Test func `it does not show before it was called`() {
+  @Test func `an unknown put can't take effect before it's called`() {
     #expect(!isLinearizable(read(2, "1", 0...1), operation(1, "put 1", 2...3, .unknown)))
   }
 
-  @Test func `unknown swaps and deletes`() {
+  @Test func `unknown swaps and deletes may take effect`() {
     #expect(
       isLinearizable(
         done(1, "put 1", 0...1), operation(2, "swap 1 2", 2...3, .unknown), read(1, "2", 9...10)))
@@ -225,39 +226,39 @@ func read(_ client: Int, _ value: String?, _ time: ClosedRange<Int64>) -> Client
         done(1, "put 1", 0...1), operation(2, "delete", 2...3, .unknown), read(1, nil, 9...10)))
   }
 
-  @Test func `an unknown delete lets a swap come after a put that is over later`() {
+  @Test func `an unknown delete lets a swap follow a put that returns later`() {
     #expect(
       isLinearizable(
         done(1, "swap nothing 0", 1...6), done(2, "put 2", 2...8),
         operation(3, "delete", 1...9, .unknown), read(4, "0", 13...19)))
   }
 
-  @Test func `what failed never shows`() {
+  @Test func `a failed operation never takes effect`() {
     let put = operation(1, "put 1", 0...1, .failed)
     #expect(isLinearizable(put, read(2, nil, 2...3)))
     #expect(!isLinearizable(put, read(2, "1", 2...3)))
   }
 
-  @Test func `keys have nothing to do with each other`() {
+  @Test func `keys are independent`() {
     #expect(
       isLinearizable(
         done(1, "put 1", 0...1), operation(1, "put 2", 2...3, .ok(.done), key: "y"),
         read(2, "1", 4...5)))
   }
 
-  @Test func `an answer to another question`() {
-    let verdict = LinearizabilityChecker.result(
+  @Test func `detects the wrong kind of response`() {
+    let result = LinearizabilityChecker.result(
       for: ClientHistory([operation(1, "get", 0...1, .ok(.done))]))
-    guard case .violated(let violation) = verdict else {
-      Issue.record("a get was answered 'done'")
+    guard case .violated(let violation) = result else {
+      Issue.record("The mismatched response wasn't detected.")
       return
     }
     #expect(
       violation.summary
-        == #"Client 1 asked for "get x" and was told: done. That is no answer to it."#)
+        == #"Client 1 sent "get x" and received “done”, which is the wrong kind of result."#)
   }
 
-  @Test func `a budget that is spent is no verdict`() {
+  @Test func `the result is undecided when the budget runs out`() {
     let operations = [done(1, "put 1", 0...1), read(2, "1", 2...3)]
     #expect(
       LinearizabilityChecker.result(for: ClientHistory(operations), budget: 1)

@@ -6,18 +6,18 @@ import Testing
 
 @testable import ModelVariants
 
-/// What happened to commands and logs, told in short lines and drawn as a table.
+/// Tests the narration of replication, and the table of logs.
 @Suite(.concurrent) struct LogNarrationTests {
   private func outcome(
     _ count: Int, seed: UInt64, _ body: @escaping @Sendable (Cluster) async throws -> Void
   ) throws -> ClusterOutcome {
     var options = ClusterOptions()
     options.isTraced = true
-    return try ClusterRun(replicas(count), seed: seed, duration: .zero, options: options)
+    return try ClusterRun(modelNodes(count), seed: seed, duration: .zero, options: options)
       .outcome(body)
   }
 
-  @Test func `commands, from their leader to every log`() throws {
+  @Test func `narrates commands from the leader to every log`() throws {
     let outcome = try outcome(3, seed: 7) { cluster in
       await cluster.run(for: .milliseconds(205))
       await cluster.propose("put x 1", at: 3)
@@ -35,28 +35,28 @@ import Testing
       await cluster.run(for: .milliseconds(300))
     }
     #expect(
-      ClusterNarrator.lines(outcome.events).dropFirst(4) == [
-        " 0.205 s  S3 takes “put x 1” as index 1",
-        " 0.205 s  S1 refuses “put x 2”: S3 leads",
+      ClusterNarrator.lines(outcome.events, width: 120).dropFirst(4) == [
+        " 0.205 s  S3 accepts “put x 1” at index 1",
+        " 0.205 s  S1 rejects “put x 2”: S3 is the leader",
         " 0.227 s  S1 appends index 1 from S3",
         " 0.227 s  S2 appends index 1 from S3",
         " 0.234 s  S3 commits index 1",
         " 0.278 s  S1 commits index 1",
         " 0.281 s  S2 commits index 1",
-        " 0.325 s  S1 refuses “put x 3”: S3 leads",
-        " 0.325 s  S3 takes 3 commands, from index 2 on",
+        " 0.325 s  S1 rejects “put x 3”: S3 is the leader",
+        " 0.325 s  S3 accepts 3 commands, starting at index 2",
         " 0.326 s  S3 crashes",
-        " 0.486 s  S1 stands in term 2",
+        " 0.486 s  S1 starts an election in term 2",
         " 0.493 s  S2 votes for S1 in term 2",
-        " 0.502 s  S1 leads term 2 with S1, S2",
-        " 0.726 s  S3 starts again, remembering term 1 and its vote for S3, and a log "
-          + "that ends at 4",
-        " 0.726 s  S1 is handed “put x 6”",
+        " 0.502 s  S1 wins term 2 with votes from S1, S2",
+        " 0.726 s  S3 restarts, remembering term 1 and its vote for S3, and a log "
+          + "that ends at index 4",
+        " 0.726 s  S1 receives “put x 6”",
         " 0.726 s  S1 appends index 2 as leader of term 2",
         " 0.755 s  S2 appends index 2 from S1",
         " 0.758 s  S1 commits index 2",
-        " 0.758 s  S1 answers “put x 6”: done",
-        " 0.762 s  S3 drops indices 2 to 4, unlike S1's log, appends index 2 from S1, "
+        " 0.758 s  S1 responds to “put x 6”: done",
+        " 0.762 s  S3 truncates indices 2 to 4 to match S1's log, appends index 2 from S1, "
           + "and commits index 1",
         " 0.805 s  S3 commits index 2",
         " 0.812 s  S2 commits index 2",
@@ -70,7 +70,7 @@ import Testing
       ])
   }
 
-  @Test func `snapshots that are taken, sent and installed`() throws {
+  @Test func `narrates taking, sending and installing snapshots`() throws {
     var options = ClusterOptions()
     options.isTraced = true
     let outcome = try ClusterRun(
@@ -84,14 +84,15 @@ import Testing
       cluster.apply(.restart(1))
       await cluster.run(for: .milliseconds(200))
     }
-    let told = ClusterNarrator.lines(outcome.events, width: 200).filter { $0.contains("snapshot") }
+    let lines = ClusterNarrator.lines(outcome.events, width: 200).filter { $0.contains("snapshot") }
       .map { String($0.dropFirst(10)) }
-    #expect(told.contains { $0.hasPrefix("S3 ") && $0.hasSuffix("up to 3 into a snapshot") })
-    #expect(told.filter { $0 == "S3 sends S1 its snapshot up to 3" }.count == 1)
-    #expect(told.last == "S1 installs S3's snapshot up to 3")
+    #expect(
+      lines.contains { $0.hasPrefix("S3 ") && $0.hasSuffix("takes a snapshot up to index 3") })
+    #expect(lines.filter { $0 == "S3 sends S1 its snapshot up to index 3" }.count == 1)
+    #expect(lines.last == "S1 installs S3's snapshot up to index 3")
   }
 
-  @Test func `the ends of long logs, and of those that lag`() {
+  @Test func `the table shows the ends of long logs, and logs that lag`() {
     func log(_ count: Int, _ term: (Int) -> Int) -> Log {
       Log((1...count).map { LogEntry(term: Term(term($0)), command: Command("\($0)")) })
     }
@@ -102,20 +103,20 @@ import Testing
       .init(4, role: nil, term: 3, log: Log()),
     ])
     #expect(
-      table.lines(width: 60) == [
-        "index                 …  494  495  496  497  498  499  500",
-        "S1 leads term 12      …   11   11   11   11   11│  11   12",
-        "S2 term 12            …   11   11   11   11│  11",
-        "S3 stands in term 13  …   ends at 30",
-        "S4 down               …   empty",
+      table.lines(width: 63) == [
+        "index                    …  494  495  496  497  498  499  500",
+        "S1 leads term 12         …   11   11   11   11   11│  11   12",
+        "S2 term 12               …   11   11   11   11│  11",
+        "S3 candidate in term 13  …   ends at 30",
+        "S4 down                  …   empty",
       ])
     let entry = LogEntry(term: 2, command: "x")
-    let begun = LogTable([
+    let compacted = LogTable([
       .init(1, role: .leader, term: 2, log: Log([entry], after: 3, of: 1), commitIndex: 4),
       .init(2, role: .follower, term: 2, log: Log([], after: 2, of: 1), commitIndex: 2),
     ])
     #expect(
-      begun.lines() == [
+      compacted.lines() == [
         "index                                 1  2  3  4",
         "S1 leads term 2, snapshot up to 3     ░  ░  ░  2│",
         "S2 term 2, snapshot up to 2           ░  ░│",

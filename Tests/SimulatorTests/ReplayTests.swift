@@ -2,9 +2,9 @@ import Contracts
 import Simulator
 import Testing
 
-/// The same schedule gives the same run; another seed gives another.
+/// Tests that a simulation is determined by its schedule and seed.
 @Suite(.concurrent) struct ReplayTests {
-  @Test func `one seed gives one trace, however often`() throws {
+  @Test func `the same seed always produces the same trace`() throws {
     var traces: Set<[TaskEvent]> = []
     for _ in 0..<200 {
       let simulation = Simulation(schedule: .seeded(42))
@@ -14,7 +14,7 @@ import Testing
     #expect(traces.count == 1)
   }
 
-  @Test func `different seeds give different runs`() throws {
+  @Test func `different seeds produce different runs`() throws {
     var decisions: Set<[Decision]> = []
     for seed in 0..<100 as Range<UInt64> {
       let simulation = Simulation(schedule: .seeded(seed))
@@ -33,10 +33,10 @@ import Testing
     #expect(again.decisions == first.decisions)
   }
 
-  @Test func `runs on several threads at once do not disturb each other`() async throws {
-    let alone = Simulation(schedule: .seeded(9))
-    try alone.run(exerciseAllConstructs)
-    let trace = alone.trace
+  @Test func `simulations on different threads don't interfere`() async throws {
+    let baseline = Simulation(schedule: .seeded(9))
+    try baseline.run(exerciseAllConstructs)
+    let trace = baseline.trace
     await withTaskGroup(of: [TaskEvent].self) { group in
       for _ in 0..<8 {
         group.addTask {
@@ -49,14 +49,14 @@ import Testing
     }
   }
 
-  @Test func `what a seed draws does not depend on the schedule`() throws {
-    func draws(_ schedule: Schedule) throws -> [UInt64] {
+  @Test func `random numbers don't depend on the schedule`() throws {
+    func randomNumbers(_ schedule: Schedule) throws -> [UInt64] {
       let simulation = Simulation(schedule: schedule, seed: 5)
       return try simulation.run { simulation in
         await Task.yield()
         return (0..<5).map { _ in simulation.rng.next() }
       }
     }
-    #expect(try draws(.inOrder) == draws(.seeded(8)))
+    #expect(try randomNumbers(.inOrder) == randomNumbers(.seeded(8)))
   }
 }

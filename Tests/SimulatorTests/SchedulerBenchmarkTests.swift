@@ -1,13 +1,13 @@
 import Simulator
 import Testing
 
-/// What `bench` measures is the work that it says it is.
+/// Tests that `bench` measures the work that it claims to.
 @Suite(.concurrent) struct SchedulerBenchmarkTests {
-  @Test func `a call of an actor is at least one job`() throws {
+  @Test func `each actor call takes at least one job`() throws {
     #expect(try SchedulerBenchmark.jobs(calls: 1000) > 1000)
   }
 
-  @Test func `every schedule of three right increments is run`() throws {
+  @Test func `every schedule of three atomic increments is run`() throws {
     let coverage = try SchedulerBenchmark.schedules(tasks: 3)
     #expect(coverage.isComplete)
     #expect(coverage.schedules > 6)

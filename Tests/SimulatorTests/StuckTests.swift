@@ -3,7 +3,7 @@ import Testing
 
 @testable import Simulator
 
-/// Code that does not come to its end: either all its tasks wait, or it goes on for ever.
+/// Tests code that never finishes, because it deadlocks or loops forever.
 @Suite(.concurrent) struct StuckTests {
   @Test func `a continuation that is never resumed is a deadlock`() throws {
     let simulation = Simulation(schedule: .inOrder)
@@ -38,49 +38,50 @@ import Testing
     }
   }
 
-  @Test func `yielding for ever ends at the limit of steps`() throws {
+  @Test func `yielding forever hits the step limit`() throws {
     let simulation = Simulation(schedule: .inOrder, limits: SimulationLimits(maxSteps: 1000))
     #expect(throws: SimulationError.stepLimitExceeded(after: 1000)) {
       try simulation.run { _ in while !Task.isCancelled { await Task.yield() } }
     }
   }
 
-  @Test func `a job that computes on is told from one that blocks`() throws {
-    /// What is said of a job in the end, and at which look. The thread has computed before.
-    func end(_ share: Double) -> (look: Int, stuck: HangDetector.Hang)? {
-      var patience = HangDetector(seconds: 1)
-      for look in 0...99 {
-        let used = 5 + Double(look) * patience.sampleInterval * share
-        if let stuck = patience.sample(step: 7, cpuSeconds: used) { return (look, stuck) }
+  @Test func `a busy loop is distinguished from a blocked thread`() throws {
+    /// Returns the diagnosis of a job that gets this share of a CPU, and the sample that made it.
+    func diagnose(_ share: Double) -> (sample: Int, hang: HangDetector.Hang)? {
+      var detector = HangDetector(seconds: 1)
+      for sample in 0...99 {
+        // The thread had already used five seconds before this job started.
+        let used = 5 + Double(sample) * detector.sampleInterval * share
+        if let hang = detector.sample(step: 7, cpuSeconds: used) { return (sample, hang) }
       }
       return nil
     }
-    #expect(try #require(end(1)) == (4, .loop))
-    #expect(try #require(end(0.1)) == (16, .loop))
-    #expect(try #require(end(0)) == (16, .blocked))
-    // Jobs that end are no trouble, however much they compute together.
-    var patience = HangDetector(seconds: 1)
-    for look in 0...99 {
-      #expect(patience.sample(step: look / 4, cpuSeconds: Double(look) / 4) == nil)
+    #expect(try #require(diagnose(1)) == (4, .loop))
+    #expect(try #require(diagnose(0.1)) == (16, .loop))
+    #expect(try #require(diagnose(0)) == (16, .blocked))
+    // Jobs that finish are never a hang, however long they take in total.
+    var detector = HangDetector(seconds: 1)
+    for sample in 0...99 {
+      #expect(detector.sample(step: sample / 4, cpuSeconds: Double(sample) / 4) == nil)
     }
   }
 
-  @Test func `an error of the body is thrown on`() throws {
-    struct Refused: Error {}
-    #expect(throws: Refused.self) {
-      try Simulation(schedule: .inOrder).run { _ in throw Refused() }
+  @Test func `an error thrown by the body is propagated`() throws {
+    struct TestError: Error {}
+    #expect(throws: TestError.self) {
+      try Simulation(schedule: .inOrder).run { _ in throw TestError() }
     }
   }
 
-  @Test func `what is said of each is a sentence`() {
+  @Test func `errors and leaks are described in full sentences`() {
     #expect(
       SimulationError.deadlock(after: .zero).description
-        == "Every task waits, and nothing is left that could wake one of them.")
+        == "Deadlock: every task is waiting, and nothing is left to wake one.")
     #expect(
       SimulationError.stepLimitExceeded(after: 7).description
-        == "Still not finished after 7 steps: it suspends again and again and never ends.")
+        == "The code is still running after 7 steps: it suspends again and again and never ends.")
     #expect(
       SimulationLeak.realSleep.description
-        == "It sleeps on the machine's own clock.")
+        == "The code sleeps on the system clock.")
   }
 }

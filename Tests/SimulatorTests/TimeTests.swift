@@ -2,9 +2,9 @@ import Simulator
 import Synchronization
 import Testing
 
-/// Virtual time: it jumps, in order, and never waits for real time.
+/// Tests that virtual time jumps from deadline to deadline without waiting for real time.
 @Suite(.concurrent) struct TimeTests {
-  @Test func `an hour of sleep is exact, and moves the virtual clock only`() throws {
+  @Test func `an hour of sleep is exact and advances only the virtual clock`() throws {
     let simulation = Simulation(schedule: .inOrder)
     let slept = try simulation.run { simulation in
       try await simulation.clock.measure { try await simulation.clock.sleep(for: .seconds(3600)) }
@@ -29,7 +29,7 @@ import Testing
     #expect(simulation.trace.map(\.time) == [10, 15, 20, 30, 40].map { .milliseconds($0) })
   }
 
-  @Test func `a cancelled sleep throws at once and leaves no sleeper`() throws {
+  @Test func `a canceled sleep throws immediately and leaves no sleeper`() throws {
     let simulation = Simulation(schedule: .inOrder)
     let remaining = try simulation.run { simulation in
       let sleeper = Task { try await simulation.clock.sleep(for: .seconds(9)) }
@@ -44,7 +44,7 @@ import Testing
     #expect(simulation.now == .seconds(1))
   }
 
-  @Test func `a sleep that was cancelled wakes no other early`() throws {
+  @Test func `canceling a sleep doesn't wake another one early`() throws {
     let simulation = Simulation(schedule: .inOrder)
     try simulation.run { simulation in
       await withDiscardingTaskGroup { group in
@@ -54,7 +54,7 @@ import Testing
             simulation.record("sleeper", "\(delay)")
           }
         }
-        // Due at the same time as the first, and cancelled when that is the next to wake.
+        // This has the same deadline as the first sleeper, and is canceled while that one is next.
         let cancelled = Task { try await simulation.clock.sleep(for: .seconds(3)) }
         try? await simulation.clock.sleep(for: .seconds(1))
         cancelled.cancel()
@@ -63,7 +63,7 @@ import Testing
     #expect(simulation.trace.map(\.time) == [.seconds(3), .seconds(9)])
   }
 
-  @Test func `blocking lets time pass with no other task running`() throws {
+  @Test func `blocking advances time without running other tasks`() throws {
     let simulation = Simulation(schedule: .inOrder)
     try simulation.run { simulation in
       async let ticks: Void = {
@@ -79,8 +79,7 @@ import Testing
     #expect(simulation.trace.map(\.time) == [100, 1150, 1250].map { .milliseconds($0) })
   }
 
-  @Test func `what still sleeps when the body returns is cancelled, and not told any more`() throws
-  {
+  @Test func `tasks still sleeping when the body returns are canceled and not traced`() throws {
     let simulation = Simulation(schedule: .inOrder)
     let sleeper = Sleeper()
     try simulation.run { simulation in

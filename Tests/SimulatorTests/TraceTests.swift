@@ -1,5 +1,5 @@
 import Contracts
-import Grading
+import Platform
 import Raft
 import RaftTesting
 import Simulator
@@ -8,10 +8,10 @@ import Tracing
 
 @testable import ModelVariants
 
-/// A run with faults, and what broke in it first.
+/// Returns the trace of a run with faults, and its first violation.
 private func run(
   _ kind: (some RaftServer).Type, _ count: Int, seed: UInt64
-) throws -> (trace: Trace, broken: InvariantViolation?) {
+) throws -> (trace: Trace, violation: InvariantViolation?) {
   var options = ClusterOptions()
   options.conditions = .unreliable
   options.isTraced = true
@@ -24,14 +24,14 @@ private func run(
   return (Trace(header: header, events: outcome.events), outcome.violations.first)
 }
 
-/// The trace of the first run that breaks the invariant called `name`, and the breach in it.
+/// Returns the first run whose first violation is of the named invariant.
 private func violatingRun(
   _ kind: (some RaftServer).Type, _ count: Int, _ name: String
-) throws -> (trace: Trace, event: Trace.Event, broken: InvariantViolation) {
+) throws -> (trace: Trace, event: Trace.Event, violation: InvariantViolation) {
   for seed in 0..<200 as Range<UInt64> {
-    let (trace, broken) = try run(kind, count, seed: seed)
-    guard let broken, broken.name == name else { continue }
-    return (trace, try #require(trace.events.first { $0.kind == .broken }), broken)
+    let (trace, violation) = try run(kind, count, seed: seed)
+    guard let violation, violation.name == name else { continue }
+    return (trace, try #require(trace.events.first { $0.kind == .broken }), violation)
   }
   throw NotFound(name: name)
 }
@@ -41,13 +41,13 @@ private struct NotFound: Error {
 }
 
 @Suite(.concurrent) struct TraceTests {
-  @Test func `a trace is read as it was written`() throws {
+  @Test func `a trace survives a round trip through JSON Lines`() throws {
     let trace = try run(ModelNode.self, 5, seed: 3).trace
     #expect(trace.events.count > 500)
     #expect(try Trace(jsonLines: trace.jsonLines) == trace)
   }
 
-  @Test func `a snapshot is told by its last index, and not by its contents`() throws {
+  @Test func `a trace records a snapshot's last index but not its contents`() throws {
     let trace = try run(VariantNode<TakesSnapshots>.self, 3, seed: 3).trace
     let requests = trace.events.compactMap { $0.message?.base as? InstallSnapshot }
     #expect(!requests.isEmpty)
@@ -56,38 +56,38 @@ private struct NotFound: Error {
     #expect(try Trace(jsonLines: trace.jsonLines) == trace)
   }
 
-  @Test func `the same seed gives the same bytes`() throws {
+  @Test func `the same seed produces the same bytes`() throws {
     let first = try run(ModelNode.self, 3, seed: 4).trace.jsonLines
     #expect(try run(ModelNode.self, 3, seed: 4).trace.jsonLines == first)
     #expect(try run(ModelNode.self, 3, seed: 5).trace.jsonLines != first)
   }
 
-  @Test func `a message is sent once, and arrives or is lost`() throws {
+  @Test func `each message is sent once and then delivered or lost`() throws {
     let events = try run(ModelNode.self, 3, seed: 1).trace.events
     var sent: [Int: Trace.Event] = [:]
-    var ends = 0
+    var outcomeCount = 0
     for event in events {
       guard let number = event.number else { continue }
       switch event.kind {
       case .sent:
         #expect(sent.updateValue(event, forKey: number) == nil)
       case .delivered, .lost:
-        ends += 1
+        outcomeCount += 1
         let start = try #require(sent[number])
         #expect(start.time <= event.time)
-        // Lost by its sender's own cut way, or on the way to its receiver.
+        // Both kinds of event belong to the recipient, even if the sender's link was blocked.
         #expect(start.peer == event.server && start.server == event.peer)
         #expect((event.word != nil) == (event.kind == .lost))
       default: break
       }
     }
-    #expect(ends > 100)
+    #expect(outcomeCount > 100)
   }
 
-  @Test func `states and logs can be followed`() throws {
+  @Test func `states and logs can be reconstructed from a trace`() throws {
     var terms: [ServerID: Term] = [:]
     var logs: [ServerID: [LogEntry]] = [:]
-    var grown = 0
+    var appendedCount = 0
     for event in try run(ModelNode.self, 3, seed: 2).trace.events {
       guard [.started, .called, .changed].contains(event.kind), let id = event.server else {
         continue
@@ -97,35 +97,36 @@ private struct NotFound: Error {
       terms[id] = after.term
       if event.kind == .started { logs[id] = [] }
       if let change = event.log {
-        grown += change.appended.count
+        appendedCount += change.appended.count
         logs[id] = Array(logs[id, default: []].prefix(change.kept.number)) + change.appended
       }
       #expect(logs[id]?.count == after.lastIndex.number)
       #expect(logs[id]?.last?.term ?? 0 == after.lastTerm)
     }
-    #expect(grown > 30)
+    #expect(appendedCount > 30)
   }
 
-  @Test func `logs that begin after a snapshot can be followed`() throws {
-    var ends: [ServerID: Int] = [:]
+  @Test func `compacted logs can be reconstructed from a trace`() throws {
+    var lastIndices: [ServerID: Int] = [:]
     var compacted = 0
     for event in try run(VariantNode<TakesSnapshots>.self, 3, seed: 3).trace.events {
       guard [.started, .called, .changed].contains(event.kind), let id = event.server,
         let after = event.after ?? event.before
       else { continue }
       let base = after.baseIndex?.number ?? 0
-      if event.kind == .started { ends[id] = 0 }
-      ends[id] =
-        event.log.map { $0.kept.number + $0.appended.count } ?? max(ends[id, default: 0], base)
-      #expect(ends[id] == after.lastIndex.number)
+      if event.kind == .started { lastIndices[id] = 0 }
+      lastIndices[id] =
+        event.log.map { $0.kept.number + $0.appended.count }
+        ?? max(lastIndices[id, default: 0], base)
+      #expect(lastIndices[id] == after.lastIndex.number)
       if base > 0 { compacted += 1 }
     }
     #expect(compacted > 0)
   }
 
-  @Test func `what a run fails of comes last, and is laid to what broke`() throws {
+  @Test func `the failure comes last and is attributed to the violation's server`() throws {
     var (trace, event, _) = try violatingRun(
-      VariantNode<VotesTwice>.self, 5, "a vote granted was a vote to grant")
+      VariantNode<VotesTwice>.self, 5, "only valid votes are granted")
     trace.fail("3.8.safe", "Something broke.", at: .zero)
     let last = try #require(trace.events.last)
     #expect(last.kind == .failed && last.word == "3.8.safe")
@@ -133,75 +134,76 @@ private struct NotFound: Error {
     #expect(trace.events.allSatisfy { $0.time <= last.time })
   }
 
-  @Test func `a file that is no trace says where it is none`() throws {
+  @Test func `an invalid trace is rejected with its line number`() throws {
     let lines = try run(ModelNode.self, 1, seed: 1).trace.jsonLines
     #expect(throws: WorkbookError.self) { try Trace(jsonLines: lines.dropFirst(10)) }
     #expect(throws: WorkbookError.self) { try Trace(jsonLines: lines.dropLast(10) + "\n".utf8) }
-    let later = lines.replacing("\"version\":1".utf8, with: "\"version\":2".utf8)
-    let error = #expect(throws: WorkbookError.self) { try Trace(jsonLines: later) }
-    #expect(error?.description == "This is no trace: line 1, it is of version 2, not 1.")
+    let newerVersion = lines.replacing("\"version\":1".utf8, with: "\"version\":2".utf8)
+    let error = #expect(throws: WorkbookError.self) { try Trace(jsonLines: newerVersion) }
+    #expect(error?.description == "Invalid trace: line 1 has version 2 (expected 1).")
   }
 }
 
-/// A breach names a server, and the message with which it happened.
+/// Tests that a violation's event identifies the server and message that caused it.
 @Suite(.concurrent) struct TraceViolationTests {
-  @Test func `a server votes twice`() throws {
-    let (trace, event, broken) = try violatingRun(
-      VariantNode<VotesTwice>.self, 5, "a vote granted was a vote to grant")
+  @Test func `a double vote points to the RequestVote`() throws {
+    let (trace, event, violation) = try violatingRun(
+      VariantNode<VotesTwice>.self, 5, "only valid votes are granted")
     let request = try message(event, in: trace)
-    #expect(event.server == broken.servers[0])
+    #expect(event.server == violation.servers[0])
     #expect(request.message?.base is RequestVote)
     #expect(request.peer == event.server)
-    #expect(request.server == broken.servers[1])
+    #expect(request.server == violation.servers[1])
   }
 
-  @Test func `a server's disk does not know of its vote`() throws {
-    let (trace, event, broken) = try violatingRun(
-      VariantNode<ForgetsItsVote>.self, 3, "the disk covers every promise sent")
+  @Test func `an unpersisted vote points to the reply`() throws {
+    let (trace, event, violation) = try violatingRun(
+      VariantNode<ForgetsItsVote>.self, 3, "terms and votes are persisted before sending")
     let reply = try message(event, in: trace)
-    #expect([event.server] == broken.servers)
+    #expect([event.server] == violation.servers)
     #expect(reply.message?.base is RequestVote.Reply)
     #expect((reply.message?.base as? RequestVote.Reply)?.voteGranted == true)
     #expect(reply.server == event.server)
   }
 
-  @Test func `a server leads with too few votes`() throws {
+  @Test func `a win without a quorum points to the last vote`() throws {
     let (trace, event, _) = try violatingRun(VariantNode<WinsWithHalf>.self, 4, "Election Safety")
     let vote = try message(event, in: trace)
     #expect(vote.message?.base is RequestVote.Reply)
     #expect(vote.peer == event.server)
-    #expect(event.sentence?.contains("\(event.server ?? 0) leads term") == true)
+    #expect(event.sentence?.contains("\(event.server ?? 0) became leader in term") == true)
   }
 
-  @Test func `a follower appends what does not fit its log`() throws {
-    let (trace, event, broken) = try violatingRun(
+  @Test func `a Log Matching violation points to the AppendEntries`() throws {
+    let (trace, event, violation) = try violatingRun(
       VariantNode<AppendsBlindly>.self, 3, "Log Matching")
     let request = try message(event, in: trace)
-    #expect(event.server == broken.servers[0])
+    #expect(event.server == violation.servers[0])
     #expect(request.message?.base is AppendEntries)
     #expect(request.message?.count ?? 0 > 0)
     #expect(request.peer == event.server)
   }
 
-  @Test func `a leader commits what it holds alone`() throws {
-    let (trace, event, broken) = try violatingRun(
-      VariantNode<CommitsWithoutQuorum>.self, 3, "what is committed, a majority holds")
-    #expect([event.server] == broken.servers)
-    let leads = trace.events.last { $0.kind == .role && $0.server == event.server }
-    #expect(leads?.word == "leader")
+  @Test func `a commit without a quorum points to the leader`() throws {
+    let (trace, event, violation) = try violatingRun(
+      VariantNode<CommitsWithoutQuorum>.self, 3, "committed entries are on a quorum")
+    #expect([event.server] == violation.servers)
+    let roleChange = trace.events.last { $0.kind == .role && $0.server == event.server }
+    #expect(roleChange?.word == "leader")
   }
 
-  @Test func `a follower says that it holds what it does not`() throws {
-    let (trace, event, broken) = try violatingRun(
-      VariantNode<AcknowledgesBlindly>.self, 3, "the disk covers every entry sent or acknowledged")
+  @Test func `a false acknowledgment points to the reply`() throws {
+    let (trace, event, violation) = try violatingRun(
+      VariantNode<AcknowledgesBlindly>.self, 3,
+      "entries are persisted before they're sent or acknowledged")
     let reply = try message(event, in: trace)
-    #expect([event.server] == broken.servers)
+    #expect([event.server] == violation.servers)
     #expect(reply.message?.base is AppendEntries.Reply)
     #expect((reply.message?.base as? AppendEntries.Reply)?.success == true)
     #expect(reply.server == event.server)
   }
 
-  /// The sending of the message that the breach names.
+  /// Returns the `sent` event of the message that a violation refers to.
   private func message(_ event: Trace.Event, in trace: Trace) throws -> Trace.Event {
     let number = try #require(event.number)
     return try #require(trace.events.first { $0.kind == .sent && $0.number == number })

@@ -49,7 +49,7 @@ extension SentRPC<AppendEntries> {
 extension ServerHarness {
   /// Records entries that the server has or is about to receive.
   package func remember(_ entries: [LogEntry], after index: LogIndex) {
-    if !entries.isEmpty { logFragments.value.append(Log(entries, after: index)) }
+    if !entries.isEmpty { logFragments.withLock { $0.append(Log(entries, after: index)) } }
   }
 
   /// Returns `log` with the entries that were compacted during this run restored.

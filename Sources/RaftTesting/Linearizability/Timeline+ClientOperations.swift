@@ -8,7 +8,7 @@ extension Timeline {
       operations.map {
         Operation(
           client: "client \($0.client)",
-          $0.summary + ($0 == impossible ? "   ← not linearizable" : ""),
+          $0.summary + ($0 == impossible ? "   ← no order explains this" : ""),
           called: $0.called, returned: $0.ending == .unknown ? nil : $0.returned)
       })
   }
