@@ -48,7 +48,7 @@ extension Bench {
 
   /// Times chapter 6's linearizability checker in an unoptimized build.
   private func linearizabilityCheck() async throws -> Metric {
-    let (_, lines) = try await timeRunner(chapter: 6, ["--operations", "1000"])
+    let (_, lines) = try await timeRunner(chapter: 6, [.operations: 1000])
     guard let milliseconds = lines.last.flatMap({ Double($0) }) else {
       throw WorkbookError("The runner didn't report how long the linearizability check took.")
     }

@@ -6,7 +6,7 @@ internal import Platform
 extension Bench {
   /// Measures how long a server with a round trip of 200 ms takes to join while clients write.
   func highLatencyJoin() async throws -> Metric {
-    try await withCluster(of: 3, Curriculum.withMembership[0]) { cluster in
+    try await withCluster(of: 3, Curriculum.chapters(with: .membership)[0]) { cluster in
       let counter = SoakCounter(ports: cluster.clientPorts)
       counter.start()
       defer { counter.stop() }

@@ -87,8 +87,8 @@ extension Bench {
     var metrics = redis.map { [Metric("writes, 1 Redis with appendfsync always", .rate($0))] } ?? []
     for (chapter, name) in [
       (Self.replication, "writes, 3 servers"),
-      (Curriculum.withDisks[0], "writes, 3 servers with their own write-ahead logs"),
-      (Curriculum.withSnapshots[0], "writes, 3 servers with snapshots"),
+      (Curriculum.chapters(with: .ownDisk)[0], "writes, 3 servers with their own write-ahead logs"),
+      (Curriculum.chapters(with: .snapshots)[0], "writes, 3 servers with snapshots"),
     ] {
       let rate = try await throughput(workload, of: chapter)
       metrics.append(
@@ -104,7 +104,7 @@ extension Bench {
   func readThroughput() async throws -> [Metric] {
     let workload = Workload(test: "get", clients: 1_000, count: 100_000)
     let log = try await throughput(workload, of: Self.replication)
-    let readIndex = try await throughput(workload, of: Curriculum.withReads[0])
+    let readIndex = try await throughput(workload, of: Curriculum.chapters(with: .readIndex)[0])
     return [
       Metric("reads through the log, 3 servers", .rate(log)),
       Metric(

@@ -1,14 +1,16 @@
+internal import Grading
+
 /// Measures how fast the simulator runs clusters of the reference solutions.
 extension Bench {
   func simulatorSpeed() async throws -> [Metric] {
     var metrics: [Metric] = []
     for servers in [3, 5, 7] {
       let (time, _) = try await timeRunner(
-        chapter: 3, ["--runs", "1", "--seconds", "400", "--servers", "\(servers)"])
+        chapter: 3, [.runs: 1, .seconds: 400, .servers: servers])
       metrics.append(Metric("\(servers) servers, invariants checked", speed(of: 400, in: time)))
     }
-    let (busy, _) = try await timeRunner(chapter: 4, ["--runs", "20", "--seconds", "20"])
-    let (seeds, _) = try await timeRunner(chapter: 3, ["--runs", "1000", "--seconds", "10"])
+    let (busy, _) = try await timeRunner(chapter: 4, [.runs: 20, .seconds: 20])
+    let (seeds, _) = try await timeRunner(chapter: 3, [.runs: 1000, .seconds: 10])
     return metrics + [
       Metric("5 servers with clients and faults", speed(of: 400, in: busy)),
       Metric("1,000 seeds of 10 virtual seconds each", .seconds(seeds)),
@@ -24,9 +26,9 @@ extension Bench {
   private func tracingOverhead() async throws -> Metric {
     var best = [Double.infinity, .infinity]
     for _ in 1...3 {
-      for (index, options) in [[], ["--trace", "all"]].enumerated() {
+      for (index, trace) in [nil, "all"].enumerated() {
         let (time, _) = try await timeRunner(
-          chapter: 3, ["--runs", "60", "--seconds", "10"] + options)
+          chapter: 3, [.runs: 60, .seconds: 10, .trace: trace])
         best[index] = min(best[index], time.inSeconds)
       }
     }

@@ -12,7 +12,7 @@ extension Bench {
 
   /// Overwrites a small set of keys many times, then measures disk usage and restart time.
   private func longRunningServer() async throws -> [Metric] {
-    try await withCluster(of: 3, Curriculum.withSnapshots[0]) { cluster in
+    try await withCluster(of: 3, Curriculum.chapters(with: .snapshots)[0]) { cluster in
       let workload = Workload(clients: 100, pipelineDepth: 16, count: 200_000, keys: 1_000)
       let writes = try await benchmark(workload, on: cluster).perSecond
       guard let server = cluster.statuses.first(where: { !$0.isLeader }),
@@ -45,7 +45,9 @@ extension Bench {
 
   /// Measures the slowest write while two servers take 10 MB snapshots and send one to a third.
   private func snapshotStall() async throws -> Metric {
-    try await withCluster(of: 3, Curriculum.withSnapshots[0], holdsBackLastServer: true) {
+    try await withCluster(
+      of: 3, Curriculum.chapters(with: .snapshots)[0], holdsBackLastServer: true
+    ) {
       cluster in
       let fill = Workload(
         clients: 10, pipelineDepth: 16, valueSize: 1_000, count: 60_000, keys: 10_000)

@@ -8,7 +8,7 @@ extension Bench {
   func tracePage() async throws -> [Metric] {
     try await withTemporaryFolder { folder in
       let page = folder.appendingPathComponent("run.html")
-      _ = try await timeRunner(chapter: 4, ["--events", "50000", "--html", page.path])
+      _ = try await timeRunner(chapter: 4, [.events: 50000, .html: page.path])
       let html = try String(contentsOf: page, encoding: .utf8)
       let size = Metric("page with 50,000 events", .megabytes(html.utf8.count), target: .under(10))
       guard let browser = findProgram("chromium", "chromium-browser", "google-chrome")

@@ -63,12 +63,14 @@ final class Bench: Sendable {
   }
 
   /// Runs a workload on a reference solution, and returns the time (including startup) and output.
-  func timeRunner(chapter number: Int, _ workload: [String]) async throws -> (Duration, [String]) {
+  func timeRunner(chapter number: Int, _ workload: RunOptions) async throws -> (Duration, [String])
+  {
     guard let chapter = Curriculum.chapter(number) else { return (.zero, []) }
     let runner = try await runner(of: chapter)
     let start = ContinuousClock.now
-    let lines = try await run(
-      runner.path, ["pace", "\(number)", "--subject", "solution"] + workload)
+    var request = RunnerRequest(.pace, chapter, workload)
+    request.options[.subject] = GradingTarget.solution.rawValue
+    let lines = try await run(runner.path, request.arguments)
     return (ContinuousClock.now - start, lines)
   }
 

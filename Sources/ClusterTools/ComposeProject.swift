@@ -19,7 +19,7 @@ struct ComposeProject {
 
   /// All servers, including a spare for each initial member in a chapter with membership changes.
   var allServers: ClosedRange<Int> {
-    1...servers * (Curriculum.withMembership.contains(chapter) ? 2 : 1)
+    1...servers * (chapter.features.contains(.membership) ? 2 : 1)
   }
 
   private var isInsideWorkbook: Bool { folder.path.hasPrefix(root.path + "/") }
@@ -176,7 +176,7 @@ extension ClusterCommands {
     guard let servers = Int(argument), (1...9).contains(servers) else {
       throw UsageError("The number of servers must be from 1 to 9, not '\(argument)'.")
     }
-    let chapter = try arguments.chapter(among: Curriculum.withClusters)
+    let chapter = try arguments.chapter(among: Curriculum.chapters(with: .cluster))
     let folder = try composeFolder(arguments.values["--output"], root: context.root)
     let compose = ComposeProject(
       servers: servers, chapter: chapter, target: arguments.gradingTarget, folder: folder,

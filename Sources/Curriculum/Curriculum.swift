@@ -1,6 +1,6 @@
 package import Grading
 
-/// Everything there is to learn here, in order.
+/// The workbook's chapters.
 package enum Curriculum {
   package static let chapters = [
     Chapter.tasks, .counter, .elections, .replication, .disks, .consistency, .clients, .reads,
@@ -18,49 +18,19 @@ package enum Curriculum {
     return nil
   }
 
-  /// The chapters that show clusters in which something goes wrong.
-  package static var withFaults: [Chapter] { chapters.filter { !$0.scenarios.isEmpty } }
-
-  /// Those of them whose servers the learner writes, each going on from the one before.
-  package static var withServers: [Chapter] {
-    withFaults.filter { chapter in
-      chapter.predecessor != nil || chapters.contains { $0.predecessor == chapter.number }
-    }
+  package static func chapters(with feature: Chapter.Feature) -> [Chapter] {
+    chapters.filter { $0.features.contains(feature) }
   }
-
-  /// The chapters whose servers can run as processes: in chapter 7 these are given, and run the
-  /// learner's state machine.
-  package static var withClusters: [Chapter] {
-    chapters.filter { withServers.contains($0) || withSessions.contains($0) }
-  }
-
-  /// Those of them whose servers take commands.
-  package static var withStores: [Chapter] { withClusters.filter { $0 != .elections } }
-
-  /// Those of them whose leaders read without an entry in the log.
-  package static var withReads: [Chapter] { [.reads] }
-
-  /// Those of them whose servers know their clients.
-  package static var withSessions: [Chapter] { [.clients, .snapshots, .membership] }
-
-  /// Those of them whose servers save by themselves.
-  package static var withDisks: [Chapter] { [.disks, .snapshots, .membership] }
-
-  /// Those of them whose servers take snapshots.
-  package static var withSnapshots: [Chapter] { [.snapshots, .membership] }
-
-  /// Those of them whose servers come and go.
-  package static var withMembership: [Chapter] { [.membership] }
 }
 
 extension [Chapter] {
-  /// "chapters 3 and 4", in the middle of a sentence.
+  /// A phrase such as "chapters 3 and 4".
   package var listDescription: String {
     let numbers = map { "\($0.number)" }
     return "chapters " + numbers.dropLast().joined(separator: ", ") + " and " + (numbers.last ?? "")
   }
 
-  /// "3, 4 or 5".
+  /// A phrase such as "3, 4 or 5".
   package var choiceDescription: String {
     let numbers = map { "\($0.number)" }
     let first = numbers.dropLast().joined(separator: ", ")

@@ -5,19 +5,15 @@ extension Curriculum {
   ///
   /// A client waits on a continuation (1.6), a server has two restartable timers (1.9), its state
   /// can change across an `await` (2.2 and 2.3), and it contacts its peers concurrently (2.7).
-  private static let raftPrerequisites: Set = ["1.6", "1.9", "2.2", "2.3", "2.7"]
+  private static let raftPrerequisites: Set<StepID> = ["1.6", "1.9", "2.2", "2.3", "2.7"]
 
   /// The chapters for learners who already know `async`: every other step of chapters 1 and 2 is
   /// optional.
   package static let shortTrack = chapters.map { chapter in
-    guard chapter.number < 3 else { return chapter }
-    let steps = chapter.steps.map { step in
-      Step(
-        step.number, step.title, step.functions,
-        isOptional: !raftPrerequisites.contains(step.number))
+    var chapter = chapter
+    for index in chapter.steps.indices where chapter.number < 3 {
+      chapter.steps[index].isOptional = !raftPrerequisites.contains(chapter.steps[index].id)
     }
-    return Chapter(
-      chapter.number, chapter.folder, chapter.title, steps, inheriting: chapter.inheritedFiles,
-      simulation: chapter.simulation, suggestions: chapter.suggestions)
+    return chapter
   }
 }

@@ -23,7 +23,7 @@ package struct LinkedChapter: Sendable {
     self.grader = { grader(state(of: $0)) }
     replaceLearner = { loaded in
       guard let loaded = loaded as? State else { return false }
-      learner.value = loaded
+      learner.withLock { $0 = loaded }
       return true
     }
   }

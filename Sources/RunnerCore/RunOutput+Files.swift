@@ -8,14 +8,14 @@ extension RunOutput {
     switch self {
     case .lines(let lines): return lines
     case .history(let lines, let history):
-      if let path = options["html"] { try runner.page(of: history)?.write(toPath: path) }
+      if let path = options[.html] { try runner.page(of: history)?.write(toPath: path) }
       return lines
     case .trace(let trace):
       trace.write(options, page: runner.page(of:))
       return []
     case .cluster(let lines, let trace, let clients):
       trace.write(options, page: runner.page(of:))
-      if let path = options["history"] { try JSONEncoder().encode(clients).write(toPath: path) }
+      if let path = options[.history] { try JSONEncoder().encode(clients).write(toPath: path) }
       return lines
     }
   }
@@ -24,12 +24,12 @@ extension RunOutput {
 extension Trace {
   /// Writes the trace in each format that the options request.
   fileprivate func write(_ options: RunOptions, page: (Trace) -> Data?) {
-    if let path = options["trace"] { jsonLines.write(toPath: path) }
-    if let path = options["html"] { page(self)?.write(toPath: path) }
-    if let path = options["svg"] {
+    if let path = options[.trace] { jsonLines.write(toPath: path) }
+    if let path = options[.html] { page(self)?.write(toPath: path) }
+    if let path = options[.svg] {
       let millisecond: Int64 = 1_000_000
-      let start = options.number("from", default: Int64(0)) * millisecond
-      let end = options.number("to", default: Int64(3_600_000)) * millisecond
+      let start = options.number(.from, default: Int64(0)) * millisecond
+      let end = options.number(.to, default: Int64(3_600_000)) * millisecond
       let diagram = SVGDiagram(of: self, between: start...max(start, end))
       Data(diagram.svg.utf8).write(toPath: path)
     }

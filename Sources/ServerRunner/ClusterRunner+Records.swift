@@ -9,17 +9,12 @@ extension ClusterRunner {
   /// Lists the records in a server's files, as parsed by the chapter's own code.
   ///
   /// Exits with 1 if a file can't be read to the end.
-  ///
-  /// - Parameter arguments: The chapter number, `--in FOLDER`, and optionally `--subject`.
   static func listRecords(_ arguments: [String]) -> Never {
-    func value(_ option: String) -> String? {
-      arguments.firstIndex(of: option).flatMap { arguments.dropFirst($0 + 1).first }
+    guard let request = RunnerRequest(arguments), let folder = request.options[.folder] else {
+      fail("USAGE: runner records N --in FOLDER [--subject learner|solution]", code: 64)
     }
-    guard let folder = value("--in"),
-      let target = GradingTarget(rawValue: value("--subject") ?? "learner")
-    else { fail("USAGE: runner records N --in FOLDER [--subject learner|solution]", code: 64) }
-    guard let server = chapter.state(target) as? any DisksChapter.Type else {
-      fail("Chapter \(arguments.first ?? "?") servers don't manage their own files.", code: 69)
+    guard let server = chapter.state(request.target) as? any DisksChapter.Type else {
+      fail("Chapter \(request.chapter) servers don't manage their own files.", code: 69)
     }
     do {
       let loop = try EventLoop()

@@ -21,7 +21,7 @@ extension ClusterRunner {
   package static func runServerCommand(_ arguments: [String]) {
     switch arguments.first {
     case "node": hostNode(Array(arguments.dropFirst()))
-    case "records": listRecords(Array(arguments.dropFirst()))
+    case "records": listRecords(arguments)
     default: break
     }
   }

@@ -34,7 +34,7 @@ public enum SimulationError: Error, Hashable, Sendable, CustomStringConvertible 
     case .deadlock:
       "Deadlock: every task is waiting, and nothing is left to wake one."
     case .stepLimitExceeded(let steps):
-      "The code is still running after \(steps) steps: it suspends again and again and never ends."
+      "The code is still running after \(steps) steps: it keeps suspending without ever finishing."
     case .notReproducible:
       "The same schedule produced a different run. The code has its own source of randomness."
     }

@@ -27,7 +27,7 @@ public struct VirtualClock: Clock {
 
   public func sleep(until deadline: Instant, tolerance: Duration? = nil) async throws {
     try Task.checkCancellation()
-    let sleeperID = Locked<Int?>(nil)
+    let sleeperID = SharedVariable<Int?>(nil)
     try await withTaskCancellationHandler {
       try await withUnsafeThrowingContinuation {
         (continuation: UnsafeContinuation<Void, any Error>) in

@@ -34,7 +34,7 @@ import Testing
   }
 
   @Test func `only the watchdog's first message counts`() {
-    let memory = "watchdog: this process takes more memory than it may\n"
+    let memory = "watchdog: this process exceeded its memory limit\n"
     let loop = "watchdog: this job computes on and on and never suspends\n"
     let log = CrashLog(memory + loop, signal: 5)
     #expect(log.hangReason == nil)

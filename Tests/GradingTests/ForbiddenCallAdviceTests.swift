@@ -26,7 +26,8 @@ import Testing
       report: [.checking(rule, call: "first()"), .passed(peakMemory: 7)], output: "",
       exitStatus: .exited(0))
     let result = process.result(
-      for: Step(number, "A step", ["first"]), file: "State.swift", source: source)
+      for: Step(try #require(StepID(number)), "A step", ["first"]), file: "State.swift",
+      source: source)
     #expect(try #require(result.violation).rule.statement.contains(advice))
   }
 }

@@ -115,8 +115,10 @@ import Testing
   }
 
   @Test func `each chapter lists its scenarios`() {
-    #expect(Curriculum.withServers.listDescription == "chapters 3, 4, 5, 8, 9 and 10")
-    #expect(Curriculum.withClusters.listDescription == "chapters 3, 4, 5, 7, 8, 9 and 10")
+    #expect(
+      Curriculum.chapters(with: .ownServer).listDescription == "chapters 3, 4, 5, 8, 9 and 10")
+    #expect(
+      Curriculum.chapters(with: .cluster).listDescription == "chapters 3, 4, 5, 7, 8, 9 and 10")
     #expect(Curriculum.chapters[1].scenarios.isEmpty)
     #expect(Curriculum.chapters[2].scenarios.contains(FaultScenario("random", servers: 1...5)))
     #expect(Curriculum.chapters[3].scenarios.contains(FaultScenario("figure-8", servers: 5...5)))
@@ -129,7 +131,7 @@ private enum LostTermScenario: String, ClusterScenario, ClusterGrader {
   typealias Scenario = Self
   case none
 
-  static func checks(for step: String, extraRuns: Int) -> [Check] { [] }
+  static func checks(for step: StepID, extraRuns: Int) -> [Check] { [] }
 
   static let chapter = 4
   static let properties = ReplicationScenario.properties

@@ -77,7 +77,7 @@ import Testing
     ]
     try #require(graders.count == Curriculum.chapters.count, "Add the new chapter's grader here.")
     let checks = zip(Curriculum.chapters, graders).flatMap { chapter, grader in
-      chapter.steps.flatMap { grader.checks(for: $0.number, extraRuns: 1) }
+      chapter.steps.flatMap { grader.checks(for: $0.id, extraRuns: 1) }
     }
     return Set(checks.map(\.rule.id))
   }
@@ -95,6 +95,8 @@ import Testing
         let code = source.split(separator: "\n")
           .filter { !$0.drop(while: \.isWhitespace).hasPrefix("//") }.joined(separator: "\n")
         rules.formUnion(code.matches(of: pattern).compactMap { $0.1 ?? $0.2 }.map(String.init))
+        let clusterSteps = code.matches(of: /ClusterProperties\(\s*step: "([\d.]+)"/)
+        rules.formUnion(clusterSteps.map { "\($0.1).manners" })
       }
     }
     return rules

@@ -26,12 +26,17 @@ import Testing
   )
     -> RuleViolation?
   {
-    firstViolation(steps.flatMap { ElectionsChecks<VariantNode<Variant>>.checks(for: "3.\($0)") })
+    firstViolation(
+      steps.flatMap {
+        ElectionsChecks<VariantNode<Variant>>.checks(for: StepID(stringLiteral: "3.\($0)"))
+      })
   }
 
   @Test func `a correct server passes the election rules`() {
     #expect(
-      firstViolation((1...5).flatMap { ElectionsChecks<ModelNode>.checks(for: "3.\($0)") }) == nil)
+      firstViolation(
+        (1...5).flatMap { ElectionsChecks<ModelNode>.checks(for: StepID(stringLiteral: "3.\($0)")) }
+      ) == nil)
   }
 
   @Test func `a correct server passes the replication rules`() {

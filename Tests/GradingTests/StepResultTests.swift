@@ -14,7 +14,7 @@ import Testing
   let file = "Chapters/01-Tasks/State.swift"
 
   func makeResult(
-    _ lines: [ReportLine], text: String = "", end: Platform.ExitStatus = .exited(0),
+    _ lines: [ReportLine], text: String = "", end: ProcessExit = .exited(0),
     source: SourceFile? = nil
   ) -> StepResult {
     FinishedProcess(report: lines, output: text, exitStatus: end)

@@ -79,7 +79,7 @@ import Testing
         == "Deadlock: every task is waiting, and nothing is left to wake one.")
     #expect(
       SimulationError.stepLimitExceeded(after: 7).description
-        == "The code is still running after 7 steps: it suspends again and again and never ends.")
+        == "The code is still running after 7 steps: it keeps suspending without ever finishing.")
     #expect(
       SimulationLeak.realSleep.description
         == "The code sleeps on the system clock.")

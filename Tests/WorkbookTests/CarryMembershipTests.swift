@@ -33,6 +33,22 @@ import Testing
     #expect(!folder.output.text.contains("carry \(chapter)  "))
   }
 
+  @Test func `a change to a solution is copied into the later solutions`() async throws {
+    let folder = try TestWorkbook()
+    defer { folder.remove() }
+    #expect(await folder.run("carry 10 --solution") == 0)
+    #expect(folder.output.text.contains("The inherited files are up to date."))
+    let (original, copy) = (
+      "Solutions/07-Clients/State.swift", "Solutions/10-Membership/Sessions.swift"
+    )
+    let before = try folder.read(copy)
+    let (old, new) = ("    registered += 1\n", "    registered = registered + 1\n")
+    try folder.write(try folder.read(original).replacing(old, with: new), to: original)
+    #expect(await folder.run("carry 10 --solution") == 0)
+    #expect(folder.output.text.contains("Updated \(copy)."))
+    #expect(try folder.read(copy) == before.replacing(old, with: new))
+  }
+
   @Test(arguments: [
     (4, "      values[key] = value\n      return .done", "Store"),
     (7, "    registered += 1", "Sessions"), (8, "    max(commitIndex, termStart)", "Reads"),

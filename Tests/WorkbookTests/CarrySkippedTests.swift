@@ -186,9 +186,4 @@ import Testing
       folder.output.text.contains("\nElections.swift: edited here\n"))
     #expect(folder.output.text.contains("- let more = 0\n"))
   }
-
-  @Test func `step numbers sort numerically`() {
-    let steps = ["10.1", "4.11", "4.9", "3.2"].sorted { $0.isEarlierStep(than: $1) }
-    #expect(steps == ["3.2", "4.9", "4.11", "10.1"])
-  }
 }

@@ -6,7 +6,7 @@ import Testing
 @Suite(.concurrent) struct ChildProcessTests {
   private func run(
     _ script: String, limit: Duration? = nil
-  ) async throws -> (end: Platform.ExitStatus, lines: [String]) {
+  ) async throws -> (end: ProcessExit, lines: [String]) {
     let lines = Mutex<[String]>([])
     let child = ChildProcess(
       executable: URL(fileURLWithPath: "/bin/sh"), arguments: ["-c", script])
@@ -67,7 +67,7 @@ import Testing
     #endif
     for _ in 1...15 {
       try await withThrowingTaskGroup(of: Void.self) { long in
-        try await withThrowingTaskGroup(of: Platform.ExitStatus.self) { short in
+        try await withThrowingTaskGroup(of: ProcessExit.self) { short in
           for _ in 1...20 {
             long.addTask { _ = try await run("read line") }
             short.addTask { try await run("exit 0").end }

@@ -39,7 +39,8 @@ import Testing
     ("hint 1.1 --level 4", "--level must be an integer from 1 to 3, not '4'.", "help hint"),
     ("certify 1.2 --record", "--record can't be used with a single step.", "help certify"),
     (
-      "simulate 2 --live", "--live works only with \(Curriculum.withFaults.listDescription).",
+      "simulate 2 --live",
+      "--live works only with \(Curriculum.chapters(with: .cluster).listDescription).",
       "help simulate"
     ),
     (
@@ -47,7 +48,8 @@ import Testing
     ),
     (
       "simulate 1 --by-hand heal",
-      "--by-hand works only with \(Curriculum.withFaults.listDescription).", "help simulate"
+      "--by-hand works only with \(Curriculum.chapters(with: .cluster).listDescription).",
+      "help simulate"
     ),
     (
       "simulate 3 --lose 9-7", "--lose must be message numbers, such as 9,12-14, not '9-7'.",

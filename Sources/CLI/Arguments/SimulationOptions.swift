@@ -7,17 +7,18 @@ package struct SimulationOptions {
   package var seed: UInt64
   package let serverCount: Int
   let faults: String
-  /// The runner arguments that select a subset of the random faults.
-  let keepArguments: [String]
-  /// The runner arguments that drop specific messages.
-  let loseArguments: [String]
+  /// The subset of the random faults to inject.
+  let keptFaults: FaultSelection?
+  let droppedMessages: DroppedMessages?
   /// The faults added with `--by-hand`.
   package var manualFaults: ManualFaults?
 
-  package var runnerArguments: [String] {
-    [
-      "simulate", "\(chapter.number)", "--seed", "\(seed)", "--servers", "\(serverCount)",
-      "--faults", faults,
-    ] + keepArguments + loseArguments + (manualFaults.map { ["--by-hand", $0.description] } ?? [])
+  package var request: RunnerRequest {
+    RunnerRequest(
+      .simulate, chapter,
+      [
+        .seed: seed, .servers: serverCount, .faults: faults, .keep: keptFaults,
+        .lose: droppedMessages, .byHand: manualFaults,
+      ])
   }
 }

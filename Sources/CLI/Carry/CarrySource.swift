@@ -24,12 +24,12 @@ public struct CarrySource: Sendable {
   }
 
   /// Returns the step in which a function is written, or nil if the skeleton provides it.
-  func step(of key: String) -> String? {
+  func step(of key: String) -> StepID? {
     guard let function = skeleton.first(where: { $0.key == key }), function.isFunction else {
       return nil
     }
     let todo = skeletonLines[function.lines].joined().split(separator: "todo(\"").dropFirst().first
-    return todo.map { String($0.prefix { $0 != " " }) }
+    return todo.flatMap(StepID.init(startOf:))
   }
 
   /// Returns the learner's version of a function.
@@ -94,7 +94,7 @@ extension SourceFile {
   ) -> (steps: [String], lines: [String]) {
     guard hasBalancedBraces else { return ([], lines) }
     let solved = reference.declarations
-    var (steps, result) = ([String](), lines)
+    var (steps, result) = ([StepID](), lines)
     for function in declarations.reversed() where function.isMovable {
       let key = inherited.earlierKey(of: function)
       let source = sources.first { source in
@@ -113,21 +113,13 @@ extension SourceFile {
       }
       result.replaceSubrange(function.lines, with: reference.lines[original.lines])
     }
-    return (steps.unique.sorted { $0.isEarlierStep(than: $1) }, result)
+    return (steps.unique.sorted().map(\.description), result)
   }
 
   /// Returns what follows a declaration's name, without indentation or markers.
   private func body(_ declaration: Declaration) -> [String] {
     let all = lines[declaration.line - 1...declaration.lines.upperBound].withoutMarkers
     return [String(all[0].drop { $0 != "(" && $0 != ":" })] + all.dropFirst().map(\.trimmed)
-  }
-}
-
-extension String {
-  /// Compares step numbers numerically, so that "4.9" comes before "4.11".
-  func isEarlierStep(than other: String) -> Bool {
-    split(separator: ".").compactMap { Int($0) }
-      .lexicographicallyPrecedes(other.split(separator: ".").compactMap { Int($0) })
   }
 }
 

@@ -26,7 +26,7 @@ struct CarrySummary {
   /// - Parameters:
   ///   - restored: The names of the files that were missing or empty.
   ///   - backups: The backup paths of the other files that were rewritten.
-  func lines(adapting step: String?, restored: [String], backups: [String]) -> [String] {
+  func lines(adapting step: StepID?, restored: [String], backups: [String]) -> [String] {
     var lines = restored.flatMap { style.wrapped("Restored \($0).", indent: 0) }
     if hasOwnFunctions { lines += ["Carried into Chapters/\(chapter.folder):"] + carriedLines }
     if !skippedLines.isEmpty { lines += ["Still using the solution's code:"] + skippedLines }
@@ -61,20 +61,20 @@ struct CarrySummary {
 
   /// Lists functions by step number, adding a function's name if only part of its step is listed.
   private func titles(of functions: [FunctionCarrier.Function]) -> String {
-    functions.sorted { $0.step.isEarlierStep(than: $1.step) }
+    functions.sorted { $0.step < $1.step }
       .map { function in
         let isWholeStep =
           functions.count { $0.step == function.step }
           == carrier.functions.count { $0.step == function.step }
         return isWholeStep && function.reason != .changed
-          ? function.step : "\(function.step) \(function.name)"
+          ? "\(function.step)" : "\(function.step) \(function.name)"
       }.unique.joinedWithAnd
   }
 
   private func describe(
     _ reason: FunctionCarrier.SkipReason, for function: FunctionCarrier.Function
   ) -> String {
-    let sourcePath = Curriculum.step(function.step)?.chapter.statePath ?? ""
+    let sourcePath = Curriculum.chapter(function.step.chapter)?.statePath ?? ""
     let destination = "chapter \(chapter.number)"
     switch reason {
     case .missing: return "\(sourcePath) has no function with the skeleton's signature."
@@ -103,7 +103,7 @@ struct CarrySummary {
     }
   }
 
-  private func nextSteps(adapting step: String?) -> [String] {
+  private func nextSteps(adapting step: StepID?) -> [String] {
     let number = chapter.number
     var commands = [("check \(number)", "grade chapter \(number) with your code")]
     guard step == nil else {

@@ -31,7 +31,7 @@ public struct FunctionCarrier: Sendable {
   /// The outcome for one function.
   public struct Function: Sendable {
     public let file: String
-    public let step: String
+    public let step: StepID
     public let name: String
     /// Why the function was skipped, or nil if it was carried.
     public fileprivate(set) var reason: SkipReason?
@@ -45,7 +45,7 @@ public struct FunctionCarrier: Sendable {
 
   private let sources: [Int: CarrySource]
   private let solved: [String: SourceFile]
-  private let adaptedStep: String?
+  private let adaptedStep: StepID?
   /// The keys of all the solution's declarations, and of just those in its `State.swift`.
   private let reserved, rewritten: Set<String>
   /// The keys of the declarations in the learner's `State.swift` for the later chapter.
@@ -60,7 +60,7 @@ public struct FunctionCarrier: Sendable {
   ///   - adaptedStep: If given, only the changed functions of this step are carried.
   public init(
     into chapter: Chapter, current: [String: String], solved: [String: String],
-    from sources: [Int: CarrySource], adapting adaptedStep: String? = nil
+    from sources: [Int: CarrySource], adapting adaptedStep: StepID? = nil
   ) {
     (files, self.sources, self.adaptedStep) = (current, sources, adaptedStep)
     self.solved = solved.mapValues(SourceFile.init)
@@ -97,7 +97,7 @@ public struct FunctionCarrier: Sendable {
     var results: [(target: Declaration, outcome: Function, move: Move?)] = []
     for target in file.declarations {
       let (origin, key) = (inherited.origin(of: target), inherited.earlierKey(of: target))
-      guard let source = (origin?.chapter ?? inherited.chapter).flatMap({ sources[$0] }),
+      guard let source = (origin?.step.chapter ?? inherited.chapter).flatMap({ sources[$0] }),
         let step = source.step(of: key), adaptedStep == nil || origin?.needsAdapting == true,
         step == adaptedStep ?? step, let original = originals.first(where: { $0.key == target.key })
       else { continue }

@@ -6,12 +6,14 @@ internal import SwiftSource
 extension Subcommand {
   static let carry = Subcommand(
     name: "carry", summary: "Copy your code from earlier chapters into a later one.",
-    usage: ["<chapter>", "10 --adapt <step>"],
+    usage: ["<chapter>", "10 --adapt <step>", "<chapter> --solution"],
     arguments: [
       .init("<chapter>", "The chapter that should use your code instead of the solution's.")
     ],
     options: [
-      .init("--adapt <step>", "Copy a function that chapter 10 changes, so you can adapt it.")
+      .init("--adapt <step>", "Copy a function that chapter 10 changes, so you can adapt it."),
+      .init(
+        "--solution", "For maintainers: regenerate the solution's copies of earlier solutions."),
     ],
     examples: [
       .init("carry 4", "Use your own election code in chapter 4."),
@@ -36,14 +38,21 @@ extension Subcommand {
           + "\(others.joinedWithAnd)."
       )
     }
-    let step = arguments.values["--adapt"]
+    let requested = arguments.values["--adapt"]
+    let step = requested.flatMap { StepID($0) }
     let adaptable = chapter.inheritedFiles.flatMap(\.origins).filter(\.needsAdapting).map(\.step)
-    if let step, !adaptable.contains(step) {
+    if let requested, !adaptable.contains(where: { $0 == step }) {
       throw UsageError(
-        "Chapter \(chapter.number) doesn't change any function from step \(step)."
-          + (adaptable.isEmpty ? "" : " You can adapt \(adaptable.joinedWithAnd)."))
+        "Chapter \(chapter.number) doesn't change any function from step \(requested)."
+          + (adaptable.isEmpty
+            ? "" : " You can adapt \(adaptable.map(\.description).joinedWithAnd)."))
     }
-    try context.carry(into: chapter, adapting: step)
+    if arguments.gradingTarget == .solution {
+      guard step == nil else { throw UsageError("--adapt and --solution can't be used together.") }
+      try context.regenerateInheritedFiles(of: chapter)
+    } else {
+      try context.carry(into: chapter, adapting: step)
+    }
     return 0
   }
 }
@@ -66,7 +75,7 @@ extension CommandContext {
     return (sources, problems)
   }
 
-  fileprivate func carry(into chapter: Chapter, adapting step: String?) throws {
+  fileprivate func carry(into chapter: Chapter, adapting step: StepID?) throws {
     var current = ["State.swift": try readableState(of: chapter)]
     var solved = ["State.swift": try read(chapter.solutionPath)]
     for file in chapter.inheritedFiles {
@@ -96,6 +105,26 @@ extension CommandContext {
       summary.lines(
         adapting: step, restored: changed.map(\.file).filter { current[$0] == nil },
         backups: backups))
+  }
+
+  /// Copies the current solutions of earlier chapters into the solution's inherited files.
+  fileprivate func regenerateInheritedFiles(of chapter: Chapter) throws {
+    let files = try Dictionary(
+      uniqueKeysWithValues: zip(
+        ["State.swift"] + chapter.inheritedFiles.map(\.file), chapter.solutionPaths.map(read)))
+    var sources: [Int: CarrySource] = [:]
+    for earlier in chapter.inheritedFiles.flatMap(\.sourceChapters).compactMap(Curriculum.chapter) {
+      let solution = try solution(of: earlier)
+      sources[earlier.number] = CarrySource(solution.stripped, skeleton: solution.skeleton)
+    }
+    let generated = FunctionCarrier(into: chapter, current: files, solved: files, from: sources)
+      .files
+    let stale = chapter.inheritedFiles.filter { generated[$0.file] != files[$0.file] }
+    for file in stale {
+      try write(generated[file.file] ?? "", to: chapter.solutionPath(of: file))
+      console.write("Updated \(chapter.solutionPath(of: file)).")
+    }
+    if stale.isEmpty { console.write("The inherited files are up to date.") }
   }
 
   private func readableState(of chapter: Chapter) throws -> String {

@@ -45,7 +45,8 @@ extension Subcommand {
     case (2, "2.2"):
       let tasks = try arguments.integer("--tasks", in: 1...12) ?? 2
       return try await RunnerClient(context).show(
-        ["explore", "2.2", "--seed", "\(seed ?? 7)", "--tasks", "\(tasks)"], of: selection.chapter,
+        RunnerRequest(.explore, selection.chapter, [.seed: seed ?? 7, .tasks: tasks]),
+        of: selection.chapter,
         target: arguments.gradingTarget, checkCommand: "check 2.2")
     case (6, nil):
       let model = arguments.values["--model"] ?? "sequential"
@@ -54,11 +55,12 @@ extension Subcommand {
           "Unknown model '\(model)'. Choose from: \(models.joined(separator: ", ")).")
       }
       return try await RunnerClient(context).show(
-        ["explore", "6", "--model", model, "--seed", "\(seed ?? 1)"], of: selection.chapter,
+        RunnerRequest(.explore, selection.chapter, [.model: model, .seed: seed ?? 1]),
+        of: selection.chapter,
         target: .solution)
     case (7, nil):
       return try await RunnerClient(context).show(
-        ["explore", "7"], of: selection.chapter, target: .solution)
+        RunnerRequest(.explore, selection.chapter), of: selection.chapter, target: .solution)
     default:
       throw UsageError(
         "There's nothing to explore in \(arguments.positionals[0]). Choose 2, 2.2, 6, or 7.")

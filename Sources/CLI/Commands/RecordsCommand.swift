@@ -31,12 +31,12 @@ extension Subcommand {
     guard let chapter = chapter(ofServerIn: folder) else {
       throw WorkbookError(
         "\(path) isn't the data folder of a server that persists its own state. Run "
-          + "`\(Subcommand.invocation("cluster --chapter \(Curriculum.withDisks[0].number)"))` to "
+          + "`\(Subcommand.invocation("cluster --chapter \(Curriculum.chapters(with: .ownDisk)[0].number)"))` to "
           + "create one for each server."
       )
     }
     return try await RunnerClient(context).show(
-      ["records", "\(chapter.number)", "--in", folder.path], of: chapter,
+      RunnerRequest(.records, chapter, [.folder: folder.path]), of: chapter,
       target: arguments.gradingTarget)
   }
 
@@ -44,6 +44,6 @@ extension Subcommand {
   private static func chapter(ofServerIn folder: URL) -> Chapter? {
     let ownerFile = folder.appendingPathComponent(".owner")
     guard let owner = try? String(contentsOf: ownerFile, encoding: .utf8) else { return nil }
-    return Curriculum.withDisks.first { owner.hasSuffix(" of chapter \($0.number)") }
+    return Curriculum.chapters(with: .ownDisk).first { owner.hasSuffix(" of chapter \($0.number)") }
   }
 }

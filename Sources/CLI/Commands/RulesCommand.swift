@@ -10,7 +10,8 @@ extension Subcommand {
   ) { arguments, context in
     let selection = try arguments.selection()
     return try await RunnerClient(context).show(
-      ["rules", selection.number], of: selection.chapter, target: .solution,
+      RunnerRequest(.rules, selection.chapter, step: selection.step), of: selection.chapter,
+      target: .solution,
       checkCommand: "check \(selection.number)")
   }
 }

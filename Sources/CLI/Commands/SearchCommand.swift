@@ -28,14 +28,14 @@ extension Subcommand {
     ]
   ) { arguments, context in
     let chapter = try arguments.chapter()
-    guard Curriculum.withServers.contains(chapter) else {
-      throw UsageError("Only \(Curriculum.withServers.listDescription) have clusters to search.")
+    guard chapter.features.contains(.ownServer) else {
+      throw UsageError(
+        "Only \(Curriculum.chapters(with: .ownServer).listDescription) have clusters to search.")
     }
     let seconds = try arguments.integer("--seconds", in: 1...50) ?? 20
     let depth = try arguments.integer("--depth", in: 1...50)
     return try await RunnerClient(context).show(
-      ["search", "\(chapter.number)", "--seconds", "\(seconds)"]
-        + (depth.map { ["--depth", "\($0)"] } ?? []),
-      of: chapter, target: arguments.gradingTarget)
+      RunnerRequest(.search, chapter, [.seconds: seconds, .depth: depth]), of: chapter,
+      target: arguments.gradingTarget)
   }
 }

@@ -3,7 +3,7 @@ internal import Foundation
 internal import Grading
 
 extension Subcommand {
-  private static let scenarioList = Curriculum.withFaults.map { chapter in
+  private static let scenarioList = Curriculum.chapters(with: .cluster).map { chapter in
     "Chapter \(chapter.number): \(chapter.scenarios.map(\.name).joined(separator: ", "))."
   }.joined(separator: " ")
 
@@ -57,7 +57,7 @@ extension Subcommand {
     exitCodes: .standardExitCodes + [.init("130", "The live page was stopped with Ctrl-C.")],
     notes: [
       "The options for faults, diagrams, traces, and the live page need a chapter with a cluster: "
-        + "\(Curriculum.withFaults.choiceDescription)."
+        + "\(Curriculum.chapters(with: .cluster).choiceDescription)."
     ]
   ) { arguments, context in
     try await simulate(arguments, context) { _, _, _ in throw ToolsRequired() }
@@ -81,7 +81,7 @@ extension Subcommand {
     let servers = try arguments.integer("--servers", in: 1...max(5, maxServers))
     let faults = try faults(in: arguments, of: chapter)
     let page = pageURL(in: arguments, of: chapter, context)
-    let output = try outputArguments(in: arguments, of: chapter, page)
+    let output = try outputOptions(in: arguments, of: chapter, page)
     let client = RunnerClient(context)
     if chapter.simulation?.kind == .clients, servers != nil {
       throw UsageError("Chapter \(chapter.number) has no servers.")
@@ -95,8 +95,8 @@ extension Subcommand {
     let count = try serverCount(servers, for: faults, of: chapter)
     let options = SimulationOptions(
       chapter: chapter, target: target, seed: seed ?? 1, serverCount: count, faults: faults,
-      keepArguments: try keepArguments(in: arguments, faults),
-      loseArguments: try loseArguments(in: arguments),
+      keptFaults: try keptFaults(in: arguments, faults),
+      droppedMessages: try droppedMessages(in: arguments),
       manualFaults: try manualFaults(in: arguments, servers: count))
     if let port = try livePort(in: arguments) {
       try await live(options, port, arguments.has("--open"))
@@ -106,15 +106,15 @@ extension Subcommand {
     let history = FileManager.default.temporaryDirectory
       .appendingPathComponent("workbook-\(UUID().uuidString).json")
     defer { try? FileManager.default.removeItem(at: history) }
-    let code = try await client.show(
-      options.runnerArguments + output + (checker == nil ? [] : ["--history", history.path]),
-      of: chapter,
-      target: target)
+    var request = options.request
+    request.options.merge(output)
+    if checker != nil { request.options[.history] = history.path }
+    let code = try await client.show(request, of: chapter, target: target)
     guard code == 0 else { return code }
     if let checker {
       context.console.write("")
       return try await client.show(
-        ["judge", "\(checker.chapter.number)", "--history", history.path], of: checker.chapter,
+        RunnerRequest(.judge, checker.chapter, [.history: history.path]), of: checker.chapter,
         target: checker.target)
     }
     if let page { await context.show(page, opening: arguments.has("--open")) }
@@ -126,7 +126,8 @@ extension Subcommand {
     guard chapter.scenarios.isEmpty else { return }
     let options = ["--live", "--page", "--by-hand", "--lose"]
     if let option = options.first(where: arguments.has) {
-      throw UsageError("\(option) works only with \(Curriculum.withFaults.listDescription).")
+      throw UsageError(
+        "\(option) works only with \(Curriculum.chapters(with: .cluster).listDescription).")
     }
   }
 
@@ -134,7 +135,8 @@ extension Subcommand {
     guard let name = arguments.values["--faults"] else { return "none" }
     let names = chapter.scenarios.map(\.name)
     guard !names.isEmpty else {
-      throw UsageError("--faults works only with \(Curriculum.withFaults.listDescription).")
+      throw UsageError(
+        "--faults works only with \(Curriculum.chapters(with: .cluster).listDescription).")
     }
     if names.contains(name) { return name }
     throw UsageError(
@@ -156,9 +158,10 @@ extension Subcommand {
     return (checkerChapter, target)
   }
 
-  /// Validates `--keep` and returns it as runner arguments.
-  private static func keepArguments(in arguments: Arguments, _ faults: String) throws -> [String] {
-    guard let text = arguments.values["--keep"] else { return [] }
+  private static func keptFaults(in arguments: Arguments, _ faults: String) throws
+    -> FaultSelection?
+  {
+    guard let text = arguments.values["--keep"] else { return nil }
     guard faults == "random" else {
       throw UsageError("--keep requires --faults random.")
     }
@@ -166,16 +169,15 @@ extension Subcommand {
       throw UsageError(
         "--keep must be a seed and fault numbers, such as 7:2,5 or 7:none, not '\(text)'.")
     }
-    return ["--keep", kept.description]
+    return kept
   }
 
-  /// Validates `--lose` and returns it as runner arguments.
-  private static func loseArguments(in arguments: Arguments) throws -> [String] {
-    guard let text = arguments.values["--lose"] else { return [] }
+  private static func droppedMessages(in arguments: Arguments) throws -> DroppedMessages? {
+    guard let text = arguments.values["--lose"] else { return nil }
     guard let lost = DroppedMessages(text) else {
       throw UsageError("--lose must be message numbers, such as 9,12-14, not '\(text)'.")
     }
-    return ["--lose", lost.description]
+    return lost
   }
 
   private static func manualFaults(in arguments: Arguments, servers: Int) throws -> ManualFaults? {
@@ -210,41 +212,30 @@ extension Subcommand {
     return port ?? 0
   }
 
-  /// Returns the runner arguments that select the output formats.
-  private static func outputArguments(
+  /// Returns the runner options that select the output formats.
+  private static func outputOptions(
     in arguments: Arguments, of chapter: Chapter, _ page: URL?
-  ) throws -> [String] {
-    var result = arguments.has("--diagram") ? ["--as", "diagram"] : []
-    result += try svgArguments(in: arguments)
-    if let page { result += ["--html", page.path] }
-    if let file = arguments.values["--trace"] {
-      // The runner has the same working directory, but an absolute path makes a clearer error.
-      result += ["--trace", URL(fileURLWithPath: file).path]
-    }
-    let hasPage = chapter.simulation?.kind == .clients && page != nil && result.count == 2
-    guard result.isEmpty || !chapter.scenarios.isEmpty || hasPage else {
-      throw UsageError(
-        "Diagrams, images, pages, and traces work only with "
-          + "\(Curriculum.withFaults.listDescription)."
-      )
-    }
-    return result
-  }
-
-  /// Validates `--svg`, `--from`, and `--to`, and returns them as runner arguments.
-  private static func svgArguments(in arguments: Arguments) throws -> [String] {
+  ) throws -> RunOptions {
     let start = try arguments.integer("--from", in: 0...3_600_000)
     let end = try arguments.integer("--to", in: (start ?? 0)...3_600_000)
-    guard let file = arguments.values["--svg"] else {
-      guard start == nil, end == nil else {
-        throw UsageError("--from and --to require --svg.")
-      }
-      return []
+    guard arguments.values["--svg"] != nil || (start == nil && end == nil) else {
+      throw UsageError("--from and --to require --svg.")
     }
-    var result = ["--svg", URL(fileURLWithPath: file).path]
-    if let start { result += ["--from", "\(start)"] }
-    if let end { result += ["--to", "\(end)"] }
-    return result
+    // The runner has the same working directory, but an absolute path makes a clearer error.
+    func path(_ option: String) -> String? {
+      arguments.values[option].map { URL(fileURLWithPath: $0).path }
+    }
+    let options: RunOptions = [
+      .format: arguments.has("--diagram") ? "diagram" : nil, .html: page?.path,
+      .trace: path("--trace"), .svg: path("--svg"), .from: start, .to: end,
+    ]
+    let isHistoryPage = chapter.simulation?.kind == .clients && options.keys == [.html]
+    guard options.keys.isEmpty || !chapter.scenarios.isEmpty || isHistoryPage else {
+      throw UsageError(
+        "Diagrams, images, pages, and traces work only with "
+          + "\(Curriculum.chapters(with: .cluster).listDescription).")
+    }
+    return options
   }
 
   /// Validates the number of servers, which defaults to 3 or the scenario's minimum if that's more.

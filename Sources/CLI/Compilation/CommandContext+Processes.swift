@@ -4,7 +4,9 @@ internal import Synchronization
 
 extension ChildProcess {
   /// Runs the process until it exits or times out, and returns its output and exit status.
-  package func output(timeout: Duration? = nil) async throws -> (lines: [String], end: ExitStatus) {
+  package func output(timeout: Duration? = nil) async throws -> (
+    lines: [String], status: ProcessExit
+  ) {
     let lines = Mutex<[String]>([])
     let status = try await run(timeout: timeout) { line in lines.withLock { $0.append(line) } }
     return (lines.withLock { $0 }, status)
@@ -38,6 +40,6 @@ extension CommandContext {
       let opener = "xdg-open"
     #endif
     let child = program(opener, [page.isFileURL ? page.path : page.absoluteString])
-    return (try? await child.output(timeout: .seconds(10)))?.end == .exited(0)
+    return (try? await child.output(timeout: .seconds(10)))?.status == .exited(0)
   }
 }

@@ -8,33 +8,36 @@ package struct RunnerClient: Sendable {
 
   package init(_ context: CommandContext) { self.context = context }
 
-  /// Runs the runner with `arguments`, shows its output, and returns an exit code.
+  /// Runs the runner with a request, shows its output, and returns an exit code.
   ///
   /// - Parameter checkCommand: The command to suggest if the code crashes. By default, it checks
   ///   the whole chapter.
   func show(
-    _ arguments: [String], of chapter: Chapter, target: GradingTarget, checkCommand: String? = nil
+    _ request: RunnerRequest, of chapter: Chapter, target: GradingTarget,
+    checkCommand: String? = nil
   ) async throws -> Int32 {
     let runner = try await Grader(context).runner(for: chapter, target: target).get()
-    let output = try await run(arguments, using: runner, target: target)
+    let output = try await run(request, using: runner, target: target)
     display(output, checkCommand: checkCommand ?? "check \(chapter.number)")
-    return output.end == .exited(0) ? 0 : 1
+    return output.status == .exited(0) ? 0 : 1
   }
 
   /// Simulates a cluster, and returns the run's narration and the contents of its trace file.
   ///
   /// - Throws: `WorkbookError` if the run doesn't finish.
   package func record(
-    _ arguments: [String], of chapter: Chapter, target: GradingTarget
-  ) async throws -> (story: [String], trace: Data) {
+    _ request: RunnerRequest, of chapter: Chapter, target: GradingTarget
+  ) async throws -> (narration: [String], trace: Data) {
     let runner = try await Grader(context).runner(for: chapter, target: target).get()
     let file = FileManager.default.temporaryDirectory
       .appendingPathComponent("workbook-\(UUID().uuidString).jsonl")
     defer { try? FileManager.default.removeItem(at: file) }
-    let output = try await run(arguments + ["--trace", file.path], using: runner, target: target)
-    guard output.end == .exited(0), let trace = try? Data(contentsOf: file) else {
+    var request = request
+    request.options[.trace] = file.path
+    let output = try await run(request, using: runner, target: target)
+    guard output.status == .exited(0), let trace = try? Data(contentsOf: file) else {
       let lines = Self.format(
-        output.lines, status: output.end, checkCommand: "check \(chapter.number)",
+        output.lines, status: output.status, checkCommand: "check \(chapter.number)",
         root: context.root,
         style: .plain)
       throw WorkbookError(lines.joined(separator: "\n"))
@@ -46,42 +49,44 @@ package struct RunnerClient: Sendable {
   /// doesn't hide the others.
   func showParts(of chapter: Chapter, target: GradingTarget) async throws -> Int32 {
     let runner = try await Grader(context).runner(for: chapter, target: target).get()
-    let arguments = ["simulate", "\(chapter.number)"]
-    let list = try await run(arguments, using: runner, target: target)
-    guard list.end == .exited(0) else {
+    let request = RunnerRequest(.simulate, chapter)
+    let list = try await run(request, using: runner, target: target)
+    guard list.status == .exited(0) else {
       throw WorkbookError("The runner failed to start:\n" + list.lines.joined(separator: "\n"))
     }
     var lastError: [String] = []
     for part in list.lines {
-      let output = try await run(arguments + ["--part", part], using: runner, target: target)
+      let output = try await run(
+        RunnerRequest(.simulate, chapter, [.part: part]), using: runner, target: target)
       // Several parts may stop at the same `todo`, so report it only once.
-      if output.end != .exited(0), output.lines == lastError { continue }
-      lastError = output.end == .exited(0) ? [] : output.lines
+      if output.status != .exited(0), output.lines == lastError { continue }
+      lastError = output.status == .exited(0) ? [] : output.lines
       display(output, checkCommand: "check \(chapter.number)")
       context.console.write()
     }
     return 0
   }
 
-  private func display(_ output: (lines: [String], end: ExitStatus), checkCommand: String) {
+  private func display(_ output: (lines: [String], status: ProcessExit), checkCommand: String) {
     let console = context.console
     console.write(
       Self.format(
-        output.lines, status: output.end, checkCommand: checkCommand, root: context.root,
+        output.lines, status: output.status, checkCommand: checkCommand, root: context.root,
         style: console.style))
   }
 
   private func run(
-    _ arguments: [String], using runner: ChapterProgram, target: GradingTarget
-  ) async throws -> (lines: [String], end: ExitStatus) {
+    _ request: RunnerRequest, using runner: ChapterProgram, target: GradingTarget
+  ) async throws -> (lines: [String], status: ProcessExit) {
     let console = context.console
     var environment = context.environment
     environment["SWIFT_DETERMINISTIC_HASHING"] = "1"
     environment["SWIFT_BACKTRACE"] = "enable=no"
     let progress = ProgressIndicator("running …", on: console)
     defer { progress.end() }
-    let options = ["--subject", target.rawValue, "--width", "\(console.style.width)"]
-    let child = runner.process(arguments + options, environment: environment)
+    var request = request
+    request.options.merge([.subject: target.rawValue, .width: console.style.width])
+    let child = runner.process(request.arguments, environment: environment)
     return try await child.output(timeout: StepRunner.timeout)
   }
 
@@ -89,7 +94,7 @@ package struct RunnerClient: Sendable {
   ///
   /// The runner explains exit codes 1 (a failure) and 74 (an unwritable file) itself.
   static func format(
-    _ lines: [String], status: ExitStatus, checkCommand: String, root: URL, style: TextStyle
+    _ lines: [String], status: ProcessExit, checkCommand: String, root: URL, style: TextStyle
   ) -> [String] {
     switch status {
     case .exited(0), .exited(1), .exited(74): return lines

@@ -156,7 +156,7 @@ extension ClusterCommands {
     _ arguments: Arguments, _ context: CommandContext
   ) async throws -> Int32 {
     let plan = try LocalCluster.Plan(
-      for: "cluster", arguments, chapters: Curriculum.withClusters, in: context)
+      for: "cluster", arguments, chapters: Curriculum.chapters(with: .cluster), in: context)
     let console = context.console
     let script = try arguments.values["--script"].map { try ClusterScript(file: $0) }
     try script?.validate(servers: 1...plan.servers + plan.spares)

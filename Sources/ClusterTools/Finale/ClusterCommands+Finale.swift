@@ -9,9 +9,10 @@ extension ClusterCommands {
     _ arguments: Arguments, _ context: CommandContext
   ) async throws -> Int32 {
     var plan = try LocalCluster.Plan(
-      for: "finale", arguments, chapters: Curriculum.withStores, minServers: 3, in: context)
-    plan.simulatesPowerFailure = Curriculum.withDisks.contains(plan.chapter)
-    plan.holdsBackLastServer = Curriculum.withSnapshots.contains(plan.chapter) && plan.spares == 0
+      for: "finale", arguments, chapters: Curriculum.chapters(with: .keyValueStore), minServers: 3,
+      in: context)
+    plan.simulatesPowerFailure = plan.chapter.features.contains(.ownDisk)
+    plan.holdsBackLastServer = plan.chapter.features.contains(.snapshots) && plan.spares == 0
     let console = context.console
     let recorder = try LocalClusterRecorder(arguments, in: context)
     let cluster = try await LocalCluster(plan, in: context)

@@ -48,7 +48,7 @@ package actor LiveSimulation {
     do {
       let (narration, trace) = try await queue.run {
         try await runner.record(
-          options.runnerArguments, of: options.chapter, target: options.target)
+          options.request, of: options.chapter, target: options.target)
       }
       runCount += 1
       page?.publish(trace: trace)

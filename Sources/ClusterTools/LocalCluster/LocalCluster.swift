@@ -42,7 +42,7 @@ package final class LocalCluster: Sendable {
     }
 
     /// The number of servers that can join later, in chapters with membership changes.
-    var spares: Int { Curriculum.withMembership.contains(chapter) ? 20 - servers : 0 }
+    var spares: Int { chapter.features.contains(.membership) ? 20 - servers : 0 }
   }
 
   enum ProcessState: Hashable, Sendable {
@@ -218,7 +218,7 @@ package final class LocalCluster: Sendable {
 
   /// Runs one incarnation of a server, and records how it ended.
   private func supervise(_ server: Int, _ child: ChildProcess) async {
-    let status: ExitStatus
+    let status: ProcessExit
     do {
       status = try await child.run { running in
         let shouldRun = self.processes.withLock { processes in

@@ -11,7 +11,7 @@ package struct ServerExit: Hashable, Sendable {
   let isUnimplemented: Bool
 
   /// Explains an exit from the process's status and its last lines of output.
-  init(_ server: Int, status: ExitStatus, lines: [String], root: URL, chapter: Chapter? = nil) {
+  init(_ server: Int, status: ProcessExit, lines: [String], root: URL, chapter: Chapter? = nil) {
     let last = (lines.last { !$0.isEmpty } ?? "").shorteningPaths(below: root)
     isUnimplemented = status == .exited(3)
     switch status {

@@ -23,7 +23,7 @@ struct Soak: Sendable {
   func run() async throws {
     try await expectLeader()
     // The counter's retries are safe only with client sessions.
-    let hasSessions = Curriculum.withSessions.contains(cluster.plan.chapter)
+    let hasSessions = cluster.plan.chapter.features.contains(.sessions)
     let counter = hasSessions ? SoakCounter(ports: cluster.allClientPorts) : nil
     clients.start()
     counter?.start()
@@ -188,8 +188,9 @@ extension ClusterCommands {
     _ arguments: Arguments, _ context: CommandContext
   ) async throws -> Int32 {
     var plan = try LocalCluster.Plan(
-      for: "soak", arguments, chapters: Curriculum.withStores, minServers: 3, in: context)
-    plan.simulatesPowerFailure = Curriculum.withDisks.contains(plan.chapter)
+      for: "soak", arguments, chapters: Curriculum.chapters(with: .keyValueStore), minServers: 3,
+      in: context)
+    plan.simulatesPowerFailure = plan.chapter.features.contains(.ownDisk)
     let seconds = try arguments.integer("--seconds", in: 1...3600) ?? 30
     let seed = try arguments.seed() ?? UInt64.random(in: 1...9_999)
     let console = context.console

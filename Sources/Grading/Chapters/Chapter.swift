@@ -7,9 +7,11 @@ public struct Chapter: Hashable, Sendable {
   public let number: Int
   public let folder: String
   public let title: String
-  public let steps: [Step]
+  public package(set) var steps: [Step]
   /// The files beside `State.swift` that hold code from earlier chapters.
   public let inheritedFiles: [InheritedFile]
+  /// What the chapter's servers can do when they run as real processes.
+  public let features: Set<Feature>
   /// What `simulate` shows for this chapter, if anything.
   public let simulation: ChapterSimulation?
   /// Commands to try after finishing the chapter.
@@ -31,6 +33,16 @@ public struct Chapter: Hashable, Sendable {
   public var predecessor: Int? { inheritedFiles.last?.chapter }
   public var requiredSteps: [Step] { steps.filter { !$0.isOptional } }
 
+  public enum Feature: Sendable {
+    /// The servers can run as processes.
+    case cluster
+    /// The learner writes the whole server, and not just its state machine.
+    case ownServer
+    case keyValueStore, readIndex, sessions, snapshots, membership
+    /// The servers write their own files.
+    case ownDisk
+  }
+
   /// The arguments of a `workbook` command, and what it shows.
   public struct Suggestion: Hashable, Sendable {
     public let command: String
@@ -44,7 +56,8 @@ public struct Chapter: Hashable, Sendable {
 
   public init(
     _ number: Int, _ folder: String, _ title: String, _ steps: [Step],
-    inheriting inheritedFiles: [InheritedFile] = [], simulation: ChapterSimulation? = nil,
+    inheriting inheritedFiles: [InheritedFile] = [], features: Set<Feature> = [],
+    simulation: ChapterSimulation? = nil,
     suggestions: [Suggestion] = []
   ) {
     self.number = number
@@ -52,6 +65,7 @@ public struct Chapter: Hashable, Sendable {
     self.title = title
     self.steps = steps
     self.inheritedFiles = inheritedFiles
+    self.features = features
     self.simulation = simulation
     self.suggestions = suggestions
   }
@@ -86,22 +100,20 @@ public struct InheritedFile: Hashable, Sendable {
   public let isAddedAfterRelease: Bool
 
   /// The numbers of the chapters that its functions come from.
-  public var sourceChapters: [Int] { chapter.map { [$0] } ?? origins.map(\.chapter).unique }
+  public var sourceChapters: [Int] { chapter.map { [$0] } ?? origins.map(\.step.chapter).unique }
 
   /// The earlier version of a function.
   public struct Origin: Hashable, Sendable {
     public let function: String
     /// The step in which the learner wrote it.
-    public let step: String
+    public let step: StepID
     /// Its name in that step, if it has been renamed.
     public let formerName: String?
     /// Whether the learner's version has to be edited before it works in this chapter.
     public let needsAdapting: Bool
 
-    public var chapter: Int { Int(step.prefix { $0 != "." }) ?? 0 }
-
     public init(
-      _ function: String, from step: String, named: String? = nil, needsAdapting: Bool = true
+      _ function: String, from step: StepID, named: String? = nil, needsAdapting: Bool = true
     ) {
       self.function = function
       self.step = step
@@ -124,8 +136,7 @@ public struct InheritedFile: Hashable, Sendable {
 
 /// One graded exercise.
 public struct Step: Hashable, Sendable {
-  /// The chapter number and the position within it, such as "1.4".
-  public let number: String
+  public let id: StepID
   public let title: String
   /// The functions that the learner writes, by base name, with labels, or with labels and types.
   ///
@@ -133,20 +144,23 @@ public struct Step: Hashable, Sendable {
   /// and to functions that exist only in other designs. It's empty for a cluster step.
   public let functions: [String]
   /// Whether the chapter can be completed without this step.
-  public let isOptional: Bool
+  public package(set) var isOptional: Bool
   /// The message field that locates the step's code if the learner has renamed its functions.
   package let field: String?
 
   public init(
-    _ number: String, _ title: String, _ functions: [String], isOptional: Bool = false,
+    _ id: StepID, _ title: String, _ functions: [String], isOptional: Bool = false,
     field: String? = nil
   ) {
-    self.number = number
+    self.id = id
     self.title = title
     self.functions = functions
     self.isOptional = isOptional
     self.field = field
   }
+
+  /// The ID as it's printed and typed.
+  public var number: String { id.description }
 
   /// The number and title, as they appear in `todo` calls and solution markers.
   public var heading: String { "\(number) \(title)" }

@@ -1,72 +1,44 @@
 package import Contracts
 package import Tracing
 
-/// What the runner asks of a chapter: to judge a `State`, and to show it at work.
-///
-/// A chapter implements only the parts that it has.
+/// Grades a chapter's `State`. The protocols that refine this one add the other runner commands.
 package protocol ChapterGrader {
-  /// The checks of one step, in the order in which they are made.
-  ///
-  /// - Parameter runs: how many more clusters the last step plays than it always does.
-  static func checks(for step: String, extraRuns: Int) -> [Check]
+  /// Returns a step's checks in order, with `extraRuns` additional runs for a cluster step.
+  static func checks(for step: StepID, extraRuns: Int) -> [Check]
+}
 
-  /// A run for `simulate`; nil where there is none with these options.
+package protocol SimulationProvider: ChapterGrader {
+  /// Returns the run that `simulate` shows, or nil if the options select none.
   static func simulate(_ options: RunOptions) throws -> RunOutput?
+}
 
-  /// A run for `explore`.
+package protocol ExplorationProvider: ChapterGrader {
+  /// Returns the run that `explore` shows, or nil if the options select none.
   static func explore(_ options: RunOptions) throws -> RunOutput?
+}
 
-  /// Does work of a known size, so that it can be measured.
+package protocol BenchmarkProvider: ChapterGrader {
+  /// Runs a workload of a known size. Returns nil if it doesn't complete.
   static func benchmark(_ options: RunOptions) throws -> RunOutput?
+}
 
-  /// What the learner's judge says of a history; nil where the chapter has none.
-  static func checkLinearizability(_ history: ClientHistory, width: Int) throws -> [String]?
+package protocol HistoryChecker: ChapterGrader {
+  /// Returns what the chapter's linearizability checker says about a history.
+  static func checkLinearizability(_ history: ClientHistory, width: Int) throws -> [String]
+}
 
-  /// Searches clusters and reports its progress with `tell`; false where something is wrong there.
-  ///
-  /// - Parameter clock: nanoseconds that never go back.
+package protocol ModelCheckProvider: ChapterGrader {
+  /// Model-checks small clusters, given a monotonic clock in nanoseconds. Returns false on a
+  /// violation.
   static func modelCheck(
     _ options: RunOptions, clock: @escaping @Sendable () -> Int64, report: (String) -> Void
-  ) throws -> Bool?
+  ) throws -> Bool
 }
 
-extension ChapterGrader {
-  package static func simulate(_ options: RunOptions) throws -> RunOutput? { nil }
-  package static func explore(_ options: RunOptions) throws -> RunOutput? { nil }
-  package static func benchmark(_ options: RunOptions) throws -> RunOutput? { nil }
-  package static func checkLinearizability(_ history: ClientHistory, width: Int) throws -> [String]?
-  { nil }
-  package static func modelCheck(
-    _ options: RunOptions, clock: @escaping @Sendable () -> Int64, report: (String) -> Void
-  ) throws -> Bool? { nil }
-}
-
-/// What a run is shown as.
+/// The lines to print for a run, and the data that can be written to files.
 package enum RunOutput: Sendable {
   case lines([String])
-  /// Lines, and in files besides: the run itself, and what its clients were answered.
   case cluster([String], Trace, ClientHistory)
-  /// Lines, and a history of clients for a page.
   case history([String], [ClientOperation])
-  /// In files alone.
   case trace(Trace)
-}
-
-/// The options of a run, by name and without hyphens.
-package struct RunOptions: Sendable {
-  private let values: [String: String]
-
-  package init(_ values: [String: String]) { self.values = values }
-
-  package subscript(name: String) -> String? { values[name] }
-
-  /// The whole number called `name`, or else `standard`.
-  package func number<Number: LosslessStringConvertible>(
-    _ name: String, default standard: Number
-  ) -> Number {
-    values[name].flatMap(Number.init) ?? standard
-  }
-
-  /// How many columns a line may have.
-  package var width: Int { number("width", default: 100) }
 }

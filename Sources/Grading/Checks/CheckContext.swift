@@ -129,7 +129,7 @@ package struct CheckContext: Sendable {
   /// Returns the run's trace for an HTML page, or nil if it has no servers.
   private func recording(of simulation: Simulation, endingIn violation: RuleViolation) -> Trace? {
     guard let server = simulation.events.first?.server,
-      let chapter = Int(rule.id.prefix { $0 != "." })
+      let step = StepID(startOf: rule.id)
     else {
       return nil
     }
@@ -137,7 +137,7 @@ package struct CheckContext: Sendable {
     let last = simulation.events.compactMap(\.server).max() ?? server
     var trace = Trace(
       header: Trace.Header(
-        chapter: chapter, servers: last.number, seed: nil,
+        chapter: step.chapter, servers: last.number, seed: nil,
         scenario: "\(call): \(server) runs your code, and its peers are scripted"),
       events: simulation.events)
     trace.fail(violation.rule.id, violation.summary, at: simulation.now, by: server)

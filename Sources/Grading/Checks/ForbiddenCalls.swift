@@ -69,32 +69,31 @@ package struct ForbiddenCalls: Sendable {
 
   /// Returns `rule` reworded for the step's chapter, since each chapter injects different
   /// dependencies.
-  static func rule(_ rule: Rule, in step: String) -> Rule {
-    let chapter = String(step.prefix { $0 != "." })
+  static func rule(_ rule: Rule, in step: StepID) -> Rule {
     let statement: String? =
-      switch (rule, chapter) {
-      case (_, "1"): nil
-      case (time, "2"):
+      switch (rule, step.chapter) {
+      case (_, 1): nil
+      case (time, 2):
         "This chapter doesn't need a clock. A waiting task is resumed by the task it's waiting for."
-      case (time, "3"), (time, "4"), (time, "5"):
+      case (time, 3), (time, 4), (time, 5):
         "A server keeps time only by restarting its injected timers, so it doesn't need a clock."
-      case (time, "6"):
+      case (time, 6):
         "This chapter doesn't need a clock. Each operation records when it happened."
-      case (time, "7") where ["7.4", "7.5", "7.6"].contains(step):
+      case (time, 7) where ["7.4", "7.5", "7.6"].contains(step):
         "A client waits only by calling network.pause()."
-      case (time, "7"), (randomness, "7"):
+      case (time, 7), (randomness, 7):
         "The state machine must be deterministic, but this call gives each server a different "
           + "value."
-      case (time, "8"):
+      case (time, 8):
         "A server keeps time only with its injected timers and its lease's clock."
-      case (threads, "2"):
+      case (threads, 2):
         "No step needs a system thread or lock. An actor already runs one task at a time, and "
           + "tickets.withLock synchronizes threads."
       case (threads, _):
         "No step needs a system thread or lock. Use tasks, and let Swift isolate them."
       default: nil
       }
-    return statement.map { Rule(rule.id, $0, section: "chapter \(chapter)") } ?? rule
+    return statement.map { Rule(rule.id, $0, section: "chapter \(step.chapter)") } ?? rule
   }
 
   static let isolation = Rule(

@@ -83,9 +83,8 @@ extension RuleViolation {
 
   fileprivate static func leak(_ leak: SimulationLeak, in check: Check) -> RuleViolation {
     let isSleep = leak == .realSleep
-    // A rule's ID starts with its step, as in "1.3.order".
-    let step = check.rule.id.split(separator: ".").prefix(2).joined(separator: ".")
-    return ForbiddenCalls.rule(isSleep ? ForbiddenCalls.time : ForbiddenCalls.threads, in: step)
+    let rule = isSleep ? ForbiddenCalls.time : ForbiddenCalls.threads
+    return (StepID(startOf: check.rule.id).map { ForbiddenCalls.rule(rule, in: $0) } ?? rule)
       .violation(
         "\(check.call): \(leak.description)",
         expected: isSleep ? "a sleep on the injected clock" : "all work runs in the simulator",

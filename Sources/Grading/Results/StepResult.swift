@@ -63,6 +63,6 @@ public struct StepResult: Hashable, Sendable {
   /// Whether another step has to be implemented before this one can be graded.
   public var isBlockedByAnotherStep: Bool {
     guard status == .todo, let unimplementedStep else { return false }
-    return !unimplementedStep.hasPrefix(step.number + " ")
+    return StepID(startOf: unimplementedStep) != step.id
   }
 }

@@ -34,11 +34,11 @@ public struct CrashLog: Sendable {
 
   private static func hangReason(in text: String) -> String? {
     // Use the first report, since the code may keep running and trigger another.
-    switch text.firstMatch(of: /watchdog: this (job computes|job blocks|process takes)/)?.1 {
+    switch text.firstMatch(of: /watchdog: this (job computes|job blocks|process exceeded)/)?.1 {
     case "job computes": "it keeps running without ever suspending (an infinite loop?)"
     case "job blocks": "it blocks its thread, so nothing else can run"
-    case nil where text.contains("it suspends again and again and never ends"):
-      "it keeps suspending and resuming without ever finishing"
+    case nil where text.contains("it keeps suspending without ever finishing"):
+      "it keeps suspending without ever finishing"
     default: nil
     }
   }

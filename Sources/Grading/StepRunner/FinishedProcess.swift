@@ -7,7 +7,7 @@ internal import SwiftSource
 struct FinishedProcess {
   let report: [ReportLine]
   let output: String
-  let exitStatus: ExitStatus
+  let exitStatus: ProcessExit
   var timeout = StepRunner.timeout
   /// Whether the output exceeded `StepRunner.outputLimit`.
   var isOutputTruncated = false
@@ -36,7 +36,7 @@ struct FinishedProcess {
         .map { (other.path, $0) }
       }
     if let (path, call) = forbidden.first {
-      let violation = ForbiddenCalls.rule(call.rule, in: step.number).violation(
+      let violation = ForbiddenCalls.rule(call.rule, in: step.id).violation(
         "Line \(call.line) uses \(call.spelling), which isn't allowed in this workbook.",
         expected: "no use of \(call.spelling)", actual: "\(call.spelling) on line \(call.line)")
       return StepResult(

@@ -56,10 +56,13 @@ public struct StepRunner: Sendable {
     let report = folder.appendingPathComponent("report")
     let log = folder.appendingPathComponent("log")
     _ = FileManager.default.createFile(atPath: log.path, contents: nil)
-    let child = program.process(
-      ["check", step.number, "--subject", target.rawValue, "--report", report.path]
-        + (extraRuns > 0 ? ["--runs", "\(extraRuns)"] : []) + pageArguments(for: step, target),
-      environment: Self.environment)
+    let request = RunnerRequest(
+      .check, chapter, step: step,
+      [
+        .subject: target.rawValue, .report: report.path, .runs: extraRuns,
+        .pictures: preparePageFolder(for: step, target)?.path,
+      ])
+    let child = program.process(request.arguments, environment: Self.environment)
     let output = try FileHandle(forWritingTo: log)
     let status = try await child.run(output: output, timeout: timeout)
     try? output.close()
@@ -76,13 +79,13 @@ public struct StepRunner: Sendable {
       prerequisites: chapter.requiredSteps)
   }
 
-  /// Deletes the step's previous page, and returns the arguments that request a new one.
-  private func pageArguments(for step: Step, _ target: GradingTarget) -> [String] {
-    guard writesPages, target == .learner else { return [] }
+  /// Deletes the step's previous page, and returns its folder if a new one is wanted.
+  private func preparePageFolder(for step: Step, _ target: GradingTarget) -> URL? {
+    guard writesPages, target == .learner else { return nil }
     let folder = root.appendingPathComponent(Self.pagesDirectory)
     try? FileManager.default.removeItem(
       at: folder.appendingPathComponent("\(step.number).html"))
-    return ["--pictures", folder.path]
+    return folder
   }
 
   /// Grades every step of a chapter, one per core, and reports each result as it arrives.

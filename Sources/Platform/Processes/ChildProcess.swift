@@ -2,7 +2,7 @@ public import Foundation
 internal import Synchronization
 
 /// How a child process ended.
-public enum ExitStatus: Hashable, Sendable {
+public enum ProcessExit: Hashable, Sendable {
   case exited(Int32)
   case signaled(Int32)
   /// The process was killed because it exceeded its timeout.
@@ -30,7 +30,7 @@ public struct ChildProcess: Sendable {
   ///
   /// - Parameter timeout: The time after which the child is killed.
   /// - Throws: An error if the program can't be started.
-  public func run(output: FileHandle, timeout: Duration?) async throws -> ExitStatus {
+  public func run(output: FileHandle, timeout: Duration?) async throws -> ProcessExit {
     try await run(output: output, timeout: timeout) { _ in }
   }
 
@@ -44,7 +44,7 @@ public struct ChildProcess: Sendable {
     timeout: Duration? = nil, onStart: @Sendable (RunningChild) -> Void = { _ in },
     onPartialLine: @escaping @Sendable (String) -> Void = { _ in },
     onLine: @escaping @Sendable (String) -> Void
-  ) async throws -> ExitStatus {
+  ) async throws -> ProcessExit {
     let pipe = ChildRegistry.makePipe()
     let (completion, continuation) = AsyncStream<Void>.makeStream()
     let status = try await run(output: pipe.fileHandleForWriting, timeout: timeout) { child in
@@ -79,7 +79,7 @@ public struct ChildProcess: Sendable {
 
   private func run(
     output: FileHandle, timeout: Duration?, onStart: (RunningChild) -> Void
-  ) async throws -> ExitStatus {
+  ) async throws -> ProcessExit {
     let process = Process()
     process.executableURL = executable
     process.arguments = arguments
@@ -99,7 +99,7 @@ public struct ChildProcess: Sendable {
     let killer = timeout.map { timeout in
       Task {
         try await Task.sleep(for: timeout)
-        timedOut.value = true
+        timedOut.withLock { $0 = true }
         ChildRegistry.killTree(of: child)
       }
     }

@@ -7,7 +7,7 @@ internal import Foundation
 /// Resource limits for a process that runs unreviewed code, such as a learner's.
 public enum ProcessGuard {
   /// The message written to standard error when the process exceeds its memory limit.
-  public static let memoryLimitMessage = "watchdog: this process takes more memory than it may"
+  public static let memoryLimitMessage = "watchdog: this process exceeded its memory limit"
 
   /// Limits the process's memory and the size of each file it writes, in bytes.
   ///

@@ -1,6 +1,7 @@
 internal import Contracts
 internal import Platform
 package import Raft
+internal import Simulator
 
 extension ServerHarness {
   package var log: Log {
@@ -49,7 +50,7 @@ extension SentRPC<AppendEntries> {
 extension ServerHarness {
   /// Records entries that the server has or is about to receive.
   package func remember(_ entries: [LogEntry], after index: LogIndex) {
-    if !entries.isEmpty { logFragments.withLock { $0.append(Log(entries, after: index)) } }
+    if !entries.isEmpty { logFragments.value.append(Log(entries, after: index)) }
   }
 
   /// Returns `log` with the entries that were compacted during this run restored.

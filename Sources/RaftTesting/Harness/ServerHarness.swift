@@ -53,9 +53,9 @@ package struct ServerHarness<State: RaftServer>: Sendable {
   package let network: ScriptedPeers
   package let timers = RecordedTimers()
   /// When the heartbeat timer next fires, or nil if it isn't running.
-  private let heartbeatDue = Locked<Duration?>(nil)
+  private let heartbeatDue = SharedVariable<Duration?>(nil)
   /// The entries seen so far, for `uncompacted(_:)`.
-  let logFragments: Locked<[Log]>
+  let logFragments: SharedVariable<[Log]>
   package let server: State
   /// The server's own disk, or nil if its host persists state for it.
   package let folder: SimulatedFolder?
@@ -68,7 +68,7 @@ package struct ServerHarness<State: RaftServer>: Sendable {
     self.simulation = simulation
     self.id = id
     self.folder = folder
-    logFragments = Locked([saved.log])
+    logFragments = SharedVariable([saved.log])
     peers = RaftTesting.peers(of: id, in: servers)
     simulation.clearAttachments()
     network = ScriptedPeers(of: id, simulation, script)

@@ -56,23 +56,23 @@ extension ClusterGrader {
 
   /// Runs the `search` command, splitting its time among the setups. Returns false on a violation.
   package static func search(
-    _ setups: [SearchSetup], rules: SearchHandlers<Server>, _ options: RunOptions,
-    clock: @escaping @Sendable () -> Int64, tell emit: (String) -> Void
+    _ setups: [SearchSetup], handlers: SearchHandlers<Server>, _ options: RunOptions,
+    clock: @escaping @Sendable () -> Int64, report: (String) -> Void
   ) throws -> Bool {
     // More states would exceed the grading process's memory limit.
     let maxStates = 400_000
-    let (depth, width) = (options.number("depth", default: Int.max), options.width)
-    let deadline = clock() + options.number("seconds", default: 20) * 1_000_000_000
+    let (depth, width) = (options.number(.depth, default: Int.max), options.width)
+    let deadline = clock() + options.number(.seconds, default: 20) * 1_000_000_000
     var total = 0
     for (index, setup) in setups.enumerated() {
-      let checker = ModelChecker(chapter: Scenario.chapter, start: setup, handlers: rules)
+      let checker = ModelChecker(chapter: Scenario.chapter, start: setup, handlers: handlers)
       let now = clock()
       let end = now + (deadline - now) / Int64(setups.count - index)
       let result = try checker.search(maxStates: maxStates, maxDepth: depth) { clock() < end }
       total += result.stateCount
       let count = "\(result.stateCount) states".padded(to: 20)
       let coverage = result.isComplete ? "exhaustive" : "complete to depth \(result.depth)"
-      emit("  \(setup.name.padded(to: 38)) \(count) \(coverage)")
+      report("  \(setup.name.padded(to: 38)) \(count) \(coverage)")
       guard let counterexample = result.counterexample else { continue }
       let style = TextStyle(width: width, usesColor: false)
       for line in [""] + checker.diagram(of: counterexample, width: width) + [""]
@@ -80,12 +80,12 @@ extension ClusterGrader {
         + style.wrapped(
           "This is the shortest counterexample: \(counterexample.steps) steps.", indent: 0)
       {
-        emit(line)
+        report(line)
       }
       return false
     }
-    emit("")
-    emit("Explored \(total) states and found no safety violations.")
+    report("")
+    report("Explored \(total) states and found no safety violations.")
     return true
   }
 }

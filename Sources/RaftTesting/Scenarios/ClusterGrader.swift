@@ -3,7 +3,7 @@ package import Grading
 internal import Raft
 
 /// A grader that also runs the chapter's servers in simulated clusters.
-package protocol ClusterGrader: ChapterGrader, SendableMetatype {
+package protocol ClusterGrader: SimulationProvider, SendableMetatype {
   associatedtype Server: RaftServer
   associatedtype Scenario: ClusterScenario
 }
@@ -92,19 +92,19 @@ extension ClusterGrader {
 
   /// Runs the scenario named in `options`, and returns its output for display.
   package static func simulate(_ options: RunOptions) throws -> RunOutput? {
-    let servers = options.number("servers", default: 3)
-    guard let scenario = Scenario(rawValue: options["faults"] ?? "none"),
+    let servers = options.number(.servers, default: 3)
+    guard let scenario = Scenario(rawValue: options[.faults] ?? "none"),
       scenario.sizes.contains(servers)
     else { return nil }
     let run = ScenarioRun(
       scenario, members: Array(repeating: Server.self, count: servers),
-      seed: options.number("seed", default: 1),
-      keeping: options["keep"].flatMap(FaultSelection.init),
-      dropping: options["lose"].flatMap(DroppedMessages.init),
-      manualFaults: options["by-hand"].flatMap { ManualFaults($0, servers: servers) })
+      seed: options.number(.seed, default: 1),
+      keeping: options[.keep].flatMap(FaultSelection.init),
+      dropping: options[.lose].flatMap(DroppedMessages.init),
+      manualFaults: options[.byHand].flatMap { ManualFaults($0, servers: servers) })
     let result = try run.execute(tracing: true)
     return .cluster(
-      run.narration(of: result, asDiagram: options["as"] == "diagram", width: options.width),
+      run.narration(of: result, asDiagram: options[.format] == "diagram", width: options.width),
       run.trace(of: result), result.outcome.clientHistory)
   }
 }

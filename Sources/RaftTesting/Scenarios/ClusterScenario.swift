@@ -5,8 +5,6 @@ package import Grading
 /// The raw values are the names that `simulate N --faults` accepts, so any failure can be replayed.
 package protocol ClusterScenario: RawRepresentable, CaseIterable, Hashable, Sendable
 where RawValue == String {
-  static var chapter: Int { get }
-
   static var properties: ClusterProperties { get }
 
   /// The cluster sizes that the scenario supports.
@@ -30,6 +28,8 @@ where RawValue == String {
 }
 
 extension ClusterScenario {
+  package static var chapter: Int { properties.step.chapter }
+
   package var sizes: ClosedRange<Int> { 1...5 }
 
   package func configure(_ options: inout ClusterOptions, servers count: Int, seed: UInt64) {}
@@ -39,6 +39,7 @@ extension ClusterScenario {
 
 /// The chapter's rule for each property that a cluster must have. Properties may share a rule.
 package struct ClusterProperties: Sendable {
+  let step: StepID
   /// A leader is elected promptly.
   let election: Rule
   /// The leader accepts commands, and every server applies them promptly.
@@ -53,13 +54,18 @@ package struct ClusterProperties: Sendable {
   /// Servers follow the contract with their host.
   let hostContract: Rule
 
+  /// Creates the properties of a cluster step. Each liveness rule defaults to the one before it.
   package init(
-    election: Rule, agreement: Rule, recovery: Rule, linearizability: Rule, safety: Rule,
-    quorum: Rule? = nil, hostContract: Rule
+    step: StepID, election: Rule, agreement: Rule? = nil, recovery: Rule? = nil,
+    linearizability: Rule? = nil, safety: Rule, quorum: Rule? = nil
   ) {
-    (self.election, self.agreement, self.recovery) = (election, agreement, recovery)
-    (self.linearizability, self.safety, self.hostContract) = (linearizability, safety, hostContract)
-    self.quorum = quorum
+    (self.step, self.election, self.safety, self.quorum) = (step, election, safety, quorum)
+    self.agreement = agreement ?? election
+    self.recovery = recovery ?? self.agreement
+    self.linearizability = linearizability ?? safety
+    hostContract = Rule(
+      "\(step).manners", "A server sends requests only to its peers, and doesn't flood them.",
+      section: "chapter \(step.chapter), The cluster")
   }
 
   /// Returns a violation of the rule that covers the invariant.

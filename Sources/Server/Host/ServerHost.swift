@@ -91,7 +91,7 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
         network: network,
         electionTimer: electionTimer, heartbeatTimer: heartbeatTimer, saved: storage.saved,
         folder: storage.folder, founders: environment.settings.founders, clock: environment.clock))
-    host.value = self
+    host.withLock { $0 = self }
     if let commits = commands?.commits(server) {
       // Clients get their responses from `submit`, so nothing needs the commit stream. Once its
       // consumer is canceled, it buffers nothing, even when a restart reapplies the whole log.
@@ -128,7 +128,7 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
     electionTimer.stop()
     heartbeatTimer.stop()
     // Break the retain cycle from the server through its network and host.
-    selfReference.value = nil
+    selfReference.withLock { $0 = nil }
   }
 
   func deliver(

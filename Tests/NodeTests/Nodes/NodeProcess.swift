@@ -22,7 +22,7 @@ final class NodeProcess: Sendable {
   private let child = Locked<RunningChild?>(nil)
   private let lines = Locked<[String]>([])
   private let hasEnded = Locked(false)
-  private let running: Task<Platform.ExitStatus, any Error>
+  private let running: Task<ProcessExit, any Error>
 
   /// - Parameter fileSize: The file size limit, in the blocks that `ulimit -f` uses.
   init(_ arguments: [String], fileSize: Int? = nil) {
@@ -65,7 +65,7 @@ final class NodeProcess: Sendable {
   }
 
   /// Sends SIGTERM and waits for the process to exit.
-  func terminate() async throws -> Platform.ExitStatus {
+  func terminate() async throws -> ProcessExit {
     let process = child.withLock { $0 }?.pid ?? 0
     _ = try await ChildProcess(
       executable: URL(fileURLWithPath: "/bin/kill"), arguments: ["-TERM", "\(process)"]
@@ -73,7 +73,7 @@ final class NodeProcess: Sendable {
     return try await running.value
   }
 
-  var exitStatus: Platform.ExitStatus {
+  var exitStatus: ProcessExit {
     get async throws { try await running.value }
   }
 }

@@ -15,7 +15,7 @@ import Testing
   private static func run(
     _ program: String, _ arguments: [String],
     onLine: @escaping @Sendable (String) -> Void = { _ in }
-  ) async throws -> (Platform.ExitStatus, [String]) {
+  ) async throws -> (ProcessExit, [String]) {
     let lines = Locked<[String]>([])
     let child = ChildProcess(
       executable: find(program) ?? URL(fileURLWithPath: "/nowhere/\(program)"), arguments: arguments

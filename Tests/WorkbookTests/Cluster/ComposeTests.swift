@@ -40,7 +40,7 @@ import Testing
     let folder = try TestWorkbook()
     defer { folder.remove() }
     var volumes: [Int: String] = [:]
-    for chapter in Curriculum.withClusters {
+    for chapter in Curriculum.chapters(with: .cluster) {
       #expect(await folder.run("compose 1 --chapter \(chapter.number)") == 0)
       let file = try folder.read(".workbook/compose/compose.yaml")
       let used = try #require(file.firstMatch(of: /volumes: \["([\w-]+):\/data"\]/)).1
@@ -48,7 +48,7 @@ import Testing
       volumes[chapter.number] = String(used)
     }
     #expect(volumes[4] == "data1")
-    #expect(Set(volumes.values).count == Curriculum.withClusters.count)
+    #expect(Set(volumes.values).count == Curriculum.chapters(with: .cluster).count)
   }
 
   @Test func `each service's arguments are valid server settings`() async throws {

@@ -52,7 +52,7 @@ extension TasksChecks {
       for start in [2, 0] {
         try runScenario(seeds: 3) { state, env in
           let numbers = TimedValues<Int>(env)
-          let hasFinished = Locked(false)
+          let hasFinished = SharedVariable(false)
           let stream = await state.countdown(from: start, every: .seconds(1))
           let consumer = Task {
             await consume(stream, in: env, numbers).value
@@ -212,7 +212,7 @@ extension TasksChecks {
 /// A wrapper around the virtual clock that counts calls to `sleep`.
 private struct CountingClock: Clock {
   let clock: VirtualClock
-  let sleepCount = Locked(0)
+  let sleepCount = SharedVariable(0)
 
   var now: VirtualClock.Instant { clock.now }
   var minimumResolution: Duration { clock.minimumResolution }

@@ -17,9 +17,9 @@ struct SimulatedOperation: Sendable {
   var cleanup = Duration.zero
   var onCancel = CancellationBehavior.throwsCancellationError
   /// When the operation noticed its cancellation, or nil if it never did.
-  let cancellationTime = Locked<Duration?>(nil)
+  let cancellationTime = SharedVariable<Duration?>(nil)
   /// Whether the operation has returned or thrown.
-  let hasFinished = Locked(false)
+  let hasFinished = SharedVariable(false)
 
   var cancellationSummary: String {
     cancellationTime.value.map { "cancelled at \(ResultFormatter.describe($0))" } ?? "not cancelled"

@@ -189,7 +189,7 @@ private struct SimulatedJob: Job {
   let pieces: Int
   /// The part that fails, and whether it fails in the first or second run.
   var failing: (piece: Int?, run: Int)?
-  let log = Locked<[Work]>([])
+  let log = SharedVariable<[Work]>([])
 
   /// Every part that has run, in order of start time.
   var work: [Work] { log.value }

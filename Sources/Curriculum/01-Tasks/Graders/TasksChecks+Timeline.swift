@@ -7,7 +7,7 @@ internal import Simulator
 extension TasksChecks {
   /// Returns the timeline for the part named in `options`, or all the part names if there's none.
   static func simulate(_ options: RunOptions) throws -> RunOutput? {
-    .lines(try options["part"].map { try lines(part: $0, width: options.width) } ?? parts)
+    .lines(try options[.part].map { try lines(part: $0, width: options.width) } ?? parts)
   }
 
   /// The available timelines, in step order.

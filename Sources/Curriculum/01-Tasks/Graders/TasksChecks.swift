@@ -7,12 +7,12 @@ extension TasksChapter {
 }
 
 /// The grader for chapter 1.
-enum TasksChecks<State: TasksChapter>: ChapterGrader {
+enum TasksChecks<State: TasksChapter>: SimulationProvider {
   /// Returns the checks for a step, in the order they run.
   ///
   /// The order matters: the result shows the first violated rule, which should point to the bug
   /// itself rather than one of its symptoms.
-  static func checks(for step: String, extraRuns: Int = 0) -> [Check] {
+  static func checks(for step: StepID, extraRuns: Int = 0) -> [Check] {
     switch step {
     case "1.1": sequentialReadChecks
     case "1.2": concurrentReadChecks

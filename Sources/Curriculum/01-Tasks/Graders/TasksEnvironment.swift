@@ -7,12 +7,12 @@ internal import Simulator
 final class TasksEnvironment: Sendable {
   let simulation: Simulation
   private let durations: [String: Duration]
-  private let missing: Locked<Set<String>>
+  private let missing: SharedVariable<Set<String>>
   private let cleanupTime: Duration
   private let throwsCustomError: Bool
-  private let log = Locked<[FileRead]>([])
+  private let log = SharedVariable<[FileRead]>([])
   /// How long the current `Threads.run` body has blocked so far, or nil if none is running.
-  private let blockedTime = Locked<Duration?>(nil)
+  private let blockedTime = SharedVariable<Duration?>(nil)
 
   /// - Parameters:
   ///   - durations: How long each file takes to read. The default is one second.
@@ -26,7 +26,7 @@ final class TasksEnvironment: Sendable {
   ) {
     self.simulation = simulation
     self.durations = durations
-    self.missing = Locked(missing)
+    self.missing = SharedVariable(missing)
     self.cleanupTime = cleanupTime
     self.throwsCustomError = throwsCustomError
   }
@@ -199,7 +199,7 @@ struct CallOutcome<Value: Sendable>: Sendable {
 /// A record of values and the virtual times when they arrived.
 final class TimedValues<Value: Sendable>: Sendable {
   private let env: TasksEnvironment
-  private let log = Locked<[(value: Value, time: Duration)]>([])
+  private let log = SharedVariable<[(value: Value, time: Duration)]>([])
 
   init(_ env: TasksEnvironment) { self.env = env }
 

@@ -124,9 +124,9 @@ extension TasksChecks {
 private struct ChunkRecorder: Sendable {
   let env: TasksEnvironment
   /// The simulation job that computed each chunk, or nil if it ran on a dedicated thread.
-  let jobs = Locked<[Int?]>([])
+  let jobs = SharedVariable<[Int?]>([])
   /// Callbacks keyed by the number of computed chunks that triggers them.
-  let onChunk = Locked<[Int: @Sendable () -> Void]>([:])
+  let onChunk = SharedVariable<[Int: @Sendable () -> Void]>([:])
 
   /// Returns chunks with the values 1, 2, 3, …, each of which blocks its thread for 10 ms.
   func chunks(_ count: Int) -> [any Chunk] {

@@ -13,8 +13,8 @@ struct SimulatedSample: Sample {
   let value: Int
   var duration: Duration = .zero
   var fails = false
-  let evaluationCount = Locked(0)
-  let wasUnderLock = Locked(false)
+  let evaluationCount = SharedVariable(0)
+  let wasUnderLock = SharedVariable(false)
 
   func evaluate() async throws -> Int {
     evaluationCount.value += 1
@@ -66,7 +66,7 @@ extension CounterChecks {
       for fails in [false, true] {
         try check.runOnce { simulation in
           let ledger = Ledger(simulation, balances: [1: 10])
-          let errors = Locked<[String]>([])
+          let errors = SharedVariable<[String]>([])
           await addSamples(1, to: ledger, fails: fails, errors: errors)
           let context = fails ? "The evaluation failed" : "The evaluation succeeded"
           try ledger.expectNoLocksHeld(check, "\(context), but add never released the lock.")
@@ -102,7 +102,7 @@ extension CounterChecks {
     Check("2.8.outside", "The lock is held only for work that needs exclusive access.") { check in
       try check.runOnce { simulation in
         let ledger = Ledger(simulation, balances: [1: 0], accessTime: .milliseconds(5))
-        let samples = Locked<[SimulatedSample]>([])
+        let samples = SharedVariable<[SimulatedSample]>([])
         let earlyTotal = await withDiscardingTaskGroup { group in
           group.addTask {
             samples.value = await addSamples(
@@ -129,7 +129,7 @@ extension CounterChecks {
       check in
       try check.runOnce { simulation in
         let ledger = Ledger(simulation, balances: [1: 10])
-        let errors = Locked<[String]>([])
+        let errors = SharedVariable<[String]>([])
         let state = makeState()
         await simulation.runScheduled([
           ledger.hold(1, by: 2),
@@ -153,7 +153,7 @@ extension CounterChecks {
       for second in [1, 3] {
         try check.runOnce { simulation in
           let ledger = Ledger(simulation, balances: [1: 10], accessTime: .seconds(2))
-          let errors = Locked<[String]>([])
+          let errors = SharedVariable<[String]>([])
           await simulation.cancel(atSecond: second, onCancel: { ledger.record(1, "is cancelled") })
           {
             await addSamples(1, to: ledger, errors: errors)
@@ -174,7 +174,7 @@ extension CounterChecks {
   private static func addSamples(
     _ tasks: Int, on state: State = makeState(), to ledger: Ledger, slow: [Int: Duration] = [:],
     taking duration: Duration = .zero, fails: Bool = false,
-    errors: Locked<[String]> = Locked([])
+    errors: SharedVariable<[String]> = SharedVariable([])
   ) async -> [SimulatedSample] {
     let samples = (1...tasks).map {
       SimulatedSample(

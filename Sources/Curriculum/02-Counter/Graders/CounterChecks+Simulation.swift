@@ -8,7 +8,7 @@ extension CounterChecks {
   /// Shows several tasks calling `increment(pausing:)` concurrently, as graded in step 2.2.
   static func explore(_ options: RunOptions) throws -> RunOutput? {
     let (seed, tasks) = (
-      options.number("seed", default: UInt64(1)), options.number("tasks", default: 2)
+      options.number(.seed, default: UInt64(1)), options.number(.tasks, default: 2)
     )
     let title =
       "\(tasks) tasks call your increment(pausing:) concurrently, scheduled by seed \(seed):"
@@ -29,7 +29,7 @@ extension CounterChecks {
   /// Shows servers exchanging counts over an unreliable network, as graded in step 2.7.
   static func simulate(_ options: RunOptions) throws -> RunOutput? {
     let (seed, servers) = (
-      options.number("seed", default: UInt64(1)), options.number("servers", default: 3)
+      options.number(.seed, default: UInt64(1)), options.number(.servers, default: 3)
     )
     let title =
       "\(servers) servers each run \(CounterCluster<State>.rounds) exchanges over a network that "

@@ -20,14 +20,14 @@ final class CounterCluster<State: CounterChapter>: Sendable {
   private static var replyTimeout: Duration { .milliseconds(250) }
 
   private let simulation: Simulation
-  private let servers = Locked<[ServerID: State]>([:])
-  private let hasFaults = Locked(true)
+  private let servers = SharedVariable<[ServerID: State]>([:])
+  private let hasFaults = SharedVariable(true)
   /// Each server's counters when it was last inspected.
-  private let known = Locked<[ServerID: [ServerID: Int]]>([:])
-  private let lastSent = Locked<[ServerID: Int]>([:])
+  private let known = SharedVariable<[ServerID: [ServerID: Int]]>([:])
+  private let lastSent = SharedVariable<[ServerID: Int]>([:])
   /// Each server's counters at the end of the run, in order of server ID.
-  let counters = Locked<[[ServerID: Int]]>([])
-  let firstViolation = Locked<Violation?>(nil)
+  let counters = SharedVariable<[[ServerID: Int]]>([])
+  let firstViolation = SharedVariable<Violation?>(nil)
 
   /// Runs `count` servers for several rounds with network faults, and then one round without.
   init(servers count: Int, in simulation: Simulation) async {

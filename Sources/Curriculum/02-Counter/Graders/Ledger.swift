@@ -13,20 +13,20 @@ final class Ledger: Sendable {
 
   let simulation: Simulation
   private let accessTime: Duration
-  private let storedBalances: Locked<[Int: Int]>
+  private let storedBalances: SharedVariable<[Int: Int]>
   /// The task holding each locked account, keyed by account.
-  let holders = Locked<[Int: Int]>([:])
+  let holders = SharedVariable<[Int: Int]>([:])
   /// The waiting tasks, oldest first.
-  private let waiters = Locked<[Waiter]>([])
+  private let waiters = SharedVariable<[Waiter]>([])
   /// The first time a task used an account without holding its lock.
-  private let firstMisuse = Locked<(summary: String, task: Int, holder: Int?)?>(nil)
-  private let cycle = Locked<[Fact]>([])
+  private let firstMisuse = SharedVariable<(summary: String, task: Int, holder: Int?)?>(nil)
+  private let cycle = SharedVariable<[Fact]>([])
 
   /// Creates a ledger in which each read and each write takes `accessTime`.
   init(_ simulation: Simulation, balances: [Int: Int], accessTime: Duration = .zero) {
     self.simulation = simulation
     self.accessTime = accessTime
-    storedBalances = Locked(balances)
+    storedBalances = SharedVariable(balances)
   }
 
   var balances: [Int: Int] { storedBalances.value }

@@ -22,13 +22,13 @@ final class LockMonitor<State: CounterChapter>: Sendable {
   let state: State
   let simulation: Simulation
   /// The tasks that have acquired the lock, in order.
-  let order = Locked<[Int]>([])
-  let overlap = Locked<Overlap?>(nil)
+  let order = SharedVariable<[Int]>([])
+  let overlap = SharedVariable<Overlap?>(nil)
   /// The failed calls to `acquire()`, keyed by task.
-  let failures = Locked<[Int: FailedAcquire]>([:])
-  private let holder = Locked<Int?>(nil)
+  let failures = SharedVariable<[Int: FailedAcquire]>([:])
+  private let holder = SharedVariable<Int?>(nil)
   /// The task that just called `acquire()`, if nothing else has happened since.
-  private let lastRequester = Locked<Int?>(nil)
+  private let lastRequester = SharedVariable<Int?>(nil)
 
   init(_ state: State, in simulation: Simulation) {
     self.state = state

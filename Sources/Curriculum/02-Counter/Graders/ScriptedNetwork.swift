@@ -20,7 +20,7 @@ final class ScriptedNetwork: Network {
 
   private let simulation: Simulation
   private let scripts: [ServerID: PeerScript]
-  private let log = Locked<[SentRequest]>([])
+  private let log = SharedVariable<[SentRequest]>([])
 
   init(_ simulation: Simulation, _ scripts: [ServerID: PeerScript]) {
     self.simulation = simulation

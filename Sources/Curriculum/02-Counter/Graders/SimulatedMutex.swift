@@ -9,14 +9,14 @@ internal import Simulator
 /// a check can run another simulated thread's entire call.
 final class SimulatedMutex: Guarded {
   /// Whether a thread tried to lock the mutex while already holding it.
-  let wasReentered = Locked(false)
-  let lockCount = Locked(0)
+  let wasReentered = SharedVariable(false)
+  let lockCount = SharedVariable(0)
   /// Called each time thread 1 unlocks the mutex.
-  let onUnlock = Locked<@Sendable () -> Void>({})
-  private let number = Locked(0)
-  private let thread = Locked(1)
-  private let isHeld = Locked(false)
-  private let trace = Locked<[TaskEvent]>([])
+  let onUnlock = SharedVariable<@Sendable () -> Void>({})
+  private let number = SharedVariable(0)
+  private let thread = SharedVariable(1)
+  private let isHeld = SharedVariable(false)
+  private let trace = SharedVariable<[TaskEvent]>([])
 
   func withLock<Result: Sendable>(_ body: (inout Int) -> Result) -> Result {
     let before = number.value

@@ -10,7 +10,7 @@ struct SimulatedWait: Pause, Permission {
   let task: Int
   var duration = Duration.zero
   var answer = true
-  let callCount = Locked(0)
+  let callCount = SharedVariable(0)
 
   func record(_ text: String) { simulation.record("task \(task)", text) }
 

@@ -47,7 +47,7 @@ extension CounterChecks {
           let other = makeState(id: 2, peers: [1], tickets: mutex)
           // Thread 2 runs once the mutex has been locked more than `gap` times, and again after
           // each later unlock, up to `times` times.
-          let second = Locked<[Int]>([])
+          let second = SharedVariable<[Int]>([])
           mutex.onUnlock.value = {
             guard mutex.lockCount.value > gap, second.value.count < times else { return }
             second.value.append(mutex.run(asThread: 2) { other.nextTicket() })

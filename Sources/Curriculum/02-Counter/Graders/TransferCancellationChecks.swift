@@ -24,7 +24,7 @@ extension CounterChecks {
       for second in [1, 3, 5, 7] {
         try check.runOnce { simulation in
           let ledger = Ledger(simulation, balances: [1: 10, 2: 0], accessTime: .seconds(2))
-          let results = Locked<[TransferResult]>([])
+          let results = SharedVariable<[TransferResult]>([])
           await simulation.cancel(atSecond: second, onCancel: { ledger.record(1, "is cancelled") })
           {
             results.value = await runTransfers([TransferRequest(4, from: 1, to: 2)], in: ledger)

@@ -39,7 +39,4 @@ extension Rule {
     "3.8.safe",
     "No fault can produce two leaders in one term or break any other safety invariant.",
     section: "Figure 3, §5.2")
-  static let manners = Rule(
-    "3.8.manners", "A server sends messages only to its peers, and doesn't flood them.",
-    section: "chapter 3, The cluster")
 }

@@ -4,10 +4,8 @@ internal import Raft
 internal import RaftTesting
 
 extension ElectionScenario: ClusterScenario {
-  static let chapter = 3
   static let properties = ClusterProperties(
-    election: .elects, agreement: .elects, recovery: .returns, linearizability: .safe,
-    safety: .safe, quorum: .waits, hostContract: .manners)
+    step: "3.8", election: .elects, recovery: .returns, safety: .safe, quorum: .waits)
 
   func configure(_ options: inout ClusterOptions, servers count: Int, seed: UInt64) {
     if self == .splitVotes {

@@ -14,7 +14,7 @@ enum ElectionsChecks<State: ElectionsChapter>: ClusterGrader {
   /// Returns a step's checks, in the order they run.
   ///
   /// - Parameter runs: The number of additional random clusters for step 3.8.
-  static func checks(for step: String, extraRuns runs: Int = 0) -> [Check] {
+  static func checks(for step: StepID, extraRuns runs: Int = 0) -> [Check] {
     switch step {
     case "3.1": Rules.checks(forStep: 1, calling: "observe(term)") + [restoresPersistedState]
     case "3.2": Rules.checks(forStep: 2, calling: "receive(request)")

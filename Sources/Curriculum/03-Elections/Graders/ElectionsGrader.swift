@@ -8,17 +8,17 @@ extension ElectionsChapter {
   package static var grader: any ChapterGrader.Type { ElectionsChecks<Self>.self }
 }
 
-extension ElectionsChecks {
+extension ElectionsChecks: BenchmarkProvider, ModelCheckProvider {
   /// Simulates the requested number of clusters, checking every invariant.
   ///
   /// - Throws: A violation if a run fails, because ending early would skew the measurement.
   static func benchmark(_ options: RunOptions) throws -> RunOutput? {
     var clusterOptions = ClusterOptions()
-    clusterOptions.isTraced = options["trace"] == "all"
-    for seed in 1...max(options.number("runs", default: 1 as UInt64), 1) {
+    clusterOptions.isTraced = options[.trace] == "all"
+    for seed in 1...max(options.number(.runs, default: 1 as UInt64), 1) {
       let run = ClusterRun(
-        Array(repeating: State.self, count: options.number("servers", default: 5)), seed: seed,
-        duration: .seconds(options.number("seconds", default: 10)), options: clusterOptions,
+        Array(repeating: State.self, count: options.number(.servers, default: 5)), seed: seed,
+        duration: .seconds(options.number(.seconds, default: 10)), options: clusterOptions,
         limits: SimulationLimits(maxSteps: .max))
       if let violation = try run.outcome().violations.first {
         throw Rule.safe.violation(
@@ -30,7 +30,7 @@ extension ElectionsChecks {
 
   static func modelCheck(
     _ options: RunOptions, clock: @escaping @Sendable () -> Int64, report: (String) -> Void
-  ) throws -> Bool? {
-    try search(SearchSetup.elections, rules: .elections, options, clock: clock, tell: report)
+  ) throws -> Bool {
+    try search(SearchSetup.elections, handlers: .elections, options, clock: clock, report: report)
   }
 }

@@ -18,6 +18,7 @@ extension Chapter {
       Step("3.7", "Sending heartbeats", ["heartbeatIntervalElapsed"]),
       Step("3.8", "The cluster", []),
     ],
+    features: [.cluster, .ownServer],
     simulation: .init(
       .clusters(ElectionScenario.allCases.map { .init($0.rawValue, servers: $0.sizes) }),
       "your chapter 3 cluster, showing each election, vote, and leader"),

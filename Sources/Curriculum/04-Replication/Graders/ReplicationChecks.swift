@@ -14,15 +14,15 @@ enum ReplicationChecks<State: ReplicationChapter>: ClusterGrader {
   /// Returns a step's checks, in the order they run.
   ///
   /// - Parameter extraRuns: The number of additional random clusters for step 4.10.
-  static func checks(for step: String, extraRuns: Int = 0) -> [Check] {
-    let all = allChecks(on: step, runs: extraRuns)
+  static func checks(for step: StepID, extraRuns: Int = 0) -> [Check] {
+    let all = allChecks(for: step, extraRuns: extraRuns)
     // Checks that depend on later steps go last, because calling an unimplemented handler ends the
     // process.
     return all.filter { $0.preparation == nil } + all.filter { $0.preparation != nil }
   }
 
   /// Returns a step's handler checks, followed by its checks of the `async` methods.
-  private static func allChecks(on step: String, runs: Int) -> [Check] {
+  private static func allChecks(for step: StepID, extraRuns runs: Int) -> [Check] {
     switch step {
     case "4.1": Rules.checks(forStep: 1, calling: "receive(request)") + [longLogs]
     case "4.2": Rules.checks(forStep: 2, calling: "propose(command)")

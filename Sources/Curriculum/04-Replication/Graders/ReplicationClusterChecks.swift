@@ -60,7 +60,4 @@ extension Rule {
     "4.10.safe",
     "No fault can lose a committed entry or make servers disagree about one.",
     section: "Figure 3, §5.4.3")
-  static let manners = Rule(
-    "4.10.manners", "A server sends messages only to its peers, and doesn't flood them.",
-    section: "chapter 4, The cluster")
 }

@@ -9,25 +9,26 @@ extension ReplicationChapter {
   package static var grader: any ChapterGrader.Type { ReplicationChecks<Self>.self }
 }
 
-extension ReplicationChecks {
+extension ReplicationChecks: BenchmarkProvider, ModelCheckProvider {
   /// Runs the workload that `options` selects, and returns its trace or its peak memory in bytes.
   static func benchmark(_ options: RunOptions) throws -> RunOutput? {
-    let servers = options.number("servers", default: 5)
-    if let commands = options["commands"].flatMap(Int.init) {
+    let servers = options.number(.servers, default: 5)
+    if let commands = options[.commands].flatMap(Int.init) {
       try replicate(commands, servers: servers)
-    } else if let events = options["events"].flatMap(Int.init) {
+    } else if let events = options[.events].flatMap(Int.init) {
       return .trace(try trace(events: events))
     } else {
       try churn(
-        options.number("runs", default: 1), servers: servers,
-        seconds: options.number("seconds", default: 10))
+        options.number(.runs, default: 1), servers: servers,
+        seconds: options.number(.seconds, default: 10))
     }
     return .lines(["\(ProcessGuard.peakMemory)"])
   }
 
   static func modelCheck(
     _ options: RunOptions, clock: @escaping @Sendable () -> Int64, report: (String) -> Void
-  ) throws -> Bool? {
-    try search(SearchSetup.replication, rules: .replication, options, clock: clock, tell: report)
+  ) throws -> Bool {
+    try search(
+      SearchSetup.replication, handlers: .replication, options, clock: clock, report: report)
   }
 }

@@ -1,13 +1,13 @@
 internal import Contracts
 internal import Curriculum
+internal import Grading
 internal import Raft
 internal import RaftTesting
 
 extension ReplicationScenario: ClusterScenario {
-  static let chapter = 4
   static let properties = ClusterProperties(
-    election: .elects, agreement: .agrees, recovery: .catchesUp, linearizability: .linearizable,
-    safety: .safe, hostContract: .manners)
+    step: "4.10", election: .elects, agreement: .agrees, recovery: .catchesUp,
+    linearizability: .linearizable, safety: .safe)
 
   func configure(_ options: inout ClusterOptions, servers count: Int, seed: UInt64) {
     switch self {

@@ -25,6 +25,7 @@ extension Chapter {
         field: "conflict"),
     ],
     inheriting: [InheritedFile(file: "Elections.swift", chapter: 3)],
+    features: [.cluster, .ownServer, .keyValueStore],
     simulation: .init(
       .clusters(ReplicationScenario.allCases.map { .init($0.rawValue, servers: $0.sizes) }),
       "your chapter 4 cluster, showing its clients and every server's log"),

@@ -13,7 +13,7 @@ enum DisksChecks<State: DisksChapter>: ClusterGrader {
   typealias Scenario = DisksScenario
 
   /// Returns a step's checks, adding `runs` extra cluster runs to step 5.10.
-  static func checks(for step: String, extraRuns runs: Int) -> [Check] {
+  static func checks(for step: StepID, extraRuns runs: Int) -> [Check] {
     switch step {
     case "5.1": encodingChecks
     case "5.2": decodingChecks

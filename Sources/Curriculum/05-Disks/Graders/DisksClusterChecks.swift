@@ -31,16 +31,11 @@ extension Rule {
     "5.10.safe",
     "A server never forgets a term, a vote, or an entry that it has told another server about.",
     section: "Figure 2")
-  static let traffic = Rule(
-    "5.10.manners", "A server sends requests only to its peers, and doesn't flood them.",
-    section: "chapter 5, The cluster")
 }
 
 extension DisksScenario: ClusterScenario {
-  static let chapter = 5
   static let properties = ClusterProperties(
-    election: .agreement, agreement: .agreement, recovery: .agreement, linearizability: .durability,
-    safety: .safety, hostContract: .traffic)
+    step: "5.10", election: .agreement, linearizability: .durability, safety: .safety)
 
   func configure(_ options: inout ClusterOptions, servers count: Int, seed: UInt64) {
     options.rewritesFiles = seed.isMultiple(of: 2)

@@ -20,6 +20,7 @@ extension Chapter {
       InheritedFile(file: "Elections.swift", chapter: 3),
       InheritedFile(file: "Replication.swift", chapter: 4),
     ],
+    features: [.cluster, .ownServer, .keyValueStore, .ownDisk],
     simulation: .init(
       .clusters(DisksScenario.allCases.map { .init($0.rawValue, servers: $0.sizes) }),
       "your chapter 5 servers and the contents of their disks"),

@@ -8,17 +8,19 @@ extension ConsistencyChapter {
   package static var grader: any ChapterGrader.Type { ConsistencyChecks<Self>.self }
 }
 
-extension ConsistencyChecks: ChapterGrader {
+extension ConsistencyChecks: SimulationProvider, ExplorationProvider, BenchmarkProvider,
+  HistoryChecker
+{
   /// Runs the learner's checker on a random history. Even seeds produce some stale responses.
   static func simulate(_ options: RunOptions) throws -> RunOutput? {
-    let seed = options.number("seed", default: UInt64(1))
+    let seed = options.number(.seed, default: UInt64(1))
     let generator = HistoryGenerator(
       clientCount: 3, keyCount: 2, operationCount: 10, unansweredPercent: 5,
       stalePercent: seed % 2 == 0 ? 50 : 0)
     let history = generator.history(seed: seed)
     return .history(
       ["A history of \(generator.clientCount) clients using one store (seed \(seed)):", ""]
-        + (try checkLinearizability(history, width: options.width) ?? [])
+        + (try checkLinearizability(history, width: options.width))
         + ["", "Try another history: swift run workbook simulate 6 --seed \(seed &+ 1)"],
       history.normalized)
   }
@@ -26,7 +28,7 @@ extension ConsistencyChecks: ChapterGrader {
   /// Reports the mean time in milliseconds to check a history of ten clients and five keys.
   static func benchmark(_ options: RunOptions) throws -> RunOutput? {
     let generator = HistoryGenerator(
-      clientCount: 10, keyCount: 5, operationCount: options.number("operations", default: 1_000),
+      clientCount: 10, keyCount: 5, operationCount: options.number(.operations, default: 1_000),
       unansweredPercent: 0)
     let histories = (1...10).map { generator.history(seed: $0).normalized }
     let start = MonotonicClock.nanoseconds
@@ -37,7 +39,7 @@ extension ConsistencyChecks: ChapterGrader {
   }
 
   /// Returns a timeline of the relevant end of the history, followed by the checker's verdict.
-  static func checkLinearizability(_ clients: ClientHistory, width: Int) throws -> [String]? {
+  static func checkLinearizability(_ clients: ClientHistory, width: Int) throws -> [String] {
     let history = clients.normalized
     let checker = State(steps: maxSteps)
     let maxCount = 24
@@ -71,8 +73,8 @@ extension ConsistencyChecks: ChapterGrader {
 
   /// Shows a history that a model allows but the next stronger model doesn't.
   static func explore(_ options: RunOptions) throws -> RunOutput? {
-    let seed = options.number("seed", default: 1)
-    guard let name = options["model"],
+    let seed = options.number(.seed, default: 1)
+    guard let name = options[.model],
       let model = ConsistencyModel.allCases.first(where: { "\($0)" == name })
     else { return nil }
     let examples = model.examples

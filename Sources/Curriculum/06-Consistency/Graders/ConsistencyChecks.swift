@@ -11,7 +11,7 @@ enum ConsistencyChecks<State: ConsistencyChapter> {
   typealias History = [ClientOperation]
 
   /// Returns a step's checks in the order they run.
-  static func checks(for step: String, extraRuns: Int = 0) -> [Check] {
+  static func checks(for step: StepID, extraRuns: Int = 0) -> [Check] {
     switch step {
     case "6.1": realTimeOrderChecks
     case "6.2": validOrderChecks

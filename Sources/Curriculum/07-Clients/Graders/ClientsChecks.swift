@@ -8,12 +8,12 @@ extension ClientsChapter {
 }
 
 /// The checks for chapter 7.
-enum ClientsChecks<State: ClientsChapter>: ClusterGrader {
+enum ClientsChecks<State: ClientsChapter>: ClusterGrader, ExplorationProvider {
   typealias Server = VariantNode<SessionVariant<State>>
   typealias Scenario = ClientsScenario
 
   /// Returns a step's checks, adding `runs` extra cluster runs to step 7.6.
-  static func checks(for step: String, extraRuns runs: Int) -> [Check] {
+  static func checks(for step: StepID, extraRuns runs: Int) -> [Check] {
     switch step {
     case "7.1": deduplicationChecks
     case "7.2": responseDiscardChecks

@@ -42,16 +42,11 @@ extension Rule {
     section: "§8")
   static let safety = Rule(
     "7.6.safe", "A committed entry is never lost, and is the same on every server.", section: "§8")
-  static let traffic = Rule(
-    "7.6.manners", "A server sends requests only to its peers, and doesn't flood them.",
-    section: "§8")
 }
 
 extension ClientsScenario: ClusterScenario {
-  static let chapter = 7
   static let properties = ClusterProperties(
-    election: .availability, agreement: .availability, recovery: .availability,
-    linearizability: .linearizability, safety: .safety, hostContract: .traffic)
+    step: "7.6", election: .availability, linearizability: .linearizability, safety: .safety)
 
   func configure(_ options: inout ClusterOptions, servers count: Int, seed: UInt64) {
     // This server replicates commands only with heartbeats, so send them often.

@@ -68,7 +68,7 @@ extension ClientsChecks {
       "The client follows a hint to a server it has already tried, which may have won since."
     ) { check in
       try check.runOnce { simulation in
-        let first = Locked<ServerID?>(nil)
+        let first = SharedVariable<ServerID?>(nil)
         let harness = ClientHarness<State>(simulation, servers: 5) { received, _ in
           defer { first.value = first.value ?? received.server }
           return received.server == first.value ? .applied(.done) : .refused(leader: first.value)
@@ -91,7 +91,7 @@ extension ClientsChecks {
       check in
       try forEachServer(inClustersOf: 2...5) { count, leader in
         try check.runOnce { simulation in
-          let hasNewLeader = Locked(false)
+          let hasNewLeader = SharedVariable(false)
           let first = peers(of: leader, in: count)[0]
           let harness = ClientHarness<State>(simulation, servers: count) { received, _ in
             guard hasNewLeader.value else {
@@ -229,7 +229,7 @@ extension ClientsChecks {
       for outcome: Contracts.Outcome? in [nil, .refused(leader: nil)] {
         try check.runOnce { simulation in
           let harness = ClientHarness<State>(simulation, attempts: 50) { _, _ in outcome }
-          let hasReturned = Locked(false)
+          let hasReturned = SharedVariable(false)
           let task = simulation.spawn {
             _ = await harness.client.ask(request)
             hasReturned.value = true

@@ -11,6 +11,7 @@ extension Chapter {
       Step("7.5", "Sequence numbers", ["call"]),
       Step("7.6", "The cluster", []),
     ],
+    features: [.cluster, .keyValueStore, .sessions],
     simulation: .init(
       .clusters(ClientsScenario.allCases.map { .init($0.rawValue, servers: $0.sizes) }),
       "your chapter 7 clients, and servers that apply each command at most once"),

@@ -14,7 +14,7 @@ enum ReadsChecks<State: ReadsChapter>: ClusterGrader {
   typealias Scenario = ReadsScenario
 
   /// Returns a step's checks, adding `runs` extra cluster runs to step 8.7.
-  static func checks(for step: String, extraRuns runs: Int) -> [Check] {
+  static func checks(for step: StepID, extraRuns runs: Int) -> [Check] {
     switch step {
     case "8.1": noOpChecks
     case "8.2": readIndexChecks

@@ -46,19 +46,14 @@ extension Rule {
   static let safety = Rule(
     "8.7.safe", "A committed entry is never lost, and is the same on every server.",
     section: citation)
-  static let traffic = Rule(
-    "8.7.manners", "A server sends requests only to its peers, and doesn't flood them.",
-    section: citation)
   static let leases = Rule(
     "8.9.clients", "With leases, clients still get prompt responses, and no read is stale.",
     section: citation)
 }
 
 extension ReadsScenario: ClusterScenario {
-  static let chapter = 8
   static let properties = ClusterProperties(
-    election: .clients, agreement: .clients, recovery: .clients, linearizability: .clients,
-    safety: .safety, hostContract: .traffic)
+    step: "8.7", election: .clients, linearizability: .clients, safety: .safety)
 
   func configure(_ options: inout ClusterOptions, servers count: Int, seed: UInt64) {
     if hasRandomFaults, !seed.isMultiple(of: 3) { options.conditions = .unreliable }

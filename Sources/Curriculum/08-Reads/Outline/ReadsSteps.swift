@@ -21,6 +21,7 @@ extension Chapter {
       InheritedFile(file: "Elections.swift", chapter: 3),
       InheritedFile(file: "Replication.swift", chapter: 4),
     ],
+    features: [.cluster, .ownServer, .keyValueStore, .readIndex],
     simulation: .init(
       .clusters(ReadsScenario.allCases.map { .init($0.rawValue, servers: $0.sizes) }),
       "your chapter 8 servers, with clients that read from them"),

@@ -12,7 +12,7 @@ enum SnapshotsChecks<State: SnapshotsChapter>: ClusterGrader {
   typealias Server = State
   typealias Scenario = SnapshotsScenario
 
-  static func checks(for step: String, extraRuns runs: Int) -> [Check] {
+  static func checks(for step: StepID, extraRuns runs: Int) -> [Check] {
     switch step {
     case "9.1": serialization
     case "9.2": takingSnapshots

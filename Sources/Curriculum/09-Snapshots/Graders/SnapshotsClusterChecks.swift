@@ -30,16 +30,11 @@ extension Rule {
     section: "§8, §7")
   static let safe = Rule(
     "9.10.safe", "Compaction never loses a committed entry.", section: "Figure 3, §7")
-  static let traffic = Rule(
-    "9.10.manners", "A server sends messages only to its peers, and doesn't flood them.",
-    section: "chapter 9, The cluster")
 }
 
 extension SnapshotsScenario: ClusterScenario {
-  static let chapter = 9
   static let properties = ClusterProperties(
-    election: .agrees, agreement: .agrees, recovery: .catchesUp, linearizability: .durable,
-    safety: .safe, hostContract: .traffic)
+    step: "9.10", election: .agrees, recovery: .catchesUp, linearizability: .durable, safety: .safe)
 
   func configure(_ options: inout ClusterOptions, servers count: Int, seed: UInt64) {
     // The hosts request far more snapshots than a server would take on its own.

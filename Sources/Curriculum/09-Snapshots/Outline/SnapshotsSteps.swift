@@ -25,6 +25,7 @@ extension Chapter {
       InheritedFile(file: "Sessions.swift", chapter: 7, isAddedAfterRelease: true),
       InheritedFile(file: "Disks.swift", chapter: 5),
     ],
+    features: [.cluster, .ownServer, .keyValueStore, .ownDisk, .sessions, .snapshots],
     simulation: .init(
       .clusters(SnapshotsScenario.allCases.map { .init($0.rawValue, servers: $0.sizes) }),
       "your chapter 9 servers, with log compaction"),

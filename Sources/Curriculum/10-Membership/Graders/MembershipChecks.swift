@@ -12,7 +12,7 @@ enum MembershipChecks<State: MembershipChapter>: ClusterGrader {
   typealias Server = State
   typealias Scenario = MembershipScenario
 
-  static func checks(for step: String, extraRuns runs: Int) -> [Check] {
+  static func checks(for step: StepID, extraRuns runs: Int) -> [Check] {
     switch step {
     case "10.1": currentConfiguration
     case "10.2": quorums

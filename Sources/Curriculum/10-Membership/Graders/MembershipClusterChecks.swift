@@ -40,19 +40,14 @@ extension Rule {
     "During membership changes, each term has at most one leader, and every response to a client "
       + "stays valid.",
     section: "Figure 3")
-  static let traffic = Rule(
-    "10.9.manners", "A server sends messages only to other servers, and doesn't flood them.",
-    section: "chapter 10, The cluster")
   static let jointConsensus = Rule(
     "10.10.cluster", "Every server can be replaced in one change while clients write.",
     section: "§6")
 }
 
 extension MembershipScenario: ClusterScenario {
-  static let chapter = 10
   static let properties = ClusterProperties(
-    election: .elects, agreement: .agrees, recovery: .agrees, linearizability: .safe, safety: .safe,
-    hostContract: .traffic)
+    step: "10.9", election: .elects, agreement: .agrees, safety: .safe)
 
   /// Returns the size of the initial configuration. The remaining servers can join later.
   private func initialServerCount(of count: Int) -> Int {

@@ -41,6 +41,7 @@ extension Chapter {
         isAddedAfterRelease: true),
       InheritedFile(file: "Snapshots.swift", chapter: 9),
     ],
+    features: [.cluster, .ownServer, .keyValueStore, .ownDisk, .sessions, .snapshots, .membership],
     simulation: .init(
       .clusters(MembershipScenario.allCases.map { .init($0.rawValue, servers: $0.sizes) }),
       "your chapter 10 servers, with membership changes"),
