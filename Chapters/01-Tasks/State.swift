@@ -1,17 +1,17 @@
 import Contracts
 
-/// Chapter 1: tasks. Time, files, the slow disk and the threads are handed in.
+/// Chapter 1: tasks. The clock, files, disk, and threads are injected.
 public actor State: TasksChapter {
   let clock: any Clock<Duration>
   let files: any Files
   let disk: any Disk
   let threads: any Threads
 
-  // 1.6: the value, once it has been set, and the tasks that wait for it.
+  // 1.6: the value once it's set, and the tasks waiting for it.
   var fulfilled: Int?
   var waiters: [CheckedContinuation<Int, Never>] = []
 
-  // 1.9: how long the timer runs and what it does then, and the task that waits for that.
+  // 1.9: the timer's period and action, and the task that waits to run the action.
   var period: Duration = .zero
   var action: @Sendable () -> Void = {}
   var timer: Task<Void, Never>?
@@ -25,93 +25,93 @@ public actor State: TasksChapter {
     self.threads = threads
   }
 
-  // MARK: - Waiting for files
+  // MARK: - Reading files
 
-  /// Reads the files one after another, in the order asked.
+  /// Reads the files one at a time, in order, and returns their contents.
   public func readInTurn(_ names: [String]) async throws -> [String] {
     todo("1.1 Sequential awaits")
   }
 
-  /// Reads three files at once: it takes as long as the slowest of them.
+  /// Reads three files concurrently, so the call takes only as long as the slowest read.
   public func readAtOnce(
     _ first: String, _ second: String, _ third: String
   ) async throws -> [String] {
     todo("1.2 Concurrent reads")
   }
 
-  /// Reads any number of files at once. The first failure cancels the rest and is thrown.
+  /// Reads any number of files concurrently. The first error cancels the rest and propagates.
   public func readAll(_ names: [String]) async throws -> [String] {
     todo("1.3 Task groups")
   }
 
-  // MARK: - Sharing the pool
+  // MARK: - Sharing the thread pool
 
-  /// Reads a file from a disk whose driver blocks, without stopping other tasks.
+  /// Reads a file through the disk's blocking API without holding up other tasks.
   public func load(_ name: String) async throws -> String {
     todo("1.4 Wrapping blocking calls")
   }
 
-  /// Adds up what the chunks compute. Gives way to others, and stops when it is cancelled.
+  /// Returns the sum of the chunks, yielding to other tasks and stopping if it's cancelled.
   public func sum(_ chunks: [any Chunk]) async throws -> Int {
     todo("1.5 Yielding")
   }
 
-  // MARK: - Handing values over
+  // MARK: - Passing values between tasks
 
-  /// Sets the value and wakes all tasks that wait for it. Only the first call counts.
+  /// Sets the value and resumes every waiting task. Returns false if the value was already set.
   public func fulfill(with value: Int) -> Bool {
     todo("1.6 Continuations")
   }
 
-  /// The value, as soon as it has been set.
+  /// Returns the value, suspending until it's set.
   public func value() async -> Int {
     todo("1.6 Continuations")
   }
 
-  /// Counts `start`, `start - 1`, … 0, the first at once and then one each `interval`.
+  /// Counts down from `start` to 0. The first number is immediate, then one comes per `interval`.
   public func countdown(from start: Int, every interval: Duration) -> AsyncStream<Int> {
     todo("1.7 Async streams")
   }
 
-  // MARK: - Time
+  // MARK: - Deadlines and timers
 
-  /// What `operation` returns, or `DeadlineExceeded` once `limit` has passed.
+  /// Returns the result of `operation`, or throws `DeadlineExceeded` if `limit` passes first.
   ///
-  /// The task that loses is cancelled, and has ended before this returns.
+  /// The task that loses the race is cancelled, and finishes before this method returns.
   public func withDeadline<Value: Sendable>(
     _ limit: Duration, _ operation: @escaping @Sendable () async throws -> Value
   ) async throws -> Value {
     todo("1.8 Deadlines")
   }
 
-  /// Starts the timer: `action` runs once, `period` from now, unless it is stopped or reset.
+  /// Starts the timer. Unless it's stopped or reset, `action` runs once after `period`.
   public func startTimer(_ period: Duration, _ action: @escaping @Sendable () -> Void) {
     todo("1.9 A restartable timer")
   }
 
-  /// Lets the timer run for its whole period once more, from now, whatever it did before.
+  /// Restarts the timer for a full period from now, even if it had stopped or fired.
   public func resetTimer() {
     todo("1.9 A restartable timer")
   }
 
-  /// Stops the timer: once this has returned, `action` does not run.
+  /// Stops the timer. The action never runs after this method returns.
   public func stopTimer() {
     todo("1.9 A restartable timer")
   }
 
-  // MARK: - How much faster?
+  // MARK: - Speedup
 
-  /// Amdahl's law: how many times faster a job gets if `fraction` of it can be shared out.
+  /// Returns the speedup that Amdahl's law predicts if `fraction` of a job can run in parallel.
   public func speedup(parallel fraction: Double, workers: Int) -> Double {
     todo("1.10 Amdahl's law")
   }
 
-  /// How many times faster `job` is done by `workers` at once than by one alone, as measured.
+  /// Measures how many times faster `job` runs with `workers` workers than with one.
   public func measuredSpeedup(of job: any Job, workers: Int) async throws -> Double {
     todo("1.10 Amdahl's law")
   }
 
-  /// How long `job` takes when at most `workers` of its pieces are done at a time.
+  /// Returns how long `job` takes with at most `workers` pieces running at a time.
   func time(_ job: any Job, workers: Int) async throws -> Duration {
     todo("1.10 Amdahl's law")
   }

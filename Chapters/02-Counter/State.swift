@@ -1,22 +1,22 @@
 import Contracts
 import Raft
 
-/// Chapter 2: one counter and many tasks.
+/// Chapter 2: a counter shared by many tasks.
 public actor State: CounterChapter {
   let id: ServerID
   let peers: [ServerID]
   let network: any Network
   let tickets: any Guarded
 
-  /// The counter of steps 2.2 and 2.3.
+  /// The counter for steps 2.2 and 2.3.
   public var value = 0
 
-  // 2.4: whether the lock is held, and the tasks that wait for it, in the order of arrival.
+  // 2.4: whether the lock is held, and the tasks waiting for it, oldest first.
   var isHeld = false
   var queue: [(ticket: Int, continuation: CheckedContinuation<Void, any Error>)] = []
   var nextInQueue = 0
 
-  /// 2.7: the highest count known of each server, this one included.
+  /// 2.7: the highest known count for each server, including this one.
   public var counters: [ServerID: Int]
 
   public init(id: ServerID, peers: [ServerID], network: any Network, tickets: any Guarded) {
@@ -27,59 +27,59 @@ public actor State: CounterChapter {
     counters = [id: 0]
   }
 
-  // MARK: - Losing an update
+  // MARK: - Lost updates
 
-  /// The least and the greatest value that a counter can end with when `tasks` tasks each read
-  /// it, wait, and write what they read plus one.
+  /// Returns the range of possible final values when `tasks` tasks each read the counter, wait, and
+  /// then write the value they read plus one.
   public func finalValues(tasks: Int) -> ClosedRange<Int> {
     todo("2.1 Predicting a race")
   }
 
-  /// An order of two tasks' steps in which one of their two increments is lost.
+  /// Returns an interleaving of two tasks that loses one of their increments.
   public func losingSchedule() -> [CounterEvent] {
     todo("2.1 Predicting a race")
   }
 
-  /// Adds one, waits out one `pause` as well, and returns the value that it made itself. No task
-  /// waits for another task's pause.
+  /// Increments the counter, awaits `pause` once (in either order), and returns the value that this
+  /// call produced. One task's pause must not delay another task.
   public func increment(pausing pause: any Pause) async -> Int {
     todo("2.2 Atomic updates")
   }
 
-  /// Adds one if `permission` is given and the counter is below `limit`; says whether it did.
-  /// No task waits for another task's answer.
+  /// Increments the counter if `permission` is granted and the counter is below `limit`, and
+  /// returns whether it did. One task's wait for permission must not delay another task.
   public func increment(upTo limit: Int, asking permission: any Permission) async -> Bool {
     todo("2.3 Reentrancy")
   }
 
   // MARK: - Locks
 
-  /// Takes the lock; waits for it, in the order of arrival, while another task has it.
+  /// Acquires the lock. If it's held, tasks wait in first-in, first-out order.
   ///
-  /// Throws `CancellationError`, without the lock, if the task is cancelled while it waits.
+  /// Throws `CancellationError`, without holding the lock, if the task is cancelled while waiting.
   public func acquire() async throws {
     todo("2.4 An async lock")
   }
 
-  /// Gives the lock to the task that has waited longest, if one waits.
+  /// Releases the lock, handing it to the task that has waited longest, if there is one.
   public func release() {
     todo("2.4 An async lock")
   }
 
-  /// Stops waiting for the lock, if it has not been handed over already.
+  /// Ends a cancelled task's wait, unless the lock has already been handed to that task.
   func leaveQueue(_ ticket: Int) {
     todo("2.4 An async lock")
   }
 
-  /// The next of the numbers 1, 2, 3, …: to each caller another one, on whatever thread it is.
+  /// Returns the next number in the sequence 1, 2, 3, …, which is unique across all threads.
   ///
-  /// The number handed out last stands in `tickets`, which other servers may share.
+  /// `tickets` holds the last number issued and may be shared with other servers.
   public nonisolated func nextTicket() -> Int {
     todo("2.5 A thread-safe counter")
   }
 
-  /// Moves `amount` from one account to the other, if the first has as much; says whether it had.
-  /// From an account to itself nothing moves.
+  /// Moves `amount` from `source` to `target` if `source` has enough, and returns whether it had
+  /// enough. A transfer from an account to itself leaves the balance unchanged.
   public nonisolated func transfer(
     _ amount: Int, from source: any Account, to target: any Account
   ) async throws -> Bool {
@@ -88,32 +88,32 @@ public actor State: CounterChapter {
 
   // MARK: - A counter per peer
 
-  /// One more than the highest count known: the new count of this server.
+  /// Sets this server's count to one more than the highest known count, and returns it.
   public func tick() -> Int {
     todo("2.7 A counter per peer")
   }
 
-  /// Remembers a peer's count, unless a higher one is known, and replies with this server's own,
-  /// which does not change.
+  /// Records a peer's count unless a higher one is already known, and replies with this server's
+  /// own count, which doesn't change.
   public func receive(_ request: Count) -> Count.Reply {
     todo("2.7 A counter per peer")
   }
 
-  /// Remembers the count that `peer` replied with, unless a higher one is known.
+  /// Records the count in a peer's reply unless a higher one is already known.
   public func receive(_ reply: Count.Reply, from peer: ServerID) {
     todo("2.7 A counter per peer")
   }
 
-  /// Ticks, tells every peer at once, and takes in each reply as it comes, until all have come or
-  /// are lost.
+  /// Ticks, sends the new count to all peers concurrently, and handles each reply as it arrives.
+  /// Returns once every request has succeeded or failed.
   public func exchange() async {
     todo("2.7 A counter per peer")
   }
 
-  // MARK: - Amdahl again
+  // MARK: - Lock contention
 
-  /// Evaluates a sample and adds the result to `total`, holding its lock as briefly as possible.
-  /// What `evaluate` throws is thrown on.
+  /// Evaluates a sample and adds the result to `total`, holding the lock as briefly as possible.
+  /// Errors from `evaluate` propagate to the caller.
   public nonisolated func add(_ sample: any Sample, to total: any Account) async throws {
     todo("2.8 Lock contention")
   }

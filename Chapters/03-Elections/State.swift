@@ -1,10 +1,10 @@
 import Contracts
 import Raft
 
-/// Chapter 3: one server that takes part in electing a leader (Raft, §5.1 and §5.2).
+/// Chapter 3: a server that takes part in leader election (Raft, §5.1 and §5.2).
 ///
-/// A *rule* has no `async`: nothing can happen between its first line and its last, so rules
-/// decide. A *conversation* is `async`: it sends, waits, and carries each reply to a rule.
+/// The handlers make every decision. They're synchronous, so nothing can interrupt them. The
+/// `async` methods only send RPCs and pass each reply to a handler.
 public actor State: ElectionsChapter {
   let id: ServerID
   let peers: [ServerID]
@@ -12,18 +12,18 @@ public actor State: ElectionsChapter {
   let electionTimer: any RestartableTimer
   let heartbeatTimer: any RestartableTimer
 
-  // Persistent state: the host saves it before anything leaves this server (Figure 2).
+  // Persistent state: the host writes it to disk before sending any message (Figure 2).
 
-  /// The latest term this server has seen. It only rises.
+  /// The highest term this server has seen. It never decreases.
   var currentTerm: Term
-  /// The candidate that got this server's vote in `currentTerm`, or nil.
+  /// The candidate this server voted for in `currentTerm`, or `nil` if it hasn't voted.
   var votedFor: ServerID?
 
-  // Volatile state: gone after a crash.
+  // Volatile state: lost in a crash.
 
-  /// What this server is in `currentTerm`.
+  /// This server's role in `currentTerm`.
   var role = Role.follower
-  /// As a candidate: the servers that voted for this one in `currentTerm`, itself included.
+  /// The servers that have voted for this candidate in `currentTerm`, including itself.
   var votes: Set<ServerID> = []
 
   public init(_ setup: ServerSetup) {
@@ -37,78 +37,78 @@ public actor State: ElectionsChapter {
     votedFor = saved.votedFor
   }
 
-  /// What the host saves, and what others may see of this server.
+  /// This server's state, for the host to persist and the grader to inspect.
   public var report: ServerReport {
     ServerReport(
       persistent: PersistentState(currentTerm: currentTerm, votedFor: votedFor),
       role: role, votes: votes)
   }
 
-  // MARK: - Rules
+  // MARK: - Handlers
 
-  /// Follows a later term the moment it is seen (§5.1).
+  /// Adopts `term` and steps down if it's higher than `currentTerm` (§5.1).
   public func observe(_ term: Term) {
     todo("3.1 Adopting a higher term")
   }
 
-  /// Answers a candidate that `isUpToDate`: one vote a term, first come, first served (§5.2).
+  /// Grants at most one vote per term, to the first candidate whose log `isUpToDate` (§5.2).
   public func receive(_ request: RequestVote) -> RequestVote.Reply {
     todo("3.2 Granting votes")
   }
 
-  /// Follows the leader of this term, and waits one more election timeout for its next message.
+  /// Follows the sender and restarts the election timer, unless the request is stale (§5.2).
   public func receive(_ request: AppendEntries) -> AppendEntries.Reply {
     todo("3.3 Receiving heartbeats")
   }
 
-  /// Opens the next term as a candidate, whose first vote is its own (§5.2).
+  /// Starts an election in the next term, and returns the request to send to each peer (§5.2).
   public func becomeCandidate() -> RequestVote {
     todo("3.4 Starting an election")
   }
 
-  /// Leads from now on: no election timeout any more, and a first heartbeat at once (§5.2).
+  /// Becomes the leader, stops the election timer, and triggers the first heartbeat (§5.2).
   func becomeLeader() {
     todo("3.4 Starting an election")
   }
 
-  /// Counts the reply of `peer` to `request`, which may be of an election long over (§5.2).
+  /// Counts `peer`'s reply to `request`, which may belong to an election that's over (§5.2).
   public func receive(_ reply: RequestVote.Reply, from peer: ServerID, to request: RequestVote) {
     todo("3.5 Counting votes")
   }
 
-  /// Learns from the reply of `peer` to a heartbeat whether this leader's term is over (§5.1).
+  /// Handles `peer`'s reply to a heartbeat, stepping down if it has a higher term (§5.1).
   public func receive(
     _ reply: AppendEntries.Reply, from peer: ServerID, to request: AppendEntries
   ) {
     todo("3.5 Counting votes")
   }
 
-  // MARK: - Conversations
+  // MARK: - Outgoing RPCs
 
-  /// Stands for election, and asks every peer for its vote at once, unless this server leads.
+  /// Starts an election and asks all peers for votes concurrently. A leader does nothing.
   public func electionTimeoutElapsed() async {
     todo("3.6 Requesting votes")
   }
 
-  /// Tells every peer at once that this server leads, if it does, and again an interval later.
+  /// If this server is the leader, schedules the next round and sends every peer a heartbeat.
   public func heartbeatIntervalElapsed() async {
     todo("3.7 Sending heartbeats")
   }
 
-  // MARK: - Given: chapter 4 adds the log here
+  // MARK: - Provided helpers (chapter 4 adds the log here)
 
-  /// Whether the candidate's log is good enough for a leader's. All logs are still empty.
+  /// Whether the candidate's log is up to date. In this chapter, every log is empty.
   func isUpToDate(_ request: RequestVote) -> Bool { true }
 
-  /// What a follower answers its leader: yes, since there are no entries to take yet.
+  /// Returns a follower's reply to its leader. With no entries to check, it always succeeds.
   func takeEntries(of request: AppendEntries) -> AppendEntries.Reply {
     AppendEntries.Reply(term: currentTerm, success: true)
   }
 
-  /// What a candidate asks its peers.
+  /// Returns the request that a candidate sends to its peers.
   func requestForVotes() -> RequestVote { RequestVote(term: currentTerm, candidateID: id) }
 
-  /// What a leader tells `peer`: a heartbeat, since there are no entries to send yet.
+  /// Returns the leader's request for `peer`. With no entries to send, it's just a heartbeat.
   func entries(for peer: ServerID) -> AppendEntries {
     AppendEntries(term: currentTerm, leaderID: id)
   }

@@ -1,23 +1,23 @@
 import Contracts
 import Raft
 
-/// Chapter 4: one server that keeps the same log as its peers (Raft, §5.3 and §5.4).
+/// Chapter 4: a server that replicates a log (Raft, §5.3 and §5.4).
 ///
-/// What chapter 3 had to say is in Elections.swift, solved; `carry 4` puts your own there.
+/// Elections.swift holds the solution to chapter 3. Run `carry 4` to replace it with your own.
 public actor State: ReplicationChapter {
   let id: ServerID
   let peers: [ServerID]
   let network: any Network
   let electionTimer, heartbeatTimer: any RestartableTimer
 
-  // Persistent state: the host saves it before anything leaves this server (Figure 2).
-  /// A new term has no leader yet.
+  // Persistent state: the host writes it to disk before sending any message (Figure 2).
+  /// The highest term this server has seen. Changing it clears `leader`.
   var currentTerm: Term { didSet { if currentTerm != oldValue { leader = nil } } }
   var votedFor: ServerID?
   var log: Log
 
-  // Volatile state: gone after a crash.
-  /// Winning the lead calls `leadershipWon` (4.3), and losing it `leadershipLost` (4.9).
+  // Volatile state: lost in a crash.
+  /// Becoming the leader calls `leadershipWon` (4.3). Stepping down calls `leadershipLost` (4.9).
   var role = Role.follower {
     didSet {
       if role == .leader, oldValue != .leader { leadershipWon() }
@@ -25,17 +25,17 @@ public actor State: ReplicationChapter {
     }
   }
   var votes: Set<ServerID> = []
-  /// The leader of `currentTerm`, once it has been heard of.
+  /// The leader of `currentTerm`, or `nil` until this server hears from it.
   var leader: ServerID?
-  /// The last entry known to be committed, and the last one applied.
+  /// The indexes of the last entry known to be committed and the last entry applied.
   var commitIndex: LogIndex = 0, lastApplied: LogIndex = 0
-  /// As a leader: the next entry to send to each peer, and the last one it is known to hold.
+  /// For each peer, the next entry the leader will send and the last one known to be replicated.
   var nextIndex: [ServerID: LogIndex] = [:], matchIndex: [ServerID: LogIndex] = [:]
 
-  /// The committed entries, as a stream; `committed` is the end to put them in.
+  /// The stream of committed entries. Add to it with `committed.yield`.
   public nonisolated let commits: AsyncStream<Commit>
   let committed: AsyncStream<Commit>.Continuation
-  /// The state machine, and the clients that wait for its answer, by the index of their entry.
+  /// The state machine, and the clients awaiting a result, keyed by their entry's index.
   public var store = KeyValueStore()
   var waiting: [LogIndex: CheckedContinuation<Outcome, Never>] = [:]
 
@@ -54,75 +54,75 @@ public actor State: ReplicationChapter {
       lastApplied: lastApplied, nextIndex: nextIndex, matchIndex: matchIndex)
   }
 
-  // MARK: - Elections, with a log
+  // MARK: - The election restriction
 
-  /// Whether the candidate's log is at least as up to date as this server's own (§5.4.1).
+  /// Whether the candidate's log is at least as up to date as this server's (§5.4.1).
   public func isUpToDate(_ request: RequestVote) -> Bool {
     todo("4.1 The election restriction")
   }
 
-  /// What a candidate asks its peers: it says where its log ends.
+  /// Returns a candidate's request, which includes the index and term of its last entry.
   func requestForVotes() -> RequestVote {
     todo("4.1 The election restriction")
   }
 
-  // MARK: - The leader
+  // MARK: - Log replication
 
-  /// Takes a client's command into the log, if this server leads (§5.3).
+  /// Appends a client's command to the log if this server is the leader (§5.3).
   public func propose(_ command: Command) -> Proposal {
     todo("4.2 Accepting commands")
   }
 
-  /// Of the peers nothing is known: the next entry for each is the one after the log's last.
+  /// Resets `nextIndex` and `matchIndex`, because a new leader knows nothing about its peers' logs.
   func leadershipWon() {
     todo("4.3 Sending entries")
   }
 
-  /// The message for `peer`: what it is missing, and what must stand before that (§5.3).
+  /// Returns a request with the entries `peer` is missing and the position just before them (§5.3).
   public func entries(for peer: ServerID) -> AppendEntries {
     todo("4.3 Sending entries")
   }
 
-  /// Makes this log agree with the leader's, as far as the message reaches (§5.3).
+  /// Runs the consistency check and, if it passes, merges the leader's entries into the log (§5.3).
   func takeEntries(of request: AppendEntries) -> AppendEntries.Reply {
     todo("4.4 The consistency check")
   }
 
-  /// Learns from the reply of `peer` to `request` what that peer holds, or does not (§5.3).
+  /// Updates `nextIndex` and `matchIndex` from `peer`'s reply to `request` (§5.3).
   public func receive(
     _ reply: AppendEntries.Reply, from peer: ServerID, to request: AppendEntries
   ) {
     todo("4.5 Handling replies")
   }
 
-  /// Commits what a majority holds, if it ends with an entry of this term (§5.3, §5.4.2).
+  /// Commits up to the last entry stored on a quorum, if it's from the current term (§5.3, §5.4.2).
   public func advanceCommitIndex() {
     todo("4.6 The commit rule")
   }
 
-  /// Hands on what is committed and not yet applied, in order (Figure 2, all servers).
+  /// Applies newly committed entries in order and yields them to `commits` (Figure 2, All Servers).
   func applyCommitted() {
     todo("4.7 Applying entries")
   }
 
-  /// Hands a client's command to the cluster, and waits for what becomes of it (§8).
+  /// Proposes a client's command and waits for its outcome (§8).
   public func submit(_ command: Command) async -> Outcome {
     todo("4.9 Responding to clients")
   }
 
-  /// Tells every waiting client that its command may yet be applied, or never.
+  /// Responds `.unknown` to every waiting client, because its command may or may not be committed.
   func leadershipLost() {
     todo("4.9 Responding to clients")
   }
 
-  // MARK: - Extra: fewer round trips
+  // MARK: - Optional: fast log backtracking
 
-  /// The hint for a leader whose entry before the new ones is not at `index` here (end of §5.3).
+  /// Returns the hint for a leader whose consistency check failed at `index` (end of §5.3).
   func conflict(at index: LogIndex) -> AppendEntries.Conflict {
     todo("4.11 Fast log backtracking")
   }
 
-  /// Where to go on with a follower that has no entry like the leader's at `index`.
+  /// Returns the new `nextIndex` for a follower that failed the consistency check at `index`.
   func backingUp(from index: LogIndex, to conflict: AppendEntries.Conflict?) -> LogIndex {
     todo("4.11 Fast log backtracking")
   }

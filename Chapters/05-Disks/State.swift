@@ -1,28 +1,28 @@
 import Contracts
 import Raft
 
-/// Chapter 5: one server that saves by itself, and forgets nothing that it has promised.
+/// Chapter 5: a server that persists its own state in a write-ahead log and recovers after a crash.
 ///
-/// What chapters 3 and 4 had to say is in Elections.swift and Replication.swift, solved; `carry 5`
-/// puts your own there.
+/// Elections.swift and Replication.swift contain the solutions to chapters 3 and 4. Run `carry 5`
+/// to replace them with your own.
 public actor State: DisksChapter {
   let id: ServerID
   let peers: [ServerID]
   let electionTimer, heartbeatTimer: any RestartableTimer
-  /// The way to the peers, and in front of it the door that you write: `network` leads through it.
+  /// The underlying transport. Requests sent on `network` pass through your `Door` to reach it.
   let wire: any Network
   nonisolated var network: Door { Door(server: self) }
 
-  /// The server's folder, its file there, and the name of a new one that is not whole yet.
+  /// The data directory, the name of the write-ahead log, and the temporary file for `rewrite`.
   let folder: any DataFolder
   let file = "log", draft = "log.new"
-  /// What the disk has, as far as this server knows.
+  /// The latest state known to be durable.
   var saved = PersistentState()
-  /// The save that began last.
+  /// The most recently started save.
   var saving: Task<Void, any Error>?
 
-  // Persistent state: what `save` is for (Figure 2).
-  /// A new term has no leader yet.
+  // Persistent state, which `save` writes to disk (Figure 2).
+  /// The latest term this server has seen. Changing it clears `leader`.
   var currentTerm: Term = 0 { didSet { if currentTerm != oldValue { leader = nil } } }
   var votedFor: ServerID?
   var log = Log()
@@ -30,7 +30,7 @@ public actor State: DisksChapter {
     PersistentState(currentTerm: currentTerm, votedFor: votedFor, log: log)
   }
 
-  // Volatile state, as in chapter 4: gone after a crash.
+  // Volatile state, as in chapter 4. A crash erases it.
   var role = Role.follower {
     didSet {
       if role == .leader, oldValue != .leader { leadershipWon() }
@@ -59,64 +59,64 @@ public actor State: DisksChapter {
       matchIndex: matchIndex)
   }
 
-  // MARK: - A file of records
+  // MARK: - The write-ahead log
 
-  /// A change as it stands in the file, so that `records` can read it.
+  /// Encodes a change as a record that `records(in:)` can read back and verify.
   public func record(of change: Change) -> [UInt8] {
     todo("5.1 Encoding a record")
   }
 
-  /// The changes whose records stand in a file, and how long the file is without a torn end.
+  /// Decodes a file's records, returning the changes and the length without any torn write.
   public func records(in bytes: [UInt8]) throws -> (changes: [Change], length: Int) {
     todo("5.2 Torn writes")
   }
 
-  /// What leads from one state to the next: nothing where nothing has changed.
+  /// Returns the changes that turn `earlier` into `later`, or none if the states are equal.
   public func changes(from earlier: PersistentState, to later: PersistentState) -> [Change] {
     todo("5.3 Computing changes")
   }
 
-  /// What the changes lead to, from a new server on.
+  /// Rebuilds the persistent state by applying `changes` in order, starting from an empty state.
   public func replay(_ changes: [Change]) throws -> PersistentState {
     todo("5.4 Replaying the log")
   }
 
-  // MARK: - Writing and reading
+  // MARK: - Persistence and recovery
 
-  /// Returns once the disk has everything that the server knows at the call.
+  /// Persists the current state, returning once everything known at the call is durable.
   public func save() async throws {
     todo("5.5 Persisting state")
   }
 
-  /// Goes on from what the files say. A server without files is a new one.
+  /// Recovers the persistent state from disk. A server with no log file starts out empty.
   public func open() async throws {
     todo("5.6 Crash recovery")
   }
 
-  /// Hands a request to its rule, and returns the reply once the disk covers it.
+  /// Passes a request to its handler, and returns the reply once the state behind it is durable.
   public func answer(_ request: AnyMessage) async throws -> AnyMessage? {
     todo("5.7 Persisting before sending")
   }
 
   // MARK: - The leader's own disk
 
-  /// Commits what a majority of disks holds, if it ends with an entry of this term (§5.3, §5.4.2).
+  /// Commits the last entry that's durable on a quorum, if it's from this term (§5.3, §5.4.2).
   public func advanceCommitIndex() {
     todo("5.8 The leader's own disk")
   }
 
-  /// Hands a client's command to the cluster, and waits for what becomes of it (§8).
+  /// Submits a client's command to the cluster and waits for the outcome (§8).
   public func submit(_ command: Command) async -> Outcome {
     todo("5.8 The leader's own disk")
   }
 
-  /// Writes the file anew, with the present state and nothing else.
+  /// Atomically replaces the log file with one that contains only the current state.
   public func rewrite() async throws {
     todo("5.9 Rewriting the log file")
   }
 }
 
-/// The way to the peers. A request goes through it as a reply goes through `answer`.
+/// A network wrapper that persists state before a request goes out, as `answer` does for replies.
 struct Door: Network {
   let server: State
 
@@ -125,7 +125,7 @@ struct Door: Network {
   }
 }
 
-/// The store of chapter 4, solved.
+/// The key-value store from chapter 4, already implemented.
 public struct KeyValueStore: StateMachine {
   var values: [String: String] = [:]
   public init() {}

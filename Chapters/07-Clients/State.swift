@@ -1,31 +1,31 @@
 import Contracts
 import Raft
 
-/// Chapter 7, on every server: a state machine around another one. It carries out each command of a
-/// client at most once.
+/// Chapter 7, server side: a state machine that wraps another one and deduplicates commands, so
+/// that each is applied at most once.
 public struct AtMostOnce<Store: StateMachine>: SessionMachine {
   var store = Store()
-  /// What it remembers of each client, by the client's number.
+  /// The session of each client, keyed by client ID.
   var sessions: [Int: Session] = [:]
-  /// How many clients it remembers at most.
+  /// The maximum number of sessions to keep.
   let most: Int
-  /// How many clients have registered, with those that are forgotten.
+  /// The number of clients that have ever registered, including evicted ones.
   var registered = 0
-  /// How many requests have come to it through the log.
+  /// The number of requests applied from the log so far.
   var requests = 0
 
   struct Session {
-    /// The answers that the client may ask for again, by the numbers of its commands.
+    /// Cached responses for commands that the client may retry, keyed by sequence number.
     var answers: [Int: KeyValue.Answer] = [:]
-    /// The client awaits no answer to any command below this number.
+    /// The lowest sequence number for which the client may still need a response.
     var firstAwaited = 1
-    /// What `requests` was when the client was last heard of.
+    /// The value of `requests` at this client's most recent request.
     var lastRequest = 0
   }
 
   public init(most: Int) { self.most = most }
 
-  /// Does what a client has asked for. Each request in the log comes here.
+  /// Applies a client request. Every request in the log goes through this method.
   public mutating func apply(_ request: ClientRequest) -> KeyValue.Answer {
     requests += 1
     switch request {
@@ -38,42 +38,42 @@ public struct AtMostOnce<Store: StateMachine>: SessionMachine {
     }
   }
 
-  /// Gives a new client a number, which no client before it has had.
+  /// Opens a session for a new client and returns an ID that has never been used before.
   public mutating func register() -> Int {
     todo("7.1 Deduplicating commands")
   }
 
-  /// Carries out a command, unless it has done so before, and answers it.
+  /// Applies a command and returns its response. A duplicate gets the cached response instead.
   public mutating func apply(_ command: NumberedCommand) -> KeyValue.Answer {
     todo("7.1 Deduplicating commands")
   }
 
-  /// Forgets the answers to a client's commands below a number: it awaits none of them.
+  /// Discards a client's cached responses for all sequence numbers below `number`.
   mutating func forgetAnswers(of client: Int, before number: Int) {
     todo("7.2 Discarding responses")
   }
 
-  /// Forgets the client whose last request is the longest ago.
+  /// Evicts the least recently used session.
   mutating func forgetClient() {
     todo("7.3 Evicting sessions")
   }
 }
 
-/// Chapter 7, on the other side: a client that asks until it has an answer.
+/// Chapter 7, client side: a client that finds the leader and retries until it gets a response.
 public actor State: ClientsChapter {
   public typealias Machine = AtMostOnce<KeyValue.Store>
 
   let servers: [ServerID]
   let network: any ClientNetwork
-  /// How often it asks before it gives up.
+  /// The maximum number of times to send a request before giving up.
   let attempts: Int
-  /// The server that has answered last.
+  /// The server that most recently returned a result.
   var leader: ServerID
-  /// The number that it got when it registered; nil as long as it has none.
+  /// This client's ID, or nil if it isn't registered.
   var client: Int?
-  /// The number of its last command.
+  /// The sequence number of the most recent command.
   var number = 0
-  /// The commands whose answers it awaits.
+  /// The sequence numbers of the commands in flight.
   var awaited: Set<Int> = []
 
   public init(servers: [ServerID], network: any ClientNetwork, attempts: Int) {
@@ -83,13 +83,12 @@ public actor State: ClientsChapter {
     leader = servers[0]
   }
 
-  /// Asks the servers until one of them has an answer. Nil where it is unknown what became of the
-  /// request.
+  /// Sends a request and retries until it gets a result. Returns nil if the outcome is unknown.
   public func ask(_ request: ClientRequest) async -> KeyValue.Answer? {
     todo("7.4 Retrying")
   }
 
-  /// Has an operation carried out at most once. Nil where it is unknown what became of it.
+  /// Executes an operation at most once. Returns nil if the outcome is unknown.
   public func call(_ operation: KeyValue.Operation) async -> KeyValue.Answer? {
     todo("7.5 Sequence numbers")
   }

@@ -1,10 +1,10 @@
 import Contracts
 import Raft
 
-/// Chapter 8: one server that reads without writing, and never answers with an old value (§8).
+/// Chapter 8: a server that serves linearizable reads without appending them to the log (§8).
 ///
-/// What chapters 3 and 4 had to say is in Elections.swift and Replication.swift, solved; `carry 8`
-/// puts your own there.
+/// Elections.swift and Replication.swift contain the solutions to chapters 3 and 4. Run `carry 8`
+/// to replace them with your own.
 public actor State: ReadsChapter {
   let id: ServerID
   let peers: [ServerID]
@@ -12,12 +12,12 @@ public actor State: ReadsChapter {
   let electionTimer, heartbeatTimer: any RestartableTimer
   let lease: Lease?
 
-  // Persistent state, as in chapter 4: the host saves it.
+  // Persistent state, as in chapter 4. The host persists it for you.
   var currentTerm: Term { didSet { if currentTerm != oldValue { leader = nil } } }
   var votedFor: ServerID?
   var log: Log
 
-  // Volatile state, as in chapter 4. Winning the lead also calls `beginTerm` (8.1).
+  // Volatile state, as in chapter 4. Becoming leader also calls `beginTerm` (8.1).
   var role = Role.follower {
     didSet {
       if role == .leader, oldValue != .leader {
@@ -39,17 +39,17 @@ public actor State: ReadsChapter {
   var waiting: [LogIndex: CheckedContinuation<Outcome, Never>] = [:]
 
   // New in this chapter.
-  /// Where the entry stands with which this leader's term began (8.1).
+  /// The index of the no-op entry that began this leader's term (8.1).
   var termStart: LogIndex = 0
-  /// The number of the last round of heartbeats, and the last that each server has answered (8.3).
+  /// The latest heartbeat round, and the latest round that each server has acknowledged (8.3).
   var round = 0, answered: [ServerID: Int] = [:]
-  /// The last round that a majority has answered (8.3).
+  /// The latest round that a quorum has acknowledged (8.3).
   var lastAnsweredRound = 0 { didSet { if lastAnsweredRound != oldValue { wake() } } }
-  /// What `lastAnsweredRound` was when the election timer elapsed (8.5).
+  /// The value of `lastAnsweredRound` when the election timer last fired (8.5).
   var answeredBefore = 0
-  /// When each round began, by the clock of `lease` (8.9).
+  /// The start time of each round, according to the lease's clock (8.9).
   var began: [Int: Duration] = [:]
-  /// The tasks that wait in `news`.
+  /// The tasks suspended in `news()`.
   var readers: [CheckedContinuation<Void, Never>] = []
 
   public init(_ setup: ServerSetup) {
@@ -67,7 +67,7 @@ public actor State: ReadsChapter {
       lastApplied: lastApplied, nextIndex: nextIndex, matchIndex: matchIndex)
   }
 
-  /// Returns when `role`, `leader`, `lastApplied` or `lastAnsweredRound` has changed. Look again.
+  /// Waits for `role`, `leader`, `lastApplied`, or `lastAnsweredRound` to change. Use it in a loop.
   func news() async { await withCheckedContinuation { readers.append($0) } }
 
   private func wake() {
@@ -76,48 +76,48 @@ public actor State: ReadsChapter {
     for reader in all { reader.resume() }
   }
 
-  // MARK: - What a read has to wait for
+  // MARK: - Reads on the leader
 
-  /// Begins this leader's term with an entry of its own (§8).
+  /// Appends a no-op entry at the start of this leader's term (§8).
   func beginTerm() {
     todo("8.1 The no-op entry")
   }
 
-  /// How far this leader must have applied its log before a read may look that begins now (§8).
+  /// Returns the index that must be applied before a read that starts now can be served (§8).
   public func readIndex() -> LogIndex {
     todo("8.2 The read index")
   }
 
-  /// Tells every peer at once that this server leads, if it does, and again an interval later.
+  /// Sends a round of heartbeats to all peers concurrently and schedules the next, if leading.
   public func heartbeatIntervalElapsed() async {
     todo("8.3 Confirming leadership")
   }
 
-  /// Notes that a server has answered the round with this number: a peer, or this one.
+  /// Records that `server`, which may be this server, has acknowledged the given round.
   func noteAnswer(of server: ServerID, in number: Int) {
     todo("8.3 Confirming leadership")
   }
 
-  /// Asks a majority whether this server still leads, and returns true if it did after the call.
+  /// Returns whether a quorum confirms that this server was still the leader after the call began.
   public func isStillLeader() async -> Bool {
     todo("8.3 Confirming leadership")
   }
 
-  /// Looks up a key without an entry in the log, as if the read had one (§8).
+  /// Performs a linearizable read of `key` without appending to the log (§8).
   public func read(_ key: String) async -> Outcome {
     todo("8.4 Serving reads")
   }
 
-  // MARK: - A leader's election timer
+  // MARK: - CheckQuorum
 
-  /// As in chapter 3, but a leader's election timer goes on: see `leaderTimeoutElapsed`.
+  /// Becomes leader as in chapter 3, but keeps the election timer running for CheckQuorum.
   func becomeLeader() {
     role = .leader
     electionTimer.restart()
     heartbeatTimer.fire()
   }
 
-  /// As in chapter 3, for a server that does not lead.
+  /// Starts an election as in chapter 3, or calls `leaderTimeoutElapsed` if this server is leader.
   public func electionTimeoutElapsed() async {
     guard role != .leader else { return leaderTimeoutElapsed() }
     let request = becomeCandidate()
@@ -131,19 +131,19 @@ public actor State: ReadsChapter {
     }
   }
 
-  /// Steps down if no majority has answered since the timer elapsed before (dissertation, §6.2).
+  /// Steps down unless a quorum has replied since the timer last fired (dissertation, §6.2).
   func leaderTimeoutElapsed() {
     todo("8.5 CheckQuorum")
   }
 
-  // MARK: - Reading without leading
+  // MARK: - Follower reads
 
-  /// Tells a server that reads from its own store how far that store must be (dissertation, §6.4).
+  /// Tells a follower which index it must apply before serving a read (dissertation, §6.4).
   public func receive(_ request: ReadIndex) async -> ReadIndex.Reply {
     todo("8.6 Follower reads")
   }
 
-  /// Looks up a key in this server's own store, while another server leads.
+  /// Performs a linearizable read of `key` from this follower's own store.
   public func readAsFollower(_ key: String) async -> Outcome {
     todo("8.6 Follower reads")
   }

@@ -1,40 +1,40 @@
 import Contracts
 import Raft
 
-/// The functions of chapter 5, word for word: solved, until `carry 9` puts your own here.
+/// The solution to chapter 5. `carry 9` replaces these functions with your own.
 extension State {
-  // MARK: - A file of records
+  // MARK: - The write-ahead log
 
-  /// A change as it stands in the file, so that `records` can read it.
+  /// Encodes a change as a record that `records(in:)` can read back and verify.
   public func record(of change: Change) -> [UInt8] {
     let bytes = change.bytes
     let length = UInt32(bytes.count).bytes
     return length + checksum(length).bytes + checksum(bytes).bytes + bytes
   }
 
-  /// The changes whose records stand in a file, and how long the file is without a torn end.
+  /// Decodes a file's records, returning the changes and the length without any torn write.
   public func records(in bytes: [UInt8]) throws -> (changes: [Change], length: Int) {
     var changes: [Change] = []
-    var place = 0
-    // A record begins with three numbers. Where the file ends before a record does, it was torn.
-    while place + 12 <= bytes.count {
-      let length = bytes[place..<place + 4]
-      guard UInt32(bytes[place + 4..<place + 8]) == checksum(length) else {
-        throw Damage(at: place, "the length does not fit its checksum")
+    var offset = 0
+    // Each record starts with a 12-byte header. A record that the file ends inside is a torn write.
+    while offset + 12 <= bytes.count {
+      let length = bytes[offset..<offset + 4]
+      guard UInt32(bytes[offset + 4..<offset + 8]) == checksum(length) else {
+        throw Damage(at: offset, "length checksum mismatch")
       }
-      let end = place + 12 + Int(UInt32(length))
+      let end = offset + 12 + Int(UInt32(length))
       guard end <= bytes.count else { break }
-      let change = bytes[place + 12..<end]
-      guard UInt32(bytes[place + 8..<place + 12]) == checksum(change) else {
-        throw Damage(at: place, "the change does not fit its checksum")
+      let change = bytes[offset + 12..<end]
+      guard UInt32(bytes[offset + 8..<offset + 12]) == checksum(change) else {
+        throw Damage(at: offset, "payload checksum mismatch")
       }
       changes.append(try Change(change))
-      place = end
+      offset = end
     }
-    return (changes, place)
+    return (changes, offset)
   }
 
-  /// What leads from one state to the next: nothing where nothing has changed.
+  /// Returns the changes that turn `earlier` into `later`, or none if the states are equal.
   public func changes(from earlier: PersistentState, to later: PersistentState) -> [Change] {
     var changes: [Change] = []
     if earlier.currentTerm != later.currentTerm || earlier.votedFor != later.votedFor {
@@ -47,9 +47,9 @@ extension State {
     return changes
   }
 
-  // MARK: - Save before you speak
+  // MARK: - Persisting before sending
 
-  /// Hands a request to its rule, and returns the reply once the disk covers it.
+  /// Passes a request to its handler, and returns the reply once the state behind it is durable.
   public func answer(_ request: AnyMessage) async throws -> AnyMessage? {
     let reply = deliver(request)
     try await save()
@@ -58,7 +58,7 @@ extension State {
 
   // MARK: - The leader's own disk
 
-  /// Commits what a majority of disks holds, if it ends with an entry of this term (§5.3, §5.4.2).
+  /// Commits the last entry that's durable on a quorum, if it's from this term (§5.3, §5.4.2).
   public func advanceCommitIndex() {
     guard role == .leader else { return }
     let own = log.lastCommonIndex(with: saved.log)
@@ -67,17 +67,17 @@ extension State {
     guard majority > commitIndex, log.term(at: majority) == currentTerm else { return }
     commitIndex = majority
     applyCommitted()
-    // What has come meanwhile need not wait for the next heartbeat.
+    // Send any entries that arrived in the meantime without waiting for the next heartbeat.
     if commitIndex < log.lastIndex { heartbeatTimer.fire() }
   }
 
-  /// Hands a client's command to the cluster, and waits for what becomes of it (§8).
+  /// Submits a client's command to the cluster and waits for the outcome (§8).
   public func submit(_ command: Command) async -> Outcome {
     guard role == .leader else { return .refused(leader: leader) }
     return await withCheckedContinuation { client in
       waiting[log.lastIndex.next] = client
       _ = propose(command)
-      // Write to this disk while the peers write to theirs. If it fails, the host stops the server.
+      // Persist in parallel with replication. If the disk fails, the host stops the server.
       Task { try? await save() }
     }
   }

@@ -1,56 +1,56 @@
 import Contracts
 import Raft
 
-/// The files of a server, as far as there is nothing new to say of them.
+/// Provided helpers for reading and writing the server's two files.
 extension State {
-  /// A snapshot as it stands in its file: behind a checksum.
+  /// Returns the contents of a snapshot file: a checksum, followed by the encoded snapshot.
   func file(of snapshot: Snapshot) -> [UInt8] {
     var bytes = snapshot.bytes
     bytes.insert(contentsOf: checksum(bytes).bytes, at: 0)
     return bytes
   }
 
-  /// The snapshot that stands in a file.
+  /// Decodes a snapshot file, and throws if it's corrupt.
   public func snapshot(in bytes: [UInt8]) throws -> Snapshot {
     guard bytes.count > 4, UInt32(bytes[..<4]) == checksum(bytes[4...]) else {
-      throw Damage(at: 0, "the snapshot does not fit its checksum")
+      throw Damage(at: 0, "the snapshot doesn't match its checksum")
     }
     return try Snapshot(bytes[4...])
   }
 
-  /// Gives a file new contents, all at once: the four calls of step 5.9.
+  /// Atomically replaces a file's contents, using the four calls from step 5.9.
   func write(_ bytes: [UInt8], toNew file: String) async throws {
-    let draft = file + ".new"
-    try await folder.cut(draft, to: 0)
-    try await folder.append(bytes, to: draft)
-    try await folder.sync(draft)
-    try await folder.replace(file, with: draft)
+    let temporary = file + ".new"
+    try await folder.cut(temporary, to: 0)
+    try await folder.append(bytes, to: temporary)
+    try await folder.sync(temporary)
+    try await folder.replace(file, with: temporary)
     try await folder.syncFolder()
   }
 
-  /// Writes the log's file anew: this term and vote, these entries, and nothing else.
+  /// Rewrites the log file so that it holds only the given term, vote and entries.
   func writeLog(of state: PersistentState) async throws {
-    let whole: [Change] = [
+    let changes: [Change] = [
       .promise(term: state.currentTerm, votedFor: state.votedFor),
       .entries(state.log.entries, after: state.log.baseIndex),
     ]
-    try await write(whole.flatMap(record), toNew: file)
+    try await write(changes.flatMap(record), toNew: file)
   }
 
-  /// A host may ask for a new file. Here a snapshot brings one.
+  /// Rewrites the log file when the host asks. Taking a snapshot and saving it does the job.
   public func rewrite() async throws {
     takeSnapshot()
     try await save()
   }
 }
 
-/// The way to the peers: that of chapter 5, solved.
+/// Chapter 5's network wrapper, which persists state before a request is sent.
 struct Door: Network {
   let server: State
 
   func send<R: Request>(_ request: R, to peer: ServerID) async throws -> R.Reply {
-    // A leader's messages may leave while its own disk writes. It persisted its term when it asked
-    // these peers for their votes, and a snapshot has only committed entries.
+    // A leader can send while its own disk is still writing. It persisted its term when it
+    // requested these peers' votes, and a snapshot contains only committed entries.
     if request is RequestVote { try await server.save() }
     return try await server.wire.send(request, to: peer)
   }
@@ -60,21 +60,21 @@ struct Door: Network {
 public struct SessionStore: StateMachine {
   typealias Session = AtMostOnce<KeyValueStore>.Session
 
-  /// The whole state. See Sessions.swift, and Store.swift for `machine.store`.
+  /// The entire state. See Sessions.swift, and Store.swift for `machine.store`.
   var machine = AtMostOnce<KeyValueStore>(most: 1_000)
   /// Not part of the state. See the end of this file.
   var last: [Int: SessionRow.Row] = [:]
 
   public init() {}
 
-  /// How many values and sessions a snapshot would hold.
+  /// The number of values and sessions that a snapshot would hold.
   var size: Int { machine.store.values.count + machine.sessions.count }
 
   public mutating func apply(_ operation: KeyValue.Operation) -> KeyValue.Answer {
     machine.store.apply(operation)
   }
 
-  /// Applies a committed command. One from a registered client takes effect at most once.
+  /// Applies a committed command. A registered client's command takes effect at most once.
   public mutating func apply(_ command: Command) -> KeyValue.Answer {
     if let request = ClientRequest(command) {
       importRows()
@@ -87,17 +87,18 @@ public struct SessionStore: StateMachine {
 
   struct NotAStore: Error {}
 
-  /// Parses a count or another number that can't be negative.
+  /// Parses a nonnegative integer, such as a count.
   func number(_ text: String?) throws -> Int {
     guard let number = text.flatMap({ Int($0) }), number >= 0 else { throw NotAStore() }
     return number
   }
 }
 
-// You can stop reading here. In its first edition, the store consisted of `values`, `clients` and
-// `last`. This extension keeps answers and snapshots from that edition working.
+// You can stop reading here. In the workbook's first edition, the store consisted of `values`,
+// `clients` and `last`. This extension keeps code and snapshots from that edition working.
 extension SessionStore {
-  /// The first string of the reference's snapshots. The first edition's began with a number.
+  /// The format tag that starts the reference solution's snapshots. First-edition snapshots start
+  /// with a number instead.
   static let format = "v2"
 
   var values: [String: String] {

@@ -1,14 +1,14 @@
 import Contracts
 import Raft
 
-/// The functions of chapter 4, word for word: solved, until `carry 9` puts your own here.
+/// The solution to chapter 4. `carry 9` replaces these functions with your own.
 extension State {
-  /// Whether the candidate's log is at least as up to date as this server's own (§5.4.1).
+  /// Whether the candidate's log is at least as up to date as this server's (§5.4.1).
   public func isUpToDate(_ request: RequestVote) -> Bool {
     (request.lastLogTerm, request.lastLogIndex) >= (log.lastTerm, log.lastIndex)
   }
 
-  /// What a candidate asks its peers: it says where its log ends.
+  /// Returns a candidate's request, which includes the index and term of its last entry.
   func requestForVotes() -> RequestVote {
     RequestVote(
       term: currentTerm, candidateID: id, lastLogIndex: log.lastIndex, lastLogTerm: log.lastTerm)
@@ -16,10 +16,10 @@ extension State {
 
   // MARK: - The leader
 
-  /// Takes a client's command into the log, if this server leads (§5.3).
+  /// Appends a client's command to the log if this server is the leader (§5.3).
   public func propose(_ command: Command) -> Proposal {
     guard role == .leader else { return .refused(leader: leader) }
-    // While an entry of this term is under way, its commit will send what has come since.
+    // If an entry from this term is still uncommitted, its commit will trigger the next round.
     let isFirst = commitIndex == log.lastIndex || log.lastTerm != currentTerm
     log.append(LogEntry(term: currentTerm, command: command))
     advanceCommitIndex()
@@ -27,7 +27,7 @@ extension State {
     return .accepted(index: log.lastIndex, term: currentTerm)
   }
 
-  /// Of the peers nothing is known: the next entry for each is the one after the log's last.
+  /// Resets `nextIndex` and `matchIndex`, because a new leader knows nothing about its peers' logs.
   func leadershipWon() {
     for peer in peers {
       nextIndex[peer] = log.lastIndex.next
@@ -35,7 +35,7 @@ extension State {
     }
   }
 
-  /// The message for `peer`: what it is missing, and what must stand before that (§5.3).
+  /// Returns a request with the entries `peer` is missing and the position just before them (§5.3).
   public func entries(for peer: ServerID) -> AppendEntries {
     let next = nextIndex[peer] ?? log.lastIndex.next
     return AppendEntries(
@@ -44,7 +44,7 @@ extension State {
       leaderCommit: commitIndex)
   }
 
-  /// Makes this log agree with the leader's, as far as the message reaches (§5.3).
+  /// Runs the consistency check and, if it passes, merges the leader's entries into the log (§5.3).
   func takeEntries(of request: AppendEntries) -> AppendEntries.Reply {
     leader = request.leaderID
     guard log.term(at: request.prevLogIndex) == request.prevLogTerm else {
@@ -63,7 +63,7 @@ extension State {
     return AppendEntries.Reply(term: currentTerm, success: true)
   }
 
-  /// Learns from the reply of `peer` to `request` what that peer holds, or does not (§5.3).
+  /// Updates `nextIndex` and `matchIndex` from `peer`'s reply to `request` (§5.3).
   public func receive(
     _ reply: AppendEntries.Reply, from peer: ServerID, to request: AppendEntries
   ) {
@@ -79,7 +79,7 @@ extension State {
     }
   }
 
-  /// Hands on what is committed and not yet applied, in order (Figure 2, all servers).
+  /// Applies newly committed entries in order and yields them to `commits` (Figure 2, All Servers).
   func applyCommitted() {
     while lastApplied < commitIndex, let entry = log[lastApplied.next] {
       lastApplied = lastApplied.next
@@ -89,16 +89,16 @@ extension State {
     }
   }
 
-  /// Tells every waiting client that its command may yet be applied, or never.
+  /// Responds `.unknown` to every waiting client, because its command may or may not be committed.
   func leadershipLost() {
     let clients = waiting.sorted { $0.key < $1.key }
     waiting = [:]
     for (_, client) in clients { client.resume(returning: .unknown) }
   }
 
-  // MARK: - Extra: fewer round trips
+  // MARK: - Optional: fast log backtracking
 
-  /// The hint for a leader whose entry before the new ones is not at `index` here (end of §5.3).
+  /// Returns the hint for a leader whose consistency check failed at `index` (end of §5.3).
   func conflict(at index: LogIndex) -> AppendEntries.Conflict {
     guard let term = log.term(at: index) else {
       return AppendEntries.Conflict(term: nil, firstIndex: log.lastIndex.next)
@@ -108,7 +108,7 @@ extension State {
     return AppendEntries.Conflict(term: term, firstIndex: first)
   }
 
-  /// Where to go on with a follower that has no entry like the leader's at `index`.
+  /// Returns the new `nextIndex` for a follower that failed the consistency check at `index`.
   func backingUp(from index: LogIndex, to conflict: AppendEntries.Conflict?) -> LogIndex {
     guard let conflict else { return max(1, index) }
     var last = index

@@ -1,39 +1,39 @@
 import Contracts
 import Raft
 
-/// Chapter 9: one server whose log does not grow for ever.
+/// Chapter 9: a Raft server that compacts its log by taking snapshots.
 ///
-/// Given.swift has the new code that's provided for you. The other files have the solutions to
-/// chapters 3, 4, 5 and 7, until `carry 9` puts your own code there.
+/// Given.swift contains the new code that's provided for you. The other files contain the solutions
+/// to chapters 3, 4, 5 and 7, until `carry 9` replaces them with your own code.
 public actor State: SnapshotsChapter {
   let id: ServerID
   let peers: [ServerID]
   let electionTimer, heartbeatTimer: any RestartableTimer
-  /// The way to the peers, and in front of it the door that saves before anything leaves.
+  /// The underlying network. Send through `network`, which persists state first when necessary.
   let wire: any Network
   nonisolated var network: Door { Door(server: self) }
 
-  /// The server's folder, and its two files there.
+  /// The server's data directory, which holds the log file and the snapshot file.
   let folder: any DataFolder
   let file = "log", snapshotFile = "snapshot"
-  /// What the disk has, as far as this server knows.
+  /// The state that's known to be on disk.
   var saved = PersistentState()
-  /// The save that began last.
+  /// The most recently started save.
   var saving: Task<Void, any Error>?
 
-  // Persistent state: what `save` is for.
-  /// A new term has no leader yet.
+  // Persistent state, which `save` writes to disk.
+  /// The latest term this server has seen. Entering a new term clears `leader`.
   var currentTerm: Term = 0 { didSet { if currentTerm != oldValue { leader = nil } } }
   var votedFor: ServerID?
   /// The entries after the snapshot.
   var log = Log()
-  /// What the entries before the log have led to; nil where the log begins with the first of all.
+  /// The snapshot that replaces the compacted entries, or nil if the log still starts at index 1.
   var snapshot: Snapshot?
   var persistent: PersistentState {
     PersistentState(currentTerm: currentTerm, votedFor: votedFor, log: log, snapshot: snapshot)
   }
 
-  // Volatile state, as in chapter 5: gone after a crash.
+  // Volatile state, as in chapter 5. It's lost in a crash.
   var role = Role.follower {
     didSet {
       if role == .leader, oldValue != .leader { leadershipWon() }
@@ -64,57 +64,57 @@ public actor State: SnapshotsChapter {
 
   // MARK: - Taking a snapshot
 
-  /// Puts everything that is applied into a snapshot, and takes these entries out of the log.
+  /// Takes a snapshot of the applied state and removes the entries it covers from the log.
   public func takeSnapshot() {
     todo("9.2 Taking a snapshot")
   }
 
-  /// Whether the log is so long by now that a snapshot is worth the work.
+  /// Returns whether the log has grown long enough to be worth compacting.
   public func isSnapshotDue() -> Bool {
     todo("9.3 When to compact")
   }
 
-  /// The same message, without the entries that are in this server's snapshot already. It begins
-  /// before the log does.
+  /// Returns a copy of `request` without the entries that this server's snapshot already covers.
+  /// It's called only for a request that starts before the beginning of the log.
   public func withoutCompacted(_ request: AppendEntries) -> AppendEntries {
     todo("9.4 Appending after compaction")
   }
 
-  // MARK: - Two files
+  // MARK: - Persistence and recovery
 
-  /// Returns once the disk has everything that the server knows at the call.
+  /// Returns once all the state that the server had at the time of the call is durable.
   public func save() async throws {
     todo("9.5 Persisting a snapshot")
   }
 
-  /// Goes on from what the files say. A server without files is a new one.
+  /// Recovers the server's state from its files. If there are none, it starts as a new server.
   public func open() async throws {
     todo("9.6 Recovering from a snapshot")
   }
 
-  /// What the changes in the file of the log lead to, with the snapshot in place of what it has.
+  /// Returns the state that results from replaying the log file's changes on top of the snapshot.
   public func replay(_ changes: [Change]) throws -> PersistentState {
     todo("9.6 Recovering from a snapshot")
   }
 
-  // MARK: - A peer that lacks more than the log has
+  // MARK: - InstallSnapshot
 
-  /// The snapshot for a peer that lacks entries which this log has no longer.
+  /// Returns the request for a peer that needs compacted entries, or nil if the log is enough.
   public func snapshot(for peer: ServerID) -> InstallSnapshot? {
     todo("9.7 Sending a snapshot")
   }
 
-  /// Tells every peer at once that this server leads, if it does, and again an interval later.
+  /// As the leader, sends every peer its entries or the snapshot, and schedules the next heartbeat.
   public func heartbeatIntervalElapsed() async {
     todo("9.7 Sending a snapshot")
   }
 
-  /// Takes the leader's snapshot in place of all that this server lacks.
+  /// Installs the leader's snapshot, if it covers entries that this server hasn't committed.
   public func receive(_ request: InstallSnapshot) throws -> InstallSnapshot.Reply {
     todo("9.8 Installing a snapshot")
   }
 
-  /// Learns from the reply of `peer` to `request` that it has the snapshot.
+  /// Handles a peer's acknowledgment of the snapshot in `request`.
   public func receive(
     _ reply: InstallSnapshot.Reply, from peer: ServerID, to request: InstallSnapshot
   ) {
@@ -122,14 +122,14 @@ public actor State: SnapshotsChapter {
   }
 }
 
-/// The store of the servers: Given.swift has what it does with commands.
+/// Snapshot support for the state machine. Given.swift defines how it applies commands.
 extension SessionStore: SnapshotMachine {
-  /// Everything that a later answer may depend on: the store's `contents`.
+  /// Serializes everything that a future response could depend on. It provides `contents`.
   func makeContents() -> [UInt8] {
     todo("9.1 Serializing the store")
   }
 
-  /// The store that had these contents.
+  /// Restores a store from its serialized contents.
   public init(contents: [UInt8]) throws {
     todo("9.1 Serializing the store")
   }

@@ -1,7 +1,7 @@
 import Contracts
 import Raft
 
-/// Chapter 4's key-value store: the reference's, until `carry 9` puts your own here.
+/// The key-value store from the solution to chapter 4. `carry 9` replaces it with your own.
 public struct KeyValueStore: StateMachine {
   var values: [String: String] = [:]
   public init() {}

@@ -1,25 +1,25 @@
 import Contracts
 import Raft
 
-/// Functions from earlier chapters that this chapter changes. Each one says how.
+/// Functions from earlier chapters that this chapter changes. Each comment describes the change.
 ///
-/// To make such a change in your own version, name its step: `carry 10 --adapt 3.5`.
+/// To make one of these changes in your own code, name its step: `carry 10 --adapt 3.5`.
 extension State {
   // MARK: - Chapter 3
 
-  /// Opens the next term as a candidate, whose first vote is its own (§5.2).
+  /// Starts an election in the next term, and returns the request to send to each peer (§5.2).
   public func becomeCandidate() -> RequestVote {
     currentTerm = currentTerm.next
     votedFor = id
     role = .candidate
     votes = [id]
     electionTimer.restart()
-    // A server alone is a majority already.
+    // A server with no peers is a quorum by itself.
     if peers.isEmpty { becomeLeader() }
     return requestForVotes()
   }
 
-  /// Takes office and sends the first heartbeat at once (§5.2).
+  /// Becomes the leader and sends the first heartbeat immediately (§5.2).
   ///
   /// Change: restart the election timer instead of stopping it, set `answered` to `[id]`, and call
   /// `beginTerm()` once `role` is `.leader`.
@@ -31,7 +31,7 @@ extension State {
     heartbeatTimer.fire()
   }
 
-  /// Counts the reply of `peer` to `request`, which may belong to an earlier election (§5.2).
+  /// Counts a peer's reply to `request`, which may belong to an earlier election (§5.2).
   ///
   /// Change: ask `isMajority(votes)` instead of counting the votes.
   public func receive(_ reply: RequestVote.Reply, from peer: ServerID, to request: RequestVote) {
@@ -68,8 +68,8 @@ extension State {
 
   /// Submits a client's command and waits for the outcome (§8).
   ///
-  /// Change: even a leader's `propose` can now refuse. Then take the client out of `waiting`, and
-  /// answer `.refused(leader: id)`.
+  /// Change: `propose` can reject a command even on the leader. If it does, remove the client from
+  /// `waiting` and respond with `.refused(leader: id)`.
   public func submit(_ command: Command) async -> Outcome {
     guard role == .leader else { return .refused(leader: leader) }
     return await withCheckedContinuation { client in
@@ -144,7 +144,7 @@ extension State {
   }
 }
 
-/// The network, with a guard that keeps a request from leaving before its term is durable.
+/// A network wrapper that holds each request back until its term is durable.
 struct Door: Network {
   let server: State
 
@@ -168,20 +168,20 @@ extension State {
 
   /// Handles a configuration change at the leader. Returns nil for any other command.
   ///
-  /// The leader refuses until the change may begin, and the client keeps retrying.
+  /// The leader rejects the change until it can start, and the client keeps retrying.
   func proposeChange(_ command: Command) -> Proposal? {
     let isAllowed =
       command.servers.map(allows) ?? command.bothLists.map { allows($0.new, inPlaceOf: $0.old) }
     return isAllowed.map { $0 ? append(command) : .refused(leader: id) }
   }
 
-  /// Appends a command to this leader's log, without checking it.
+  /// Appends a command to this leader's log without validating it.
   func append(_ command: Command) -> Proposal {
     let isFirst = commitIndex == log.lastIndex || log.lastTerm != currentTerm
     let known = peers
     log.append(LogEntry(term: currentTerm, command: command))
     if command.servers != nil { newcomer = nil }
-    // What a new peer acknowledged in an earlier term may have been overwritten since.
+    // Entries that a new peer acknowledged in an earlier term may have been overwritten since.
     for peer in peers where !known.contains(peer) {
       (nextIndex[peer], matchIndex[peer]) = (1, 0)
     }
@@ -190,17 +190,17 @@ extension State {
     return .accepted(index: log.lastIndex, term: currentTerm)
   }
 
-  /// Whether a single-server change may begin. A new server has to catch up first.
+  /// Returns whether a single-server change can start. A new server has to catch up first.
   private func allows(_ new: [ServerID]) -> Bool {
     guard next.isEmpty, Set(new).count == new.count, mayChange(to: new) else { return false }
     guard let newcomer = new.first(where: { !servers.contains($0) }) else { return true }
-    // A leader that was removed is about to step down. The next one may add it again.
+    // A leader that removed itself is about to step down. Only its successor can add it back.
     return newcomer != id && teach(newcomer)
   }
 
-  /// Whether joint consensus may begin (10.10). The new servers don't catch up first.
+  /// Returns whether joint consensus can start (10.10). The new servers don't catch up first.
   private func allows(_ new: [ServerID], inPlaceOf old: [ServerID]) -> Bool {
-    // If one more server could join, no other change is in progress.
+    // No other change is in progress exactly when adding one more server would be allowed.
     let another = ServerID((servers.map(\.number).max() ?? 0) + 1)
     return next.isEmpty && Set(old) == Set(servers) && !new.isEmpty
       && Set(new).count == new.count && mayChange(to: servers + [another])
@@ -230,7 +230,7 @@ extension State {
     if Self.readsAside { noteAnswer(of: peer, in: round) }
   }
 
-  /// Steps down if this leader's removal is committed, which the heartbeats have just announced.
+  /// Steps down if this leader's removal is committed. The heartbeats have just announced that.
   func stepDownIfRemoved() {
     if !servers.contains(id), !isMember() { role = .follower }
   }

@@ -1,19 +1,19 @@
 import Contracts
 import Raft
 
-/// The functions of chapter 3, word for word: solved, until `carry 10` puts your own here.
+/// The solution to chapter 3. `carry 10` replaces these functions with your own.
 extension State {
-  /// Follows a later term the moment it is seen (§5.1).
+  /// Adopts `term` and steps down if it's higher than `currentTerm` (§5.1).
   public func observe(_ term: Term) {
     guard term > currentTerm else { return }
-    // A leader has stopped waiting for one. As a follower it waits again.
+    // A leader has stopped its election timer, and needs it again as a follower.
     if role == .leader { electionTimer.restart() }
     currentTerm = term
     votedFor = nil
     role = .follower
   }
 
-  /// Answers a candidate that `isUpToDate`: one vote a term, first come, first served (§5.2).
+  /// Grants at most one vote per term, to the first candidate whose log `isUpToDate` (§5.2).
   public func receive(_ request: RequestVote) -> RequestVote.Reply {
     observe(request.term)
     let isFree = votedFor == nil || votedFor == request.candidateID
@@ -25,7 +25,7 @@ extension State {
     return RequestVote.Reply(term: currentTerm, voteGranted: isGranted)
   }
 
-  /// Follows the leader of this term, and waits one more election timeout for its next message.
+  /// Follows the sender and restarts the election timer, unless the request is stale (§5.2).
   public func receive(_ request: AppendEntries) -> AppendEntries.Reply {
     observe(request.term)
     guard request.term == currentTerm else {

@@ -1,7 +1,7 @@
 import Contracts
 import Raft
 
-/// Chapter 7's client sessions: the reference's, until `carry 10` puts your own here.
+/// The client sessions from the solution to chapter 7. `carry 10` replaces them with your own.
 public struct AtMostOnce<Store: StateMachine>: SessionMachine {
   var store = Store()
   /// What it remembers of each client, by the client's number.
@@ -37,14 +37,14 @@ public struct AtMostOnce<Store: StateMachine>: SessionMachine {
     }
   }
 
-  /// Gives a new client a number, which no client before it has had.
+  /// Opens a session for a new client and returns an ID that has never been used before.
   public mutating func register() -> Int {
     registered += 1
     sessions[registered] = Session(lastRequest: requests)
     return registered
   }
 
-  /// Carries out a command, unless it has done so before, and answers it.
+  /// Applies a command and returns its response. A duplicate gets the cached response instead.
   public mutating func apply(_ command: NumberedCommand) -> KeyValue.Answer {
     guard let session = sessions[command.client], command.number >= session.firstAwaited else {
       return .expired
@@ -56,14 +56,14 @@ public struct AtMostOnce<Store: StateMachine>: SessionMachine {
     return answer
   }
 
-  /// Forgets the answers to a client's commands below a number: it awaits none of them.
+  /// Discards a client's cached responses for all sequence numbers below `number`.
   mutating func forgetAnswers(of client: Int, before number: Int) {
     guard let session = sessions[client], number > session.firstAwaited else { return }
     sessions[client]?.firstAwaited = number
     sessions[client]?.answers = session.answers.filter { $0.key >= number }
   }
 
-  /// Forgets the client whose last request is the longest ago.
+  /// Evicts the least recently used session.
   mutating func forgetClient() {
     let oldest = sessions.min { $0.value.lastRequest < $1.value.lastRequest }
     if let oldest { sessions[oldest.key] = nil }

@@ -1,13 +1,13 @@
 import Contracts
 import Raft
 
-/// Chapter 10: one server of a cluster whose servers come and go.
+/// Chapter 10: a Raft server that supports cluster membership changes.
 ///
-/// Given.swift has the code that's provided for you, and Changed.swift has the earlier functions
-/// that this chapter changes. `carry 10` puts your own earlier code into the other files.
+/// Given.swift contains the code that's provided for you, and Changed.swift contains the earlier
+/// functions that this chapter changes. `carry 10` copies your own code into the other files.
 public actor State: MembershipChapter {
   let id: ServerID
-  /// The servers with which the cluster began.
+  /// The cluster's initial configuration.
   let founders: [ServerID]
   let electionTimer: StopwatchTimer, heartbeatTimer: any RestartableTimer
   let clock: ServerClock
@@ -37,7 +37,7 @@ public actor State: MembershipChapter {
     }
   }
   var votes: Set<ServerID> = []
-  /// The server that this one takes for the leader. New: nil again when the election timer elapses.
+  /// The current leader, if known. New in this chapter: an election timeout resets it to nil.
   var leader: ServerID? { didSet { if leader != oldValue { wake() } } }
   var commitIndex: LogIndex = 0
   var lastApplied: LogIndex = 0 { didSet { wake() } }
@@ -48,19 +48,19 @@ public actor State: MembershipChapter {
   var waiting: [LogIndex: CheckedContinuation<Outcome, Never>] = [:]
 
   // New in this chapter.
-  /// The servers of the cluster, by the whole log. It is kept up to date for you.
+  /// The latest configuration in the log, committed or not. It's kept up to date for you.
   var servers: [ServerID]
-  /// The list that is to follow, while both count (10.10); else it is empty.
+  /// The new configuration during joint consensus (10.10). It's empty at all other times.
   var next: [ServerID] = []
   /// The non-voting member that this leader is bringing up to date.
   var newcomer: ServerID?
-  /// The newcomer's current round: the index that ends it, and when it began (10.4).
+  /// The index that completes the current catch-up round, and when that round began (10.4).
   var goal: LogIndex = 0, roundStart = Duration.zero
-  /// Whether its previous round took less than an election timeout (10.4).
+  /// Whether the previous catch-up round took less than an election timeout (10.4).
   var lastRoundWasFast = false
-  /// The servers that have answered this leader since its election timer was restarted, and itself.
+  /// This leader and the servers that have replied to it since its election timer last restarted.
   var answered: Set<ServerID> = []
-  /// All to whom this server sends: the others of the cluster, and a leader's newcomer.
+  /// The servers this one sends to: the other voters and, on a leader, the non-voting member.
   var peers: [ServerID] {
     let others = (servers + next.filter { !servers.contains($0) }).filter { $0 != id }
     guard role == .leader, let newcomer, !others.contains(newcomer) else { return others }
@@ -89,26 +89,26 @@ public actor State: MembershipChapter {
       matchIndex: matchIndex)
   }
 
-  // MARK: - Who belongs to the cluster
+  // MARK: - Configurations and quorums
 
-  /// The servers of the cluster, as the entries up to `index` leave them.
+  /// Returns the configuration that's in effect at `index`.
   public func servers(upTo index: LogIndex) -> [ServerID] {
     todo("10.1 The current configuration")
   }
 
-  /// Whether these are more than half of the cluster's servers.
+  /// Returns whether `voters` form a quorum of the current configuration.
   public func isMajority(_ voters: Set<ServerID>) -> Bool {
     todo("10.2 Quorums")
   }
 
-  /// Commits what a majority of disks holds, if it ends with an entry of this term (§5.3, §5.4.2).
+  /// Commits up to the last entry of this term that a quorum has persisted (§5.3, §5.4.2).
   public func advanceCommitIndex() {
     todo("10.2 Quorums")
   }
 
-  // MARK: - A change
+  // MARK: - Membership changes
 
-  /// Whether this leader may begin now to change the cluster to these servers.
+  /// Returns whether this leader can start a change to the configuration `new` right now.
   public func mayChange(to new: [ServerID]) -> Bool {
     todo("10.3 Single-server changes")
   }
@@ -118,47 +118,46 @@ public actor State: MembershipChapter {
     todo("10.4 Catching up a new server")
   }
 
-  /// Lets a round end as soon as the reply arrives, even if no client is asking.
+  /// Ends a catch-up round as soon as the reply arrives, even if no client is retrying the change.
   func newcomerReplied() { if let newcomer { _ = teach(newcomer) } }
 
-  /// Whether this server belongs to the cluster, or will until the entry that removes it is
-  /// committed.
+  /// Returns whether this server is a member. A removed server stays one until its removal commits.
   public func isMember() -> Bool {
     todo("10.5 Joining and leaving")
   }
 
-  // MARK: - Elections that disturb nobody
+  // MARK: - Pre-vote and CheckQuorum
 
-  /// Whether there is a leader, as far as this server knows: itself, or another one.
+  /// Returns whether this server is the leader or has heard from one recently.
   public func hearsLeader() -> Bool {
     todo("10.6 Granting pre-votes")
   }
 
-  /// Says whether this server would vote for the sender, and changes nothing.
+  /// Replies whether this server would vote for the sender, without changing any state.
   public func receive(_ request: PreVote) -> PreVote.Reply {
     todo("10.6 Granting pre-votes")
   }
 
-  /// Asks every peer whether it would vote for this server; true as soon as a majority would.
+  /// Requests a pre-vote from every peer, and returns true as soon as a quorum grants one.
   public func wouldWin() async -> Bool {
     todo("10.7 Requesting pre-votes")
   }
 
-  /// Stands for election, if it would win. A leader looks whether a majority still answers it.
+  /// Starts an election if a pre-vote succeeds. A leader instead checks that it still has a quorum.
   public func electionTimeoutElapsed() async {
     todo("10.8 The election timeout")
   }
 
-  // MARK: - Extra: all at once
+  // MARK: - Optional: joint consensus
 
-  /// Lets the new list follow, when the entry with both lists is committed (§6).
+  /// Appends the new configuration once the joint configuration is committed (§6).
   func goOnWithNewServers() {
     todo("10.10 Joint consensus")
   }
 
-  // MARK: - Extra: reads in a changing cluster
+  // MARK: - Optional: reads during reconfiguration
 
-  /// Whether reads use ReadIndex. If not, they go through the log.
+  /// Returns whether reads use ReadIndex. If not, they go through the log.
   static func usesReadIndex() -> Bool {
     false  // TODO: 10.11 Reads during reconfiguration
   }

@@ -3,17 +3,17 @@ import Raft
 
 /// The reference solution to chapter 3. Run `carry 4` to replace it with your own.
 extension State {
-  /// Follows a later term the moment it is seen (§5.1).
+  /// Adopts `term` and steps down if it's higher than `currentTerm` (§5.1).
   public func observe(_ term: Term) {
     guard term > currentTerm else { return }
-    // A leader has stopped waiting for one. As a follower it waits again.
+    // A leader has stopped its election timer, and needs it again as a follower.
     if role == .leader { electionTimer.restart() }
     currentTerm = term
     votedFor = nil
     role = .follower
   }
 
-  /// Answers a candidate that `isUpToDate`: one vote a term, first come, first served (§5.2).
+  /// Grants at most one vote per term, to the first candidate whose log `isUpToDate` (§5.2).
   public func receive(_ request: RequestVote) -> RequestVote.Reply {
     observe(request.term)
     let isFree = votedFor == nil || votedFor == request.candidateID
@@ -25,7 +25,7 @@ extension State {
     return RequestVote.Reply(term: currentTerm, voteGranted: isGranted)
   }
 
-  /// Follows the leader of this term, and waits one more election timeout for its next message.
+  /// Follows the sender and restarts the election timer, unless the request is stale (§5.2).
   public func receive(_ request: AppendEntries) -> AppendEntries.Reply {
     observe(request.term)
     guard request.term == currentTerm else {
@@ -36,26 +36,26 @@ extension State {
     return takeEntries(of: request)
   }
 
-  /// Opens the next term as a candidate, whose first vote is its own (§5.2).
+  /// Starts an election in the next term, and returns the request to send to each peer (§5.2).
   public func becomeCandidate() -> RequestVote {
     currentTerm = currentTerm.next
     votedFor = id
     role = .candidate
     votes = [id]
     electionTimer.restart()
-    // A server alone is a majority already.
+    // A server with no peers is a quorum by itself.
     if peers.isEmpty { becomeLeader() }
     return requestForVotes()
   }
 
-  /// Leads from now on: no election timeout any more, and a first heartbeat at once (§5.2).
+  /// Becomes the leader, stops the election timer, and triggers the first heartbeat (§5.2).
   func becomeLeader() {
     role = .leader
     electionTimer.stop()
     heartbeatTimer.fire()
   }
 
-  /// Counts the reply of `peer` to `request`, which may be of an election long over (§5.2).
+  /// Counts `peer`'s reply to `request`, which may belong to an election that's over (§5.2).
   public func receive(_ reply: RequestVote.Reply, from peer: ServerID, to request: RequestVote) {
     observe(reply.term)
     guard role == .candidate, request.term == currentTerm, reply.voteGranted else { return }
@@ -63,7 +63,7 @@ extension State {
     if votes.count > (peers.count + 1) / 2 { becomeLeader() }
   }
 
-  /// Stands for election, and asks every peer for its vote at once, unless this server leads.
+  /// Starts an election and asks all peers for votes concurrently. A leader does nothing.
   public func electionTimeoutElapsed() async {
     guard role != .leader else { return }
     let request = becomeCandidate()
@@ -77,7 +77,7 @@ extension State {
     }
   }
 
-  /// Tells every peer at once that this server leads, if it does, and again an interval later.
+  /// If this server is the leader, schedules the next round and sends every peer a heartbeat.
   public func heartbeatIntervalElapsed() async {
     guard role == .leader else { return }
     heartbeatTimer.restart()

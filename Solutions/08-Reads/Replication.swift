@@ -3,12 +3,12 @@ import Raft
 
 /// The functions of chapter 4, word for word: solved, until `carry 8` puts your own here.
 extension State {
-  /// Whether the candidate's log is at least as up to date as this server's own (§5.4.1).
+  /// Whether the candidate's log is at least as up to date as this server's (§5.4.1).
   public func isUpToDate(_ request: RequestVote) -> Bool {
     (request.lastLogTerm, request.lastLogIndex) >= (log.lastTerm, log.lastIndex)
   }
 
-  /// What a candidate asks its peers: it says where its log ends.
+  /// Returns a candidate's request, which includes the index and term of its last entry.
   func requestForVotes() -> RequestVote {
     RequestVote(
       term: currentTerm, candidateID: id, lastLogIndex: log.lastIndex, lastLogTerm: log.lastTerm)
@@ -16,10 +16,10 @@ extension State {
 
   // MARK: - The leader
 
-  /// Takes a client's command into the log, if this server leads (§5.3).
+  /// Appends a client's command to the log if this server is the leader (§5.3).
   public func propose(_ command: Command) -> Proposal {
     guard role == .leader else { return .refused(leader: leader) }
-    // While an entry of this term is under way, its commit will send what has come since.
+    // If an entry from this term is still uncommitted, its commit will trigger the next round.
     let isFirst = commitIndex == log.lastIndex || log.lastTerm != currentTerm
     log.append(LogEntry(term: currentTerm, command: command))
     advanceCommitIndex()
@@ -27,7 +27,7 @@ extension State {
     return .accepted(index: log.lastIndex, term: currentTerm)
   }
 
-  /// Of the peers nothing is known: the next entry for each is the one after the log's last.
+  /// Resets `nextIndex` and `matchIndex`, because a new leader knows nothing about its peers' logs.
   func leadershipWon() {
     for peer in peers {
       nextIndex[peer] = log.lastIndex.next
@@ -35,7 +35,7 @@ extension State {
     }
   }
 
-  /// The message for `peer`: what it is missing, and what must stand before that (§5.3).
+  /// Returns a request with the entries `peer` is missing and the position just before them (§5.3).
   public func entries(for peer: ServerID) -> AppendEntries {
     let next = nextIndex[peer] ?? log.lastIndex.next
     return AppendEntries(
@@ -44,7 +44,7 @@ extension State {
       leaderCommit: commitIndex)
   }
 
-  /// Makes this log agree with the leader's, as far as the message reaches (§5.3).
+  /// Runs the consistency check and, if it passes, merges the leader's entries into the log (§5.3).
   func takeEntries(of request: AppendEntries) -> AppendEntries.Reply {
     leader = request.leaderID
     guard log.term(at: request.prevLogIndex) == request.prevLogTerm else {
@@ -63,7 +63,7 @@ extension State {
     return AppendEntries.Reply(term: currentTerm, success: true)
   }
 
-  /// Learns from the reply of `peer` to `request` what that peer holds, or does not (§5.3).
+  /// Updates `nextIndex` and `matchIndex` from `peer`'s reply to `request` (§5.3).
   public func receive(
     _ reply: AppendEntries.Reply, from peer: ServerID, to request: AppendEntries
   ) {
@@ -79,20 +79,20 @@ extension State {
     }
   }
 
-  /// Commits what a majority holds, if it ends with an entry of this term (§5.3, §5.4.2).
+  /// Commits up to the last entry stored on a quorum, if it's from the current term (§5.3, §5.4.2).
   public func advanceCommitIndex() {
     guard role == .leader else { return }
-    // In order, the one in the middle is held by a majority.
+    // With the indexes sorted in descending order, a quorum has reached the middle one.
     let held = (peers.map { matchIndex[$0] ?? 0 } + [log.lastIndex]).sorted(by: >)
     let majority = held[held.count / 2]
     guard majority > commitIndex, log.term(at: majority) == currentTerm else { return }
     commitIndex = majority
     applyCommitted()
-    // What has come meanwhile need not wait for the next heartbeat.
+    // Send any commands that arrived in the meantime without waiting for the next heartbeat.
     if commitIndex < log.lastIndex { heartbeatTimer.fire() }
   }
 
-  /// Hands on what is committed and not yet applied, in order (Figure 2, all servers).
+  /// Applies newly committed entries in order and yields them to `commits` (Figure 2, All Servers).
   func applyCommitted() {
     while lastApplied < commitIndex, let entry = log[lastApplied.next] {
       lastApplied = lastApplied.next
@@ -102,7 +102,7 @@ extension State {
     }
   }
 
-  /// Hands a client's command to the cluster, and waits for what becomes of it (§8).
+  /// Proposes a client's command and waits for its outcome (§8).
   public func submit(_ command: Command) async -> Outcome {
     guard role == .leader else { return .refused(leader: leader) }
     return await withCheckedContinuation { client in
@@ -111,7 +111,7 @@ extension State {
     }
   }
 
-  /// Tells every waiting client that its command may yet be applied, or never.
+  /// Responds `.unknown` to every waiting client, because its command may or may not be committed.
   func leadershipLost() {
     let clients = waiting.sorted { $0.key < $1.key }
     waiting = [:]
@@ -120,7 +120,7 @@ extension State {
 
   // MARK: - Extra: fewer round trips
 
-  /// The hint for a leader whose entry before the new ones is not at `index` here (end of §5.3).
+  /// Returns the hint for a leader whose consistency check failed at `index` (end of §5.3).
   func conflict(at index: LogIndex) -> AppendEntries.Conflict {
     guard let term = log.term(at: index) else {
       return AppendEntries.Conflict(term: nil, firstIndex: log.lastIndex.next)
@@ -130,7 +130,7 @@ extension State {
     return AppendEntries.Conflict(term: term, firstIndex: first)
   }
 
-  /// Where to go on with a follower that has no entry like the leader's at `index`.
+  /// Returns the new `nextIndex` for a follower that failed the consistency check at `index`.
   func backingUp(from index: LogIndex, to conflict: AppendEntries.Conflict?) -> LogIndex {
     guard let conflict else { return max(1, index) }
     var last = index

@@ -3,20 +3,20 @@ import Raft
 
 /// The solution to chapter 8. `carry 10` replaces these functions with your own.
 extension State {
-  /// Begins this leader's term with an entry of its own (§8).
+  /// Appends a no-op entry at the start of this leader's term (§8).
   func beginTerm() {
     _ = propose("no-op")
     termStart = log.lastIndex
   }
 
-  /// How far this leader must have applied its log before a read may look that begins now (§8).
+  /// Returns the index that must be applied before a read that starts now can be served (§8).
   public func readIndex() -> LogIndex {
     max(commitIndex, termStart)
   }
 
-  /// Asks a majority whether this server still leads, and returns true if it did after the call.
+  /// Returns whether a quorum confirms that this server was still the leader after the call began.
   public func isStillLeader() async -> Bool {
-    // Extra: no other server can win an election yet.
+    // Optional (8.9): while the lease is valid, no other server can win an election.
     if role == .leader, let lease, let start = began[lastAnsweredRound],
       lease.now() < start + lease.duration
     {
@@ -24,14 +24,14 @@ extension State {
     }
     let (term, next) = (currentTerm, round + 1)
     while role == .leader, lastAnsweredRound < next {
-      // The first task that waits lets a round begin. If one is under way, its end is news.
+      // The first waiter starts a round. If one is already in flight, its completion wakes us.
       if readers.isEmpty, lastAnsweredRound == round { heartbeatTimer.fire() }
       await news()
     }
     return role == .leader && currentTerm == term
   }
 
-  /// Looks up a key without an entry in the log, as if the read had one (§8).
+  /// Performs a linearizable read of `key` without appending to the log (§8).
   public func read(_ key: String) async -> Outcome {
     let index = readIndex()
     guard await isStillLeader() else { return .refused(leader: leader) }
@@ -40,7 +40,7 @@ extension State {
     return .applied(store.apply(.get(key: key)))
   }
 
-  /// Tells a server that reads from its own store how far that store must be (dissertation, §6.4).
+  /// Tells a follower which index it must apply before serving a read (dissertation, §6.4).
   public func receive(_ request: ReadIndex) async -> ReadIndex.Reply {
     observe(request.term)
     let index = readIndex()
