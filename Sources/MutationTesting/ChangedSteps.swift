@@ -1,5 +1,4 @@
 internal import CLI
-internal import Curriculum
 internal import Foundation
 internal import Grading
 internal import Platform

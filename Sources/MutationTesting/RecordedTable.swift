@@ -1,6 +1,5 @@
 package import CLI
 internal import Foundation
-internal import Grading
 internal import Platform
 
 /// A table in Solutions/FIGURES.md that a command writes, between two markers.

@@ -1,5 +1,3 @@
-internal import Platform
-
 /// A simulation's clock. Sleeping on it takes no real time.
 public struct VirtualClock: Clock {
   public struct Instant: InstantProtocol {

@@ -1,4 +1,3 @@
-internal import Contracts
 public import Raft
 
 /// Tracks the snapshots that servers have received from their leaders.

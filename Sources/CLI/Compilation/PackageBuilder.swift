@@ -1,5 +1,4 @@
 package import Foundation
-internal import Grading
 internal import Platform
 internal import Synchronization
 

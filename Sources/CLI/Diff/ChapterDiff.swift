@@ -1,5 +1,4 @@
 internal import Grading
-internal import Platform
 internal import SwiftSource
 
 /// A step-by-step comparison of a learner's files with the reference solution.

@@ -1,4 +1,3 @@
-internal import CLI
 internal import Foundation
 internal import Networking
 internal import Platform

@@ -1,6 +1,5 @@
 internal import CLI
 internal import Contracts
-internal import Grading
 internal import Platform
 
 /// A command in the cluster console.

@@ -1,6 +1,5 @@
 internal import Dashboard
 internal import Foundation
-internal import Grading
 internal import Platform
 
 extension LivePage {

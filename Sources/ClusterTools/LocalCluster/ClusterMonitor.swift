@@ -1,6 +1,5 @@
 package import Dashboard
 internal import Foundation
-internal import Grading
 internal import Platform
 internal import Synchronization
 

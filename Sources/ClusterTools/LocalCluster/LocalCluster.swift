@@ -1,4 +1,3 @@
-internal import Curriculum
 package import Foundation
 package import Grading
 internal import Networking

@@ -1,4 +1,3 @@
-internal import Grading
 internal import Platform
 
 /// The membership changes of `soak --chapter 10`, which start together with a round's faults.

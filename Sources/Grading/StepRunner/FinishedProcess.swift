@@ -1,6 +1,5 @@
 internal import Foundation
 internal import Platform
-internal import Simulator
 internal import SwiftSource
 
 /// The report, output and exit status of a child process that graded a step.

@@ -1,6 +1,5 @@
 public import Foundation
 internal import Platform
-internal import Simulator
 internal import SwiftSource
 
 /// Grades each step in its own child process.

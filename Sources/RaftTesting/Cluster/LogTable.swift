@@ -1,4 +1,3 @@
-internal import Grading
 internal import Platform
 public import Raft
 

@@ -1,5 +1,3 @@
-internal import Raft
-
 /// A disk fault scenario. The raw values are the names that `simulate N --faults` accepts.
 package enum DiskFault: String {
   /// One server loses power just before a disk operation that the seed selects.

@@ -1,6 +1,5 @@
 internal import Contracts
 internal import Grading
-internal import Raft
 
 extension ManualFaults {
   /// How long the run continues after the last fault, to show its effects.

@@ -1,7 +1,5 @@
-internal import Contracts
 internal import Grading
 internal import Raft
-internal import Simulator
 
 /// A transition that no correct server would make, with the path that led to it.
 struct Divergence: Sendable {

@@ -1,7 +1,6 @@
 package import Contracts
 internal import Grading
 internal import Raft
-internal import Simulator
 
 /// A chapter's handlers: how to call each one, and the rules that it must satisfy.
 package struct Specification<Server: RaftServer>: Sendable {

@@ -1,6 +1,5 @@
 package import Grading
 package import Raft
-internal import Simulator
 
 /// A Raft rule that can be checked against a single handler call.
 ///

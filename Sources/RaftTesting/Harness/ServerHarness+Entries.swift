@@ -1,5 +1,4 @@
 internal import Contracts
-internal import Platform
 package import Raft
 internal import Simulator
 

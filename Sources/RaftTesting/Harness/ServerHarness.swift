@@ -1,6 +1,5 @@
 package import Contracts
 package import Grading
-internal import Platform
 package import Raft
 package import Simulator
 package import Tracing

@@ -1,4 +1,3 @@
-internal import Contracts
 internal import Raft
 
 /// Checks Raft's safety invariants as a run unfolds.

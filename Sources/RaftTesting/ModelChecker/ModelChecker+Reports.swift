@@ -1,7 +1,5 @@
-internal import Contracts
 package import Grading
 internal import Platform
-internal import Simulator
 internal import Tracing
 
 extension ModelChecker {

@@ -1,5 +1,4 @@
 internal import Grading
-internal import Raft
 internal import Tracing
 
 /// Searches for a run that violates the same rule with fewer faults and messages.

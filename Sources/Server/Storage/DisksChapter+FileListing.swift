@@ -1,6 +1,5 @@
 internal import Contracts
 package import Foundation
-internal import Grading
 internal import Platform
 internal import Raft
 internal import Simulator

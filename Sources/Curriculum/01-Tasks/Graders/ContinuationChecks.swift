@@ -1,6 +1,5 @@
 internal import Contracts
 internal import Grading
-internal import Simulator
 
 /// Step 1.6: a value that's set once and awaited by many tasks.
 extension TasksChecks {

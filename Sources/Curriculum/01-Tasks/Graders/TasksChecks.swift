@@ -1,6 +1,5 @@
 package import Contracts
 package import Grading
-internal import Simulator
 
 extension TasksChapter {
   package static var grader: any ChapterGrader.Type { TasksChecks<Self>.self }

@@ -1,6 +1,5 @@
 internal import Contracts
 internal import Grading
-internal import Platform
 internal import Simulator
 
 /// Step 1.5: a long computation that yields to other tasks.

@@ -1,6 +1,4 @@
-internal import Contracts
 internal import Grading
-internal import Platform
 internal import Simulator
 
 /// Step 2.4: an async lock that is exclusive, fair, and free of deadlocks.

@@ -1,6 +1,4 @@
-internal import Contracts
 internal import Grading
-internal import Platform
 internal import Simulator
 
 /// Prints runs of the learner's counter as tables. The same seed always gives the same table.

@@ -1,6 +1,5 @@
 internal import Contracts
 internal import Grading
-internal import Platform
 internal import Simulator
 
 /// Step 2.4, continued: cancelling a task that's waiting for the lock.

@@ -1,5 +1,4 @@
 internal import Contracts
-internal import Platform
 internal import Simulator
 
 /// Records the order in which tasks acquire a `State`'s lock, and detects overlapping holders.

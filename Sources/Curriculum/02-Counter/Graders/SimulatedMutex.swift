@@ -1,6 +1,5 @@
 internal import Contracts
 internal import Grading
-internal import Platform
 internal import Simulator
 
 /// A mutex that simulates thread interleavings on a single thread.

@@ -1,5 +1,4 @@
 internal import Contracts
-internal import Platform
 internal import Simulator
 
 /// A simulated pause, or a permission request with a scripted answer.

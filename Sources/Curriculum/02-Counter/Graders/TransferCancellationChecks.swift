@@ -1,6 +1,4 @@
-internal import Contracts
 internal import Grading
-internal import Platform
 internal import Simulator
 
 /// Step 2.6, continued: cancelling a task during a transfer.

@@ -1,6 +1,5 @@
 internal import Contracts
 internal import Grading
-internal import Simulator
 
 /// A transfer for one task to perform.
 struct TransferRequest: Sendable {

@@ -1,5 +1,4 @@
 internal import Foundation
-internal import Grading
 internal import Platform
 internal import Synchronization
 

@@ -1,4 +1,3 @@
-internal import Contracts
 internal import Curriculum
 internal import Grading
 internal import RaftTesting

@@ -1,7 +1,6 @@
 internal import Grading
 internal import Raft
 package import RaftTesting
-internal import Simulator
 
 extension ElectionTransitions {
   // MARK: - 3.4 Starting an election

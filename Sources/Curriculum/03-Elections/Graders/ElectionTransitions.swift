@@ -1,7 +1,6 @@
 internal import Grading
 package import Raft
 package import RaftTesting
-internal import Simulator
 
 /// The specification of the election handlers (§5.1, §5.2).
 package enum ElectionTransitions {

@@ -3,7 +3,6 @@ internal import Curriculum
 package import Grading
 package import Raft
 internal import RaftTesting
-internal import Simulator
 
 /// The grader for chapter 3.
 enum ElectionsChecks<State: ElectionsChapter>: ClusterGrader {

@@ -1,5 +1,4 @@
 package import Contracts
-internal import Curriculum
 package import Grading
 internal import RaftTesting
 internal import Simulator

@@ -2,7 +2,6 @@ internal import Contracts
 internal import Grading
 internal import Raft
 internal import RaftTesting
-internal import Simulator
 
 /// Step 4.5: passing each reply to its handler, with the right peer and request.
 ///

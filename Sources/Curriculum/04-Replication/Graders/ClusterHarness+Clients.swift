@@ -1,7 +1,5 @@
-internal import Contracts
 internal import Raft
 internal import RaftTesting
-internal import Tracing
 
 extension ClusterHarness {
   /// Runs clients over an unreliable network.

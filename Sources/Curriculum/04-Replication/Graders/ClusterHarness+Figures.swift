@@ -1,8 +1,6 @@
-internal import Contracts
 internal import Grading
 internal import Raft
 internal import RaftTesting
-internal import Simulator
 
 /// The logs in the paper's figures, as persisted state.
 enum PaperLogs {

@@ -1,4 +1,3 @@
-internal import Contracts
 internal import Grading
 internal import Raft
 internal import RaftTesting

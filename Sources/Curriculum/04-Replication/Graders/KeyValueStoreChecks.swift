@@ -1,6 +1,5 @@
 internal import Contracts
 internal import Grading
-internal import Raft
 internal import RaftTesting
 internal import Simulator
 

@@ -1,5 +1,4 @@
 internal import Contracts
-internal import Grading
 internal import Platform
 internal import Raft
 internal import RaftTesting

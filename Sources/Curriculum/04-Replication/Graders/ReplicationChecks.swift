@@ -1,7 +1,6 @@
 internal import Contracts
 internal import Curriculum
 internal import Grading
-internal import Raft
 internal import RaftTesting
 
 /// The grader for chapter 4.

@@ -1,7 +1,5 @@
-internal import Contracts
 internal import Curriculum
 internal import Grading
-internal import Raft
 internal import RaftTesting
 
 /// Step 4.10: the complete server, in clusters of one to five.

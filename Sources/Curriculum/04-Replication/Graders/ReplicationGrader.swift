@@ -1,9 +1,7 @@
 package import Contracts
-internal import Curriculum
 package import Grading
 internal import Platform
 internal import RaftTesting
-internal import Simulator
 
 extension ReplicationChapter {
   package static var grader: any ChapterGrader.Type { ReplicationChecks<Self>.self }

@@ -1,7 +1,5 @@
-internal import Contracts
 internal import Curriculum
 internal import Grading
-internal import Raft
 internal import RaftTesting
 
 extension ReplicationScenario: ClusterScenario {

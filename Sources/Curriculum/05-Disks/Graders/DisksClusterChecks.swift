@@ -1,9 +1,7 @@
 internal import Contracts
 internal import Curriculum
 internal import Grading
-internal import Raft
 internal import RaftTesting
-internal import Simulator
 
 /// Step 5.10: a cluster whose servers persist their own state and can lose power at any time.
 extension DisksChecks {

@@ -3,7 +3,6 @@ internal import Curriculum
 internal import Grading
 internal import Raft
 internal import RaftTesting
-internal import Simulator
 
 /// Step 7.6: the learner's clients and state machine, running against a full cluster.
 extension ClientsChecks {

@@ -2,7 +2,6 @@ internal import Contracts
 internal import Grading
 internal import Raft
 internal import RaftTesting
-internal import Simulator
 
 /// Steps 7.1 and 7.2: a state machine that applies each command at most once.
 extension ClientsChecks {

@@ -1,7 +1,6 @@
 internal import Contracts
 internal import Curriculum
 internal import Grading
-internal import Raft
 internal import RaftTesting
 
 /// The chapter's opening example, with chapter 4's servers and clients that have no sessions.

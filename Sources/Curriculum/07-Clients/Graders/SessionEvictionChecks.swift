@@ -1,7 +1,6 @@
 internal import Contracts
 internal import Grading
 internal import RaftTesting
-internal import Simulator
 
 /// Step 7.3: limiting the number of sessions.
 extension ClientsChecks {

@@ -1,9 +1,7 @@
 internal import Contracts
 internal import Curriculum
 internal import Grading
-internal import Raft
 internal import RaftTesting
-internal import Simulator
 
 /// Step 8.9: a leader skips the leadership check while a quorum can't vote for anyone else.
 extension ReadsChecks {

@@ -2,7 +2,6 @@ internal import Contracts
 internal import Grading
 internal import Raft
 internal import RaftTesting
-internal import Simulator
 
 /// Steps 8.5 and 8.6: reads must not interfere with elections.
 extension ReadsChecks {

@@ -3,7 +3,6 @@ internal import Curriculum
 internal import Grading
 internal import Raft
 internal import RaftTesting
-internal import Simulator
 
 /// The cluster checks for steps 8.4, 8.5, 8.7, and 8.9.
 extension ReadsChecks {

@@ -2,7 +2,6 @@ internal import Contracts
 internal import Grading
 internal import Raft
 internal import RaftTesting
-internal import Simulator
 
 /// Step 9.4: AppendEntries requests that overlap the follower's snapshot.
 extension SnapshotsChecks {

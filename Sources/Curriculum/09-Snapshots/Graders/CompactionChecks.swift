@@ -2,7 +2,6 @@ internal import Contracts
 internal import Grading
 internal import Raft
 internal import RaftTesting
-internal import Simulator
 
 /// Steps 9.2 and 9.3: taking a snapshot, and deciding when one is due.
 extension SnapshotsChecks {

@@ -2,7 +2,6 @@ internal import Contracts
 internal import Grading
 internal import Raft
 internal import RaftTesting
-internal import Simulator
 
 /// Step 9.6: files that a server must refuse to start from.
 extension SnapshotsChecks {

@@ -2,7 +2,6 @@ internal import Contracts
 internal import Grading
 internal import Raft
 internal import RaftTesting
-internal import Simulator
 
 extension SnapshotsChapter {
   /// Returns every state that a server could recover from a disk.

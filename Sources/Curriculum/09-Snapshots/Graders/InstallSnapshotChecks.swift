@@ -2,7 +2,6 @@ internal import Contracts
 internal import Grading
 internal import Raft
 internal import RaftTesting
-internal import Simulator
 
 /// Step 9.8: installing the leader's snapshot, whatever the follower already has.
 extension SnapshotsChecks {

@@ -1,7 +1,6 @@
 internal import Contracts
 internal import Raft
 internal import RaftTesting
-internal import Simulator
 
 /// Something that can happen to a follower between two saves.
 private enum FollowerAction: String, CaseIterable {

@@ -2,7 +2,6 @@ internal import Contracts
 internal import Grading
 internal import Raft
 internal import RaftTesting
-internal import Simulator
 
 /// Step 9.9: how a leader handles the reply to an InstallSnapshot.
 extension SnapshotsChecks {

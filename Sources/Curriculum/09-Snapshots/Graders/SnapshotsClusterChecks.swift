@@ -1,9 +1,7 @@
-internal import Contracts
 internal import Curriculum
 internal import Grading
 internal import Raft
 internal import RaftTesting
-internal import Simulator
 
 /// Step 9.10: clusters that compact constantly and can lose power at any moment.
 extension SnapshotsChecks {

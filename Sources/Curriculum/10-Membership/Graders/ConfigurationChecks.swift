@@ -2,7 +2,6 @@ internal import Contracts
 internal import Grading
 internal import Raft
 internal import RaftTesting
-internal import Simulator
 
 /// Steps 10.1 and 10.5: the configuration that a log defines, and whether a server is a member.
 extension MembershipChecks {

@@ -2,7 +2,6 @@ internal import Contracts
 internal import Grading
 internal import Raft
 internal import RaftTesting
-internal import Simulator
 
 /// Step 10.8: pre-vote and CheckQuorum, which both run when the election timer fires.
 extension MembershipChecks {

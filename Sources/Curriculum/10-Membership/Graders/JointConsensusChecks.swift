@@ -3,7 +3,6 @@ internal import Curriculum
 internal import Grading
 internal import Raft
 internal import RaftTesting
-internal import Simulator
 
 /// Step 10.10: changing any number of servers in one step, through joint consensus.
 extension MembershipChecks {

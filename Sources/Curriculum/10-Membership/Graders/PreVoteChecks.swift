@@ -2,7 +2,6 @@ internal import Contracts
 internal import Grading
 internal import Raft
 internal import RaftTesting
-internal import Simulator
 
 /// Step 10.6: deciding whether to grant a pre-vote.
 extension MembershipChecks {

@@ -2,7 +2,6 @@ internal import Contracts
 internal import Grading
 internal import Raft
 internal import RaftTesting
-internal import Simulator
 
 /// Step 10.2: which servers count toward a quorum, in elections and for commits.
 extension MembershipChecks {

@@ -3,7 +3,6 @@ internal import Curriculum03
 internal import Grading
 package import Raft
 package import RaftTesting
-internal import Simulator
 
 extension ReplicationTransitions {
   // MARK: - 4.2 Accepting commands

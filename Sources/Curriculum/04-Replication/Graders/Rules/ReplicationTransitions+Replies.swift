@@ -1,7 +1,6 @@
 internal import Grading
 internal import Raft
 package import RaftTesting
-internal import Simulator
 
 extension ReplicationTransitions {
   // MARK: - 4.5 Handling replies

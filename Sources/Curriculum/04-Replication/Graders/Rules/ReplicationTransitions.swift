@@ -1,9 +1,7 @@
-internal import Contracts
 internal import Curriculum03
 internal import Grading
 package import Raft
 package import RaftTesting
-internal import Simulator
 
 /// The specification of the replication handlers (§5.3, §5.4).
 ///
