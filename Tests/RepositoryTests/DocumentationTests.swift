@@ -82,7 +82,7 @@ import Testing
       for part in document.components(separatedBy: "\n## ").dropFirst() {
         #expect(
           part.split(separator: "\n").filter { $0.hasPrefix("### ") }
-            == ["### Where to look", "### The idea", "### Nearly the code"])
+            == ["### Where to look", "### The idea", "### Almost the code"])
       }
     }
   }
