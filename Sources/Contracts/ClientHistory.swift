@@ -20,8 +20,7 @@ public struct ClientOperation: Hashable, Codable, Sendable {
   public let ending: Ending
 
   public init(
-    client: Int, _ operation: KeyValue.Operation, called: Int64, returned: Int64,
-    ending: Ending
+    client: Int, _ operation: KeyValue.Operation, called: Int64, returned: Int64, ending: Ending
   ) {
     self.client = client
     self.operation = operation

@@ -47,9 +47,7 @@ public struct NumberedCommand: Hashable, Codable, Sendable {
   public let firstAwaited: Int
   public let operation: KeyValue.Operation
 
-  public init(
-    client: Int, number: Int, firstAwaited: Int, _ operation: KeyValue.Operation
-  ) {
+  public init(client: Int, number: Int, firstAwaited: Int, _ operation: KeyValue.Operation) {
     self.client = client
     self.number = number
     self.firstAwaited = firstAwaited
@@ -69,12 +67,12 @@ public protocol ClientNetwork: Sendable {
   /// Sends a request to a server and waits for the response.
   ///
   /// - Throws: `Unreachable` on a timeout, in which case the server may or may not have received
-  ///   the request, or `CancellationError` if the calling task is cancelled.
+  ///   the request, or `CancellationError` if the calling task is canceled.
   func send(_ request: ClientRequest, to server: ServerID) async throws -> Outcome
 
   /// Waits briefly, so the client can back off before a retry.
   ///
-  /// - Throws: `CancellationError` if the calling task is cancelled.
+  /// - Throws: `CancellationError` if the calling task is canceled.
   func pause() async throws
 }
 

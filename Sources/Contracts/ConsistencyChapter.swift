@@ -7,31 +7,31 @@ public protocol ConsistencyChapter: Sendable {
   /// Creates a checker whose searches throw `Undecided` after trying `steps` operations.
   init(steps: Int)
 
-  // 6.1
+  /// Returns whether `first` completed before `second` was called (step 6.1).
   func isBefore(_ first: ClientOperation, _ second: ClientOperation) -> Bool
 
-  // 6.2
+  /// Returns whether this order produces the responses that the clients received (step 6.2).
   func explains(_ order: [ClientOperation]) -> Bool
 
-  // 6.3
+  /// Returns a valid order that respects real time, or nil if there is none (step 6.3).
   func linearization(of history: [ClientOperation]) throws -> [ClientOperation]?
 
-  // 6.4
+  /// Returns the first operation whose response breaks linearizability, if any (step 6.4).
   func firstImpossible(in history: [ClientOperation]) throws -> ClientOperation?
 
-  // 6.5
+  /// Returns a valid order that preserves each client's own order, if there is one (step 6.5).
   func sequentialOrder(of history: [ClientOperation]) throws -> [ClientOperation]?
 
-  // 6.6
+  /// Returns whether every read in the history satisfies the session guarantee (step 6.6).
   func keeps(_ guarantee: SessionGuarantee, _ history: [ClientOperation]) -> Bool
 
-  // 6.7
+  /// Returns whether the history is causally consistent (step 6.7).
   func isCausal(_ history: [ClientOperation]) -> Bool
 
-  // 6.8
+  /// Returns the strongest model that all the histories satisfy (step 6.8).
   func strongestModel(of histories: [[ClientOperation]]) throws -> ConsistencyModel
 
-  // 6.9
+  /// Finds a linearization by searching each key separately (step 6.9).
   func linearizationByKey(of history: [ClientOperation]) throws -> [ClientOperation]?
 }
 

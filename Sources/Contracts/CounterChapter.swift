@@ -8,37 +8,39 @@ public import Raft
 public protocol CounterChapter: Actor {
   init(id: ServerID, peers: [ServerID], network: any Network, tickets: any Guarded)
 
-  // 2.1
+  /// Returns the counter's possible values after `tasks` non-atomic increments (step 2.1).
   func finalValues(tasks: Int) -> ClosedRange<Int>
+  /// Returns an interleaving of two tasks that loses one of their increments (step 2.1).
   func losingSchedule() -> [CounterEvent]
 
-  // 2.2
+  /// The counter's current value.
   var value: Int { get }
+  /// Increments the counter, with a pause, and returns the value this call produced (step 2.2).
   func increment(pausing pause: any Pause) async -> Int
 
-  // 2.3
+  /// Increments the counter if it's permitted and below `limit`; returns whether it did (step 2.3).
   func increment(upTo limit: Int, asking permission: any Permission) async -> Bool
 
-  // 2.4
+  /// Acquires the async lock, waiting until another task calls `release` if needed (step 2.4).
   func acquire() async throws
   func release()
 
-  // 2.5
+  /// Returns the next ticket number (step 2.5).
   nonisolated func nextTicket() -> Int
 
-  // 2.6
-  nonisolated func transfer(
-    _ amount: Int, from source: any Account, to target: any Account
-  ) async throws -> Bool
+  /// Moves `amount` between accounts, and returns whether the balance was sufficient (step 2.6).
+  nonisolated func transfer(_ amount: Int, from source: any Account, to target: any Account)
+    async throws -> Bool
 
-  // 2.7
+  // MARK: Exchanging counts with peers (step 2.7)
+
   var counters: [ServerID: Int] { get }
   func tick() -> Int
   func receive(_ request: Count) -> Count.Reply
   func receive(_ reply: Count.Reply, from peer: ServerID)
   func exchange() async
 
-  // 2.8
+  /// Evaluates a sample and adds the result to `total` (step 2.8).
   nonisolated func add(_ sample: any Sample, to total: any Account) async throws
 }
 
@@ -86,7 +88,7 @@ public protocol Account: Sendable {
 
   /// Acquires the lock. Waiting tasks are served in first-in, first-out order.
   ///
-  /// - Throws: `CancellationError` if the task is cancelled while waiting. In that case, the task
+  /// - Throws: `CancellationError` if the task is canceled while waiting. In that case, the task
   ///   doesn't hold the lock.
   func acquire() async throws
 

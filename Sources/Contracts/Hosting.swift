@@ -30,9 +30,7 @@ extension RaftServer {
   }
 
   /// Dispatches the replies defined in Figure 2 of the paper.
-  public func deliverOfFigure2(
-    _ reply: AnyMessage, from peer: ServerID, to request: AnyMessage
-  ) {
+  public func deliverOfFigure2(_ reply: AnyMessage, from peer: ServerID, to request: AnyMessage) {
     switch (reply.base, request.base) {
     case (let reply as RequestVote.Reply, let request as RequestVote):
       receive(reply, from: peer, to: request)
@@ -45,9 +43,7 @@ extension RaftServer {
   /// Calls the server's method for a timer that has fired, unless `isDue` says it's out of date.
   ///
   /// There's no suspension point between the check and the call.
-  public func elapse(
-    _ kind: TimerKind, if isDue: @Sendable (isolated Self) -> Bool
-  ) async {
+  public func elapse(_ kind: TimerKind, if isDue: @Sendable (isolated Self) -> Bool) async {
     guard isDue(self) else { return }
     switch kind {
     case .election: await electionTimeoutElapsed()

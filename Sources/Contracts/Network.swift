@@ -7,7 +7,7 @@ public protocol Network: Sendable {
   /// Send only to peers. The grader reports a message sent to this server or an unknown one.
   ///
   /// - Throws: `Unreachable` if no reply arrives before the host's timeout, even though the request
-  ///   may have been delivered, or `CancellationError` if the calling task is cancelled.
+  ///   may have been delivered, or `CancellationError` if the calling task is canceled.
   func send<R: Request>(_ request: R, to peer: ServerID) async throws -> R.Reply
 }
 

@@ -14,11 +14,17 @@ public protocol RaftServer: Actor {
 
   // MARK: Handlers
 
+  /// Adopts a higher term and steps down to follower (§5.1).
   func observe(_ term: Term)
+  /// Decides whether to grant a candidate this server's vote (§5.2).
   func receive(_ request: RequestVote) -> RequestVote.Reply
+  /// Handles a leader's heartbeat or new entries (§5.3).
   func receive(_ request: AppendEntries) -> AppendEntries.Reply
+  /// Starts an election in the next term, and returns the request to send to each peer.
   func becomeCandidate() -> RequestVote
+  /// Counts a peer's reply to `request`, which may belong to an earlier election.
   func receive(_ reply: RequestVote.Reply, from peer: ServerID, to request: RequestVote)
+  /// Handles a peer's reply to a heartbeat or to new entries.
   func receive(_ reply: AppendEntries.Reply, from peer: ServerID, to request: AppendEntries)
 
   // MARK: Timer callbacks

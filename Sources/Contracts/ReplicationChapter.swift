@@ -14,9 +14,13 @@ public protocol ReplicationChapter: RaftServer {
 
   // MARK: Synchronous methods
 
+  /// Returns whether the candidate's log is at least as up to date as this server's (§5.4.1).
   func isUpToDate(_ request: RequestVote) -> Bool
+  /// Appends a client's command to the log, if this server is the leader.
   func propose(_ command: Command) -> Proposal
+  /// Returns the next request to send to `peer`.
   func entries(for peer: ServerID) -> AppendEntries
+  /// Commits the last entry from this term that a quorum has stored (§5.4.2).
   func advanceCommitIndex()
 
   // MARK: Async methods
@@ -59,6 +63,6 @@ public struct Commit: Hashable, Codable, Sendable {
 public enum Proposal: Hashable, Codable, Sendable {
   /// The leader appended the command. It commits if and only if this index commits with this term.
   case accepted(index: LogIndex, term: Term)
-  /// This server isn't the leader. `leader` is the server it believes is, if it knows of one.
+  /// This server rejected the command. `leader` is the current leader, if this server knows it.
   case refused(leader: ServerID?)
 }

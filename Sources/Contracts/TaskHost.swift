@@ -7,7 +7,7 @@ public protocol TaskHost: Sendable {
 
   /// Suspends the calling task for `duration`.
   ///
-  /// - Throws: `CancellationError` as soon as the task is cancelled.
+  /// - Throws: `CancellationError` as soon as the task is canceled.
   nonisolated(nonsending) func sleep(for duration: Duration) async throws
 }
 

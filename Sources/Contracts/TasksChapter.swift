@@ -27,7 +27,7 @@ public protocol TasksChapter: Actor {
 
   /// Returns the sum of the chunks, computing at most five between suspensions (step 1.5).
   ///
-  /// If the task is cancelled, this method throws `CancellationError` within five more chunks.
+  /// If the task is canceled, this method throws `CancellationError` within five more chunks.
   func sum(_ chunks: [any Chunk]) async throws -> Int
 
   // MARK: - Passing values between tasks
@@ -92,9 +92,7 @@ public protocol Disk: Sendable {
 /// Dedicated threads for running blocking code.
 public protocol Threads: Sendable {
   /// Runs `body` on its own thread, suspending the calling task until it finishes.
-  func run<Value: Sendable>(
-    _ body: @escaping @Sendable () throws -> Value
-  ) async throws -> Value
+  func run<Value: Sendable>(_ body: @escaping @Sendable () throws -> Value) async throws -> Value
 }
 
 /// One part of a long computation. It takes time and never suspends.

@@ -31,8 +31,7 @@ extension AnyMessage {
 
   /// All message types, indexed by tag. Each request is followed by its reply.
   public static let kinds: [Kind] = requests.flatMap { $0.types }.enumerated().map { number, type in
-    Kind(
-      number: number, request: "\(requests[number / 2])", isReply: number % 2 == 1, type: type)
+    Kind(number: number, request: "\(requests[number / 2])", isReply: number % 2 == 1, type: type)
   }
 
   public var kind: Kind {

@@ -22,22 +22,18 @@ extension SnapshotsChecks {
     Check("9.4.same-sender", "The trimmed request keeps the original's term and leader.") { check in
       for (term, count) in [(8, 7), (8, 3), (11, 7), (11, 3)] as [(Term, Int)] {
         try check.withServer(State.self) { harness in
-          await harness.follow(upTo: 8, applying: 6)
-          await harness.takeSnapshot()
+          await harness.takeSnapshot(at: 6, lastIndex: 8)
           let entries = (1...6).map(LogFixture.entry) + [LogEntry(term: term, command: "no-op")]
           let reply = await harness.deliver(
             AppendEntries(term: term, leaderID: 3, entries: Array(entries.prefix(count))))
-          let (report, isHigher) = (await harness.server.report, term > LogFixture.currentTerm)
+          let report = await harness.server.report
+          let isHigher = term > LogFixture.currentTerm
           try check.expect(
-            "S1 mishandled entries 1 to \(count), which S3 sent in term \(term).",
-            [
-              Fact("S1 before", "follower of S2, term 9, snapshot up to 6, entries 7 to 8"),
-              Fact("S3's log", "has a different entry 7"),
-            ], equal: ComparedValue("success", expected: isHigher, actual: reply?.success == true),
+            "S1 mishandled entries 1 to \(count) from S3 (term \(term)), whose entry 7 differs.",
+            [Fact("S1 before", "follower of S2, term 9, snapshot through index 6, entries 7 to 8")],
+            equal: ComparedValue("success", expected: isHigher, actual: reply?.success == true),
             ComparedValue("currentTerm", expected: isHigher ? term : 9, actual: report.currentTerm),
-            ComparedValue("leader", expected: isHigher ? 3 : 2, actual: report.leader) {
-              $0.shortDescription
-            },
+            ComparedValue("leader", expected: isHigher ? 3 : 2, server: report.leader),
             ComparedValue(
               "lastIndex", expected: isHigher && count == 7 ? 7 : 8, actual: report.log.lastIndex))
         }
@@ -45,18 +41,21 @@ extension SnapshotsChecks {
     }
   }
 
-  /// Returns a check that delivers each request to a follower that has a snapshot up to 6, followed
-  /// by two entries.
+  /// Returns a check that delivers each request to a follower with a snapshot and entries 7 and 8.
   private static func overlapCheck(
     _ id: String, _ statement: String, _ requests: [(first: Int, last: Int, commit: Int)]
   ) -> Check {
     Check(id, statement) { check in
       for (first, last, commit) in requests {
         try check.withServer(State.self) { harness in
-          await harness.follow(upTo: 6, applying: 6)
-          await harness.takeSnapshot()
-          await harness.follow(upTo: 8, applying: 6)
-          let reply = await harness.receiveEntries(first, through: last, applying: commit)
+          await harness.takeSnapshot(at: 6, lastIndex: 6)
+          await harness.replicate(through: 8, commitIndex: 6)
+          let reply = await harness.deliver(
+            AppendEntries(
+              term: LogFixture.currentTerm, leaderID: 2, prevLogIndex: LogIndex(first - 1),
+              prevLogTerm: LogFixture.term(at: first - 1),
+              entries: LogFixture.entries(from: first, through: last),
+              leaderCommit: LogIndex(commit)))
           let report = await harness.server.report
           let end = max(8, last)
           try check.expect(
@@ -64,14 +63,13 @@ extension SnapshotsChecks {
               ? "S1 mishandled a heartbeat with prevLogIndex \(first - 1)."
               : "S1 mishandled a request with entries \(first) to \(last).",
             [
-              Fact("S1 before", "snapshot up to 6, entries 7 to 8, commitIndex 6"),
-              Fact("leaderCommit", "\(commit)"), Fact("S1 after", report.snapshotDescription),
+              Fact("S1 before", "snapshot through index 6, entries 7 to 8, commitIndex 6"),
+              Fact("leaderCommit", "\(commit)"), report.stateFact,
             ], equal: ComparedValue("success", expected: true, actual: reply?.success == true),
-            ComparedValue("lastIndex", expected: end, actual: report.log.lastIndex.number),
-            report.comparedEntries(after: 6, upTo: end),
+            report.comparedLastIndex(expected: end), report.comparedEntries(after: 6, upTo: end),
             ComparedValue(
-              "commitIndex", expected: max(6, min(commit, last)), actual: report.commitIndex.number)
-          )
+              "commitIndex", expected: LogIndex(max(6, min(commit, last))),
+              actual: report.commitIndex))
         }
       }
     }

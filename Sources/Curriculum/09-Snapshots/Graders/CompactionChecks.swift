@@ -15,7 +15,7 @@ extension SnapshotsChecks {
       "A snapshot holds the applied state, and the index and term of the last applied entry."
     ) { check in
       for (last, applied) in [(10, 6), (6, 6), (30, 1)] {
-        try withSnapshot(check, last, applied) { report, snapshot in
+        try withSnapshot(check, at: applied, lastIndex: last) { _, snapshot in
           let history = "S1 received \(last) entries, applied \(applied), and took a snapshot"
           try check.expect(
             "The snapshot doesn't end at the last applied entry.", [Fact("history", history)],
@@ -31,7 +31,7 @@ extension SnapshotsChecks {
 
     Check("9.2.servers", "A snapshot lists every server in the cluster, including this one.") {
       check in
-      try withSnapshot(check, 10, 6) { _, snapshot in
+      try withSnapshot(check, at: 6, lastIndex: 10) { _, snapshot in
         try check.expect(
           snapshot.servers.sorted() == [1, 2, 3], "S1's snapshot lists the wrong servers.",
           expected: "S1, S2 and S3", actual: snapshot.servers.listed)
@@ -40,11 +40,10 @@ extension SnapshotsChecks {
 
     Check("9.2.rest", "Compaction keeps every unapplied entry at its original index.") { check in
       for last in [30, 13, 1_500] {
-        try withSnapshot(check, last, 12) { report, _ in
+        try withSnapshot(check, at: 12, lastIndex: last) { report, _ in
           try check.expect(
             "S1's log is wrong after it took a snapshot with 12 of its \(last) entries applied.",
-            [report.stateFact],
-            equal: ComparedValue("lastIndex", expected: last, actual: report.log.lastIndex.number),
+            [report.stateFact], equal: report.comparedLastIndex(expected: last),
             report.comparedEntries(after: 12, upTo: last),
             ComparedValue(
               "baseTerm", expected: LogFixture.term(at: report.log.baseIndex.number),
@@ -54,7 +53,7 @@ extension SnapshotsChecks {
     }
 
     Check("9.2.drops", "Taking a snapshot removes the entries it covers from the log.") { check in
-      try withSnapshot(check, 1_000, 1_000) { report, _ in
+      try withSnapshot(check, at: 1_000, lastIndex: 1_000) { report, _ in
         // A server may keep some entries for peers that are slightly behind.
         try check.expect(
           report.log.baseIndex >= 500,
@@ -64,14 +63,12 @@ extension SnapshotsChecks {
       }
     }
 
-    // Catches array offsets that are used as log indexes, and snapshots of nothing.
     Check("9.2.again", "A server can compact repeatedly, and its entries keep their indexes.") {
       check in
       try check.withServer(State.self) { harness in
         await harness.takeSnapshot()
         for last in [5, 5, 6, 20, 50] {
-          await harness.follow(upTo: last + 2, applying: last)
-          await harness.takeSnapshot()
+          await harness.takeSnapshot(at: last, lastIndex: last + 2)
           let report = await harness.server.report
           let snapshot = report.persistent.snapshot
           let history = "S1 took several snapshots, the last with \(last) entries applied"
@@ -82,7 +79,7 @@ extension SnapshotsChecks {
             ComparedValue(
               "lastIncludedTerm", expected: LogFixture.term(at: last),
               actual: snapshot?.lastIncludedTerm ?? 0),
-            ComparedValue("lastIndex", expected: last + 2, actual: report.log.lastIndex.number),
+            report.comparedLastIndex(expected: last + 2),
             report.comparedEntries(after: LogIndex(last), upTo: last + 2))
           guard let snapshot else { continue }
           try check.expectStore(in: snapshot, of: State.Store.self, history: history)
@@ -101,7 +98,7 @@ extension SnapshotsChecks {
       }
     }
 
-    Check("9.2.leader", "A leader compacts too, but that says nothing about any server's disk.") {
+    Check("9.2.leader", "A leader compacts too, without advancing matchIndex or commitIndex.") {
       check in
       try check.withServer(State.self) { harness in
         let entries = Array(repeating: LogEntry(term: 1, command: "get k1"), count: 9)
@@ -130,19 +127,18 @@ extension SnapshotsChecks {
     }
   }
 
-  /// Has S1 receive `last` entries, apply some of them and take a snapshot, then calls `verify`.
+  /// Has S1 take a snapshot at index `applied`, then calls `verify`.
   private static func withSnapshot(
-    _ check: CheckContext, _ last: Int, _ applied: Int,
+    _ check: CheckContext, at applied: Int, lastIndex: Int,
     _ verify: @escaping @Sendable (ServerReport, Snapshot) throws -> Void
   ) throws {
     try check.withServer(State.self) { harness in
-      await harness.follow(upTo: last, applying: applied)
-      await harness.takeSnapshot()
+      await harness.takeSnapshot(at: applied, lastIndex: lastIndex)
       let report = await harness.server.report
       guard let snapshot = report.persistent.snapshot else {
         throw check.violation(
           "`takeSnapshot()` took no snapshot, although S1 had applied \(applied) entries.",
-          [report.stateFact], expected: "a snapshot up to \(applied)", actual: "no snapshot")
+          [report.stateFact], expected: "a snapshot at index \(applied)", actual: "no snapshot")
       }
       try verify(report, snapshot)
     }
@@ -161,9 +157,9 @@ extension SnapshotsChecks {
       check in
       try check.withServer(State.self) { harness in
         var snapshotCount = 0
-        await harness.follow(upTo: 2_000, applying: 0)
+        await harness.replicate(through: 2_000, commitIndex: 0)
         for last in 1...2_000 {
-          await harness.follow(upTo: 2_000, applying: last)
+          await harness.replicate(through: 2_000, commitIndex: last)
           if await harness.takeSnapshotIfDue() { snapshotCount += 1 }
           if last % 100 == 0 { await Task.yield() }
         }
@@ -184,7 +180,7 @@ extension SnapshotsChecks {
       try check.withServer(State.self, disk: DiskContents()) { harness in
         var maxLength = 0
         for last in stride(from: 1_000, through: 60_000, by: 1_000) {
-          await harness.follow(upTo: last + 2, applying: last)
+          await harness.replicate(through: last + 2, commitIndex: last)
           try await compact(harness)
           let log = await harness.log
           maxLength = max(maxLength, log.lastIndex.number - log.baseIndex.number)
@@ -195,13 +191,13 @@ extension SnapshotsChecks {
           "S1's log grew too large while it applied 60,000 entries that touch only a few keys.",
           [Fact("history", "the last two entries were always uncommitted")],
           equal: ComparedValue(
-            "longest log", isValid: maxLength <= 25_000, expected: "at most 25,000 entries",
+            "peak log size", isValid: maxLength <= 25_000, expected: "at most 25000 entries",
             actual: "\(maxLength) entries"),
           ComparedValue(
-            "files", isValid: bytes < 600_000, expected: "under 600,000 bytes",
+            "files", isValid: bytes < 600_000, expected: "under 600000 bytes",
             actual: "\(bytes) bytes"))
         for last in stride(from: 61_000, through: 86_000, by: 1_000) {
-          await harness.follow(upTo: last, applying: last)
+          await harness.replicate(through: last, commitIndex: last)
           await Task.yield()
         }
         await harness.makeLeader()
@@ -219,8 +215,7 @@ extension SnapshotsChecks {
 
 extension ServerHarness where State: SnapshotsChapter {
   /// Takes a snapshot if S1 reports that one is due, and returns whether it did.
-  @discardableResult
-  fileprivate func takeSnapshotIfDue() async -> Bool {
+  @discardableResult fileprivate func takeSnapshotIfDue() async -> Bool {
     await server.visit { server in
       guard server.isSnapshotDue() else { return false }
       server.takeSnapshot()

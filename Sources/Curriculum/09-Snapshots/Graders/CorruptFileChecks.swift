@@ -6,29 +6,24 @@ internal import RaftTesting
 /// Step 9.6: files that a server must refuse to start from.
 extension SnapshotsChecks {
   @Checks static var corruptFiles: [Check] {
-    // Catches a server that starts with an empty store, or with part of a snapshot.
     Check("9.6.damage", "A server doesn't start if its snapshot is missing or a file is corrupt.") {
       check in
       for last in [11, 6] {
-        try check.withServer(State.self, disk: DiskContents()) { harness in
-          try await harness.server.open()
-          await harness.follow(upTo: 6, applying: 6)
+        try withOpenServer(check) { harness, _ in
+          await harness.replicate(through: 6, commitIndex: 6)
           try await harness.server.save()
           let old = harness.disk()
           await harness.takeSnapshot()
-          await harness.follow(upTo: last, applying: 6)
+          await harness.replicate(through: last, commitIndex: 6)
           try await harness.server.save()
           let files = harness.disk().files
-          func expectError(_ changed: [(name: String, bytes: [UInt8])], _ fault: String)
-            async throws
-          {
+          func expectError(_ changed: [DiskContents.File], _ fault: String) async throws {
             let disk = DiskContents(namedFiles: changed)
             guard let report = try? await harness.restarted(on: disk).server.report else { return }
             // The server may have a second copy of everything, in its log or in another file.
             if await report.persistent == harness.persistent { return }
-            try check.expect(
-              report.firstMismatch(after: 0, upTo: last) == nil, "S1 started although \(fault).",
-              [report.stateFact], expected: "`open` throws", actual: "`open` returned")
+            try check.expectOpenThrew(
+              unless: report.firstMismatch(after: 0, upTo: last) == nil, fault, [report.stateFact])
           }
           for name in files.map(\.name) {
             let folder = SimulatedFolder(harness.disk(), in: harness.simulation)
@@ -36,10 +31,9 @@ extension SnapshotsChecks {
             guard let report = try? await harness.restarted(in: folder).server.report else {
               continue
             }
-            try check.expect(
-              report.persistent.isEquivalent(to: await harness.persistent),
-              "S1 started although the disk failed to read “\(name)”.", [report.stateFact],
-              expected: "`open` throws", actual: "`open` returned")
+            try check.expectOpenThrew(
+              unless: report.persistent.isEquivalent(to: await harness.persistent),
+              "the disk failed to read “\(name)”", [report.stateFact])
           }
           // Corrupt the first record, because a corrupt last record can pass for a torn write.
           for index in files.indices where files[index].bytes.count > 20 {
@@ -59,24 +53,21 @@ extension SnapshotsChecks {
             try await expectError(changed, "a bit was flipped in its snapshot file")
           }
           var changed = files
-          changed[offset].bytes =
-            checksum(LogFixture.unreadableSnapshot.bytes).bytes
-            + LogFixture.unreadableSnapshot.bytes
+          let invalid = LogFixture.unreadableSnapshot.bytes
+          changed[offset].bytes = checksum(invalid).bytes + invalid
           try await expectError(changed, "its snapshot had a valid checksum but invalid contents")
         }
       }
     }
 
     Check("9.6.damage", "A server that has a snapshot doesn't start without its log.") { check in
-      try check.withServer(State.self, disk: DiskContents()) { harness in
-        try await harness.server.open()
+      try withOpenServer(check) { harness, _ in
         let logs = Set(harness.disk().files.map(\.name))
-        try await harness.saveSnapshot(andEntriesUpTo: 8, applying: 3)
+        try await harness.saveSnapshotAndLog(through: 8, commitIndex: 3)
         let disk = DiskContents(namedFiles: harness.disk().files.filter { !logs.contains($0.name) })
         guard let state = try? await harness.restarted(on: disk).persistent else { return }
-        try check.expect(
-          await state.includes(harness.persistent), "S1 started although its log file was missing.",
-          expected: "`open` throws", actual: "`open` returned")
+        try check.expectOpenThrew(
+          unless: await state.includes(harness.persistent), "its log file was missing")
       }
     }.advising(
       "your server starts if it has a snapshot and no log, although it has lost its term and its "
@@ -84,30 +75,23 @@ extension SnapshotsChecks {
 
     Check("9.6.failed", "If the disk fails during startup, `open` throws.") { check in
       for operation in 1...12 {
-        try check.withServer(State.self, disk: DiskContents()) { harness in
-          try await harness.server.open()
-          try await harness.saveSnapshot(andEntriesUpTo: 8, applying: 3)
+        try withOpenServer(check) { harness, _ in
+          try await harness.saveSnapshotAndLog(through: 8, commitIndex: 3)
           let folder = SimulatedFolder(harness.disk(), in: harness.simulation)
           folder.faults[operation] = .ioError
           let restarted = try? await harness.restarted(in: folder)
-          try check.expect(
-            restarted == nil || !folder.hasFailed,
-            "S1 started although disk operation \(operation) failed during startup.",
-            expected: "`open` throws", actual: "`open` returned")
+          try check.expectOpenThrew(
+            unless: restarted == nil || !folder.hasFailed, "disk operation \(operation) failed")
         }
       }
     }
 
-    Check(
-      "9.6.gap", "If entries are missing, `replay` throws a `Gap`.", calling: "replay(changes)"
-    ) { check in
+    Check("9.6.gap", "If entries are missing, `replay` throws a `Gap`.", calling: "replay(changes)")
+    { check in
       try check.withServer(State.self) { harness in
-        await harness.follow(upTo: 5, applying: 5)
-        await harness.takeSnapshot()
-        for (indexes, last) in [([8], 5), ([7], 5), ([6, 8], 6), ([5, 6, 8], 6)]
-          as [([Int], LogIndex)]
-        {
-          let gap = Gap(after: last, before: LogIndex(indexes[indexes.count - 1]))
+        await harness.takeSnapshot(at: 5, lastIndex: 5)
+        for (indexes, last) in [([8], 5), ([7], 5), ([6, 8], 6), ([5, 6, 8], 6)] {
+          let gap = Gap(after: LogIndex(last), before: LogIndex(indexes[indexes.count - 1]))
           var actual = "returned"
           do {
             _ = try await harness.server.replay(
@@ -118,10 +102,20 @@ extension SnapshotsChecks {
           }
           throw check.violation(
             "`replay` didn't report the gap after entry \(last).",
-            [Fact("snapshot", "up to 5"), Fact("log file", "entries \(indexes)")],
+            [Fact("snapshot", "through index 5"), Fact("log file", "entries \(indexes)")],
             expected: "throws \(gap)", actual: actual)
         }
       }
     }
+  }
+}
+
+extension CheckContext {
+  /// Reports that S1 started despite a fault, unless the fault did no harm.
+  fileprivate func expectOpenThrew(unless isOK: Bool, _ fault: String, _ facts: [Fact] = []) throws
+  {
+    try expect(
+      isOK, "S1 started although \(fault).", facts, expected: "`open` throws",
+      actual: "`open` returns")
   }
 }

@@ -28,8 +28,7 @@ extension PersistentState {
     currentTerm >= earlier.currentTerm
       && (currentTerm > earlier.currentTerm || votedFor == earlier.votedFor
         || earlier.votedFor == nil)
-      && log.lastIndex >= earlier.log.lastIndex
-      && log.baseIndex == snapshot?.lastIncludedIndex ?? 0
+      && log.lastIndex >= earlier.log.lastIndex && log.baseIndex == snapshot?.lastIncludedIndex ?? 0
   }
 
   /// Returns whether two states have the same term, vote and entries, wherever their snapshots end.
@@ -47,7 +46,7 @@ extension PersistentState {
   func summary(comparedWith expected: PersistentState) -> String {
     let snapshotIndex = snapshot?.lastIncludedIndex ?? 0
     if log.baseIndex != snapshotIndex {
-      return "\(durableSummary), baseIndex \(log.baseIndex), snapshot up to \(snapshotIndex)"
+      return "\(durableSummary), baseIndex \(log.baseIndex), snapshot at index \(snapshotIndex)"
     }
     guard durableSummary == expected.durableSummary else { return durableSummary }
     return "\(durableSummary), but entry \(log.lastCommonIndex(with: expected.log).next) differs"
@@ -55,7 +54,9 @@ extension PersistentState {
 }
 
 extension DiskContents {
-  init(namedFiles files: [(name: String, bytes: [UInt8])]) {
+  typealias File = (name: String, bytes: [UInt8])
+
+  init(namedFiles files: [File]) {
     self.init(Dictionary(uniqueKeysWithValues: files.map { ($0.name, $0.bytes) }))
   }
 
@@ -63,8 +64,8 @@ extension DiskContents {
   /// directory fsync survives.
   var variantsWithOneRename: [DiskContents] {
     let old = afterPowerFailure()
-    return withSyncedDirectory.afterPowerFailure().files.filter { old[$0.name] != $0.bytes }.map {
-      new in
+    let renamed = withSyncedDirectory.afterPowerFailure().files.filter { old[$0.name] != $0.bytes }
+    return renamed.map { new in
       DiskContents(namedFiles: old.files.filter { $0.name != new.name } + [new])
     }
   }

@@ -13,11 +13,10 @@ extension SnapshotsChecks {
     }
     installCheck(
       "9.8.keeps-rest", "If the log has the snapshot's last entry, the entries after it stay."
-    ) {
-      length, applied, last in last > applied && last <= length
-    }
+    ) { length, applied, last in last > applied && last <= length }
     installCheck(
-      "9.8.drops-others", "If the log conflicts with the snapshot's last entry, it's discarded.",
+      "9.8.drops-others",
+      "A server discards its entire log if the log conflicts with the snapshot's last entry.",
       termOffsets: [1, -1]
     ) { length, applied, last in last > applied + 3 && last <= length }
     installCheck("9.8.old", "A snapshot that covers only committed entries changes nothing.") {
@@ -27,53 +26,50 @@ extension SnapshotsChecks {
     Check("9.8.same-store", "A newer snapshot is installed even if its contents are unchanged.") {
       check in
       try check.withServer(State.self) { harness in
-        await harness.follow(upTo: 0, applying: 0)
+        await harness.replicate(through: 0, commitIndex: 0)
         let contents = State.Store().contents
         for last: LogIndex in [3, 12] {
           let snapshot = Snapshot(
             lastIncludedIndex: last, lastIncludedTerm: 2, servers: [1, 2, 3], contents: contents)
-          await harness.deliver(
-            InstallSnapshot(term: LogFixture.currentTerm, leaderID: 2, snapshot: snapshot))
+          await harness.deliver(LogFixture.install(snapshot))
         }
         let report = await harness.server.report
         try check.expect(
-          "S1 didn't install a snapshot up to 12 with the same contents as its snapshot up to 3.",
+          "S1 ignored a snapshot at index 12 with the same contents as its snapshot at index 3.",
           [report.stateFact],
           equal: ComparedValue("lastApplied", expected: 12, actual: report.lastApplied))
       }
     }
 
-    // Catches a log that restarts at index 1, and an installed snapshot that's never persisted.
     Check(
       "9.8.goes-on", "After a snapshot, the log continues at the next index, even across a restart."
     ) { check in
-      try check.withServer(State.self, disk: DiskContents()) { harness in
-        try await harness.server.open()
-        await harness.follow(upTo: 4, applying: 2)
+      try withOpenServer(check) { harness, _ in
+        await harness.replicate(through: 4, commitIndex: 2)
         try await harness.server.save()
         let snapshot = LogFixture.snapshot(upTo: 12, of: State.Store.self)
-        let request = InstallSnapshot(term: LogFixture.currentTerm, leaderID: 2, snapshot: snapshot)
-        _ = try await harness.server.answer(AnyMessage(request))
+        _ = try await harness.server.answer(AnyMessage(LogFixture.install(snapshot)))
         let saved = try await harness.restarted(on: harness.disk()).server.report
         try check.expect(
-          "S1 acknowledged a snapshot up to 12, but lost it in a power failure.", [saved.stateFact],
+          "S1 acknowledged a snapshot at index 12, but lost it in a power failure.",
+          [saved.stateFact],
           equal: ComparedValue("lastApplied", expected: 12, actual: saved.lastApplied))
-        let reply = await harness.follow(upTo: 15, applying: 14)
+        let reply = await harness.replicate(through: 15, commitIndex: 14)
         try await harness.server.save()
         let report = await harness.server.report
         let restarted = try await harness.restarted(on: harness.disk())
         let recovered = await restarted.server.report
         try check.expect(
-          "After installing a snapshot up to 12, S1 mishandled entries 13 to 15.",
+          "After installing a snapshot through index 12, S1 mishandled entries 13 to 15.",
           [Fact("leaderCommit", "14"), report.stateFact],
           equal: ComparedValue("success", expected: true, actual: reply?.success == true),
-          ComparedValue("lastIndex", expected: 15, actual: report.log.lastIndex),
+          report.comparedLastIndex(expected: 15),
           ComparedValue("lastApplied", expected: 14, actual: report.lastApplied))
-        let history = "S1 received a snapshot up to 12 and entries 13 to 15, saved, and restarted"
+        let history = "S1 saved the leader's snapshot and entries 13 to 15, then restarted"
         try check.expect(
           "S1 didn't recover its snapshot and the entries after it.",
           [Fact("history", history), recovered.stateFact],
-          equal: ComparedValue("lastIndex", expected: 15, actual: recovered.log.lastIndex),
+          equal: recovered.comparedLastIndex(expected: 15),
           ComparedValue(
             "lastApplied", isValid: recovered.lastApplied >= 12, expected: "at least 12",
             actual: "\(recovered.lastApplied)"))
@@ -89,44 +85,38 @@ extension SnapshotsChecks {
     ) { check in
       for (term, applied) in [4, 12].flatMap({ [(9, $0), (10, $0), (12, $0)] }) as [(Term, Int)] {
         try check.withServer(State.self) { harness in
-          await harness.follow(upTo: applied, applying: applied)
+          await harness.replicate(through: applied, commitIndex: applied)
           _ = await harness.invoke(handler: "becomeCandidate") { $0.becomeCandidate() }
           let before = await harness.server.report
           _ = harness.timers.election.takeEffect()
           let snapshot = LogFixture.snapshot(upTo: 12, of: State.Store.self)
-          let reply = await harness.deliver(
-            InstallSnapshot(term: term, leaderID: 2, snapshot: snapshot))
+          let reply = await harness.deliver(LogFixture.install(snapshot, in: term))
           let report = await harness.server.report
           let timer = harness.timers.election.takeEffect()
           let facts = [
             Fact("S1 before", "\(before.shortDescription), lastApplied \(applied)"),
-            Fact("received", "InstallSnapshot(term \(term), leader S2, up to 12)"),
+            Fact("received", "InstallSnapshot(term \(term), leader S2, through index 12)"),
           ]
           let isStale = term < before.currentTerm
+          let newTerm = max(term, before.currentTerm)
           try check.expect(
             isStale
-              ? "S1 didn't simply reject a snapshot from the stale term \(term)."
+              ? "S1 didn't reject a snapshot from the stale term \(term)."
               : "S1 didn't treat S2's snapshot as a heartbeat from the leader of term \(term).",
             facts,
-            equal: ComparedValue(
-              "currentTerm", expected: max(term, before.currentTerm), actual: report.currentTerm),
+            equal: ComparedValue("currentTerm", expected: newTerm, actual: report.currentTerm),
             ComparedValue("role", expected: isStale ? before.role : .follower, actual: report.role),
-            ComparedValue("leader", expected: isStale ? before.leader : 2, actual: report.leader) {
-              $0.shortDescription
-            },
+            ComparedValue("leader", expected: isStale ? before.leader : 2, server: report.leader),
             ComparedValue(
               "votedFor", expected: term > before.currentTerm ? nil : before.votedFor,
-              actual: report.votedFor
-            ) { $0.shortDescription },
+              server: report.votedFor),
             ComparedValue("election timer", expected: isStale ? nil : .restarted, actual: timer) {
               $0.map { "\($0)" } ?? "unchanged"
             },
             ComparedValue(
               "lastApplied", expected: isStale ? before.lastApplied : 12, actual: report.lastApplied
             ),
-            ComparedValue(
-              "reply term", expected: max(term, before.currentTerm), actual: reply?.term
-            ) {
+            ComparedValue("reply term", expected: newTerm, actual: reply?.term) {
               $0?.description ?? "none"
             })
           try check.expect(
@@ -138,14 +128,11 @@ extension SnapshotsChecks {
       }
     }
 
-    // Catches a server that empties its store or compacts its log although decoding failed.
     Check("9.8.unreadable", "A snapshot that the store can't decode changes nothing.") { check in
       try check.withServer(State.self) { harness in
-        await harness.follow(upTo: 5, applying: 4)
+        await harness.replicate(through: 5, commitIndex: 4)
         let before = await harness.server.report
-        let reply = await harness.deliver(
-          InstallSnapshot(
-            term: LogFixture.currentTerm, leaderID: 2, snapshot: LogFixture.unreadableSnapshot))
+        let reply = await harness.deliver(LogFixture.install(LogFixture.unreadableSnapshot))
         let report = await harness.server.report
         let history = "S1 had 5 entries, and received a snapshot with invalid contents"
         try check.expect(
@@ -153,19 +140,17 @@ extension SnapshotsChecks {
           equal: ComparedValue(
             "`receive`", isValid: reply == nil, expected: "throws", actual: "returned a reply"),
           ComparedValue(
-            "log", isValid: report.log == before.log, expected: "unchanged",
-            actual: "changed (\(report.snapshotDescription))"),
+            "state", isValid: report.log == before.log, expected: before.snapshotDescription,
+            actual: report.snapshotDescription),
           ComparedValue("lastApplied", expected: 4, actual: report.lastApplied))
         try check.expectStore(await harness.server.store, upTo: 4, history: history)
       }
     }
   }
 
-  /// Returns a check that sends S1 a snapshot up to `last` when it has `length` entries and has
-  /// applied `applied` of them.
-  ///
-  /// - Parameter termOffsets: How much the snapshot's last term exceeds the term of S1's entry at
-  ///   that index.
+  /// Returns a check that sends S1 a snapshot at index `last` when it has `length` entries and has
+  /// applied `applied` of them. The snapshot's last term differs from S1's by each of
+  /// `termOffsets`.
   private static func installCheck(
     _ id: String, _ statement: String, termOffsets: [Int] = [0],
     where applies: @escaping @Sendable (_ length: Int, _ applied: Int, _ last: Int) -> Bool
@@ -178,9 +163,8 @@ extension SnapshotsChecks {
         for last in [12, 6, 3, 8, 9, 10, 11, 18] where applies(length, applied, last) {
           for termOffset in termOffsets {
             try check.withServer(State.self) { harness in
-              await harness.follow(upTo: length, applying: compacted)
-              await harness.takeSnapshot()
-              await harness.follow(upTo: length, applying: applied)
+              await harness.takeSnapshot(at: compacted, lastIndex: length)
+              await harness.replicate(through: length, commitIndex: applied)
               try await verifyInstall(upTo: last, termOffset: termOffset, harness, check)
             }
           }
@@ -195,25 +179,24 @@ extension SnapshotsChecks {
     let before = await harness.server.report
     let term = Term(LogFixture.term(at: last).number + termOffset)
     let snapshot = LogFixture.snapshot(upTo: last, term: term, of: State.Store.self)
-    let reply = await harness.deliver(
-      InstallSnapshot(term: LogFixture.currentTerm, leaderID: 2, snapshot: snapshot))
+    let reply = await harness.deliver(LogFixture.install(snapshot))
     let report = await harness.server.report
     let (log, committed) = (report.log, max(before.commitIndex, LogIndex(last)))
     let end = termOffset != 0 ? last : max(before.log.lastIndex.number, last)
     let history =
-      "S1 had \(before.snapshotDescription), and received a snapshot up to \(last)"
-      + (termOffset != 0 ? " whose last entry conflicts with its own" : "")
+      "S1 had \(before.snapshotDescription). It then received the snapshot"
+      + (termOffset != 0 ? ", which conflicts with its entry at index \(last)." : ".")
     let snapshotIndex = report.persistent.snapshot?.lastIncludedIndex ?? 0
     try check.expect(
-      "S1 mishandled a snapshot up to \(last).", [Fact("history", history), report.stateFact],
+      "S1 mishandled a snapshot that ends at index \(last).",
+      [Fact("history", history), report.stateFact],
       equal: ComparedValue(
         "`receive`", isValid: reply != nil, expected: "returns a reply", actual: "threw"),
-      ComparedValue("lastIndex", expected: end, actual: log.lastIndex.number),
+      report.comparedLastIndex(expected: end),
       report.comparedEntries(after: max(log.baseIndex, LogIndex(last)), upTo: end),
       ComparedValue(
-        "snapshot", isValid: log.baseIndex <= snapshotIndex,
-        expected: "up to at least \(log.baseIndex)",
-        actual: snapshotIndex == 0 ? "missing" : "up to \(snapshotIndex)"),
+        "snapshot index", isValid: log.baseIndex <= snapshotIndex,
+        expected: "at least \(log.baseIndex)", actual: "\(snapshotIndex)"),
       ComparedValue("commitIndex", expected: committed, actual: report.commitIndex),
       ComparedValue("lastApplied", expected: committed, actual: report.lastApplied))
     try check.expect(

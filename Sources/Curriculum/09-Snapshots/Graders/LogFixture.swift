@@ -26,6 +26,10 @@ enum LogFixture {
     return LogEntry(term: term(at: index), command: command)
   }
 
+  static func entries(from first: Int = 1, through last: Int) -> [LogEntry] {
+    stride(from: first, through: last, by: 1).map(entry)
+  }
+
   static func sessionCommand(
     _ client: Int, _ number: Int, awaiting first: Int? = nil, _ operation: KeyValue.Operation
   ) -> Command {
@@ -37,7 +41,7 @@ enum LogFixture {
   /// Returns a store that has applied the entries up to `last`.
   static func store<Store: StateMachine>(upTo last: Int, of _: Store.Type) -> Store {
     var store = Store()
-    for index in stride(from: 1, through: last, by: 1) { _ = store.apply(entry(index).command) }
+    for entry in entries(through: last) { _ = store.apply(entry.command) }
     return store
   }
 
@@ -54,6 +58,10 @@ enum LogFixture {
       lastIncludedIndex: LogIndex(last), lastIncludedTerm: term ?? Self.term(at: last),
       servers: [1, 2, 3], contents: store(upTo: last, of: Store.self).contents)
   }
+
+  static func install(_ snapshot: Snapshot, in term: Term = currentTerm) -> InstallSnapshot {
+    InstallSnapshot(term: term, leaderID: 2, snapshot: snapshot)
+  }
 }
 
 extension StateMachine {
@@ -64,10 +72,8 @@ extension StateMachine {
       if case .value(let value?) = copy.apply(.get(key: "k\(key)")) { return "k\(key)=\(value)" }
       return "k\(key) unset"
     }
-    let nextClient =
-      if case .registered(let client) = copy.apply(ClientRequest.register.command) { client } else {
-        0
-      }
+    var nextClient = 0
+    if case .registered(let id) = copy.apply(ClientRequest.register.command) { nextClient = id }
     let retry = copy.apply(LogFixture.sessionCommand(1, 7, .get(key: "none")))
     return values.joined(separator: ", ") + ", \(nextClient - 1) clients"
       + (retry == .value(nil) || nextClient == 1
@@ -83,6 +89,10 @@ extension ComparedValue {
   ) {
     self.init(name, expected: true, actual: isValid) { $0 ? expected() : actual() }
   }
+
+  init(_ name: String, expected: ServerID?, server actual: ServerID?) {
+    self.init(name, expected: expected, actual: actual) { $0.shortDescription }
+  }
 }
 
 extension CheckContext {
@@ -93,7 +103,7 @@ extension CheckContext {
     let actual = store?.storeDescription ?? "contents that can't be decoded"
     let expected = LogFixture.store(upTo: last.number, of: Store.self).storeDescription
     try expect(
-      actual == expected, "\(name) isn't the result of applying the log up to index \(last).",
+      actual == expected, "\(name) isn't the result of applying the log through index \(last).",
       [Fact("history", history)], expected: expected, actual: actual)
   }
 
@@ -110,35 +120,27 @@ extension CheckContext {
 extension ServerHarness where State: SnapshotsChapter {
   /// Has S2 send S1 the entries it's missing up to `last`, with the given commit index.
   @discardableResult
-  func follow(upTo last: Int, applying commit: Int) async -> AppendEntries.Reply? {
+  func replicate(through last: Int, commitIndex commit: Int) async -> AppendEntries.Reply? {
     let (log, term) = (await log, await server.report.currentTerm)
-    let new = stride(from: log.lastIndex.number + 1, through: last, by: 1)
     return await deliver(
       AppendEntries(
         term: max(LogFixture.currentTerm, term), leaderID: 2, prevLogIndex: log.lastIndex,
         prevLogTerm: LogFixture.term(at: log.lastIndex.number),
-        entries: new.map(LogFixture.entry), leaderCommit: LogIndex(commit)))
-  }
-
-  /// Has S2 send S1 the entries `first` through `last`, even if S1 already has them.
-  @discardableResult
-  func receiveEntries(
-    _ first: Int, through last: Int, applying commit: Int
-  ) async -> AppendEntries.Reply? {
-    await deliver(
-      AppendEntries(
-        term: LogFixture.currentTerm, leaderID: 2, prevLogIndex: LogIndex(first - 1),
-        prevLogTerm: LogFixture.term(at: first - 1),
-        entries: stride(from: first, through: last, by: 1).map(LogFixture.entry),
+        entries: LogFixture.entries(from: log.lastIndex.number + 1, through: last),
         leaderCommit: LogIndex(commit)))
   }
 
-  /// Has S1 save a snapshot up to 3, and then the entries up to `last`.
-  func saveSnapshot(andEntriesUpTo last: Int, applying commit: Int) async throws {
-    await follow(upTo: 4, applying: 3)
+  /// Has S1 receive the entries through `lastIndex`, and take a snapshot at `index`.
+  func takeSnapshot(at index: Int, lastIndex: Int) async {
+    await replicate(through: lastIndex, commitIndex: index)
     await takeSnapshot()
+  }
+
+  /// Has S1 save a snapshot at index 3, and then the entries through `last`.
+  func saveSnapshotAndLog(through last: Int, commitIndex commit: Int) async throws {
+    await takeSnapshot(at: 3, lastIndex: 4)
     try await server.save()
-    await follow(upTo: last, applying: commit)
+    await replicate(through: last, commitIndex: commit)
     try await server.save()
   }
 }
@@ -146,7 +148,7 @@ extension ServerHarness where State: SnapshotsChapter {
 extension ServerReport {
   /// The extent of the snapshot and the log, and the commit index.
   var snapshotDescription: String {
-    let snapshot = persistent.snapshot.map { "snapshot up to \($0.lastIncludedIndex)" }
+    let snapshot = persistent.snapshot.map { "snapshot through index \($0.lastIncludedIndex)" }
     return (snapshot ?? "no snapshot")
       + (log.isEmpty ? ", no entries" : ", entries \(log.baseIndex.next) to \(log.lastIndex)")
       + ", commitIndex \(commitIndex)"
@@ -156,11 +158,12 @@ extension ServerReport {
 
   /// Compares the snapshot's last index, which counts as 0 if there's no snapshot.
   func comparedSnapshotIndex(expected: LogIndex) -> ComparedValue {
-    ComparedValue(
-      "snapshot", expected: expected, actual: persistent.snapshot?.lastIncludedIndex ?? 0
-    ) {
-      $0 == 0 ? "none" : "up to \($0)"
-    }
+    let actual = persistent.snapshot?.lastIncludedIndex ?? 0
+    return ComparedValue("snapshot index", expected: expected, actual: actual)
+  }
+
+  func comparedLastIndex(expected: Int) -> ComparedValue {
+    ComparedValue("lastIndex", expected: expected, actual: log.lastIndex.number)
   }
 
   /// Compares the entries after `index` with the fixture's, and reports the first that differs.

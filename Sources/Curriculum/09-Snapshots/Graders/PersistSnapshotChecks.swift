@@ -17,8 +17,7 @@ extension SnapshotsChecks {
       check in
       try check.withServer(State.self, disk: DiskContents(), seeds: 60) { harness in
         try await harness.runRandomSaves { history, state in
-          let disk = harness.folder?.contents.withSyncedDirectory.afterPowerFailure(
-            leaving: .nothing)
+          let disk = harness.folder?.contents.withSyncedDirectory.afterPowerFailure()
           let saved = await harness.server.recoverableStates(on: disk ?? DiskContents())
           try check.expect(
             saved.contains(where: state.isEquivalent),
@@ -35,14 +34,13 @@ extension SnapshotsChecks {
       "9.5.failed", .ioError,
       "If a write fails, nothing that was durable is lost, and no later `save` succeeds.")
 
-    // Catches a log file that's written from newer state than the snapshot on disk.
     Check("9.5.at-once", "New entries and snapshots may arrive while a save is in progress.") {
       check in
       try check.withServer(State.self, disk: DiskContents(), seeds: 60) { harness in
         let simulation = harness.simulation
         let completed = TaskResults<PersistentState>()
         for number in 1...8 {
-          await harness.follow(upTo: 3 * number + 2, applying: 3 * number)
+          await harness.replicate(through: 3 * number + 2, commitIndex: 3 * number)
           if simulation.randomInt(below: 2) == 0 { await harness.takeSnapshot() }
           let state = await harness.persistent
           simulation.spawn {
@@ -56,8 +54,8 @@ extension SnapshotsChecks {
           try check.expect(
             isDurable, "With several saves in flight, one returned before its state was durable.",
             [harness.filesFact],
-            expected: "entries up to \(saved.log.lastIndex) survive a power failure",
-            actual: "some of that state is lost")
+            expected: "entries 1 to \(saved.log.lastIndex), the term and the vote are durable",
+            actual: "a power failure would lose some of them")
         }
       }
     }
@@ -82,7 +80,7 @@ extension SnapshotsChecks {
       check in
       for takesSnapshot in [true, false] {
         try check.withServer(State.self, disk: DiskContents()) { harness in
-          try await harness.saveSnapshot(andEntriesUpTo: 8, applying: 6)
+          try await harness.saveSnapshotAndLog(through: 8, commitIndex: 6)
           await harness.makeLeader()
           await harness.invoke(handler: "propose") { _ = $0.propose("put k1 new") }
           if takesSnapshot { await harness.takeSnapshot() }
@@ -106,8 +104,8 @@ extension SnapshotsChecks {
 
     Check("9.5.once", "A snapshot that's already on disk isn't written again.") { check in
       try check.withServer(State.self, disk: DiskContents()) { harness in
-        try await harness.saveSnapshot(andEntriesUpTo: 8, applying: 3)
-        await harness.follow(upTo: 9, applying: 3)
+        try await harness.saveSnapshotAndLog(through: 8, commitIndex: 3)
+        await harness.replicate(through: 9, commitIndex: 3)
         let snapshotWrite = TaskResults<String>()
         harness.folder?.onOperation = { name, _ in
           if name.hasPrefix("writing snapshot") { snapshotWrite[1] = name }
@@ -116,6 +114,9 @@ extension SnapshotsChecks {
         try check.expect(
           snapshotWrite[1] == nil, "S1 rewrote its unchanged snapshot to save one new entry.",
           expected: "writing only the log", actual: snapshotWrite[1] ?? "")
+        // This check would always pass if `SimulatedFolder` reworded its description of a write.
+        try await harness.folder?.append([0], to: "snapshot")
+        precondition(snapshotWrite[1] != nil, "9.5.once no longer recognizes a snapshot write.")
       }
     }
 
@@ -135,19 +136,18 @@ extension SnapshotsChecks {
       for writes in powerFailureOutcomes {
         for operation in 1...20 {
           try check.withServer(State.self, disk: DiskContents()) { harness in
-            try await harness.saveSnapshot(andEntriesUpTo: 8, applying: 6)
+            try await harness.saveSnapshotAndLog(through: 8, commitIndex: 6)
             let before = await harness.persistent
             guard let folder = harness.folder else { return }
             await harness.takeSnapshot()
-            await harness.follow(upTo: 10, applying: 6)
+            await harness.replicate(through: 10, commitIndex: 6)
             let start = folder.operationCount
             folder.faults[start + operation] = fault
             let (didSucceed, operationCounts) = (TaskResults<Bool>(), TaskResults<Int>())
             harness.simulation.spawn {
               didSucceed[1] = (try? await harness.server.save()) != nil
               operationCounts[1] = folder.operationCount
-              // The kernel may have dropped the data it couldn't write, so later saves must fail
-              // too.
+              // The kernel may have dropped the unwritten data, so later saves must fail too.
               didSucceed[2] = (try? await harness.server.save()) != nil
             }
             await harness.wait(until: harness.simulation.now + .milliseconds(200))
@@ -163,13 +163,9 @@ extension SnapshotsChecks {
             }
             try check.expect(
               "S1 mishandled \(fault == .ioError ? "an I/O error" : "a power failure") at disk "
-                + "operation \(operation) of a save.",
-              [
-                Fact("history", "S1 saved 8 entries, then began saving a snapshot up to 6"),
-                harness.filesFact,
-              ],
+                + "operation \(operation) while saving a snapshot.", [harness.filesFact],
               equal: ComparedValue(
-                "entries 1 to 8", isValid: isDurable, expected: "recoverable", actual: "lost"),
+                "saved entries", isValid: isDurable, expected: "recoverable", actual: "lost"),
               ComparedValue(
                 "`save`", isValid: !didSucceed.inOrder.contains(true),
                 expected: "never succeeds again", actual: "succeeded"))

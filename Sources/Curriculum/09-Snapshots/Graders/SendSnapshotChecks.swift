@@ -31,16 +31,14 @@ extension SnapshotsChecks {
         // S2 has every entry, and doesn't reply to a snapshot that it doesn't need.
         .init(to: AppendEntries.self, after: .zero) { .init(term: $0.term, success: true) }
       } _: { harness in
-        await harness.follow(upTo: 20, applying: 20)
-        await harness.takeSnapshot()
+        await harness.takeSnapshot(at: 20, lastIndex: 20)
         await harness.makeLeader()
         await harness.run(until: .milliseconds(500))
+        let count = harness.appendEntries(to: 2).count
         try check.expect(
-          harness.appendEntries(to: 2).count >= 8,
-          "S1 sent S2 too few heartbeats in ten intervals.",
+          count >= 8, "S1 sent S2 too few heartbeats in ten intervals.",
           [Fact("history", "S1 compacted its whole log, and S2 has every entry")],
-          expected: "about 10 heartbeats",
-          actual: "\(harness.appendEntries(to: 2).count) heartbeats")
+          expected: "about 10 heartbeats", actual: "\(count) heartbeats")
       }
     }
 
@@ -52,27 +50,22 @@ extension SnapshotsChecks {
             ? .unreachable(after: .milliseconds(delay))
             : .heartbeat(success: true, after: .milliseconds(30))
         } _: { harness in
-          await harness.follow(upTo: 20, applying: 18)
-          await harness.takeSnapshot()
+          await harness.takeSnapshot(at: 18, lastIndex: 20)
           await harness.makeLeader()
           await harness.rejectEntries()
           await harness.run(until: .milliseconds(500))
           let count = harness.appendEntries(to: 3).count { $0.acknowledgedIndex != nil }
           try check.expect(
             count >= 8, "S1 completed too few heartbeats with S3 in ten intervals.",
-            [
-              Fact("S2", "fails each snapshot after \(delay) ms"),
-              Fact("S3", "replies after 30 ms"),
-            ], expected: "about 10 replies from S3", actual: "\(count) replies from S3")
+            [Fact("peers", "requests to S2 fail after \(delay) ms; S3 replies after 30 ms")],
+            expected: "about 10 replies from S3", actual: "\(count) replies from S3")
         }
       }
     }
 
-    // Catches a request that's built after this server has stepped down.
-    Check("9.7.own-term", "A leader's requests carry the term that it currently leads.") { check in
+    Check("9.7.own-term", "A leader's requests carry the term in which it's the leader.") { check in
       try check.withServer(State.self, disk: DiskContents(), seeds: 100) { harness in
-        await harness.follow(upTo: 20, applying: 18)
-        await harness.takeSnapshot()
+        await harness.takeSnapshot(at: 18, lastIndex: 20)
         for _ in 10...11 {
           await harness.makeLeader()
           await harness.rejectEntries()
@@ -92,8 +85,8 @@ extension SnapshotsChecks {
     }
   }
 
-  /// Returns a check that a new leader, with a snapshot up to 12 and entries up to 20, sends each
-  /// follower what it needs.
+  /// Returns a check that a new leader that has compacted its log sends each follower what it
+  /// needs.
   ///
   /// - Parameters:
   ///   - lengths: The lengths of S2's log to try. S3 has every entry, unless S2 has none, in which
@@ -104,15 +97,11 @@ extension SnapshotsChecks {
   ) -> Check {
     Check(id, statement) { check in
       for length in lengths {
-        let log = Log(stride(from: 1, through: length, by: 1).map(LogFixture.entry))
-        let followers = ModelFollowers(
-          [2, 3],
-          saved: [
-            2: PersistentState(currentTerm: LogFixture.currentTerm, log: log),
-            3: PersistentState(
-              currentTerm: LogFixture.currentTerm,
-              log: length == 0 ? log : Log((1...20).map(LogFixture.entry))),
-          ])
+        let s2 = PersistentState(
+          currentTerm: LogFixture.currentTerm, log: Log(LogFixture.entries(through: length)))
+        var s3 = s2
+        if length > 0 { s3.log = Log(LogFixture.entries(through: 20)) }
+        let followers = ModelFollowers([2, 3], saved: [2: s2, 3: s3])
         let didDropSnapshot = TaskResults<Bool>()
         try check.withServer(State.self, disk: DiskContents()) { message, peer in
           // Drop the first snapshot even if the followers reply.
@@ -122,9 +111,8 @@ extension SnapshotsChecks {
           }
           return followers.reply(message, peer, after: .milliseconds(2))
         } _: { harness in
-          await harness.follow(upTo: 20, applying: 12)
-          await harness.takeSnapshot()
-          await harness.follow(upTo: 20, applying: 16)
+          await harness.takeSnapshot(at: 12, lastIndex: 20)
+          await harness.replicate(through: 20, commitIndex: 16)
           let base = await harness.log.baseIndex
           await harness.makeLeader()
           // This is long enough for a leader that backtracks one entry at a time.
@@ -132,8 +120,8 @@ extension SnapshotsChecks {
           await harness.invoke(handler: "propose") { _ = $0.propose("put k1 new") }
           await harness.run(until: .seconds(4))
           let history =
-            "S1 became leader with a snapshot up to 12 and entries up to 20, while "
-            + (length == 0 ? "S2 and S3 had empty logs" : "S2 had entries up to \(length)")
+            "S1 became leader with a snapshot at index 12 and entries 13 to 20, while "
+            + (length == 0 ? "S2 and S3 had empty logs" : "S2 had \(length) entries")
           try await verifySentMessages(harness, history, length, base, check)
           guard replies else { return }
           let (followerLog, leaderLog) = (followers.log(of: 2), await harness.log)
@@ -147,8 +135,7 @@ extension SnapshotsChecks {
     }
   }
 
-  /// Verifies that S1 sent only valid slices of its log, and kept sending its snapshot where
-  /// needed.
+  /// Verifies that S1 sent only valid slices of its log, and resent its snapshot where needed.
   private static func verifySentMessages(
     _ harness: ServerHarness<State>, _ history: String, _ length: Int, _ base: LogIndex,
     _ check: CheckContext
@@ -158,15 +145,11 @@ extension SnapshotsChecks {
     for sent in harness.sentAppendEntries where !sent.isSlice(of: log) {
       let previous = sent.message.prevLogIndex
       // Every log matches at index 0, and S1 may have compacted again since it sent the request.
-      if previous == 0 && sent.message.entries.isEmpty
-        || base..<max(base, log.baseIndex) ~= previous
-      {
-        continue
-      }
+      if previous == 0 && sent.message.entries.isEmpty { continue }
+      if base..<max(base, log.baseIndex) ~= previous { continue }
       throw check.violation(
         previous < base
-          ? "S1 sent \(sent.peer) an AppendEntries that follows entry \(previous), which it has "
-            + "compacted."
+          ? "S1 sent \(sent.peer) an AppendEntries that follows the compacted entry \(previous)."
           : "S1 sent \(sent.peer) an AppendEntries that doesn't match its own log.", facts,
         expected: previous < base ? "InstallSnapshot" : "a slice of S1's log",
         actual: sent.message.fullDescription)

@@ -29,16 +29,9 @@ extension SnapshotsChecks {
       let swap = LogFixture.sessionCommand(
         2, 1, .compareAndSet(key: "x", expected: "1", value: "two words"))
       let get = LogFixture.sessionCommand(3, 7, .get(key: "x"))
-      return (
-        [
-          register, register, register, LogFixture.sessionCommand(1, 1, .put(key: "x", value: "1")),
-          swap, get,
-        ],
-        [
-          swap, LogFixture.sessionCommand(1, 1, .put(key: "x", value: "1")), get,
-          LogFixture.sessionCommand(2, 2, .get(key: "x")),
-        ]
-      )
+      let put = LogFixture.sessionCommand(1, 1, .put(key: "x", value: "1"))
+      let nextGet = LogFixture.sessionCommand(2, 2, .get(key: "x"))
+      return ([register, register, register, put, swap, get], [swap, put, get, nextGet])
     }
 
     roundTripCheck("9.1.clients", "A restored store never reuses a client ID.") { _ in
@@ -145,9 +138,7 @@ extension SnapshotsChecks {
           let (before, after) = history(run)
           var store = State.Store()
           for command in before { _ = store.apply(command) }
-          let facts = [
-            Fact("last applied", before.suffix(6).abbreviated(as: \.text.abbreviated))
-          ]
+          let facts = [Fact("last applied", before.suffix(6).abbreviated(as: \.text.abbreviated))]
           guard var restored = try? State.Store(contents: store.contents) else {
             throw check.violation(
               "The store couldn't decode its own contents.", facts,
@@ -157,9 +148,8 @@ extension SnapshotsChecks {
             let (expected, actual) = (store.apply(command), restored.apply(command))
             try check.expect(
               actual == expected,
-              "A restored store responded to “\(command.text.abbreviated)” differently than the "
-                + "original did.", facts, expected: expected.shortDescription,
-              actual: actual.shortDescription)
+              "The restored store gave a different response to “\(command.text.abbreviated)”.",
+              facts, expected: expected.shortDescription, actual: actual.shortDescription)
           }
         }
       }

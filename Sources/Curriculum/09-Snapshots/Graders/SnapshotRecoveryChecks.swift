@@ -4,15 +4,13 @@ internal import Raft
 internal import RaftTesting
 internal import Simulator
 
-/// Step 9.6: recovering from a snapshot and a log file that may have been written at different
-/// times.
+/// Step 9.6: recovering from a snapshot and a log file that may be of different ages.
 extension SnapshotsChecks {
   @Checks static var recovery: [Check] {
     Checks.defaults(calling: "open()", section: "§7; dissertation, §5.1")
 
     Check("9.6.new", "A server with no files starts with empty state.") { check in
-      try check.withServer(State.self, disk: DiskContents()) { harness in
-        try await harness.server.open()
+      try withOpenServer(check) { harness, _ in
         let report = await harness.server.report
         try check.expect(
           report.persistent == PersistentState() && report.commitIndex == 0,
@@ -20,7 +18,7 @@ extension SnapshotsChecks {
           expected: "term 0, votedFor none, no snapshot, no entries, commitIndex 0",
           actual: "term \(report.currentTerm), votedFor \(report.votedFor.shortDescription), "
             + report.snapshotDescription)
-        await harness.follow(upTo: 3, applying: 2)
+        await harness.replicate(through: 3, commitIndex: 2)
         try await harness.server.save()
         let recovered = try await harness.restarted(on: harness.disk()).server.report
         try check.expect(
@@ -32,73 +30,62 @@ extension SnapshotsChecks {
     Check(
       "9.6.goes-on", "A server recovers its term, its vote, its snapshot and the entries after it."
     ) { check in
-      for (last, applied, end) in [(10, 6, 12), (6, 6, 6), (40, 33, 50)] {
-        try check.withServer(State.self, disk: DiskContents()) { harness in
-          try await harness.server.open()
-          await harness.follow(upTo: last, applying: applied)
-          await harness.takeSnapshot()
+      for (length, snapshotIndex, finalLength) in [(10, 6, 12), (6, 6, 6), (40, 33, 50)] {
+        try withOpenServer(check) { harness, _ in
+          await harness.takeSnapshot(at: snapshotIndex, lastIndex: length)
           try await harness.server.save()
-          await harness.follow(upTo: end, applying: applied)
+          await harness.replicate(through: finalLength, commitIndex: snapshotIndex)
           await harness.deliver(
             RequestVote(term: 12, candidateID: 3, lastLogIndex: 99, lastLogTerm: 9))
           try await harness.server.save()
           let before = await harness.persistent
           try await verifyRecovery(
             harness.restarted(on: harness.disk()), before, check,
-            "S1 saved a snapshot up to \(applied), entries up to \(end) and a vote")
+            "S1 saved \(finalLength) entries, a snapshot at index \(snapshotIndex), and a vote")
         }
       }
-      try check.withServer(State.self, disk: DiskContents(), seeds: 40) { harness in
-        try await harness.server.open()
+      try withOpenServer(check, seeds: 40) { harness, _ in
         try await harness.runRandomSaves { history, state in
-          // Starting rewrites the log file, so a second restart may recover something different.
+          // Startup rewrites the log file, so a second restart may recover something different.
           let first = try await harness.restarted(on: harness.disk())
           for restarted in [first, try await harness.restarted(on: first.disk())] {
             let recovered = await restarted.persistent
             try check.expect(
               recovered.isEquivalent(to: state),
-              "Within two restarts, S1 lost state that it had saved.",
-              [Fact("history", history)], expected: state.durableSummary,
-              actual: recovered.summary(comparedWith: state))
+              "S1 lost saved state on its first or second restart.", [Fact("history", history)],
+              expected: state.durableSummary, actual: recovered.summary(comparedWith: state))
           }
         }
       }
     }
 
-    // Catches recovery that treats a log older than the snapshot as authoritative, or as corrupt.
     Check(
       "9.6.every-moment", "A server recovers everything it saved, no matter when the power fails."
     ) { check in
       for writes in [DiskContents.SurvivingWrites.nothing, .everything, .partial(3), .partial(4)] {
         for operation in 1...20 {
-          try check.withServer(State.self, disk: DiskContents()) { harness in
-            guard let folder = harness.folder else { return }
+          try withOpenServer(check) { harness, folder in
             let before = try await harness.interruptSecondSnapshot(
               in: folder, at: operation, entries: writes == .nothing ? 1_100 : 9)
             for disk in [folder.contents, folder.contents.withSyncedDirectory] {
               try await verifyRecovery(
                 harness.restarted(on: disk.afterPowerFailure(leaving: writes)), before, check,
-                "S1 lost power at disk operation \(operation) of saving its second snapshot")
+                "S1 lost power at disk operation \(operation) while saving its second snapshot")
             }
             let startupFolder = SimulatedFolder(harness.disk(), in: harness.simulation, seed: 7)
-            await harness.interrupt(startupFolder, at: operation) {
-              _ = try await harness.restarted(in: startupFolder)
-            }
+            await harness.interruptStartup(in: startupFolder, at: operation)
             try await verifyRecovery(
               harness.restarted(on: startupFolder.contents.afterPowerFailure(leaving: writes)),
-              before,
-              check, "S1 lost power at disk operation \(operation) of startup")
+              before, check, "S1 lost power at disk operation \(operation) during startup")
           }
         }
       }
       for seed in 1...8 as ClosedRange<UInt64> {
-        try check.withServer(State.self, disk: DiskContents()) { harness in
-          guard let folder = harness.folder else { return }
-          try await harness.server.open()
-          await harness.follow(upTo: 3, applying: 0)
+        try withOpenServer(check) { harness, folder in
+          await harness.replicate(through: 3, commitIndex: 0)
           try await harness.server.save()
           let before = await harness.persistent
-          await harness.follow(upTo: 5, applying: 0)
+          await harness.replicate(through: 5, commitIndex: 0)
           await harness.interrupt(folder, at: 2) { try await harness.server.save() }
           try await verifyRecovery(
             harness.restarted(on: harness.disk(leaving: .partial(seed))), before, check,
@@ -114,8 +101,7 @@ extension SnapshotsChecks {
       "If the log file conflicts with the snapshot's last entry, later entries are discarded."
     ) { check in
       for (count, term) in [(9, 1), (3, 1), (6, 1), (9, 3)] as [(Int, Term)] {
-        try check.withServer(State.self, disk: DiskContents()) { harness in
-          try await harness.server.open()
+        try withOpenServer(check) { harness, _ in
           let conflicting = (1...count).map {
             LogEntry(term: term, command: Command("put k1 old\($0)"))
           }
@@ -130,8 +116,7 @@ extension SnapshotsChecks {
           try await harness.server.save()
           let old = harness.disk()
           let other = try await harness.restarted(on: DiskContents())
-          await other.follow(upTo: 6, applying: 6)
-          await other.takeSnapshot()
+          await other.takeSnapshot(at: 6, lastIndex: 6)
           try await other.server.save()
           // Any file that only the second server has must belong to its snapshot.
           let new = other.disk().files.filter { old[$0.name] == nil }
@@ -142,10 +127,7 @@ extension SnapshotsChecks {
           // If each snapshot has its own log file, the term may be the second server's.
           let keepsVote = report.currentTerm == 5 && report.votedFor == 3 || report.currentTerm > 5
           let disk = Fact(
-            "on disk",
-            "\(count) entries of term \(term), and a snapshot up to 6 of term "
-              + "\(LogFixture.term(at: 6))"
-          )
+            "on disk", "\(count) entries from term \(term), and a snapshot at index 6, term 2")
           try check.expect(
             "S1 recovered incorrectly from a log file that conflicts with its snapshot.",
             [disk, report.stateFact],
@@ -155,15 +137,13 @@ extension SnapshotsChecks {
             ComparedValue(
               "term", isValid: keepsVote, expected: "5, votedFor S3",
               actual: "\(report.currentTerm), votedFor \(report.votedFor.shortDescription)"))
-          // Catches new entries that are appended after the conflicting ones, and discarded with
-          // them.
-          await restarted.follow(upTo: 8, applying: 6)
+          // New entries must not be appended after the conflicting ones, and discarded with them.
+          await restarted.replicate(through: 8, commitIndex: 6)
           try await restarted.server.save()
           let recovered = try await restarted.restarted(on: restarted.disk()).server.report
           try check.expect(
-            "S1 recovered from a conflicting log file and saved entries 7 and 8, but lost them in "
-              + "the next restart.", [disk, recovered.stateFact],
-            equal: ComparedValue("lastIndex", expected: 8, actual: recovered.log.lastIndex),
+            "S1 recovered from a conflicting log file, but then lost the new entries 7 and 8.",
+            [disk, recovered.stateFact], equal: recovered.comparedLastIndex(expected: 8),
             recovered.comparedEntries(after: 6, upTo: 8))
         }
       }
@@ -171,56 +151,55 @@ extension SnapshotsChecks {
 
     corruptFiles
 
-    // Catches recovery that trusts data that's only in the page cache.
     Check("9.6.synced", "A server makes its recovered state durable before it acts on it.") {
       check in
       for time in 1...12 {
-        try check.withServer(State.self, disk: DiskContents()) { harness in
-          try await harness.server.open()
-          await harness.follow(upTo: 8, applying: 6)
+        try withOpenServer(check) { harness, folder in
+          await harness.replicate(through: 8, commitIndex: 6)
           if time.isMultiple(of: 2) { await harness.takeSnapshot() }
           harness.simulation.spawn { try? await harness.server.save() }
           await harness.wait(until: harness.simulation.now + .microseconds(time * 400))
           // Only the process crashes, so the page cache still has everything that was written.
-          guard let written = harness.folder?.contents else { return }
-          let restarted = try await harness.restarted(on: written)
+          let restarted = try await harness.restarted(on: folder.contents)
           let state = await restarted.persistent
           let recovered = try await harness.restarted(on: restarted.disk()).persistent
           try check.expect(
-            recovered.includes(state), "A power failure lost state that S1 had already recovered.",
-            [Fact("history", "S1 crashed during a save, restarted, and then lost power")],
-            expected: state.durableSummary, actual: recovered.summary(comparedWith: state))
+            recovered, includes: state, "S1 lost state that it had already recovered.",
+            history: "S1 crashed during a save, restarted, and then lost power")
         }
       }
     }
 
     Check(
       "9.6.snapshot-first",
-      "At startup too, the snapshot's rename must be durable before the log file is compacted."
+      "A snapshot's rename must be durable before the log file is compacted, even during startup."
     ) { check in
       for operation in 1...12 {
-        try check.withServer(State.self, disk: DiskContents()) { harness in
-          guard let folder = harness.folder else { return }
+        try withOpenServer(check) { harness, folder in
           let before = try await harness.interruptSecondSnapshot(in: folder, at: operation)
           for startupOperation in 1...8 {
             let startupFolder = SimulatedFolder(folder.contents, in: harness.simulation)
-            await harness.interrupt(startupFolder, at: startupOperation) {
-              _ = try await harness.restarted(in: startupFolder)
-            }
+            await harness.interruptStartup(in: startupFolder, at: startupOperation)
             for disk in startupFolder.contents.variantsWithOneRename {
               let recovered = try? await harness.restarted(on: disk).persistent
               try check.expect(
-                recovered?.includes(before) == true,
-                "S1 couldn't recover the state that it had saved.",
-                [
-                  Fact(
-                    "history", "S1 crashed while saving a snapshot, then lost power during startup")
-                ], expected: before.durableSummary,
-                actual: recovered?.summary(comparedWith: before) ?? "`open` threw")
+                recovered, includes: before, "S1 couldn't recover the state that it had saved.",
+                history: "S1 crashed while saving a snapshot, then lost power during startup")
             }
           }
         }
       }
+    }
+  }
+
+  /// Runs `body` with a new S1 that has opened an empty disk.
+  static func withOpenServer(
+    _ check: CheckContext, seeds: UInt64? = nil,
+    _ body: @escaping @Sendable (ServerHarness<State>, SimulatedFolder) async throws -> Void
+  ) throws {
+    try check.withServer(State.self, disk: DiskContents(), seeds: seeds) { harness in
+      try await harness.server.open()
+      if let folder = harness.folder { try await body(harness, folder) }
     }
   }
 
@@ -231,52 +210,64 @@ extension SnapshotsChecks {
     _ history: String
   ) async throws {
     let report = await harness.server.report
-    let facts = [Fact("history", history), report.stateFact]
     try check.expect(
-      report.persistent.includes(before), "S1 restarted without all the state that it had saved.",
-      facts, expected: before.durableSummary,
-      actual: report.persistent.summary(comparedWith: before))
+      report.persistent, includes: before, "S1 lost saved state on restart.", history: history)
     let base = report.log.baseIndex
     try check.expect(
-      "S1 restarted with the wrong entries or indexes.", facts,
+      "S1 restarted with the wrong entries or indexes.",
+      [Fact("history", history), report.stateFact],
       equal: report.comparedEntries(after: base, upTo: before.log.lastIndex.number),
       ComparedValue("commitIndex", expected: base, actual: report.commitIndex),
       ComparedValue("lastApplied", expected: base, actual: report.lastApplied))
     let restart = "\(history), then restarted"
     try check.expectStore(await harness.server.store, upTo: report.lastApplied, history: restart)
     let end = before.log.lastIndex.number + 3
-    await harness.follow(upTo: end, applying: end)
+    await harness.replicate(through: end, commitIndex: end)
     try check.expectStore(
       await harness.server.store, upTo: LogIndex(end),
-      history: "\(restart) and committed entries up to \(end)")
+      history: "\(restart) and committed entries through index \(end)")
     // Whatever it saves from here on must survive the next restart too.
     for saved in ["new entries", "a new snapshot"] {
       try await harness.server.save()
       let recovered = try? await harness.restarted(on: harness.disk()).persistent
       let state = await harness.persistent
       try check.expect(
-        recovered?.includes(state) == true,
-        "After recovering, S1 saved \(saved) but couldn't recover its state a second time.",
-        [Fact("history", restart)], expected: state.durableSummary,
-        actual: recovered?.summary(comparedWith: state) ?? "`open` threw")
+        recovered, includes: state, "S1 recovered and saved \(saved), but then lost saved state.",
+        history: "\(restart) twice")
       await harness.takeSnapshot()
     }
   }
 }
 
+extension CheckContext {
+  /// Expects recovery to have succeeded without losing anything from `saved`.
+  fileprivate func expect(
+    _ recovered: PersistentState?, includes saved: PersistentState, _ summary: String,
+    history: String
+  ) throws {
+    try expect(
+      recovered?.includes(saved) == true, summary, [Fact("history", history)],
+      expected: saved.durableSummary,
+      actual: recovered?.summary(comparedWith: saved) ?? "`open` threw")
+  }
+}
+
 extension ServerHarness where State: SnapshotsChapter {
-  /// Has S1 save one snapshot, and stops it at the given disk operation of saving a second.
+  /// Has S1 save one snapshot, and stops it at the given disk operation while it saves a second.
   ///
   /// - Returns: The state that was durable before the second save.
   fileprivate func interruptSecondSnapshot(
     in folder: SimulatedFolder, at operation: Int, entries: Int = 9
   ) async throws -> PersistentState {
-    try await server.open()
-    try await saveSnapshot(andEntriesUpTo: entries, applying: 7)
+    try await saveSnapshotAndLog(through: entries, commitIndex: 7)
     let before = await persistent
     await takeSnapshot()
     await interrupt(folder, at: operation) { try await server.save() }
     return before
+  }
+
+  fileprivate func interruptStartup(in folder: SimulatedFolder, at operation: Int) async {
+    await interrupt(folder, at: operation) { _ = try await restarted(in: folder) }
   }
 
   /// Runs `work` until the given disk operation, counting from now, and then cuts the power.

@@ -50,7 +50,7 @@ extension SnapshotsChecks {
       followersHave: [0, 3, 9], replies: true)
   }
 
-  /// Returns a check in which S1 has sent S2 a snapshot up to 12, and now has one up to 18.
+  /// Returns a check in which S1 has sent S2 a snapshot at index 12, and now has one at index 18.
   ///
   /// - Parameter deliverReplies: Delivers S2's replies, and returns the expected `matchIndex` and
   ///   `nextIndex`, or nil if S1 should step down.
@@ -63,8 +63,7 @@ extension SnapshotsChecks {
   ) -> Check {
     Check(id, statement) { check in
       try check.withServer(State.self) { harness in
-        await harness.follow(upTo: 20, applying: 18)
-        await harness.takeSnapshot()
+        await harness.takeSnapshot(at: 18, lastIndex: 20)
         await harness.makeLeader()
         await harness.rejectEntries()
         let term = await harness.server.report.currentTerm
@@ -82,8 +81,8 @@ extension SnapshotsChecks {
             ComparedValue("currentTerm", expected: 99, actual: report.currentTerm))
         }
         try check.expect(
-          "S1 mishandled S2's reply to the snapshot up to \(max(12, expected.match)) that it sent "
-            + "in term \(term).", [Fact("S1 after", report.shortDescription)],
+          "S1 mishandled S2's reply to its snapshot at index \(max(12, expected.match)), sent in "
+            + "term \(term).", [Fact("S1 after", report.shortDescription)],
           equal: ComparedValue("matchIndex", expected: expected.match, actual: match),
           ComparedValue(
             "nextIndex", isValid: expected.next.contains(next),

@@ -24,8 +24,7 @@ extension Chapter {
       InheritedFile(file: "Store.swift", chapter: 4, isAddedAfterRelease: true),
       InheritedFile(file: "Sessions.swift", chapter: 7, isAddedAfterRelease: true),
       InheritedFile(file: "Disks.swift", chapter: 5),
-    ],
-    features: [.cluster, .ownServer, .keyValueStore, .ownDisk, .sessions, .snapshots],
+    ], features: [.cluster, .ownServer, .keyValueStore, .ownDisk, .sessions, .snapshots],
     simulation: .init(
       .clusters(SnapshotsScenario.allCases.map { .init($0.rawValue, servers: $0.sizes) }),
       "your chapter 9 servers, with log compaction"),

@@ -12,9 +12,7 @@ extension MembershipChecks {
     Check("10.4.catches-up", "A new server catches up on the log first, and then it can join.") {
       check in
       for (count, takesSnapshot) in [(0, false), (50, false), (1_200, false), (50, true)] {
-        let followers = ModelFollowers([2, 3, 4])
-        try check.withServer(State.self, disk: DiskContents(), peers: followers.replying()) {
-          harness in
+        try withFollowers(check, [2, 3, 4]) { harness, followers in
           await harness.makeLeader()
           await harness.propose(count)
           await harness.run(until: .seconds(1))
@@ -26,10 +24,8 @@ extension MembershipChecks {
       }
     }
 
-    // Catches a goal that's never updated, and a leader that gives in after enough retries.
     Check("10.4.waits", "A new server that has fallen behind can't join.") { check in
-      let peers = ModelFollowers([2, 3]).replying()
-      try check.withServer(State.self, disk: DiskContents(), peers: peers) { harness in
+      try withFollowers(check, [2, 3]) { harness, _ in
         await harness.lead([1, 2, 3])
         _ = await harness.server.teach(4)
         await harness.acknowledge(from: [4])
@@ -56,35 +52,28 @@ extension MembershipChecks {
         for index in 0...5 {
           if index > 0 { await harness.acknowledge(from: [4], upTo: LogIndex(index)) }
           try check.expect(
-            await !harness.server.teach(4),
-            "`teach(S4)` reported that S4 had caught up with only \(index) of 6 committed entries.",
-            expected: "false", actual: "true")
+            "`teach(S4)`", returned: await harness.server.teach(4), expected: false,
+            history: "S4 has only \(index) of the 6 committed entries")
         }
       }
     }
 
     Check("10.4.another", "A new server that never replies doesn't block other changes.") { check in
-      let followers = ModelFollowers([2, 3, 5])
-      try check.withServer(State.self, disk: DiskContents(), peers: followers.replying()) {
-        harness in
+      try withFollowers(check, [2, 3, 5]) { harness, followers in
         await harness.makeLeader()
         await harness.propose(10)
         _ = await harness.requestChange(to: [1, 2, 3, 4], until: .milliseconds(200))
         let history = "a client asked to add S4, which never replied"
         try check.expect(
-          await harness.server.mayChange(to: [1, 2]),
-          "`mayChange` didn't allow removing S3, although no other change has started.",
-          [Fact("history", history)], expected: "true", actual: "false")
+          "`mayChange` for {S1, S2}", returned: await harness.server.mayChange(to: [1, 2]),
+          expected: true, history: "S1 is the leader of {S1, S2, S3}; \(history)")
         try await expectJoin(check, harness, [1, 2, 3, 5], followers, history)
       }
     }
 
-    // Catches a leader that relies on a server's progress from its earlier membership.
     Check("10.4.back-again", "A server that rejoins has to catch up like any other.") { check in
       for isAnotherFirst in [false, true] {
-        let followers = ModelFollowers([2, 3, 4])
-        try check.withServer(State.self, disk: DiskContents(), peers: followers.replying()) {
-          harness in
+        try withFollowers(check, [2, 3, 4]) { harness, followers in
           await harness.lead([1, 2, 3, 4, 5])
           await harness.propose(9)
           await harness.acknowledge(from: [4])
@@ -101,10 +90,8 @@ extension MembershipChecks {
       }
     }
 
-    // Catches a leader that waits for the new server to have the very last entry.
     Check("10.4.under-load", "A new server can join while entries keep arriving.") { check in
-      let peers = ModelFollowers([2, 3, 4]).replying()
-      try check.withServer(State.self, disk: DiskContents(), peers: peers) { harness in
+      try withFollowers(check, [2, 3, 4]) { harness, _ in
         await harness.makeLeader()
         var isAccepted = false
         while !isAccepted, harness.simulation.now < .seconds(4) {
@@ -122,16 +109,25 @@ extension MembershipChecks {
         await harness.propose(2)
         await harness.acknowledge(from: [4])
         try check.expect(
-          await harness.server.teach(4),
-          "`teach(S4)` reported that S4 hadn't caught up, although it has S1's entire log.",
-          [Fact("S1's log", "ends with two uncommitted entries")], expected: "true", actual: "false"
-        )
+          "`teach(S4)`", returned: await harness.server.teach(4), expected: true,
+          history: "S4 has caught up with S1's entire log, including two uncommitted entries")
       }
     }
   }
 
-  /// Keeps asking S1 to add the last of `servers`, whose disk is empty, and expects it to join once
-  /// it has caught up.
+  /// Runs `body` with peers that act as correct followers and reply after `delay` milliseconds.
+  static func withFollowers(
+    _ check: CheckContext, _ ids: [ServerID], delay: Int = 3,
+    _ body: @escaping @Sendable (ServerHarness<State>, ModelFollowers) async throws -> Void
+  ) throws {
+    let followers = ModelFollowers(ids)
+    let peers = followers.replying(after: delay)
+    try check.withServer(State.self, disk: DiskContents(), peers: peers) {
+      try await body($0, followers)
+    }
+  }
+
+  /// Keeps asking S1 to add the last of `servers`, and expects it to catch up before it joins.
   private static func expectJoin(
     _ check: CheckContext, _ harness: ServerHarness<State>, _ servers: [ServerID],
     _ followers: ModelFollowers, _ history: String
@@ -141,16 +137,13 @@ extension MembershipChecks {
     let end = harness.simulation.now + .milliseconds(60 * committed.number + 2_000)
     let isAccepted = await harness.requestChange(to: servers, until: end)
     let replicated = followers.log(of: new).lastIndex
-    let facts = [
-      Fact("history", history), Fact("S1 committed", "up to \(committed)"),
-      Fact("\(new) has", "entries up to \(replicated)"),
-    ]
+    let facts = [Fact("history", history), Fact("S1's commitIndex", "\(committed)")]
     try check.expect(
-      isAccepted, "S1 never added \(new), although a client kept retrying.", facts,
-      expected: "change accepted", actual: "every retry rejected")
+      isAccepted, "S1 never added \(new), although a client kept retrying.",
+      facts + [Fact("\(new)'s lastIndex", "\(replicated)")], expected: "change accepted",
+      actual: "every retry rejected")
     try check.expect(
-      replicated >= committed, "S1 added \(new) before it had caught up.", facts,
-      expected: "\(new)'s lastIndex at least \(committed)",
-      actual: "\(new)'s lastIndex \(replicated)")
+      replicated >= committed, "S1 added \(new) before \(new) had caught up.", facts,
+      expected: "lastIndex at least \(committed)", actual: "lastIndex \(replicated)")
   }
 }

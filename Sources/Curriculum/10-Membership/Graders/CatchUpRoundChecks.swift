@@ -11,9 +11,7 @@ extension MembershipChecks {
 
     Check(
       "10.4.waits", "A new server can't join while its rounds take longer than an election timeout."
-    ) { check in
-      try verifyJoinUnderLoad(check, roundTrip: 400, expectingJoin: false)
-    }
+    ) { check in try verifyJoinUnderLoad(check, roundTrip: 400, expectingJoin: false) }
 
     Check("10.4.waits", "A new server can't join if it stops replying after a fast round.") {
       check in
@@ -26,10 +24,8 @@ extension MembershipChecks {
         _ = await harness.server.teach(4)
         await harness.wait(until: harness.simulation.now + .milliseconds(400))
         try check.expect(
-          await !harness.server.teach(4),
-          "`teach(S4)` reported that S4 had caught up, although it has been silent for 400 ms.",
-          [Fact("history", "S4 finished one fast round, but is missing five committed entries")],
-          expected: "false", actual: "true")
+          "`teach(S4)`", returned: await harness.server.teach(4), expected: false,
+          history: "S4 finished a fast round 400 ms ago, but still lacks five committed entries")
       }
     }
 
@@ -42,9 +38,8 @@ extension MembershipChecks {
         await harness.wait(until: harness.simulation.now + .milliseconds(20))
         for _ in 1...2 {
           try check.expect(
-            await !harness.server.teach(5),
-            "`teach(S5)` reported that S5 had caught up, although it has acknowledged nothing.",
-            [Fact("history", "S4 had just caught up")], expected: "false", actual: "true")
+            "`teach(S5)`", returned: await harness.server.teach(5), expected: false,
+            history: "S4 has just caught up, but S5 has acknowledged nothing")
         }
       }
     }

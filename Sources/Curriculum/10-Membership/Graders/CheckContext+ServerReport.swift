@@ -3,6 +3,17 @@ internal import Raft
 internal import RaftTesting
 
 extension CheckContext {
+  /// Expects a call to one of S1's predicates to have returned the right result.
+  func expect(
+    _ call: String, returned actual: Bool, expected: Bool, _ facts: [Fact] = [],
+    history: String? = nil
+  ) throws {
+    try expect(
+      actual == expected, "\(call) returned \(actual).",
+      facts + (history.map { [Fact("history", $0)] } ?? []), expected: "\(expected)",
+      actual: "\(actual)")
+  }
+
   /// Expects S1 to have the given role and term.
   func expect(
     _ report: ServerReport, is role: Role, inTerm term: Term, _ summary: String, history: String
@@ -26,8 +37,7 @@ extension CheckContext {
       ComparedValue("votes from", expected: before.votes, actual: after.votes) { $0.listed },
       ComparedValue("lastIndex", expected: before.log.lastIndex, actual: after.log.lastIndex),
       ComparedValue("commitIndex", expected: before.commitIndex, actual: after.commitIndex))
-    throw violation(
-      summary, facts, expected: "no change", actual: "a change to its log or its indexes")
+    throw violation(summary, facts, expected: "no change", actual: "new entries or indexes")
   }
 }
 
@@ -39,8 +49,6 @@ extension ComparedValue {
 
   /// Requires the election timer to have been restarted.
   static func electionTimer(wasRestarted: Bool) -> Self {
-    Self("election timer", expected: true, actual: wasRestarted) {
-      $0 ? "restarted" : "not restarted"
-    }
+    Self("election timer", expected: "restarted", actual: wasRestarted ? "restarted" : "unchanged")
   }
 }

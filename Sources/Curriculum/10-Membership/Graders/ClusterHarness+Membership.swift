@@ -28,14 +28,14 @@ extension ClusterHarness {
   /// knows about neither change.
   func runCompetingChanges() async throws -> [String] {
     let first = try await waitForLeader("after the cluster started")
-    let founders = Array(servers.prefix(4))
-    let others = founders.filter { $0 != first }
+    let initialMembers = Array(servers.prefix(4))
+    let others = initialMembers.filter { $0 != first }
     // With nothing committed, S5 would count as caught up and join before the partition.
-    try await replicate("put x 1", on: founders)
-    await cluster.propose(Command(servers: founders + [5]), at: first)
+    try await replicate("put x 1", on: initialMembers)
+    await cluster.propose(Command(servers: initialMembers + [5]), at: first)
     await cluster.run(for: .milliseconds(200))
     cluster.apply(.partition([[first, 5], others]))
-    await cluster.propose(Command(servers: founders + [5]), at: first)
+    await cluster.propose(Command(servers: initialMembers + [5]), at: first)
     await cluster.wait(atMost: .seconds(3)) { $0.latestLeader.map(others.contains) == true }
     guard let second = cluster.latestLeader, others.contains(second) else {
       throw Rule.elects.violation(
@@ -47,7 +47,7 @@ extension ClusterHarness {
     await cluster.propose(Command(servers: others), at: second)
     _ = await cluster.submit("put x 2", at: second, timeout: .milliseconds(100))
     cluster.apply(.partition([[first, 5, rest[1]], [second, rest[0]]]))
-    await cluster.wait(atMost: .seconds(3)) { $0.latestLeader.map { $0 == first } == true }
+    await cluster.wait(atMost: .seconds(3)) { $0.latestLeader == first }
     await cluster.run(for: .milliseconds(100))
     cluster.apply(.heal)
     await cluster.run(for: .milliseconds(300))

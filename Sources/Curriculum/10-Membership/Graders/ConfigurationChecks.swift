@@ -46,7 +46,7 @@ extension MembershipChecks {
           contents: State.Store().contents)
         await harness.deliver(InstallSnapshot(term: 9, leaderID: 2, snapshot: snapshot))
         let history =
-          "S1 had “servers 1 2 3 4 5”, then installed a snapshot up to 7 listing S2 and S4"
+          "S1 had “servers 1 2 3 4 5”, then installed a snapshot at index 7 that lists S2 and S4"
         try await expectConfiguration(check, harness, 7, [2, 4], history: history)
         await harness.follow(["put x 2", Command(servers: [1, 2, 4])])
         let extended = history + "; entry 9 is “servers 1 2 4”"
@@ -92,8 +92,7 @@ extension MembershipChecks {
 
   private static func expectConfiguration(
     _ check: CheckContext, _ harness: ServerHarness<State>, _ index: LogIndex,
-    _ expected: [ServerID],
-    _ facts: [Fact] = [], history: String? = nil
+    _ expected: [ServerID], _ facts: [Fact] = [], history: String? = nil
   ) async throws {
     let servers = await harness.invoke(handler: "servers(upTo:)") { $0.servers(upTo: index) }
     try check.expect(
@@ -109,16 +108,13 @@ extension MembershipChecks {
 
     membershipCheck(
       "10.5.in", "A server is a member as soon as its latest configuration includes it."
-    ) {
-      $0.servers.contains(1)
-    }
+    ) { $0.servers.contains(1) }
     membershipCheck(
       "10.5.not-yet",
       "A server isn't a member unless the committed configuration or a later one includes it."
     ) { !$0.isMember }
     membershipCheck(
-      "10.5.until-committed",
-      "A removed server remains a member until its removal is committed."
+      "10.5.until-committed", "A removed server remains a member until its removal is committed."
     ) { $0.isMember && !$0.servers.contains(1) }
 
     Check(
@@ -126,8 +122,7 @@ extension MembershipChecks {
       "A leader that removes itself keeps leading until the change is committed. Then it announces "
         + "the commit and steps down."
     ) { check in
-      let peers = ModelFollowers([2, 3]).replying(after: 70)
-      try check.withServer(State.self, disk: DiskContents(), peers: peers) { harness in
+      try withFollowers(check, [2, 3], delay: 70) { harness, _ in
         await harness.makeLeader()
         await harness.run(until: .milliseconds(500))
         let isAccepted = await harness.requestChange(to: [2, 3])
@@ -139,14 +134,10 @@ extension MembershipChecks {
         let didAnnounce = harness.sentAppendEntries.contains { $0.message.leaderCommit >= index }
         try check.expect(
           "S1 mishandled its own removal, “servers 2 3”.", [Fact("round trip", "70 ms")],
-          equal: ComparedValue("change", expected: true, actual: isAccepted) {
-            $0 ? "accepted" : "rejected"
-          },
-          ComparedValue("after 60 ms:", expected: .leader, actual: early.role),
-          ComparedValue("after 400 ms:", expected: .follower, actual: late.role),
-          ComparedValue("commit", expected: true, actual: didAnnounce) {
-            $0 ? "announced" : "never announced"
-          })
+          equal: ComparedValue("change accepted", expected: true, actual: isAccepted),
+          ComparedValue("role after 60 ms", expected: .leader, actual: early.role),
+          ComparedValue("role after 400 ms", expected: .follower, actual: late.role),
+          ComparedValue("commit announced", expected: true, actual: didAnnounce))
       }
     }
   }
@@ -159,9 +150,7 @@ extension MembershipChecks {
         harness, fixture in
         let isMember = await harness.invoke(handler: "isMember") { $0.isMember() }
         try check.expect(
-          isMember == fixture.isMember,
-          "`isMember()` reported that S1 \(isMember ? "is" : "isn't") a member.", fixture.facts,
-          expected: "\(fixture.isMember)", actual: "\(isMember)")
+          "S1's `isMember()`", returned: isMember, expected: fixture.isMember, fixture.facts)
       }
     }
   }

@@ -13,18 +13,15 @@ extension MembershipChecks {
       for servers in 1...5 {
         try check.withServer(State.self, servers: servers, disk: DiskContents(), peers: voters()) {
           harness in
-          harness.fireElectionTimer()
-          await harness.wait(until: .milliseconds(100))
-          let report = await harness.server.report
+          await harness.fireElectionTimer(waitingUntil: 100)
           try check.expect(
-            report, is: .leader, inTerm: 1,
+            await harness.server.report, is: .leader, inTerm: 1,
             "S1 wasn't the leader of term 1 within 100 ms of its election timeout.",
             history: "the cluster size is \(servers), and every peer grants every request")
         }
       }
     }
 
-    // Catches a candidate for which `hearsLeader()` is true.
     Check("10.8.again", "A candidate that times out runs another pre-vote and another election.") {
       check in
       let areVotersReachable = TaskResults<Bool>()
@@ -33,14 +30,11 @@ extension MembershipChecks {
         return areVotersReachable[1] == true
           ? .vote(granted: true, after: .milliseconds(3)) : .unreachable()
       } _: { harness in
-        harness.fireElectionTimer()
-        await harness.wait(until: .milliseconds(200))
+        await harness.fireElectionTimer(waitingUntil: 200)
         areVotersReachable[1] = true
-        harness.fireElectionTimer()
-        await harness.wait(until: .milliseconds(300))
-        let report = await harness.server.report
+        await harness.fireElectionTimer(waitingUntil: 300)
         try check.expect(
-          report, is: .leader, inTerm: 2,
+          await harness.server.report, is: .leader, inTerm: 2,
           "S1 didn't win term 2 after its first election timed out.",
           history: "S1's vote requests were lost in term 1, but its peers are reachable again")
       }
@@ -51,8 +45,7 @@ extension MembershipChecks {
       try check.withServer(State.self, disk: DiskContents(), peers: voters(false)) { harness in
         await harness.deliver(RequestVote(term: 1, candidateID: 2))
         for number in 1...10 {
-          harness.fireElectionTimer()
-          await harness.wait(until: .milliseconds(number * 100))
+          await harness.fireElectionTimer(waitingUntil: number * 100)
           let wasRestarted = harness.timers.election.takeEffect() == .restarted
           let report = await harness.server.report
           try check.expect(
@@ -61,12 +54,11 @@ extension MembershipChecks {
             equal: ComparedValue("role", expected: .follower, actual: report.role),
             ComparedValue("currentTerm", expected: 1, actual: report.currentTerm),
             ComparedValue("votedFor", expected: 2, server: report.votedFor),
-            ComparedValue("RequestVotes sent:", expected: 0, actual: harness.voteRequests.count),
+            ComparedValue("RequestVotes sent", expected: 0, actual: harness.voteRequests.count),
             .electionTimer(wasRestarted: wasRestarted))
         }
         _ = await harness.invoke(handler: "becomeCandidate") { $0.becomeCandidate() }
-        harness.fireElectionTimer()
-        await harness.wait(until: .seconds(4))
+        await harness.fireElectionTimer(waitingUntil: 4_000)
         let report = await harness.server.report
         try check.expect(
           "As a candidate, S1 changed its term although every peer rejected its pre-vote.",
@@ -77,14 +69,14 @@ extension MembershipChecks {
     Check("10.8.forgets", "A server forgets its leader when its election timer fires.") { check in
       let fixtures = LogFixture.all.filter { $0.servers != [1] }
       try check.withServer(State.self, after: fixtures, peers: voters(false)) { harness, fixture in
-        harness.fireElectionTimer()
-        await harness.wait(until: .milliseconds(100))
+        await harness.fireElectionTimer(waitingUntil: 100)
         let reply = await harness.deliver(
           PreVote(term: 9, candidateID: 3, lastLogIndex: 9, lastLogTerm: 8))
         let vote = await harness.deliver(
           RequestVote(term: 10, candidateID: 3, lastLogIndex: 9, lastLogTerm: 8))
         try check.expect(
-          "After timing out on S2, S1 still rejected S3, whose log is longer.", fixture.facts,
+          "S1's election timer fired, but it still rejected S3, whose log is longer.",
+          fixture.facts,
           equal: ComparedValue(
             "pre-vote granted", expected: true, actual: reply?.voteGranted == true),
           ComparedValue("vote granted", expected: true, actual: vote?.voteGranted == true))
@@ -97,8 +89,7 @@ extension MembershipChecks {
         + "the pre-vote."
     ) { check in
       try check.withServer(State.self, disk: DiskContents(), peers: voters(after: 60)) { harness in
-        harness.fireElectionTimer()
-        await harness.wait(until: .milliseconds(30))
+        await harness.fireElectionTimer(waitingUntil: 30)
         await harness.deliver(RequestVote(term: 4, candidateID: 3))
         await harness.wait(until: .milliseconds(200))
         let report = await harness.server.report
@@ -110,16 +101,14 @@ extension MembershipChecks {
         try check.withServer(State.self, disk: DiskContents(), peers: voters(isGranted, after: 60))
         { harness in
           await harness.follow(["put x 1"])
-          harness.fireElectionTimer()
-          await harness.wait(until: .milliseconds(30))
+          await harness.fireElectionTimer(waitingUntil: 30)
           await harness.follow(["put x 2"])
           await harness.wait(until: .milliseconds(200))
           let report = await harness.server.report
           try check.expect(
             "S1 heard from its leader, S2, during the pre-vote, but didn't keep following it.",
-            [
-              Fact("pre-vote", "\(isGranted ? "granted" : "rejected") after S2's heartbeat arrived")
-            ], equal: ComparedValue("role", expected: .follower, actual: report.role),
+            [Fact("pre-vote", "\(isGranted ? "granted" : "rejected") after S2's heartbeat")],
+            equal: ComparedValue("role", expected: .follower, actual: report.role),
             ComparedValue("currentTerm", expected: 9, actual: report.currentTerm),
             ComparedValue("leader", expected: 2, server: report.leader))
         }
@@ -135,17 +124,14 @@ extension MembershipChecks {
           }
           return request.term == 0 ? .preVote(true, after: 3) : .preVote(isGranted, after: 80)
         } _: { harness in
-          harness.fireElectionTimer()
-          await harness.wait(until: .milliseconds(9))
+          await harness.fireElectionTimer(waitingUntil: 9)
           // S1 is now a candidate that hasn't received any votes.
-          harness.fireElectionTimer()
-          await harness.wait(until: .milliseconds(70))
+          await harness.fireElectionTimer(waitingUntil: 70)
           // A correct server may abandon the first election when its timer fires.
           guard await harness.server.report.role == .leader else { return }
           await harness.wait(until: .milliseconds(300))
-          let report = await harness.server.report
           try check.expect(
-            report, is: .leader, inTerm: 1,
+            await harness.server.report, is: .leader, inTerm: 1,
             "A late pre-vote reply ended S1's leadership of term 1.",
             history: "S1 started a second pre-vote, and won term 1 before the replies arrived")
         }
@@ -158,21 +144,17 @@ extension MembershipChecks {
       section: "dissertation, §4.2.2"
     ) { check in
       try check.withServer(State.self, after: LogFixture.all, peers: voters()) { harness, fixture in
-        harness.fireElectionTimer()
-        await harness.wait(until: .milliseconds(100))
+        await harness.fireElectionTimer(waitingUntil: 100)
         let didStart = await harness.server.report.currentTerm > 9
         try check.expect(
-          didStart == fixture.isMember,
           didStart
             ? "S1 started an election although it isn't a member."
             : "S1 didn't start an election, although it's a member and would win.", fixture.facts,
-          expected: fixture.isMember ? "an election" : "no election",
-          actual: didStart ? "an election" : "no election")
+          equal: ComparedValue("election started", expected: fixture.isMember, actual: didStart))
       }
       let members = LogFixture.all.filter { $0.isMember && $0.servers != [1] }
       try check.withServer(State.self, after: members, peers: voters(false)) { harness, fixture in
-        harness.fireElectionTimer()
-        await harness.wait(until: .milliseconds(100))
+        await harness.fireElectionTimer(waitingUntil: 100)
         try check.expect(
           harness.timers.election.isRunning,
           "S1 lost a pre-vote and didn't restart its election timer, so it will never try again.",
@@ -189,17 +171,14 @@ extension MembershipChecks {
   }
 
   /// Returns peers that all grant, or all reject, pre-votes and votes. Delays are in milliseconds.
-  static func voters(
-    _ isGranted: Bool = true, after delay: Int = 3, votesAfter voteDelay: Int = 3
-  ) -> ScriptedPeers.Script {
+  static func voters(_ isGranted: Bool = true, after delay: Int = 3) -> ScriptedPeers.Script {
     { message, _ in
       message.base is PreVote
-        ? .preVote(isGranted, after: delay)
-        : .vote(granted: isGranted, after: .milliseconds(voteDelay))
+        ? .preVote(isGranted, after: delay) : .vote(granted: isGranted, after: .milliseconds(3))
     }
   }
 
-  /// Returns a check in which S1 leads an uncommitted configuration while catching up S6.
+  /// Returns a check in which the leader S1 has an uncommitted configuration and is catching up S6.
   ///
   /// Every peer replies at first. Then only some do, and S1's election timer fires several times.
   ///

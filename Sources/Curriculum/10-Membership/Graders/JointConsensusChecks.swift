@@ -31,27 +31,17 @@ extension MembershipChecks {
           await harness.run(until: .milliseconds(320))
           await harness.propose(1)
           await harness.run(until: .milliseconds(380))
-          let report = await harness.server.report
-          try check.expect(
-            report.log.entries.dropFirst(earlier.count).allSatisfy { $0.command.servers == nil },
-            "S1 appended the new configuration before any peer had acknowledged the joint one.",
-            [
-              Fact(
-                "history",
-                "S1 appended “servers 1 2 3 then 4 5 6” and a client command"
-                  + (earlier.isEmpty
-                    ? "" : ", after an earlier joint change that's still in its log"))
-            ], expected: "only the joint configuration", actual: "the new configuration too")
+          let appended = await harness.server.report.log.entries.dropFirst(earlier.count)
+          try expectNoNewConfiguration(
+            check, in: appended,
+            history: "S1 appended “servers 1 2 3 then 4 5 6” and a client command"
+              + (earlier.isEmpty ? "" : ", after an earlier joint change that's still in its log"))
         }
       }
       try withJointConfiguration(check, byEarlierLeader: true, after: 400) { harness in
-        try check.expect(
-          await harness.log.entries.allSatisfy { $0.command.servers == nil },
-          "S1 appended the new configuration before any peer had acknowledged the joint one.",
-          [
-            Fact(
-              "history", "S1 received an uncommitted “servers 1 2 3 then 4 5 6”, and was elected")
-          ], expected: "only the joint configuration", actual: "the new configuration too")
+        try expectNoNewConfiguration(
+          check, in: await harness.log.entries[...],
+          history: "S1 received an uncommitted “servers 1 2 3 then 4 5 6”, and was elected")
       }
     }
 
@@ -92,7 +82,6 @@ extension MembershipChecks {
       }
     }
 
-    // Catches a server that uses both configurations for elections but only one for commits.
     commitCheck(
       "10.10.commits", "During joint consensus, an entry needs a majority of each configuration.",
       [[1, 2, 3], [2, 3], [2, 3, 4, 5, 6], [4]], next: [[1, 4, 5], [4, 5, 6]])
@@ -118,11 +107,10 @@ extension MembershipChecks {
           await harness.wait(until: .milliseconds(100))
           let report = await harness.server.report
           try check.expect(
-            "S1 didn't win an election, although every server up to S5 would vote for it.",
+            "S1 didn't win an election, although S2 through S5 would vote for it.",
             [
               Fact("configuration", "“\(joint)”"),
               Fact("S1 sent to", harness.recipientsDescription),
-              Fact("S1 after", report.shortDescription),
             ], equal: ComparedValue("role", expected: .leader, actual: report.role))
         }
       }
@@ -145,11 +133,9 @@ extension MembershipChecks {
         await harness.acknowledge(from: [2, 3])
         let index = await harness.server.report.commitIndex
         try check.expect(
-          "S1 has the wrong commitIndex after only S2 and S3 acknowledged entry 5.",
-          [
-            Fact("history", "S4 once had 11 of S1's entries, but most were overwritten"),
-            Fact("entry 5", "“servers 1 2 3 then 4”"),
-          ], equal: ComparedValue("commitIndex", expected: 4, actual: index))
+          "S1 has the wrong commitIndex after S2 and S3 acknowledged “servers 1 2 3 then 4”.",
+          [Fact("history", "S4 once had 11 of S1's entries, but most were overwritten")],
+          equal: ComparedValue("commitIndex", expected: 4, actual: index))
       }
     }
 
@@ -161,14 +147,21 @@ extension MembershipChecks {
         }
         let servers = await harness.server.servers(upTo: harness.log.lastIndex).sorted()
         try check.expect(
-          "S1 never left joint consensus while it was receiving a command every 10 ms.",
-          equal: ComparedValue("configuration", expected: [4, 5, 6], actual: servers) {
-            $0.listed
-          })
+          servers == [4, 5, 6], "S1 never left joint consensus while commands kept arriving.",
+          expected: "configuration S4, S5 and S6", actual: "configuration \(servers.listed)")
       }
     }
 
     check(.jointConsensus, [.jointConsensus], servers: 2...6, seeds: 6)
+  }
+
+  private static func expectNoNewConfiguration(
+    _ check: CheckContext, in entries: ArraySlice<LogEntry>, history: String
+  ) throws {
+    try check.expect(
+      entries.allSatisfy { $0.command.servers == nil },
+      "S1 appended the new configuration before any peer had acknowledged the joint one.",
+      [Fact("history", history)], expected: "only the joint configuration", actual: "both")
   }
 
   /// Requires the log to have exactly one configuration after the joint one: S4, S5 and S6.

@@ -54,12 +54,12 @@ struct LogFixture: Sendable {
   }
 
   var facts: [Fact] {
-    let changes = zip(1..., commands).filter { $1.servers != nil }.map { "“\($1)” at \($0)" }
+    let changes = zip(1..., commands).filter { $1.servers != nil }.map { "“\($1)” at index \($0)" }
     return [
       Fact("initial servers", founders.listed),
       Fact("S1's log", "lastIndex \(commands.count), commitIndex \(committed)"),
       Fact("configurations", changes.isEmpty ? "none" : changes.joined(separator: ", ")),
-    ] + (compacted > 0 ? [Fact("snapshot", "up to \(compacted)")] : [])
+    ] + (compacted > 0 ? [Fact("snapshot", "through index \(compacted)")] : [])
   }
 }
 

@@ -38,8 +38,7 @@ extension Rule {
   static let safe = Rule(
     "10.9.safe",
     "During membership changes, each term has at most one leader, and every response to a client "
-      + "stays valid.",
-    section: "Figure 3")
+      + "stays valid.", section: "Figure 3")
   static let jointConsensus = Rule(
     "10.10.cluster", "Every server can be replaced in one change while clients write.",
     section: "§6")
@@ -175,8 +174,7 @@ extension Cluster {
     guard let log = state(of: id)?.log else { return false }
     let change = log.entries.lastIndex { $0.command.servers != nil }
     guard let change else { return true }
-    return hasCommitted(
-      LogIndex(log.baseIndex.number + change + 1), of: log.entries[change].term)
+    return hasCommitted(LogIndex(log.baseIndex.number + change + 1), of: log.entries[change].term)
   }
 
   /// Returns the latest configuration that a server knows about.
@@ -197,13 +195,9 @@ extension ClusterHarness {
     let limit = cluster.options.maxElectionTimeout * 20
     let end = cluster.now + limit
     while cluster.now < end, !cluster.hasFailures {
-      let leader = cluster.latestLeader
-      if let leader {
-        if cluster.members(of: leader).sorted() == new.sorted(),
-          cluster.hasCommittedConfiguration(leader)
-        {
-          return
-        }
+      if let leader = cluster.latestLeader {
+        let hasChanged = cluster.members(of: leader).sorted() == new.sorted()
+        if hasChanged, cluster.hasCommittedConfiguration(leader) { return }
         await cluster.propose(command, at: leader)
       }
       await cluster.run(for: .milliseconds(20))

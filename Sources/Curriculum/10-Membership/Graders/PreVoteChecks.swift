@@ -47,15 +47,12 @@ extension MembershipChecks {
               Fact("S1 before", state.rawValue),
               Fact("received", "PreVote(term \(term), candidate \(id))"),
             ]
-            try check.expectUnchanged(
-              before, after, "A pre-vote request changed S1's state.", facts)
+            try check.expectUnchanged(before, after, "A pre-vote changed S1's state.", facts)
             let timer =
               harness.timers.election.takeEffect() ?? harness.timers.heartbeat.takeEffect()
             try check.expect(
-              "A pre-vote request affected one of S1's timers.", facts,
-              equal: ComparedValue("timer", expected: nil, actual: timer) {
-                $0.map { "\($0)" } ?? "unchanged"
-              })
+              timer == nil, "A pre-vote affected one of S1's timers.", facts,
+              expected: "timers unchanged", actual: timer.map { "timer \($0)" } ?? "")
           }
         }
       }
@@ -84,30 +81,27 @@ extension MembershipChecks {
           let reply = await harness.deliver(
             RequestVote(term: 40, candidateID: 3, lastLogIndex: 90, lastLogTerm: 30))
           let after = await harness.server.report
-          let summary =
-            "S1 let S3's RequestVote for term 40 disrupt it while it "
-            + (isLeader ? "was the leader." : "was following S2.")
+          let role = isLeader ? "the leader" : "a follower of S2"
+          let summary = "S1 was \(role), but let S3's RequestVote for term 40 disrupt it."
           let facts = [Fact("S3", "may have been removed without knowing it")]
           try check.expectUnchanged(before, after, summary, facts)
           try check.expect(
-            summary, facts,
-            equal: ComparedValue("voteGranted", expected: false, actual: reply?.voteGranted) {
-              $0?.description ?? "missing"
-            })
+            reply?.voteGranted == false, summary, facts, expected: "voteGranted false",
+            actual: reply == nil ? "no reply" : "voteGranted true")
         }
       }
     }
 
     hearsLeaderCheck(after: 140, expecting: true)
     hearsLeaderCheck(after: 160, expecting: false).advising(
-      "your server backs its leader until its own timer fires. That's safe, but elections are "
+      "your server trusts its leader until its own timer fires. That's safe, but elections are "
         + "quicker if `hearsLeader()` turns false after the minimum election timeout.")
   }
 
   /// Returns a check in which S1 receives two heartbeats, then none for `silence` milliseconds.
   private static func hearsLeaderCheck(after silence: Int, expecting expected: Bool) -> Check {
     Check(
-      "10.6.leader", "A server backs its leader for the minimum election timeout.",
+      "10.6.leader", "A server trusts its leader for the minimum election timeout.",
       section: "dissertation, §4.2.3", calling: "hearsLeader()"
     ) { check in
       try check.withServer(State.self) { harness in
@@ -116,24 +110,19 @@ extension MembershipChecks {
           await harness.follow([])
         }
         await harness.wait(until: .milliseconds(200 + silence))
-        let actual = await harness.server.hearsLeader()
         try check.expect(
-          actual == expected,
-          "`hearsLeader()` returned \(actual) \(silence) ms after S2's last heartbeat.",
-          [Fact("election timeout", "at least 150 ms")], expected: "\(expected)",
-          actual: "\(actual)")
+          "`hearsLeader()`", returned: await harness.server.hearsLeader(), expected: expected,
+          history: "S2's last heartbeat was \(silence) ms ago; the minimum timeout is 150 ms")
       }
     }
   }
 
-  /// Returns requests from S3 with lower, equal and higher terms, and with logs that are behind,
-  /// equal and ahead.
+  /// Returns S3's requests, with terms and logs that are behind, equal to, and ahead of S1's.
   private static func preVoteRequests(to report: ServerReport) -> [PreVote] {
     [0, 3, -1].flatMap { termOffset in
       [(0, 0), (1, 0), (-1, 0), (-1, 1), (5, -1)].compactMap { indexOffset, lastTermOffset in
-        let (index, last) = (
-          report.log.lastIndex.number + indexOffset, report.log.lastTerm.number + lastTermOffset
-        )
+        let index = report.log.lastIndex.number + indexOffset
+        let last = report.log.lastTerm.number + lastTermOffset
         let term = report.currentTerm.number + termOffset
         guard index > 0 ? (1...term).contains(last) : index == 0 && last == 0 else { return nil }
         return PreVote(
@@ -157,8 +146,7 @@ extension MembershipChecks {
   /// Returns a check that sends S1 every request that the given rule decides.
   private static func decisionCheck(
     _ id: String, _ statement: String,
-    _ states: [VoterState] = [.leaderless, .voted, .candidate],
-    section: String = ""
+    _ states: [VoterState] = [.leaderless, .voted, .candidate], section: String = ""
   ) -> Check {
     Check(id, statement, section: section) { check in
       for state in states {

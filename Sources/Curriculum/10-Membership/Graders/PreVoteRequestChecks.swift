@@ -34,11 +34,9 @@ extension MembershipChecks {
             expected: AnyMessage(request).shortDescription, actual: sent.message.shortDescription)
         }
         try check.expect(
-          "Before any reply had arrived, S1's pre-vote requests hadn't gone to exactly its peers.",
-          fixture.facts,
-          equal: ComparedValue("sent to", expected: Set(peers), actual: Set(harness.recipients)) {
-            $0.listed
-          })
+          Set(harness.recipients) == Set(peers),
+          "S1 sent its pre-vote requests to the wrong servers, or waited for a reply between them.",
+          fixture.facts, expected: peers.listed, actual: Set(harness.recipients).listed)
       }
     }
 
@@ -55,7 +53,6 @@ extension MembershipChecks {
       [(3, [2: 5, 3: 400], true), (3, [2: 400, 3: 5], true), (5, [2: 450, 4: 5, 5: 5], true)],
       othersAfter: 300)
 
-    // Catches a server that counts itself although it isn't in the configuration.
     Check("10.7.list", "Like votes, pre-votes are counted against the latest configuration.") {
       check in
       for granters in [[], [2], [3, 4]] as [[ServerID]] {
@@ -66,9 +63,8 @@ extension MembershipChecks {
           let result = await harness.server.wouldWin()
           let voters = fixture.servers.filter(([1] + granters).contains)
           try check.expect(
-            result == voters.isQuorum(of: [fixture.servers]),
-            "`wouldWin()` returned \(result) with pre-votes from \(voters.listed).",
-            fixture.facts, expected: "\(!result)", actual: "\(result)")
+            "`wouldWin()`", returned: result, expected: voters.isQuorum(of: [fixture.servers]),
+            fixture.facts + [Fact("granted by", voters.listed)])
         }
       }
     }
@@ -80,12 +76,10 @@ extension MembershipChecks {
       } _: { harness in
         for peers in [[2], [3], [4, 5], []] as [[ServerID]] {
           granters[1] = peers
-          let result = await harness.server.wouldWin()
           try check.expect(
-            result == (peers.count == 2),
-            "`wouldWin()` returned \(result) with pre-votes from \(peers.listed) in this round.",
-            [Fact("cluster", "5 servers"), Fact("history", "S1 ran several pre-votes in a row")],
-            expected: "\(!result)", actual: "\(result)")
+            "`wouldWin()`", returned: await harness.server.wouldWin(), expected: peers.count == 2,
+            [Fact("cluster", "5 servers"), Fact("granted by", "\(peers.listed) in this round")],
+            history: "S1 ran several pre-votes in a row")
         }
       }
     }

@@ -99,9 +99,8 @@ extension MembershipChecks {
 
   /// Configurations of every size, with and without S1.
   private static var configurations: [[ServerID]] {
-    [3, 4, 5, 2, 1, 6].map { (1...$0).map { ServerID($0) } } + [
-      [2, 3], [2, 3, 4], [2], [5, 3, 1],
-    ]
+    let withGaps: [[ServerID]] = [[2, 3], [2, 3, 4], [2], [5, 3, 1]]
+    return [3, 4, 5, 2, 1, 6].map { (1...$0).map { ServerID($0) } } + withGaps
   }
 
   /// Returns a check of `isMajority` on every subset of the `voters` of each configuration.
@@ -126,11 +125,10 @@ extension MembershipChecks {
     among all: [ServerID], history: String
   ) async throws {
     for voters in all.subsets {
-      let actual = await harness.server.isMajority(Set(voters))
-      let expected = voters.isQuorum(of: configurations)
       try check.expect(
-        actual == expected, "`isMajority` returned \(actual) for \(voters.listed).",
-        [Fact("history", history)], expected: "\(expected)", actual: "\(actual)")
+        "`isMajority` for \(voters.inBraces)",
+        returned: await harness.server.isMajority(Set(voters)),
+        expected: voters.isQuorum(of: configurations), history: history)
     }
   }
 
@@ -156,8 +154,7 @@ extension MembershipChecks {
         ) { harness in
           let configuration = Command(servers, next: next)
           let peers = (servers + next).filter { $0 != 1 } + others
-          // Start with entries on disk that will be overwritten, so the saved log's length
-          // misleads.
+          // Save entries that will be overwritten, so that the saved log's length is misleading.
           await harness.follow(Array(repeating: "no-op", count: 12))
           try await harness.server.save()
           await harness.followS3(after: 0, with: configuration)
@@ -178,15 +175,13 @@ extension MembershipChecks {
               durableIndexes.values.filter { index in
                 durableIndexes.filter { $0.value >= index }.map(\.key).isQuorum(of: [servers, next])
               }.max() ?? 0
+            let disks = durableIndexes.sorted { $0.key < $1.key }
             try check.expect(
               "S1 didn't commit and apply exactly the entries that a quorum has persisted.",
               [
                 Fact("configuration", "“\(configuration)”"),
-                Fact("S1's term", "has entries 2 to \(report.log.lastIndex)"),
-              ]
-                + durableIndexes.sorted { $0.key < $1.key }.map {
-                  Fact("\($0) persisted", "up to \($1)")
-                },
+                Fact("S1's log", "entries 2 to \(report.log.lastIndex) are from its own term"),
+              ] + disks.map { Fact("\($0) persisted", "through index \($1)") },
               equal: ComparedValue("commitIndex", expected: expected, actual: report.commitIndex),
               ComparedValue("lastApplied", expected: expected, actual: report.lastApplied))
           }

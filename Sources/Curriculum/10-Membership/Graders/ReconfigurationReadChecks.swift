@@ -71,13 +71,12 @@ extension MembershipChecks {
         await harness.follow(["put x 1"], committing: 1)
         let outcome = harness.startRead()
         await harness.wait(until: .milliseconds(200))
-        harness.fireElectionTimer()
-        await harness.wait(until: .milliseconds(400))
+        await harness.fireElectionTimer(waitingUntil: 400)
         try check.expect(
           outcome[1] == .refused(leader: nil) || outcome[1] == .unknown,
           "S1 didn't reject a pending read when its election timer fired.",
           [Fact("history", "S2 gave S1 the read index 5, and then sent nothing more")],
-          expected: "refused, with no leader",
+          expected: "rejected, with no leader",
           actual: outcome[1]?.shortDescription ?? "still waiting")
       }
     }
@@ -86,8 +85,7 @@ extension MembershipChecks {
     check(.reads, [.soleLeader], servers: 3...3, seeds: 2).claimingFailures()
   }
 
-  /// Returns a check that tries each configuration with each set of responding peers that is, or
-  /// isn't, a quorum.
+  /// Returns a check that tries every set of responding peers that is, or isn't, a quorum.
   private static func readQuorumCheck(
     _ id: String, _ statement: String, expecting expected: Bool
   ) -> Check {

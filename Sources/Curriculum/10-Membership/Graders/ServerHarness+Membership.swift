@@ -6,10 +6,9 @@ internal import Simulator
 /// Setup for chapter 10's checks. S2 starts as the leader of term 9, with entries from term 8.
 extension ServerHarness where State: MembershipChapter {
   /// Has S2 send S1 these commands, with the given commit index.
-  @discardableResult
-  func follow(_ commands: [Command], committing commit: Int = 0) async -> AppendEntries.Reply? {
+  func follow(_ commands: [Command], committing commit: Int = 0) async {
     let log = await log
-    return await deliver(
+    await deliver(
       AppendEntries(
         term: 9, leaderID: 2, prevLogIndex: log.lastIndex, prevLogTerm: log.lastTerm,
         entries: commands.map { LogEntry(term: 8, command: $0) }, leaderCommit: LogIndex(commit)))
@@ -22,6 +21,12 @@ extension ServerHarness where State: MembershipChapter {
       AppendEntries(
         term: term, leaderID: 3, prevLogIndex: index, prevLogTerm: log.term(at: index) ?? 0,
         entries: [LogEntry(term: term, command: command)]))
+  }
+
+  /// Fires S1's election timer, and waits until the clock reads `milliseconds`.
+  func fireElectionTimer(waitingUntil milliseconds: Int) async {
+    fireElectionTimer()
+    await wait(until: .milliseconds(milliseconds))
   }
 
   /// Proposes `count` commands. Each uses a new key, so a snapshot never becomes due.
@@ -98,6 +103,9 @@ extension [ServerID] {
       $0.isEmpty || Quorum(of: $0.count).isReached(by: $0.count(where: contains))
     }
   }
+
+  /// These servers in set notation, such as "{S1, S2}".
+  var inBraces: String { "{\(sorted().map(\.description).joined(separator: ", "))}" }
 
   /// Every subset of these servers, starting with the empty one.
   var subsets: [[ServerID]] { reduce([[]]) { sets, id in sets + sets.map { $0 + [id] } } }

@@ -10,12 +10,11 @@ extension MembershipChecks {
     Checks.defaults(calling: "mayChange(to: servers)", section: "dissertation, §4.1")
 
     mayChangeCheck("10.3.one", "A change can add or remove a single server.", expecting: true) {
-      new, changes in
-      changes == 1 && !new.isEmpty
+      new, changes in changes == 1 && !new.isEmpty
     }
     mayChangeCheck(
       "10.3.no-more",
-      "A change can't involve more than one server, or two quorums might not overlap.",
+      "A change must involve only one server, or the old and new quorums might not overlap.",
       expecting: false
     ) { _, changes in changes > 1 }
     mayChangeCheck(
@@ -30,21 +29,17 @@ extension MembershipChecks {
     ) { check in
       try check.withServer(State.self, after: LogFixture.all.filter { $0.servers.contains(1) }) {
         harness, fixture in
+        let servers = fixture.servers
         // An entry that it committed as the leader of an earlier term doesn't count either.
         for term in 10...11 {
           await harness.lead(withVotesOf: [2, 3, 4, 5])
-          for new in [fixture.servers + [6], fixture.servers.dropLast()] as [[ServerID]] {
-            try await expectMayChange(
-              check, harness, new, false,
-              "S1 leads \(fixture.servers.listed) in term \(term), and has committed no entry "
-                + "from that term")
+          let history = "S1 is the leader of \(servers.inBraces) in term \(term), and has committed"
+          for new in [servers + [6], servers.dropLast()] as [[ServerID]] {
+            try await expectMayChange(check, harness, new, false, "\(history) no entry from it")
           }
           try await harness.server.save()
-          await harness.acknowledge(from: fixture.servers)
-          try await expectMayChange(
-            check, harness, fixture.servers + [6], true,
-            "S1 leads \(fixture.servers.listed) in term \(term), and its whole log is committed"
-          )
+          await harness.acknowledge(from: servers)
+          try await expectMayChange(check, harness, servers + [6], true, "\(history) its whole log")
         }
       }
     }
@@ -100,9 +95,8 @@ extension MembershipChecks {
   ) async throws {
     let mayChange = await harness.invoke(handler: "mayChange") { $0.mayChange(to: new) }
     try check.expect(
-      mayChange == expected,
-      "`mayChange` \(mayChange ? "allowed" : "rejected") a change to \(new.listed).",
-      [Fact("history", history)], expected: "\(expected)", actual: "\(mayChange)")
+      "`mayChange` for the new configuration \(new.inBraces)", returned: mayChange,
+      expected: expected, history: history)
   }
 
   private static var allConfigurations: [[ServerID]] { [5, 4, 3, 2, 1].subsets }
@@ -120,7 +114,7 @@ extension MembershipChecks {
         [[1, 2, 3], [1, 2], [1], [4, 1, 3, 2]] + (expected ? [] : [[2, 3]])
       for old in configurations {
         try check.withServer(State.self, servers: 4, disk: DiskContents()) { harness in
-          var history = "S1 leads \(old.listed)"
+          var history = "S1 is the leader of \(old.inBraces)"
           func verify(after event: String) async throws {
             history += "; " + event
             for new in allConfigurations where applies(new, Set(new).symmetricDifference(old).count)
@@ -129,7 +123,7 @@ extension MembershipChecks {
             }
           }
           await harness.lead(old)
-          try await verify(after: "it committed an entry from its term")
+          try await verify(after: "it committed an entry in its current term")
           await harness.takeSnapshot()
           try await verify(after: "it took a snapshot")
           await harness.propose(2)
