@@ -23,7 +23,9 @@ private let areChaptersUntouched: Bool = {
   let folders = try? FileManager.default.contentsOfDirectory(
     atPath: root.appendingPathComponent("Chapters").path)
   return (folders ?? []).allSatisfy { folder in
-    count("todo(\"", in: "Chapters/\(folder)/State.swift")
-      >= count("// BEGIN ", in: "Solutions/\(folder)/State.swift")
+    let solution = "Solutions/\(folder)/State.swift"
+    // A region that specifies its own skeleton code gets no `todo`.
+    let regions = count("// BEGIN ", in: solution) - count(", skeleton: ", in: solution)
+    return count("todo(\"", in: "Chapters/\(folder)/State.swift") >= regions
   }
 }()
