@@ -50,7 +50,7 @@ public actor State: ElectionsChapter {
   public func observe(_ term: Term) {
     // BEGIN 3.1 Adopting a higher term
     guard term > currentTerm else { return }
-    // A leader has stopped its election timer, and needs it again as a follower.
+    // A leader's election timer is stopped, so restart it when stepping down.
     if role == .leader { electionTimer.restart() }
     currentTerm = term
     votedFor = nil

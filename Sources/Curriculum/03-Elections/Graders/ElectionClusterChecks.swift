@@ -22,8 +22,7 @@ extension ElectionsChecks {
 /// The safety and liveness properties of leader election.
 extension Rule {
   static let elects = Rule(
-    "3.8.elects", "A quorum of servers that can communicate soon elects a leader.",
-    section: "§5.2")
+    "3.8.elects", "A quorum of servers that can communicate soon elects a leader.", section: "§5.2")
   static let stays = Rule(
     "3.8.stays", "A leader that can reach every server remains the leader.", section: "§5.2")
   static let reelects = Rule(
@@ -35,7 +34,6 @@ extension Rule {
     "3.8.returns", "Once the network heals, all servers agree on one leader and one term.",
     section: "§5.2")
   static let safe = Rule(
-    "3.8.safe",
-    "No fault can produce two leaders in one term or break any other safety invariant.",
+    "3.8.safe", "No fault can produce two leaders in one term or break any other safety invariant.",
     section: "Figure 3, §5.2")
 }

@@ -16,8 +16,8 @@ extension ElectionScenario: ClusterScenario {
 
   func faultPlan(servers count: Int, seed: UInt64) -> FaultPlan {
     guard self == .random else { return .none }
-    let down = seed.isMultiple(of: 2) ? (count - 1) / 2 : 0
-    return FaultPlan.seeded(seed, servers: count, until: .seconds(4), leavingDown: down)
+    let downCount = seed.isMultiple(of: 2) ? (count - 1) / 2 : 0
+    return FaultPlan.seeded(seed, servers: count, until: .seconds(4), leavingDown: downCount)
   }
 
   func run(in harness: ClusterHarness, _ plan: FaultPlan) async throws -> [String] {
@@ -32,7 +32,7 @@ extension ElectionScenario: ClusterScenario {
     case .none, .splitVotes, .minorityDown: try await harness.expectStableLeader()
     case .leaderLost: try await harness.replaceLeader(leader, byCrashing: false)
     case .leaderKilled: try await harness.replaceLeader(leader, byCrashing: true)
-    case .followerReturns: try await harness.followerReturns(to: leader)
+    case .followerReturns: try await harness.isolateFollower(of: leader)
     case .noMajority: try await harness.loseQuorum(leader: leader)
     case .allApart: try await harness.isolateAll()
     case .manyElections:
@@ -53,37 +53,37 @@ extension ClusterHarness {
     }
   }
 
-  fileprivate func replaceLeader(_ old: ServerID, byCrashing: Bool) async throws {
-    cluster.apply(byCrashing ? .crash(old) : .isolate(old))
+  fileprivate func replaceLeader(_ leader: ServerID, byCrashing: Bool) async throws {
+    cluster.apply(byCrashing ? .crash(leader) : .isolate(leader))
     let fault = byCrashing ? "crashed" : "was isolated"
-    try await waitForLeader("after \(old) \(fault)", excluding: old, rule: .reelects)
-    cluster.apply(byCrashing ? .restart(old) : .heal)
-    try await waitForLeader("after \(old) rejoined", rule: .returns)
+    try await waitForLeader("after \(leader) \(fault)", excluding: leader, rule: .reelects)
+    cluster.apply(byCrashing ? .restart(leader) : .heal)
+    try await waitForLeader("after \(leader) rejoined", rule: .returns)
   }
 
-  fileprivate func followerReturns(to old: ServerID) async throws {
-    guard let follower = others(than: old).first else { return }
+  fileprivate func isolateFollower(of leader: ServerID) async throws {
+    guard let follower = others(than: leader).first else { return }
     cluster.apply(.isolate(follower))
-    await cluster.run(for: .seconds(2))
-    cluster.apply(.heal)
-    try await waitForLeader("after \(follower) rejoined from 2 s of isolation", rule: .returns)
+    try await healAfterTwoSeconds("after \(follower) rejoined from 2 s of isolation")
   }
 
-  fileprivate func loseQuorum(leader old: ServerID) async throws {
-    for id in [old] + others(than: old).prefix((servers.count - 1) / 2) {
+  fileprivate func loseQuorum(leader: ServerID) async throws {
+    for id in [leader] + others(than: leader).prefix((servers.count - 1) / 2) {
       cluster.apply(.isolate(id))
     }
     // The invariants verify that nobody is elected in the meantime.
-    await cluster.run(for: .seconds(2))
-    cluster.apply(.heal)
-    try await waitForLeader("after a quorum was reconnected", rule: .returns)
+    try await healAfterTwoSeconds("after a quorum was reconnected")
   }
 
   fileprivate func isolateAll() async throws {
     cluster.apply(.partition(servers.map { [$0] }))
+    try await healAfterTwoSeconds("after the partition healed")
+  }
+
+  private func healAfterTwoSeconds(_ when: String) async throws {
     await cluster.run(for: .seconds(2))
     cluster.apply(.heal)
-    try await waitForLeader("after the partition healed", rule: .returns)
+    try await waitForLeader(when, rule: .returns)
   }
 
   fileprivate func runRandomFaults(_ plan: FaultPlan) async throws {

@@ -15,8 +15,7 @@ extension ElectionTransitions {
 
     given({ !$0.isSingleServer }) {
       TransitionRule(
-        "3.4.counts-anew", "§5.2",
-        "Each election starts with only the candidate's own vote."
+        "3.4.counts-anew", "§5.2", "Each election starts with only the candidate's own vote."
       )
       .whenOutcome { $0.after.votes.count > 1 }
       .then(.votes) { [$0.serverID] }
@@ -41,8 +40,7 @@ extension ElectionTransitions {
       .then(.output) {
         RequestVote(
           term: $0.after.currentTerm, candidateID: $0.serverID,
-          lastLogIndex: $0.before.log.lastIndex,
-          lastLogTerm: $0.before.log.lastTerm)
+          lastLogIndex: $0.before.log.lastIndex, lastLogTerm: $0.before.log.lastTerm)
       }
       TransitionRule(
         "3.4.restarts-timer", "§5.2",
@@ -80,8 +78,7 @@ extension ElectionTransitions {
 
     given({ !$0.hasHigherTerm }) {
       TransitionRule(
-        "3.5.same-election", "§5.2",
-        "A vote counts only in the election that requested it."
+        "3.5.same-election", "§5.2", "A vote counts only in the election that requested it."
       )
       .when { $0.call.request.term != $0.before.currentTerm }
       .keepsState()
@@ -109,14 +106,13 @@ extension ElectionTransitions {
       .when { !$0.call.reply.voteGranted }
       .keepsState()
       TransitionRule(
-        "3.5.once-per-peer", "§5.2",
-        "A peer's vote counts once, even if its reply is duplicated."
+        "3.5.once-per-peer", "§5.2", "A peer's vote counts once, even if its reply is duplicated."
       )
       .when { $0.isValidVote && $0.before.votes.contains($0.call.peer) }
       .keepsState()
       TransitionRule(
         "3.5.counts", "§5.2",
-        "A vote in the current election adds the peer that granted it to votes."
+        "A vote in the current election adds the peer that granted it to `votes`."
       )
       .when { $0.isValidVote && $0.after.role == .candidate }
       .then(.votes, is: \.expectedVotes)

@@ -25,7 +25,7 @@ package enum ElectionTransitions {
       .then(.role, is: .follower)
       TransitionRule(
         "3.1.frees-vote", "Figure 2",
-        "A vote lasts for one term, so a server enters a higher term without one."
+        "A vote lasts for one term, so adopting a higher term clears votedFor."
       )
       .then(.votedFor, is: nil)
     }
@@ -39,11 +39,12 @@ package enum ElectionTransitions {
 
   // MARK: - 3.2 Granting votes
 
+  package static let leaderStickiness = TransitionRule<RequestVote>.allow(
+    "§6", "A server that has a leader may reject all candidates and stay in its term."
+  ).when(\.staysWithLeader)
+
   package static let voting: [TransitionRule<RequestVote>] = transitionRules {
-    TransitionRule.allow(
-      "§6", "A server that has a leader may reject all candidates and stay in its term."
-    )
-    .when(\.staysWithLeader)
+    leaderStickiness
     TransitionRule(
       "3.2.grants", "§5.2",
       "A server that hasn't voted in this term votes for the first candidate that asks."
@@ -54,21 +55,18 @@ package enum ElectionTransitions {
       "\($0.serverID) rejected \($0.call.candidateID), although it hadn't voted in term "
         + "\($0.call.term)."
     }
-    TransitionRule(
-      "3.2.one-vote-per-term", "§5.2",
-      "A server grants at most one vote per term."
-    )
-    .when {
-      $0.call.term == $0.before.currentTerm && $0.before.votedFor != nil
-        && $0.before.votedFor != $0.call.candidateID
-    }
-    .then(.voteGranted, is: false)
-    .summary { transition in
-      let (id, request) = (transition.serverID, transition.call)
-      let first = transition.before.votedFor.map { $0 == id ? "itself" : "\($0)" } ?? ""
-      return "\(id) voted twice in term \(request.term): first for \(first), then for "
-        + "\(request.candidateID)."
-    }
+    TransitionRule("3.2.one-vote-per-term", "§5.2", "A server grants at most one vote per term.")
+      .when {
+        $0.call.term == $0.before.currentTerm && $0.before.votedFor != nil
+          && $0.before.votedFor != $0.call.candidateID
+      }
+      .then(.voteGranted, is: false)
+      .summary { transition in
+        let (id, request) = (transition.serverID, transition.call)
+        let first = transition.before.votedFor.map { $0 == id ? "itself" : "\($0)" } ?? ""
+        return "\(id) voted twice in term \(request.term): first for \(first), then for "
+          + "\(request.candidateID)."
+      }
     TransitionRule(
       "3.2.same-candidate", "Figure 2, RequestVote RPC 2",
       "A candidate that already has this term's vote gets it again if it retries."
@@ -114,7 +112,7 @@ package enum ElectionTransitions {
     .keepsState()
     TransitionRule(
       "3.2.reply-term", "Figure 2",
-      "A reply carries the current term, so that a stale candidate learns about it."
+      "A reply carries the current term, so that a stale candidate can adopt it."
     )
     .then(.replyTerm, is: \.after.currentTerm)
     TransitionRule(
@@ -217,7 +215,7 @@ extension ElectionTransitions {
     .then(.votedFor, isOneOf: { [$0.before.votedFor, $0.before.votedFor ?? $0.call.leaderID] })
     TransitionRule(
       "\(step).reply-term", "Figure 2",
-      "A reply carries the current term, so that a stale leader learns about it."
+      "A reply carries the current term, so that a stale leader steps down."
     )
     .then(.replyTerm) { $0.after.currentTerm }
     TransitionRule(

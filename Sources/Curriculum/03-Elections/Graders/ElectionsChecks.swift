@@ -1,7 +1,7 @@
 internal import Contracts
 internal import Curriculum
-package import Grading
-package import Raft
+internal import Grading
+internal import Raft
 internal import RaftTesting
 
 /// The grader for chapter 3.
@@ -35,7 +35,7 @@ enum ElectionsChecks<State: ElectionsChapter>: ClusterGrader {
       section: "Figure 2", calling: "init(setup)"
     ) { check in
       for saved in [PersistentState(currentTerm: 3), .init(currentTerm: 3, votedFor: 1)] {
-        try check.withServer(State.self, servers: 3, saved: saved) { harness in
+        try check.withServer(State.self, saved: saved) { harness in
           let report = await harness.server.report
           try check.expect(
             "S1 didn't start as a follower with the state that its host had persisted.",
@@ -58,19 +58,13 @@ enum ElectionsChecks<State: ElectionsChapter>: ClusterGrader {
       for servers in 6...9 {
         try check.withServer(State.self, servers: servers) { harness in
           let request = await harness.invoke(handler: "becomeCandidate") { $0.becomeCandidate() }
-          let vote = RequestVote.Reply(term: request.term, voteGranted: true)
           // Start with as many rejections as a candidate can afford.
           let size = Quorum(of: servers).size
           for peer in harness.peers.suffix(servers - size) {
-            await harness.invoke(handler: "a rejection from \(peer)") {
-              $0.receive(
-                RequestVote.Reply(term: request.term, voteGranted: false), from: peer, to: request)
-            }
+            await harness.deliverVote(granted: false, from: peer, to: request)
           }
           for (offset, peer) in harness.peers.prefix(size - 1).enumerated() {
-            await harness.invoke(handler: "a vote from \(peer)") {
-              $0.receive(vote, from: peer, to: request)
-            }
+            await harness.deliverVote(granted: true, from: peer, to: request)
             let voters = offset + 2
             let role = await harness.server.report.role
             let hasQuorum = Quorum(of: servers).isReached(by: voters)
@@ -84,20 +78,4 @@ enum ElectionsChecks<State: ElectionsChapter>: ClusterGrader {
       }
     }
   }
-}
-
-extension CheckContext {
-  /// Throws a violation unless the server has the given role and term.
-  package func expect(
-    _ report: ServerReport, is role: Role, in term: Term, _ summary: @autoclosure () -> String
-  ) throws {
-    try expect(
-      report.role == role && report.currentTerm == term, summary(),
-      expected: "\(role.rawValue) in term \(term)", actual: report.roleAndTerm)
-  }
-}
-
-extension ServerReport {
-  /// A description such as "leader in term 2".
-  var roleAndTerm: String { "\(role.rawValue) in term \(currentTerm)" }
 }

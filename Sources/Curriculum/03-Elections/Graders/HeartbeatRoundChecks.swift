@@ -33,18 +33,17 @@ extension ElectionsChecks {
         let report = await harness.server.report
         try check.expect(
           report.role == .leader,
-          "S1 stepped down, although each peer missed only one heartbeat in ten, and never the "
-            + "same one.", expected: "leader", actual: report.role.rawValue)
+          "S1 stepped down, although only one heartbeat in ten was lost, to one peer at a time.",
+          expected: "leader", actual: report.role.rawValue)
       }
     }
 
     Check("3.7.first", "A leader sends its first heartbeats as soon as it wins.") { check in
       try check.runOnce { simulation in
         let harness = ServerHarness<State>(simulation, servers: 3) { message, peer in
-          if message.base is RequestVote {
-            return .vote(granted: true, after: .milliseconds(peer == 2 ? 10 : 500))
-          }
-          return .heartbeat(success: true, after: .milliseconds(10))
+          message.base is RequestVote
+            ? .vote(granted: true, after: .milliseconds(peer == 2 ? 10 : 500))
+            : .heartbeat(success: true, after: .milliseconds(10))
         }
         for start in [.zero, .milliseconds(200)] as [Duration] {
           harness.fireElectionTimer()
@@ -65,8 +64,7 @@ extension ElectionsChecks {
     shared.ownTerm
 
     // Catches a round from an earlier term that ends the current leadership.
-    Check("3.7.leads-on", "A healthy leader keeps leading until it sees a higher term.") {
-      check in
+    Check("3.7.leads-on", "A healthy leader keeps leading until it sees a higher term.") { check in
       try check.runOnce { simulation in
         let harness = ServerHarness<State>(simulation, servers: 3) { message, _ in
           if message.term == 1 { return .unreachable(after: .milliseconds(300)) }
@@ -79,24 +77,25 @@ extension ElectionsChecks {
         await harness.makeLeader()
         await harness.run(until: .seconds(121), pollInterval: .milliseconds(10))
         let report = await harness.server.report
-        let last = harness.network.sentRPCs.last?.time ?? .zero
+        let lastSendTime = harness.network.sentRPCs.last?.time ?? .zero
         let history = Fact(
           "history",
           "S1 led term 1 with no replies, then won term 6. After 120 s, its peers moved to term 7.")
         try check.expect(
-          last >= .seconds(120), "S1 stopped sending heartbeats before it saw a higher term.",
+          lastSendTime >= .seconds(120),
+          "S1 stopped sending heartbeats before it saw a higher term.",
           [history, Fact("S1 after", report.shortDescription)],
           expected: "last heartbeat at 120 s or later",
-          actual: "last heartbeat at \(ResultFormatter.describe(last))")
+          actual: "last heartbeat at \(ResultFormatter.describe(lastSendTime))")
         try check.expect(
           report, is: .follower, in: 7,
-          "After S1 had led for 120 s, its peers replied with term 7, but it didn't step down and "
-            + "adopt that term.")
+          "S1's peers replied with term 7 after 120 s, but it didn't step down and adopt that term."
+        )
       }
     }
 
     Check(
-      "3.7.keeps-timer", "A heartbeat's reply or timeout leaves the election timer alone.",
+      "3.7.keeps-timer", "A heartbeat's reply or timeout doesn't affect the election timer.",
       section: "chapter 3, Counting votes"
     ) { check in
       try check.runOnce { simulation in
@@ -112,7 +111,7 @@ extension ElectionsChecks {
         await harness.wait(until: .seconds(1))
         guard let effect = harness.timers.election.takeEffect() else { return }
         throw check.violation(
-          "After S1 stepped down, its last heartbeats finished and changed its election timer.",
+          "After S1 stepped down, a late heartbeat reply or timeout changed its election timer.",
           [Fact("history", "S1 led term 1 and adopted term 5. Then S2 replied and S3 timed out.")],
           expected: "election timer unchanged", actual: "election timer \(effect)")
       }

@@ -18,8 +18,7 @@ extension ElectionsChecks {
             peer == 2
               ? .unreachable(after: timeout) : .vote(granted: true, after: .milliseconds(400))
           }
-          harness.fireElectionTimer()
-          await harness.wait(until: .seconds(1))
+          await harness.runElection(until: .seconds(1))
           let report = await harness.server.report
           try check.expect(
             report.role == .leader,
@@ -40,19 +39,17 @@ extension ElectionsChecks {
               ? .vote(granted: false, term: 7, after: .milliseconds(20))
               : .unreachable(after: .milliseconds(250))
           }
-          harness.fireElectionTimer()
-          await harness.wait(until: .milliseconds(10))
+          await harness.runElection(until: .milliseconds(10))
           if observedTerm > 1 {
             await harness.deliver(RequestVote(term: observedTerm, candidateID: 3))
           }
           await harness.wait(until: .milliseconds(30))
-          let report = await harness.server.report
           try check.expect(
-            report, is: .follower, in: max(7, observedTerm),
+            await harness.server.report, is: .follower, in: max(7, observedTerm),
             observedTerm > 7
-              ? "S1 had already adopted term 9, but S2's late rejection with term 7 changed that."
-              : "S2 rejected S1's RequestVote with term 7, but S1 didn't step down and adopt that "
-                + "term.")
+              ? "S1 was a follower in term 9, but S2's late rejection (term 7) changed its state."
+              : "S2 rejected S1's request with term 7, but S1 didn't step down and adopt that term."
+          )
         }
       }
     }
@@ -64,15 +61,11 @@ extension ElectionsChecks {
       try check.runOnce { simulation in
         let harness = ServerHarness<State>(simulation, servers: 3) { message, _ in
           // The first election's votes arrive during the second, which gets no replies.
-          if message.base is RequestVote, message.term == 1 {
-            return .vote(granted: true, after: .milliseconds(300))
-          }
-          return .unreachable(after: .milliseconds(900))
+          message.base is RequestVote && message.term == 1
+            ? .vote(granted: true, after: .milliseconds(300))
+            : .unreachable(after: .milliseconds(900))
         }
-        for time in [200, 400] {
-          harness.fireElectionTimer()
-          await harness.wait(until: .milliseconds(time))
-        }
+        for time in [200, 400] { await harness.runElection(until: .milliseconds(time)) }
         let report = await harness.server.report
         try check.expect(
           "Late votes from term 1 affected S1's election in term 2.",
@@ -95,21 +88,16 @@ extension ElectionsChecks {
           let (late, outcome) = (delay + .milliseconds(200), simulation.randomInt(below: 4))
           return outcome < 2 ? .vote(granted: outcome == 0, after: late) : .unreachable(after: late)
         }
-        for time in [200, 340] {
-          harness.fireElectionTimer()
-          await harness.wait(until: .milliseconds(time))
-        }
-        let report = await harness.server.report
+        for time in [200, 340] { await harness.runElection(until: .milliseconds(time)) }
         try check.expect(
-          report, is: .leader, in: 2,
+          await harness.server.report, is: .leader, in: 2,
           "S1 had three votes out of five in term 2, but didn't end up as the leader. Its RPCs "
             + "from term 1 finished during that election.")
       }
     }
 
     Check(
-      "3.6.one-election",
-      "Each timeout requests votes only for the election that it started.",
+      "3.6.one-election", "Each timeout requests votes only for the election that it started.",
       section: "chapter 3, Requesting votes"
     ) { check in
       try check.everySchedule(of: 3, andSeedsOf: 5) { simulation, servers in
@@ -121,20 +109,18 @@ extension ElectionsChecks {
         await harness.wait(until: .seconds(1))
         let sent = Set(harness.voteRequests)
         let validRequests = [1, 6].map { RequestVote(term: $0, candidateID: 1) }
-        if sent.count > 1 || !sent.isSubset(of: validRequests) {
-          throw check.violation(
-            "S1 saw term 5 while it was requesting votes, and its requests didn't all match the "
-              + "election it had started.",
-            expected: "the same RequestVote to every peer, for term 1 or term 6",
-            actual: sent.map(\.shortDescription).sorted().joined(separator: "; "))
-        }
+        try check.expect(
+          sent.count <= 1 && sent.isSubset(of: validRequests),
+          "S1 saw term 5 during its election, and sent vote requests for the wrong term.",
+          expected: "the same RequestVote to every peer, for term 1 or term 6",
+          actual: sent.map(\.shortDescription).sorted().joined(separator: "; "))
         let report = await harness.server.report
         let ranInTerm6 = sent == [validRequests[1]]
         try check.expect(
           report, is: ranInTerm6 ? .leader : .follower, in: ranInTerm6 ? 6 : 5,
           ranInTerm6
             ? "S1 saw term 5 and then received every vote in term 6, but isn't that term's leader."
-            : "S1 saw term 5 while it was requesting votes, but didn't end up following that term.")
+            : "S1 saw term 5 while it was requesting votes, but didn't become a follower in it.")
       }
       try check.runOnce { simulation in
         let harness = ServerHarness<State>(simulation, servers: 3) { _, peer in
@@ -142,8 +128,7 @@ extension ElectionsChecks {
             ? .vote(granted: true, after: .milliseconds(10))
             : .unreachable(after: .milliseconds(250))
         }
-        harness.fireElectionTimer()
-        await harness.wait(until: .milliseconds(20))
+        await harness.runElection(until: .milliseconds(20))
         await harness.deliverTerm5VoteRequest()
         await harness.wait(until: .seconds(1))
         if let request = harness.voteRequests.first(where: { $0.term > 1 }) {
@@ -151,24 +136,20 @@ extension ElectionsChecks {
             "S1 started an election only in term 1, but also requested votes for a higher term.",
             expected: "requests for term 1 only", actual: request.shortDescription)
         }
-        let report = await harness.server.report
         try check.expect(
-          report, is: .follower, in: 5,
+          await harness.server.report, is: .follower, in: 5,
           "S1 won term 1 and then saw term 5, but didn't end up as a follower in that term.")
       }
     }
 
     Check(
-      "3.6.keeps-vote",
-      "A candidate's vote for itself lasts for the whole term, even if it loses."
+      "3.6.keeps-vote", "A candidate's vote for itself lasts for the whole term, even if it loses."
     ) { check in
-      for peerReply in [
-        ScriptedPeers.Reply.vote(granted: false, after: .milliseconds(10)),
-        .unreachable(after: .milliseconds(10)),
-      ] {
-        try check.withServer(State.self, servers: 3, peers: { _, _ in peerReply }) { harness in
-          harness.fireElectionTimer()
-          await harness.wait(until: .milliseconds(50))
+      let delay = Duration.milliseconds(10)
+      let rejection = ScriptedPeers.Reply.vote(granted: false, after: delay)
+      for peerReply in [rejection, .unreachable(after: delay)] {
+        try check.withServer(State.self, reply: peerReply) { harness in
+          await harness.runElection(until: .milliseconds(50))
           let reply = await harness.deliver(RequestVote(term: 1, candidateID: 3))
           try check.expect(
             reply?.voteGranted != true,
@@ -178,15 +159,11 @@ extension ElectionsChecks {
       }
     }
 
-    Check("3.6.leader-stays", "A leader ignores election timeouts.") {
-      check in
+    Check("3.6.leader-stays", "A leader ignores election timeouts.") { check in
       for servers in [1, 3, 4] {
-        try check.withServer(State.self, servers: servers, peers: { _, _ in .vote(granted: true) })
-        {
-          harness in
+        try check.withServer(State.self, servers: servers, reply: .vote(granted: true)) { harness in
           await harness.makeLeader()
-          harness.fireElectionTimer()
-          await harness.wait(until: .seconds(1))
+          await harness.runElection(until: .seconds(1))
           let report = await harness.server.report
           try check.expect(
             "S1 was already the leader of term 1, but a late timeout made it start an election.",
@@ -201,14 +178,10 @@ extension ElectionsChecks {
         }
         let request = await harness.invoke(handler: "becomeCandidate") { $0.becomeCandidate() }
         harness.fireElectionTimer()
-        simulation.spawn {
-          let vote = RequestVote.Reply(term: request.term, voteGranted: true)
-          await harness.invoke(handler: "a vote from S2") { $0.receive(vote, from: 2, to: request) }
-        }
+        simulation.spawn { await harness.deliverVote(granted: true, from: 2, to: request) }
         await harness.wait(until: .seconds(1))
         let report = await harness.server.report
-        // If the vote arrives first, S1 must stay the leader. If the timeout does, the vote is
-        // stale.
+        // S1 must stay the leader if the vote arrives first. Otherwise, the vote is stale.
         try check.expect(
           report.role == .leader || harness.timers.heartbeat.takeEffect() != .fired,
           "S1 won term 1 just as its election timer fired, and then gave up its leadership.",
@@ -220,29 +193,20 @@ extension ElectionsChecks {
     // still has to restart it when it steps down.
     Check("3.6.waits-again", "Every server except the leader keeps its election timer running.") {
       check in
-      try check.withServer(State.self, servers: 3, peers: { _, _ in .vote(granted: true) }) {
-        harness in
-        harness.fireElectionTimer()
-        await harness.wait(until: .seconds(1))
+      try check.withServer(State.self, reply: .vote(granted: true)) { harness in
+        await harness.runElection(until: .seconds(1))
         let timer = harness.timers.election
-        if timer.isRunning {
-          harness.fireElectionTimer()
-          await harness.wait(until: .seconds(2))
-        }
+        if timer.isRunning { await harness.runElection(until: .seconds(2)) }
         await harness.server.observe(9)
         let report = await harness.server.report
-        if report.role == .follower, !timer.isRunning {
-          throw check.violation(
-            "S1 stepped down after seeing term 9, but didn't restart its election timer.",
-            expected: "election timer running", actual: "election timer not running")
-        }
+        try check.expect(
+          report.role != .follower || timer.isRunning,
+          "S1 stepped down after seeing term 9, but didn't restart its election timer.",
+          expected: "election timer running", actual: "election timer not running")
       }
       for time in [Duration.milliseconds(1), .seconds(3)] {
-        try check.withServer(
-          State.self, servers: 3, peers: { _, _ in .unreachable(after: .seconds(2)) }
-        ) { harness in
-          harness.fireElectionTimer()
-          await harness.wait(until: time)
+        try check.withServer(State.self, reply: .unreachable(after: .seconds(2))) { harness in
+          await harness.runElection(until: time)
           try check.expect(
             harness.timers.election.isRunning,
             time < .seconds(2)
@@ -267,8 +231,7 @@ extension ElectionsChecks {
                 ? .vote(granted: true, after: .milliseconds(5))
                 : .unreachable(after: .milliseconds(250))
             }
-            harness.fireElectionTimer()
-            await harness.wait(until: .seconds(1))
+            await harness.runElection(until: .seconds(1))
             let votes = await harness.server.report.votes
             // A subset is enough: other checks catch dropped replies, and a server that concedes
             // may clear its votes.

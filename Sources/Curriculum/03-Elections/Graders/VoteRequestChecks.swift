@@ -16,21 +16,20 @@ extension ElectionsChecks {
         let saved = id == 1 ? PersistentState(currentTerm: 3, votedFor: 2) : PersistentState()
         try check.withServer(
           State.self, servers: servers, id: id, saved: saved,
-          peers: { _, _ in .unreachable(after: .milliseconds(250)) }
+          reply: .unreachable(after: .milliseconds(250))
         ) { harness in
           var term = saved.currentTerm
-          for second in 1...30 {
+          for round in 1...30 {
             // A timeout starts an election even if the server has just followed, voted, or led.
-            if second == 3 {
+            if round == 3 {
               await harness.deliver(AppendEntries(term: term, leaderID: harness.peers[0]))
-            } else if second == 5 {
+            } else if round == 5 {
               await harness.makeLeader()
               await harness.deliver(
                 RequestVote(term: term.next.next, candidateID: harness.peers[1]))
               term = await harness.server.report.currentTerm
             }
-            harness.fireElectionTimer()
-            await harness.wait(until: .seconds(second))
+            await harness.runElection(until: .seconds(round))
             let report = await harness.server.report
             term = term.next
             // Every request has failed by now, so a server that conceded may be a follower again.
@@ -44,18 +43,15 @@ extension ElectionsChecks {
     }
 
     Check(
-      "3.6.peers-only",
-      "A server sends requests only to its peers, never to itself or anyone else.",
+      "3.6.peers-only", "A server sends requests only to its peers, and never to itself.",
       section: "chapter 3, Requesting votes"
     ) { check in
       try forEachServer(inClustersOf: 1...5) { servers, id in
-        try check.withServer(
-          State.self, servers: servers, id: id, peers: { _, _ in .vote(granted: false) }
-        ) { harness in
+        try check.withServer(State.self, servers: servers, id: id, reply: .vote(granted: false)) {
+          harness in
           // S9 has sent this server a message, but isn't one of its peers.
           _ = await harness.server.receive(RequestVote(term: 3, candidateID: 9))
-          harness.fireElectionTimer()
-          await harness.wait(until: .seconds(1))
+          await harness.runElection(until: .seconds(1))
           if let recipient = harness.nonPeerRecipient {
             throw check.violation(
               recipient == id
@@ -72,15 +68,14 @@ extension ElectionsChecks {
       try forEachServer(inClustersOf: 2...5) { servers, id in
         try check.withServer(
           State.self, servers: servers, id: id, saved: PersistentState(currentTerm: 3),
-          peers: { _, _ in .vote(granted: false, after: .milliseconds(10)) }
+          reply: .vote(granted: false, after: .milliseconds(10))
         ) { harness in
           // The previous leader and candidate must be asked too.
           if id.number.isMultiple(of: 2) {
             await harness.deliver(RequestVote(term: 3, candidateID: harness.peers[servers - 2]))
             await harness.deliver(AppendEntries(term: 3, leaderID: harness.peers[0]))
           }
-          harness.fireElectionTimer()
-          await harness.wait(until: .seconds(1))
+          await harness.runElection(until: .seconds(1))
           try check.expect(
             harness.recipients.sorted() == harness.peers,
             "\(id) started an election, but didn't send exactly one request to each peer.",
@@ -88,10 +83,10 @@ extension ElectionsChecks {
             expected: "requests to " + harness.peers.map(\.description).joined(separator: ", "),
             actual: "requests to \(harness.recipientsDescription)")
           let expected = AnyMessage(RequestVote(term: 4, candidateID: id))
-          if let wrong = harness.network.sentRPCs.first(where: { $0.message != expected }) {
+          if let wrongRPC = harness.network.sentRPCs.first(where: { $0.message != expected }) {
             throw check.violation(
-              "\(id) started an election in term 4, but sent \(wrong.peer) the wrong request.",
-              expected: expected.shortDescription, actual: wrong.message.shortDescription)
+              "\(id) started an election in term 4, but sent \(wrongRPC.peer) the wrong request.",
+              expected: expected.shortDescription, actual: wrongRPC.message.shortDescription)
           }
         }
       }
@@ -103,13 +98,12 @@ extension ElectionsChecks {
           State.self, servers: servers,
           peers: { _, peer in .unreachable(after: .seconds(peer.number)) }
         ) { harness in
-          harness.fireElectionTimer()
-          await harness.wait(until: .milliseconds(1))
-          let asked = harness.recipients
+          await harness.runElection(until: .milliseconds(1))
           try check.expect(
-            asked.sorted() == harness.peers,
+            harness.recipients.sorted() == harness.peers,
             "S1 didn't contact all of its peers before waiting for a reply.",
-            expected: "requests to \(harness.peers.listed)", actual: "requests to \(asked.listed)")
+            expected: "requests to \(harness.peers.listed)",
+            actual: "requests to \(harness.recipients.listed)")
         }
       }
     }
@@ -117,19 +111,16 @@ extension ElectionsChecks {
     Check(
       "3.6.every-election", "Each election asks every peer, even one with a reply still pending."
     ) { check in
-      try check.withServer(
-        State.self, servers: 3, peers: { _, _ in .unreachable(after: .milliseconds(300)) }
-      ) { harness in
+      try check.withServer(State.self, reply: .unreachable(after: .milliseconds(300))) { harness in
         for term in 1...4 {
           let start = harness.simulation.now
-          harness.fireElectionTimer()
-          await harness.wait(until: .milliseconds(200 * term))
+          await harness.runElection(until: .milliseconds(200 * term))
           let sent = harness.network.sentRPCs.filter { $0.time >= start }
-          let asked = Set(sent.filter { $0.message.term == Term(term) }.map(\.peer))
+          let recipients = Set(sent.filter { $0.message.term == Term(term) }.map(\.peer))
           let sentStaleRequest = sent.contains { $0.time > start && $0.message.term < Term(term) }
           try check.expect(
-            asked == Set(harness.peers) && !sentStaleRequest,
-            asked == Set(harness.peers)
+            recipients == Set(harness.peers) && !sentStaleRequest,
+            recipients == Set(harness.peers)
               ? "S1 kept requesting votes for an earlier term during its election in term \(term)."
               : "S1 skipped a peer in term \(term), after earlier requests went unanswered.",
             expected: harness.peers.map { "term \(term) to \($0)" }.joined(separator: ", "),
@@ -140,15 +131,12 @@ extension ElectionsChecks {
       }
     }
 
-    Check(
-      "3.6.single-server", "A server with no peers wins immediately and sends nothing."
-    ) { check in
+    Check("3.6.single-server", "A server with no peers wins at once and sends nothing.") { check in
       try check.withServer(State.self, servers: 1) { harness in
-        harness.fireElectionTimer()
-        await harness.wait(until: .seconds(1))
+        await harness.runElection(until: .seconds(1))
         let report = await harness.server.report
         try check.expect(
-          "S1 has no peers, but didn't simply become the leader of term 1 when its timer fired.",
+          "S1 has no peers, so it should have won term 1 without sending any requests.",
           equal: ComparedValue("role", expected: .leader, actual: report.role) { $0.rawValue },
           ComparedValue("currentTerm", expected: 1, actual: report.currentTerm),
           ComparedValue("requests to", expected: [], actual: harness.recipients) { $0.listed })
@@ -157,10 +145,7 @@ extension ElectionsChecks {
 
     voteCreditedToSender
 
-    Check(
-      "3.6.as-they-come",
-      "Every reply reaches the handler as soon as it arrives."
-    ) { check in
+    Check("3.6.as-they-come", "Every reply reaches the handler as soon as it arrives.") { check in
       try check.runOnce { simulation in
         let harness = ServerHarness<State>(simulation, servers: 5) { _, peer in
           switch peer {
@@ -177,8 +162,7 @@ extension ElectionsChecks {
           let isCounted = time == 40 ? report.role == .leader : report.votes.count == votes.count
           try check.expect(
             isCounted,
-            "After \(time) ms, S1 should have had votes from \(votes.listed), but it hadn't "
-              + "counted them.",
+            "S1 had votes from \(votes.listed) after \(time) ms, but hadn't counted them all.",
             expected: time == 40 ? "leader" : "votes from \(votes.listed)",
             actual: time == 40 ? report.role.rawValue : "votes from \(report.votes.listed)")
         }
@@ -191,16 +175,16 @@ extension ElectionsChecks {
             ? .vote(granted: isGranted, after: .milliseconds(10)) : .unreachable()
         }
         for round in 1...30 {
-          harness.fireElectionTimer()
-          await harness.wait(until: .milliseconds(round * 20))
+          await harness.runElection(until: .milliseconds(round * 20))
           let report = await harness.server.report
-          let hasWon = !report.currentTerm.number.isMultiple(of: 3)
+          let shouldWin = !report.currentTerm.number.isMultiple(of: 3)
           try check.expect(
-            (report.role == .leader) == hasWon,
-            "In election \(round) of a series, S2 \(hasWon ? "granted" : "denied") the deciding "
-              + "vote, but S1 \(hasWon ? "didn't win" : "won").",
+            (report.role == .leader) == shouldWin,
+            shouldWin
+              ? "S2 granted the deciding vote in election \(round), but S1 didn't win."
+              : "S2 denied the deciding vote in election \(round), but S1 won.",
             [Fact("S1 after", report.shortDescription)],
-            expected: hasWon ? "leader" : "candidate", actual: report.role.rawValue)
+            expected: shouldWin ? "leader" : "candidate", actual: report.role.rawValue)
           await harness.deliver(RequestVote(term: report.currentTerm.next, candidateID: 3))
         }
       }
@@ -213,8 +197,7 @@ extension ElectionsChecks {
             let index = peer.number - 2 - first
             return .vote(granted: (0..<votes).contains(index), after: .milliseconds(10))
           }
-          harness.fireElectionTimer()
-          await harness.wait(until: .milliseconds(20))
+          await harness.runElection(until: .milliseconds(20))
           let report = await harness.server.report
           try check.expect(
             report.role == .leader,
@@ -228,7 +211,7 @@ extension ElectionsChecks {
     voteReplyChecks
 
     Check(
-      "3.6.keeps-timer", "A vote request's rejection or timeout leaves the election timer alone.",
+      "3.6.keeps-timer", "A rejected or lost vote request doesn't affect the election timer.",
       section: "chapter 3, Counting votes"
     ) { check in
       for wins in [false, true] {
@@ -238,8 +221,7 @@ extension ElectionsChecks {
               ? .vote(granted: wins, after: .milliseconds(10))
               : .unreachable(after: .milliseconds(250))
           }
-          harness.fireElectionTimer()
-          await harness.wait(until: .milliseconds(wins ? 20 : 5))
+          await harness.runElection(until: .milliseconds(wins ? 20 : 5))
           if wins { await harness.deliverTerm5VoteRequest() }
           _ = harness.timers.election.takeEffect()
           await harness.wait(until: .seconds(1))

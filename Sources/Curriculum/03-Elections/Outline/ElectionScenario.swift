@@ -9,7 +9,8 @@ public enum ElectionScenario: String, Hashable, Sendable, CaseIterable {
   case splitVotes = "split-votes"
   /// The largest possible minority never starts.
   case minorityDown = "minority-down"
-  /// The leader is isolated and then rejoins (ReElection; LeaderDisconnect and ThenReconnect).
+  /// The leader is isolated and then rejoins (ReElection; LeaderDisconnect,
+  /// LeaderDisconnectThenReconnect).
   case leaderLost = "leader-lost"
   /// The leader crashes and restarts from its persisted state.
   case leaderKilled = "leader-killed"
@@ -27,6 +28,7 @@ public enum ElectionScenario: String, Hashable, Sendable, CaseIterable {
   /// Random crashes, pauses, and partitions, with dropped, duplicated, and delayed messages.
   case random
 
-  /// The supported cluster sizes. With three servers, a leader and one follower are still a quorum.
+  /// The supported cluster sizes. `partlyCut` needs at least four servers, because with three, a
+  /// leader and one follower are still a quorum.
   public var sizes: ClosedRange<Int> { self == .partlyCut ? 4...5 : 1...5 }
 }

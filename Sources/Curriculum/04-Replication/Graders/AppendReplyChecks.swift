@@ -1,4 +1,5 @@
 internal import Contracts
+internal import Curriculum03
 internal import Grading
 internal import Raft
 internal import RaftTesting
@@ -12,7 +13,6 @@ extension ReplicationChecks {
     let shared = HeartbeatChecks<State>(step: "4.5", reply: .heartbeat(success: true))
     Checks.defaults(calling: "heartbeatIntervalElapsed()", section: "§5.3")
 
-    // Catches a reply attributed to the wrong peer, or to all of them.
     Check("4.5.its-peer", "Each reply reaches the handler with the peer that sent it.") { check in
       for (id, responder, succeeds) in [
         (ServerID(1), ServerID(2), true), (1, 3, true), (1, 5, true), (1, 4, false), (3, 1, true),
@@ -31,7 +31,7 @@ extension ReplicationChecks {
           await harness.run(until: .milliseconds(20))
           await harness.propose("y")
           await harness.run(until: .milliseconds(21))
-          try await expectSoundMatchIndexes(
+          try await expectValidMatchIndexes(
             harness, check,
             "\(responder) \(succeeds ? "acknowledged x" : "rejected a request"), and no other peer "
               + "replied.")
@@ -39,15 +39,12 @@ extension ReplicationChecks {
       }
     }
 
-    // Catches replies that are collected first or awaited in peer order.
-    Check("4.5.as-they-come", "Every reply reaches the handler as soon as it arrives.") {
-      check in
+    Check("4.5.as-they-come", "Every reply reaches the handler as soon as it arrives.") { check in
       let entry = LogEntry(term: 1, command: "a")
       for responder in [ServerID(2), 3, 4, 5] {
         try check.runOnce { simulation in
           let harness = ServerHarness<State>(
-            simulation, servers: 5,
-            saved: PersistentState(currentTerm: 1, log: [entry, entry])
+            simulation, servers: 5, saved: PersistentState(currentTerm: 1, log: [entry, entry])
           ) { _, peer in
             peer == responder
               ? .heartbeat(success: true, after: .milliseconds(7))
@@ -80,7 +77,6 @@ extension ReplicationChecks {
     shared.upToDatePeer
     noRedundantEntries
 
-    // Catches a matchIndex derived from the current log or nextIndex instead of from the request.
     Check(
       "4.5.its-request", "Even a late reply reaches the handler with the request that it answers."
     ) { check in
@@ -97,7 +93,7 @@ extension ReplicationChecks {
           for number in 1...count { await harness.propose(Command("y\(number)")) }
           let history = "S1 sent x to S2, and accepted more commands before S2 acknowledged it."
           await harness.run(until: .milliseconds(80))
-          try await expectSoundMatchIndexes(harness, check, history)
+          try await expectValidMatchIndexes(harness, check, history)
           await harness.run(until: .milliseconds(1_000))
           // A server that sends one entry at a time needs a round trip for each.
           let log = await harness.log
@@ -117,7 +113,7 @@ extension ReplicationChecks {
   }
 
   /// Checks that no `matchIndex` exceeds what that peer has acknowledged in the current term.
-  static func expectSoundMatchIndexes(
+  static func expectValidMatchIndexes(
     _ harness: ServerHarness<State>, _ check: CheckContext, _ history: String
   ) async throws {
     let report = await harness.server.report
@@ -126,7 +122,7 @@ extension ReplicationChecks {
       let matchIndex = report.matchIndex[peer] ?? 0
       try check.expect(
         matchIndex <= acknowledged,
-        "\(harness.id) credited \(peer) with entries that it hasn't acknowledged in this term.",
+        "\(harness.id)'s matchIndex covers entries that \(peer) hasn't acknowledged in this term.",
         [Fact("history", history)],
         expected: "matchIndex[\(peer)] \(acknowledged == 0 ? "0" : "at most \(acknowledged)")",
         actual: "matchIndex[\(peer)] \(matchIndex)")

@@ -10,14 +10,13 @@ extension ReplicationChecks {
   @Checks static var catchUpChecks: [Check] {
     Checks.defaults(calling: "heartbeatIntervalElapsed()", section: "§5.3")
 
-    // Catches a reply from an earlier term that's treated as current.
     Check("4.5.earlier-term", "An acknowledgment counts only in the term of its request.") {
       check in
       for succeeds in [true, false] {
         try check.withServer(
-          State.self, servers: 3,
+          State.self,
           saved: PersistentState(currentTerm: 1, log: [LogEntry(term: 1, command: "a")]),
-          peers: { _, _ in .heartbeat(success: succeeds, after: .milliseconds(300)) }
+          reply: .heartbeat(success: succeeds, after: .milliseconds(300))
         ) { harness in
           await harness.makeLeader()
           await harness.propose("x")
@@ -27,7 +26,7 @@ extension ReplicationChecks {
           let log = await harness.log
           await harness.run(until: .milliseconds(310))
           let history = "S1 led term 2 and then won term 6. Its replies from term 2 arrived late."
-          try await expectSoundMatchIndexes(harness, check, history)
+          try await expectValidMatchIndexes(harness, check, history)
           let next = await harness.server.report.nextIndex
           for peer in harness.peers where (next[peer] ?? 1) > log.lastIndex.next {
             throw check.violation(
@@ -40,8 +39,6 @@ extension ReplicationChecks {
       }
     }
 
-    // Catches a leader that ignores rejections, never stops backtracking, backtracks past the first
-    // entry, or drops a rejection that takes longer than a heartbeat interval.
     Check(
       "4.5.backs-up",
       "After a rejection, the leader backtracks until the logs match, then sends the rest."
@@ -49,9 +46,8 @@ extension ReplicationChecks {
       let entries = (1...6).map { LogEntry(term: Term(($0 + 1) / 2), command: Command("a\($0)")) }
       for (matchCount, delay) in [(0, 1), (1, 1), (3, 1), (5, 1), (3, 120)] {
         try check.runOnce { simulation in
-          let peerEntries = Array(entries.prefix(matchCount))
-          let followers = ModelFollowers(
-            [2], saved: [2: PersistentState(currentTerm: 3, log: Log(peerEntries))])
+          let peerState = PersistentState(currentTerm: 3, log: Log(Array(entries[..<matchCount])))
+          let followers = ModelFollowers([2], saved: [2: peerState])
           let harness = ServerHarness<State>(
             simulation, servers: 2, saved: PersistentState(currentTerm: 3, log: Log(entries))
           ) { followers.reply($0, $1, after: .milliseconds(delay)) }
@@ -61,8 +57,7 @@ extension ReplicationChecks {
           let repeatedIndex = harness.repeatedProbe(to: 2)
           if repeatedIndex == nil, followers.peers(differingFrom: log).isEmpty { return }
           let facts = [
-            Fact(
-              "history", "S2 had \(matchCount) matching entries. Replies took \(delay) ms."),
+            Fact("history", "S2 had \(matchCount) matching entries. Replies took \(delay) ms."),
             Fact("prevLogIndex sent", harness.prevLogIndexes(sentTo: 2)),
           ]
           guard let repeatedIndex else {
@@ -77,18 +72,14 @@ extension ReplicationChecks {
       }
     }
 
-    // Catches a nextIndex that advances on sending and never rewinds, a timeout that's treated as a
-    // success, and a peer that never catches up.
     Check("4.5.gets-everything", "Every reachable peer eventually has the leader's log.") { check in
       try check.runSeeds(8) { simulation in
         var saved: [ServerID: PersistentState] = [:]
         let common = (1...4).map { LogEntry(term: Term($0), command: Command("a\($0)")) }
         // S2 is empty, S3 is behind, and S4 and S5 have conflicting entries.
         for (peer, kept, conflictCount) in [(ServerID(2), 0, 0), (3, 2, 0), (4, 3, 1), (5, 2, 4)] {
-          let conflicting = (0..<conflictCount).map {
-            LogEntry(term: 5, command: Command("b\($0)"))
-          }
-          saved[peer] = PersistentState(currentTerm: 5, log: Log(common.prefix(kept) + conflicting))
+          let conflicts = (0..<conflictCount).map { LogEntry(term: 5, command: Command("b\($0)")) }
+          saved[peer] = PersistentState(currentTerm: 5, log: Log(common.prefix(kept) + conflicts))
         }
         let peers = saved.keys.sorted()
         let followers = ModelFollowers(peers, saved: saved)
@@ -108,22 +99,20 @@ extension ReplicationChecks {
         for number in 1...20 {
           await harness.run(until: .milliseconds(100 * number + simulation.randomInt(below: 90)))
           await harness.propose(Command("x\(number)"))
-          try await expectSoundMatchIndexes(harness, check, "Some messages were delayed or lost.")
+          try await expectValidMatchIndexes(harness, check, "Some messages were delayed or lost.")
         }
         await harness.run(until: .seconds(5))
         let log = await harness.log
-        let behind = followers.peers(differingFrom: log)
-        guard let first = behind.first else { return }
+        guard let peer = followers.peers(differingFrom: log).first else { return }
         throw check.notCaughtUp(
-          first, followers, log,
-          "The network had been reliable for 3 s, but \(first) still hadn't caught up.")
+          peer, followers, log,
+          "The network had been reliable for 3 s, but \(peer) still hadn't caught up.")
       }
     }
 
-    // Catches a decision that's made before an `await` and acted on after it.
     Check(
       "4.5.every-order",
-      "Replication is correct however replies, commands, and higher terms interleave."
+      "Replication works no matter how replies, commands, and term changes interleave."
     ) { check in
       for (servers, actions) in [
         (2, ["x", "term 5"]), (2, ["interval"]), (3, ["x"]), (3, ["term 5"]),
@@ -148,8 +137,7 @@ extension ReplicationChecks {
   /// replies that take longer than a heartbeat interval.
   static var noRedundantEntries: Check {
     Check(
-      "4.5.nothing-twice",
-      "A leader sends only missing entries, so an up-to-date peer gets none.",
+      "4.5.nothing-twice", "A leader sends only missing entries, so an up-to-date peer gets none.",
       section: "§5.3", calling: "heartbeatIntervalElapsed()"
     ) { check in
       for (count, delay) in [(300, 2), (10, 120)] {
@@ -188,7 +176,7 @@ extension ReplicationChecks {
                 ],
                 expected: maxEntryCount == 0
                   ? "no entries in 500 ms" : "at most \(maxEntryCount) entries in 500 ms",
-                actual: "\(entryCount) in 500 ms")
+                actual: "\(entryCount) entries in 500 ms")
             }
           }
         }
@@ -203,8 +191,7 @@ extension ReplicationChecks {
   ) async throws {
     let report = await harness.server.report
     let log = harness.uncompacted(report.log)
-    for sent in harness.sentAppendEntries
-    where sent.message.term != 1 || !sent.isSlice(of: log) {
+    for sent in harness.sentAppendEntries where sent.message.term != 1 || !sent.isSlice(of: log) {
       throw check.violation(
         "S1 sent \(sent.peer) a request that doesn't match its log as the leader of term 1.",
         [Fact("S1's log", log.fullDescription)], expected: "a slice of S1's log, in term 1",
@@ -214,19 +201,18 @@ extension ReplicationChecks {
       return try check.expect(
         report, is: .follower, in: 5, "S1 saw term 5, but didn't step down and adopt that term.")
     }
-    try await expectSoundMatchIndexes(harness, check, "Every peer acknowledged every request.")
+    try await expectValidMatchIndexes(harness, check, "Every peer acknowledged every request.")
     let start = harness.simulation.now
     harness.fireHeartbeatTimer()
     await harness.wait(until: start + .microseconds(500))
     for peer in harness.peers {
       let acknowledged = harness.lastIndexAcknowledged(by: peer)
       let sent = harness.appendEntries(to: peer, since: start).map(\.message)
-      if sent.contains(where: {
+      let doesContinue = sent.contains {
         $0.prevLogIndex == acknowledged && (acknowledged == log.lastIndex || !$0.entries.isEmpty)
-      }) {
-        continue
       }
-      throw check.violation(
+      try check.expect(
+        doesContinue,
         "S1's next request to \(peer) didn't continue from the entries it had acknowledged.",
         expected: "prevLogIndex \(acknowledged)"
           + (acknowledged < log.lastIndex ? " and the entries after it" : ""),

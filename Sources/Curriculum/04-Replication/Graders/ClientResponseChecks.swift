@@ -1,4 +1,5 @@
 internal import Contracts
+internal import Curriculum03
 internal import Grading
 internal import Raft
 internal import RaftTesting
@@ -9,14 +10,12 @@ extension ReplicationChecks {
   @Checks static var clientResponseChecks: [Check] {
     Checks.defaults(calling: "submit(command)", section: "§8")
 
-    // Catches a follower that accepts commands or hangs, and a missing leader hint.
     Check(
       "4.9.refused",
       "A non-leader rejects a command immediately, and names the leader if it knows it."
     ) { check in
       for role in ["a follower", "a follower of S2", "a candidate", "a former leader"] {
-        try check.withServer(State.self, servers: 3, peers: { _, _ in .heartbeat(success: true) }) {
-          harness in
+        try check.withServer(State.self, reply: .heartbeat(success: true)) { harness in
           switch role {
           case "a follower of S2": await harness.deliver(AppendEntries(term: 4, leaderID: 2))
           case "a candidate": _ = await harness.server.becomeCandidate()
@@ -44,11 +43,9 @@ extension ReplicationChecks {
       }
     }
 
-    // Catches a response as soon as the command is appended, sent, or stored on one peer.
     Check(
       "4.9.not-before-commit",
-      "A leader doesn't respond to a client until a quorum has the command.",
-      section: "§8, §5.3"
+      "A leader doesn't respond to a client until a quorum has the command.", section: "§8, §5.3"
     ) { check in
       for servers in 2...5 {
         try check.runOnce { simulation in
@@ -65,18 +62,15 @@ extension ReplicationChecks {
           try check.expect(
             clients[command] == nil,
             "S1 responded when only \(servers / 2) of \(servers) servers had the command.",
-            expected: "no response", actual: clients.describeOutcome(of: command)
-          )
+            expected: "no response", actual: clients.describeOutcome(of: command))
         }
       }
     }
 
-    // Catches a result that's made up, belongs to another command, or comes from another store.
     Check("4.9.answer", "Once its command is applied, a client gets the store's answer.") { check in
       for servers in 2...5 {
         try check.withServer(
-          State.self, servers: servers,
-          peers: { _, _ in .heartbeat(success: true, after: .milliseconds(5)) }
+          State.self, servers: servers, reply: .heartbeat(success: true, after: .milliseconds(5))
         ) { harness in
           await harness.makeLeader()
           let clients = HarnessClients(harness)
@@ -87,22 +81,21 @@ extension ReplicationChecks {
             .compareAndSet(key: "a", expected: nil, value: "3"),
           ] {
             clients.submit(operation)
-            await harness.run(until: harness.simulation.now + .milliseconds(120))
+            await harness.run(for: .milliseconds(120))
             try await expectApplied(
-              clients, [operation.command], harness, check,
+              clients, [operation.command], check,
               "A client submitted one operation at a time to S1, the leader.")
           }
         }
       }
     }
 
-    // Catches a client that's registered after `propose`, which is too late for a single server.
     Check(
       "4.9.alone",
       "A single server commits inside propose, so its client must already be in `waiting`."
     ) { check in
       try check.runEverySchedule { simulation in
-        let harness = ServerHarness<State>(simulation, servers: 1) { _, _ in .unreachable() }
+        let harness = ServerHarness<State>(simulation, servers: 1)
         await harness.makeLeader()
         let role = await harness.server.report.role
         if role != .leader {
@@ -113,22 +106,18 @@ extension ReplicationChecks {
           throw violation
         }
         let clients = HarnessClients(harness)
-        let operations: [KeyValue.Operation] = [
-          .compareAndSet(key: "a", expected: nil, value: "1"),
-          .compareAndSet(key: "a", expected: nil, value: "2"),
-        ]
+        let operations = ["1", "2"].map {
+          KeyValue.Operation.compareAndSet(key: "a", expected: nil, value: $0)
+        }
         for operation in operations { clients.submit(operation) }
         await harness.settle()
-        try await expectApplied(
-          clients, operations.map(\.command), harness, check, "S1 is the only server.")
+        try await expectApplied(clients, operations.map(\.command), check, "S1 is the only server.")
       }
     }
 
-    // Catches code that assumes every command is a valid operation.
     Check("4.9.any-command", "Every command is applied and answered, even an invalid one.") {
       check in
-      try check.withServer(State.self, servers: 3, peers: { _, _ in .heartbeat(success: true) }) {
-        harness in
+      try check.withServer(State.self, reply: .heartbeat(success: true)) { harness in
         await harness.makeLeader()
         let clients = HarnessClients(harness)
         let commands: [Command] = [
@@ -139,18 +128,14 @@ extension ReplicationChecks {
         for command in commands { clients.submit(command) }
         await harness.run(until: .seconds(2))
         try await expectApplied(
-          clients, commands, harness, check,
-          "Clients submitted commands that aren't valid operations.")
+          clients, commands, check, "Clients submitted commands that aren't valid operations.")
       }
     }
 
-    // Catches results that go to the wrong client, commands that are applied twice or bypass the
-    // store, and clients that are forgotten.
     Check("4.9.its-own", "Each concurrent client gets the answer to its own command, once.") {
       check in
       try check.runSeeds(6) { simulation in
-        let peers = RaftTesting.peers(of: 1, in: 5)
-        let followers = ModelFollowers(peers)
+        let followers = ModelFollowers(RaftTesting.peers(of: 1, in: 5))
         let harness = ServerHarness<State>(simulation, servers: 5) { message, peer in
           let reply = followers.reply(
             message, peer, after: .milliseconds(1 + simulation.randomInt(below: 80)))
@@ -168,21 +153,18 @@ extension ReplicationChecks {
           ).command
           commands.append(command)
           clients.submit(command)
-          await harness.run(until: simulation.now + .milliseconds(simulation.randomInt(below: 15)))
+          await harness.run(for: .milliseconds(simulation.randomInt(below: 15)))
         }
-        await harness.run(until: simulation.now + .seconds(3))
-        try await expectApplied(
-          clients, commands, harness, check, "30 clients used a cluster of five.")
+        await harness.run(for: .seconds(3))
+        try await expectApplied(clients, commands, check, "30 clients used a cluster of five.")
       }
     }
 
-    // Catches a store that's updated only while the server is the leader.
     Check(
       "4.9.followers-apply", "Followers apply entries too, so a new leader's store is current.",
       section: "§2, §8"
     ) { check in
-      try check.withServer(State.self, servers: 3, peers: { _, _ in .heartbeat(success: true) }) {
-        harness in
+      try check.withServer(State.self, reply: .heartbeat(success: true)) { harness in
         let put = KeyValue.Operation.put(key: "a", value: "1")
         let get = KeyValue.Operation.get(key: "a")
         await harness.deliver(
@@ -196,7 +178,7 @@ extension ReplicationChecks {
         let clients = HarnessClients(harness)
         clients.submit(get)
         await harness.run(until: .seconds(1))
-        let history = Fact("history", "S2 committed put \"a\" \"1\". Then S1 became the leader.")
+        let history = Fact("history", "S2 committed `put a 1`. Then S1 became the leader.")
         try check.expect(
           stored == .value("1"), "As a follower, S1 didn't apply a committed put to its store.",
           [history], expected: "value \"1\"", actual: stored.shortDescription)
@@ -209,28 +191,82 @@ extension ReplicationChecks {
     }
 
     leadershipLossChecks
-    concurrentClientChecks
+
+    Check(
+      "4.9.same-command",
+      "If clients submit equal commands, each one is applied and answered separately."
+    ) { check in
+      for servers in [1, 3] {
+        try check.withServer(
+          State.self, servers: servers, reply: .heartbeat(success: true, after: .milliseconds(5))
+        ) { harness in
+          await harness.makeLeader()
+          let clients = HarnessClients(harness)
+          let create = KeyValue.Operation.compareAndSet(key: "a", expected: nil, value: "1")
+          for _ in 1...3 { clients.submit(create) }
+          await harness.run(until: .seconds(1))
+          let outcomes = clients.outcomes(of: create.command)
+          let swaps = outcomes.count { $0 == .applied(.swapped(true)) }
+          let failedSwaps = outcomes.count { $0 == .applied(.swapped(false)) }
+          if swaps == 1, failedSwaps == 2 { return }
+          throw check.violation(
+            "Three clients each submitted \(create.shortDescription), but didn't get the results "
+              + "of three separate operations.",
+            [Fact("S1's log", await harness.log.fullDescription)],
+            expected: "one swap succeeds and two fail",
+            actual: outcomes.isEmpty
+              ? "no responses" : outcomes.map(\.shortDescription).joined(separator: "; "))
+        }
+      }
+    }
+
+    Check("4.9.heartbeats-go-on", "A steady stream of clients doesn't hold up heartbeats.") {
+      check in
+      try check.runOnce { simulation in
+        let harness = ServerHarness<State>(simulation, servers: 3) { _, _ in
+          // With every request lost, only the timer can make S1 send again.
+          simulation.now < .milliseconds(700)
+            ? .unreachable(after: .milliseconds(30))
+            : .heartbeat(success: true, after: .milliseconds(5))
+        }
+        await harness.makeLeader()
+        let clients = HarnessClients(harness)
+        for number in 1...20 {
+          clients.submit(Command("x\(number)"))
+          await harness.run(until: .milliseconds(30 * number))
+        }
+        for peer in harness.peers {
+          let count = harness.appendEntries(to: peer, since: .milliseconds(100)).count
+          try check.expect(
+            count >= 5,
+            "S1 fell behind on heartbeats to \(peer) while a client arrived every 30 ms.",
+            [Fact("history", "Every request was lost, so S1 got no replies.")],
+            expected: "at least 5 requests in 500 ms", actual: "\(count) requests in 500 ms")
+        }
+      }
+    }
+
     clientRaceChecks
     manyClients
   }
 
   /// Checks that each client got the store's answer to its command.
   static func expectApplied(
-    _ clients: HarnessClients<State>, _ commands: [Command], _ harness: ServerHarness<State>,
-    _ check: CheckContext, _ history: String
+    _ clients: HarnessClients<State>, _ commands: [Command], _ check: CheckContext,
+    _ history: String
   ) async throws {
+    let harness = clients.harness
     let answers = await harness.expectedAnswers(KeyValue.Store.self)
     for command in commands {
       if let answer = answers[command], clients[command] == .applied(answer) { continue }
       let log = await harness.uncompacted(harness.log)
-      let unapplied =
+      let missingResult =
         log.entries.contains { $0.command == command }
-        ? "a result after S1 applies the entry, which it hasn't"
-        : "a result after S1 appends the command, which it hasn't"
+        ? "a result (S1 hasn't applied the entry)" : "a result (S1 hasn't appended the command)"
       throw check.violation(
         clients.summarizeWrongOutcome(of: command),
         [Fact("history", history), Fact("S1's log", log.fullDescription)],
-        expected: answers[command].map { "applied: \($0.shortDescription)" } ?? unapplied,
+        expected: answers[command].map { "applied: \($0.shortDescription)" } ?? missingResult,
         actual: clients.describeOutcome(of: command))
     }
   }

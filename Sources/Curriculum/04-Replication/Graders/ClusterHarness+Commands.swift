@@ -24,12 +24,12 @@ extension ClusterHarness {
           expected: expected, actual: actual)
       }
       if case .accepted? = await cluster.propose(command, at: other) {
-        throw violation(expected: "refused", actual: "accepted")
+        throw violation(expected: "rejected", actual: "accepted")
       }
       let response = await cluster.submit(command, at: other, timeout: .milliseconds(500))
       let entries = cluster.state(of: other)?.log.entries ?? []
       guard case .answered(.refused) = response else {
-        throw violation(expected: "refused", actual: response.responseDescription)
+        throw violation(expected: "rejected", actual: response.responseDescription)
       }
       if entries.contains(where: { $0.command == command }) {
         throw violation(expected: "not in \(other)'s log", actual: "in \(other)'s log")
@@ -60,13 +60,13 @@ extension ClusterHarness {
     }
     try await waitUntilApplied(accepted, on: runningServers)
     let puts = (1...6).map { KeyValue.Operation.put(key: "x", value: "\($0)").command }
-    let response = await withTaskGroup(of: SubmitResult.self) { group in
+    let responses = await withTaskGroup(of: SubmitResult.self) { group in
       for put in puts {
         group.addTask { await cluster.submit(put, at: leader, timeout: .seconds(2)) }
       }
       return await group.reduce(into: []) { $0.append($1) }
     }
-    if let failure = response.first(where: { $0 != .answered(.applied(.done)) }) {
+    if let failure = responses.first(where: { $0 != .answered(.applied(.done)) }) {
       throw Rule.linearizable.violation(
         "Six clients wrote to \(leader) concurrently with no faults, but not all succeeded.",
         expected: "applied: done", actual: failure.responseDescription)
@@ -108,9 +108,7 @@ extension ClusterHarness {
   func oddCommands() async throws {
     try await waitForLeader("after the cluster started")
     let megabyte = String(repeating: "0123456789abcdef", count: 1 << 16)
-    let odd = [
-      "", " ", "\n", "\0", "%", "%zz", "a\u{301}", "á", "👩‍👩‍👧‍👦 🇨🇭", "עברית", "\u{FEFF}x",
-    ]
+    let odd = ["", " ", "\n", "\0", "%", "%zz", "a\u{301}", "á", "👩‍👩‍👧‍👦 🇨🇭", "עברית", "\u{FEFF}x"]
     try await replicate(odd.map { Command($0) })
     for key in ["", "two words", "% %20", "á", "a\u{301}", "👩‍👩‍👧‍👦", "\u{1F}\u{7F}"] {
       try await expectRoundTrip(of: "\(key)\n\(key)", key: key)
@@ -182,19 +180,19 @@ extension ClusterHarness {
     let before = cluster.liveness.messageCount
     try await waitUntilApplied(
       try await propose(makeCommands(10, named: "counted"), at: leader), on: runningServers)
-    let busy = cluster.liveness.messageCount - before
+    let busyCount = cluster.liveness.messageCount - before
     // Allow a request and a reply per peer for each command and each heartbeat in the meantime.
     let maxBusy = (10 + 4 + 14) * peers * 2
     await cluster.run(for: applyTimeLimit())
     let idleBefore = cluster.liveness.messageCount
     await cluster.run(for: .seconds(1))
-    let idle = cluster.liveness.messageCount - idleBefore
+    let idleCount = cluster.liveness.messageCount - idleBefore
     let maxIdle = 25 * peers * 2
-    guard busy <= maxBusy, idle <= maxIdle else {
-      let (count, limit) = busy > maxBusy ? (busy, maxBusy) : (idle, maxIdle)
+    guard busyCount <= maxBusy, idleCount <= maxIdle else {
+      let (count, limit) = busyCount > maxBusy ? (busyCount, maxBusy) : (idleCount, maxIdle)
       throw Rule.frugal.violation(
         "The cluster sent too many messages "
-          + (busy > maxBusy ? "for 10 commands." : "in one idle second."),
+          + (busyCount > maxBusy ? "for 10 commands." : "in one idle second."),
         expected: "at most \(limit) messages", actual: "\(count) messages")
     }
   }

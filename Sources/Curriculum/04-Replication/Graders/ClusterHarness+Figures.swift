@@ -44,13 +44,13 @@ extension ClusterHarness {
     }
     try await recover("after S2 and S3 restarted")
     let log = cluster.state(of: 1)?.log
-    let isSame = await cluster.wait(atMost: catchUpTimeLimit(entries: 12)) { cluster in
+    let doLogsMatch = await cluster.wait(atMost: catchUpTimeLimit(entries: 12)) { cluster in
       // Logs with the same last entry are identical, even if they've been compacted differently.
       cluster.servers.map { cluster.state(of: $0)?.log }.allSatisfy {
         $0?.lastIndex == log?.lastIndex && $0?.lastTerm == log?.lastTerm
       }
     }
-    guard isSame else {
+    guard doLogsMatch else {
       func lastEntry(of log: Log?) -> String {
         log.map { "index \($0.lastIndex), term \($0.lastTerm)" } ?? "down"
       }

@@ -6,8 +6,7 @@ internal import RaftTesting
 // Scenarios with network partitions and pauses.
 extension ClusterHarness {
   func followerFailure() async throws {
-    let leader = try await waitForLeader("after the cluster started")
-    try await replicate("all")
+    let leader = try await electLeaderAndCommit()
     var connected = servers
     for follower in others(than: leader) {
       connected.removeAll { $0 == follower }
@@ -21,8 +20,7 @@ extension ClusterHarness {
   }
 
   func leaderFailure() async throws {
-    let first = try await waitForLeader("after the cluster started")
-    try await replicate("all")
+    let first = try await electLeaderAndCommit()
     if servers.count > 3 {
       try await partitionPartially(first)
       try await recover("after \(first) rejoined")
@@ -41,8 +39,7 @@ extension ClusterHarness {
   }
 
   func failAgree() async throws {
-    let leader = try await waitForLeader("after the cluster started")
-    try await replicate("all")
+    let leader = try await electLeaderAndCommit()
     let follower = others(than: leader)[Int(seed) % (servers.count - 1)]
     cluster.apply(.isolate(follower))
     try await replicate("without one", "and again", on: others(than: follower))
@@ -52,8 +49,7 @@ extension ClusterHarness {
   }
 
   func failNoAgree() async throws {
-    let leader = try await waitForLeader("after the cluster started")
-    try await replicate("all")
+    let leader = try await electLeaderAndCommit()
     let isolated = others(than: leader).prefix(servers.count / 2 + servers.count % 2)
     for id in isolated { cluster.apply(.isolate(id)) }
     _ = try await propose(makeCommands(2, named: "pending"), at: leader)
@@ -62,8 +58,7 @@ extension ClusterHarness {
   }
 
   func rejoin() async throws {
-    let first = try await waitForLeader("after the cluster started")
-    try await replicate("all")
+    let first = try await electLeaderAndCommit()
     connect(only: others(than: first))
     let lost = try await propose(makeCommands(3, named: "lost"), at: first)
     let second = try await waitForLeader("after \(first) was isolated", excluding: first)
@@ -74,6 +69,13 @@ extension ClusterHarness {
     try await replicate(excluding: second, command: "by the third leader")
     try await recover("after every server rejoined")
     try await expectOverwritten(lost)
+  }
+
+  /// Waits for the first leader, replicates one command to every server, and returns that leader.
+  private func electLeaderAndCommit() async throws -> ServerID {
+    let leader = try await waitForLeader("after the cluster started")
+    try await replicate("all")
+    return leader
   }
 
   /// Replicates a command to every server except `id`, allowing time for them to catch up with a
@@ -91,16 +93,15 @@ extension ClusterHarness {
     @Sendable func hasLostEntries(_ id: ServerID) -> Bool {
       cluster.state(of: id)?.log.entries.contains { commands.contains($0.command) } ?? false
     }
-    let isGone = await cluster.wait(atMost: catchUpTimeLimit(entries: lost.count)) {
+    let areRemoved = await cluster.wait(atMost: catchUpTimeLimit(entries: lost.count)) {
       !$0.servers.contains(where: hasLostEntries)
     }
-    guard isGone else {
-      throw Rule.catchesUp.violation(
-        "\(lost[0].leader) accepted commands while it had no quorum. Other entries were committed "
-          + "at those indexes, but the old ones were never removed.",
-        serverFacts, expected: "the old entries in no log",
-        actual: "the old entries on \(servers.filter(hasLostEntries).listed)")
-    }
+    if areRemoved { return }
+    throw Rule.catchesUp.violation(
+      "\(lost[0].leader) accepted commands while it had no quorum. Other entries were committed "
+        + "at those indexes, but the old ones were never removed.",
+      serverFacts, expected: "old entries on no server",
+      actual: "old entries on \(servers.filter(hasLostEntries).listed)")
   }
 
   func isolatedLeader() async throws {
@@ -129,8 +130,7 @@ extension ClusterHarness {
   }
 
   func shortLog() async throws {
-    let leader = try await waitForLeader("after the cluster started")
-    try await replicate("all")
+    let leader = try await electLeaderAndCommit()
     let follower = others(than: leader)[Int(seed) % (servers.count - 1)]
     cluster.apply(.isolate(follower))
     try await replicate(makeCommands(10, named: "missed"), on: others(than: follower))
@@ -139,25 +139,21 @@ extension ClusterHarness {
   }
 
   func callDrops() async throws {
-    let leader = try await waitForLeader("after the cluster started")
-    try await replicate("all")
+    let leader = try await electLeaderAndCommit()
     blockLinks(from: [leader], to: servers)
     cluster.schedule(FaultPlan([(.milliseconds(30), .heal)]))
     let put = KeyValue.Operation.put(key: "x", value: "1").command
     let response = await cluster.submit(put, at: leader, timeout: catchUpTimeLimit(entries: 1))
-    let hasChanged = cluster.liveness.agreement?.leader != leader
-    guard response == .answered(.applied(.done)) || hasChanged else {
-      throw Rule.linearizable.violation(
-        "\(leader)'s messages were dropped for 30 ms, and a waiting client's put didn't complete "
-          + "within \(ResultFormatter.describe(catchUpTimeLimit(entries: 1))).",
-        expected: "applied: done", actual: response.responseDescription
-      )
-    }
+    let hasLeaderChanged = cluster.liveness.agreement?.leader != leader
+    if response == .answered(.applied(.done)) || hasLeaderChanged { return }
+    throw Rule.linearizable.violation(
+      "\(leader)'s messages were dropped for 30 ms, and a waiting client's put didn't complete "
+        + "within \(ResultFormatter.describe(catchUpTimeLimit(entries: 1))).",
+      expected: "applied: done", actual: response.responseDescription)
   }
 
   func leaderBriefly() async throws {
-    let leader = try await waitForLeader("after the cluster started")
-    try await replicate("all")
+    let leader = try await electLeaderAndCommit()
     cluster.apply(.isolate(leader))
     let accepted = try await propose(makeCommands(2, named: "briefly alone"), at: leader)
     await cluster.run(for: .milliseconds(50))
@@ -169,8 +165,7 @@ extension ClusterHarness {
   }
 
   func oneWay() async throws {
-    let leader = try await waitForLeader("after the cluster started")
-    try await replicate("all")
+    let leader = try await electLeaderAndCommit()
     let follower = others(than: leader)[Int(seed) % (servers.count - 1)]
     // The leader can send but not receive, so nothing can be committed.
     blockLinks(from: others(than: leader), to: [leader])
@@ -182,16 +177,15 @@ extension ClusterHarness {
     await cluster.run(for: .milliseconds(400))
     try await recover("after \(follower) could send again")
     // The leader can receive but not send.
-    let mute = try await self.waitForLeader("later")
-    blockLinks(from: [mute], to: servers)
-    await cluster.propose("by a mute leader", at: mute)
+    let lastLeader = try await waitForLeader("later")
+    blockLinks(from: [lastLeader], to: servers)
+    await cluster.propose("by a mute leader", at: lastLeader)
     await cluster.run(for: .milliseconds(600))
-    try await recover("after \(mute) could send again")
+    try await recover("after \(lastLeader) could send again")
   }
 
   func pausedLeader() async throws {
-    let old = try await waitForLeader("after the cluster started")
-    try await replicate("all")
+    let old = try await electLeaderAndCommit()
     let waiting = try await propose(makeCommands(2, named: "before the pause"), at: old)
     await cluster.run(for: .milliseconds(Int(seed) % 3 * 4))
     cluster.apply(.pause(old))
@@ -206,8 +200,7 @@ extension ClusterHarness {
   /// MIT's Backup test: leaders in minority partitions take turns collecting uncommitted entries.
   func backup() async throws {
     let size = 10
-    let first = try await waitForLeader("after the cluster started")
-    try await replicate("all")
+    let first = try await electLeaderAndCommit()
     let peers = others(than: first)
     let minority = [first, peers[0]]
     let majority = Array(peers.dropFirst())

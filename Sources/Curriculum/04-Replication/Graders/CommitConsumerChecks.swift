@@ -1,4 +1,5 @@
 internal import Contracts
+internal import Curriculum03
 internal import Grading
 internal import Raft
 internal import RaftTesting
@@ -10,19 +11,16 @@ extension ReplicationChecks {
   @Checks static var commitConsumerChecks: [Check] {
     Checks.defaults(calling: "commits", section: "§5.3, Figure 2")
 
-    // Catches a bounded buffer that drops commits, and a handler that waits for the consumer.
-    Check(
-      "4.7.slow-consumer", "A slow or late consumer misses nothing and delays no handler."
-    ) { check in
+    Check("4.7.slow-consumer", "A slow or late consumer misses nothing and delays no handler.") {
+      check in
       for (count, pause, start) in [
         (20, Duration.seconds(1), Duration.zero), (12_000, .zero, .seconds(5)),
       ] {
         try check.runOnce { simulation in
-          let log = Log(Array(repeating: LogEntry(term: 1, command: "x"), count: count))
-          let harness = ServerHarness<State>(
-            simulation, servers: 3, saved: PersistentState(currentTerm: 1, log: log)
-          ) { _, _ in .unreachable() }
-          let reader = CommitReader(harness.server, simulation, pause: pause, start: start)
+          let log = Log(repeating: "x", count: count)
+          let saved = PersistentState(currentTerm: 1, log: log)
+          let harness = ServerHarness<State>(simulation, servers: 3, saved: saved)
+          let reader = CommitReader(harness, pause: pause, start: start)
           await harness.deliver(
             AppendEntries(
               term: 1, leaderID: 2, prevLogIndex: log.lastIndex, prevLogTerm: 1,
@@ -35,27 +33,23 @@ extension ReplicationChecks {
             expected: "lastApplied \(log.lastIndex)", actual: "lastApplied \(report.lastApplied)")
           await harness.wait(until: .seconds(60))
           let isInOrder = reader.commits.enumerated().allSatisfy { $0 + 1 == $1.index.number }
-          if !isInOrder || reader.commits.count != report.lastApplied.number {
-            throw check.violation(
-              "A consumer that \(pause > .zero ? "took 1 s per commit" : "started 5 s late") "
-                + "didn't receive every commit once, in order.",
-              expected: "indexes 1 to \(report.lastApplied), in order",
-              actual: reader.commits.abbreviated)
-          }
+          try check.expect(
+            isInOrder && reader.commits.count == report.lastApplied.number,
+            "A consumer that \(pause > .zero ? "took 1 s per commit" : "started 5 s late") "
+              + "didn't receive every commit once, in order.",
+            expected: "indexes 1 to \(report.lastApplied), in order",
+            actual: reader.commits.abbreviated)
           reader.stop()
         }
       }
     }
 
-    // Catches a server that stops applying when the stream ends, or relies on the result of
-    // `yield`.
     Check("4.7.gone-consumer", "A server keeps applying entries when nobody reads its commits.") {
       check in
       for hasConsumer in [true, false] {
-        try check.withServer(State.self, servers: 3, peers: { _, _ in .heartbeat(success: true) }) {
-          harness in
+        try check.withServer(State.self, reply: .heartbeat(success: true)) { harness in
           await harness.makeLeader()
-          let reader = hasConsumer ? CommitReader(harness.server, harness.simulation) : nil
+          let reader = hasConsumer ? CommitReader(harness) : nil
           for number in 1...3 {
             await harness.propose(Command("x\(number)"))
             harness.fireHeartbeatTimer()
@@ -77,13 +71,12 @@ extension ReplicationChecks {
       }
     }
 
-    // Catches copying or scanning the log for each applied entry. The hang detector stops a server
-    // that spends a second on one message.
+    // The hang detector stops a server that copies or scans the log for each applied entry.
     Check(
       "4.7.thousands", "The cost of applying an entry doesn't depend on the log's length.",
       calling: "receive(request)"
     ) { check in
-      try check.withServer(State.self, servers: 3) { harness in
+      try check.withServer(State.self) { harness in
         let count = 40_000
         let entry = LogEntry(term: 1, command: "x")
         for start in stride(from: 0, through: count, by: 1_000) {
@@ -91,9 +84,8 @@ extension ReplicationChecks {
           // The last request has no entries, and commits all the previous ones.
           _ = await harness.server.receive(
             AppendEntries(
-              term: 1, leaderID: 2, prevLogIndex: LogIndex(start),
-              prevLogTerm: start == 0 ? 0 : 1, entries: entries,
-              leaderCommit: start == count ? LogIndex(count) : 0))
+              term: 1, leaderID: 2, prevLogIndex: LogIndex(start), prevLogTerm: start == 0 ? 0 : 1,
+              entries: entries, leaderCommit: start == count ? LogIndex(count) : 0))
         }
         await harness.wait(until: .milliseconds(1))
         let applied = await harness.server.report.lastApplied
@@ -115,31 +107,30 @@ extension ReplicationChecks {
       let log = Log((1...5).map { LogEntry(term: Term($0), command: Command("a\($0)")) })
       for isLeader in [true, false] {
         try check.withServer(
-          State.self, servers: 3, saved: PersistentState(currentTerm: 5, log: log),
-          peers: { _, _ in .heartbeat(success: true) }
+          State.self, saved: PersistentState(currentTerm: 5, log: log),
+          reply: .heartbeat(success: true)
         ) { harness in
-          let reader = CommitReader(harness.server, harness.simulation)
+          let reader = CommitReader(harness)
           await harness.wait(until: .milliseconds(1))
-          let before = reader.commits
+          let earlyCommits = reader.commits
           if isLeader {
             await harness.makeLeader()
             await harness.propose("x")
             harness.fireHeartbeatTimer()
           } else {
             await harness.deliver(
-              AppendEntries(
-                term: 6, leaderID: 2, prevLogIndex: 5, prevLogTerm: 5, leaderCommit: 5))
+              AppendEntries(term: 6, leaderID: 2, prevLogIndex: 5, prevLogTerm: 5, leaderCommit: 5))
           }
           await harness.wait(until: .milliseconds(10))
           let commits = reader.commits
           let isInOrder = commits.enumerated().allSatisfy { $0 + 1 == $1.index.number }
           try check.expect(
-            before.isEmpty, "S1 restarted and yielded entries before it knew they were committed.",
-            expected: "no commits yet", actual: before.abbreviated)
+            earlyCommits.isEmpty,
+            "S1 restarted and yielded entries before it knew they were committed.",
+            expected: "no commits yet", actual: earlyCommits.abbreviated)
           try check.expect(
             commits.count >= 5 && isInOrder,
-            "S1 restarted with five entries and learned that they were committed, but didn't "
-              + "apply them from the beginning.",
+            "S1 restarted, but didn't reapply its five entries once they were committed.",
             expected: "indexes 1 to 5, in order", actual: commits.abbreviated)
           reader.stop()
         }
@@ -156,17 +147,18 @@ final class CommitReader: Sendable {
   /// - Parameters:
   ///   - pause: The time spent processing each commit.
   ///   - start: The delay before the first read.
-  init<State: ReplicationChapter>(
-    _ server: State, _ simulation: Simulation, pause: Duration = .zero, start: Duration = .zero
+  init(
+    _ harness: ServerHarness<some ReplicationChapter>, pause: Duration = .zero,
+    start: Duration = .zero
   ) {
-    let stream = server.commits
-    let isSlow = pause > .zero
+    let stream = harness.server.commits
+    let simulation = harness.simulation
     task.withLock {
       $0 = Task {
         if start > .zero { try? await simulation.clock.sleep(for: start) }
         for await commit in stream {
           received.withLock { $0.append(commit) }
-          if isSlow {
+          if pause > .zero {
             simulation.record("consumer", "processes \(commit.shortDescription)")
             try? await simulation.clock.sleep(for: pause)
           }
@@ -175,7 +167,6 @@ final class CommitReader: Sendable {
     }
   }
 
-  /// The commits received so far.
   var commits: [Commit] { received.withLock { $0 } }
 
   func stop() { task.withLock { $0?.cancel() } }

@@ -12,8 +12,7 @@ extension ReplicationChecks {
     // Catches a quorum calculation that works only for up to five servers.
     Check(
       "4.6.any-size", "A quorum is more than half of a cluster of any size, such as five of nine."
-    ) {
-      check in
+    ) { check in
       for servers in 6...9 {
         try check.withServer(State.self, servers: servers) { harness in
           await harness.makeLeader()
@@ -21,23 +20,20 @@ extension ReplicationChecks {
           for (offset, peer) in harness.peers.enumerated() {
             await harness.acknowledge(upTo: index, by: peer)
             let replicas = offset + 2
-            let report = await harness.server.report
-            if (report.commitIndex >= index) == Quorum(of: servers).isReached(by: replicas) {
-              continue
-            }
-            let isCommitted = report.commitIndex >= index
-            throw check.violation(
+            let commitIndex = await harness.server.report.commitIndex
+            let isCommitted = commitIndex >= index
+            try check.expect(
+              isCommitted == Quorum(of: servers).isReached(by: replicas),
               "S1 \(isCommitted ? "committed" : "didn't commit") an entry that's on \(replicas) of "
-                + "\(servers) servers.",
-              [Fact("quorum", "\(Quorum(of: servers).size) servers")],
+                + "\(servers) servers.", [Fact("quorum", "\(Quorum(of: servers).size) servers")],
               expected: "commitIndex \(isCommitted ? "below " : "")\(index)",
-              actual: "commitIndex \(report.commitIndex)")
+              actual: "commitIndex \(commitIndex)")
           }
         }
       }
     }
 
-    Check("4.6.any-reply", "A reply can complete a quorum for an entry before its last one.") {
+    Check("4.6.any-reply", "A reply can commit an entry older than the last one it confirms.") {
       check in
       try check.withServer(State.self, servers: 5) { harness in
         await harness.makeLeader()
@@ -51,28 +47,20 @@ extension ReplicationChecks {
           try check.expect(
             index == expected,
             "After \(peer)'s reply, S1's commitIndex wasn't the highest index stored on a quorum.",
-            [Fact("last index on S1 to S5", "\(lastIndexes)")], expected: "commitIndex \(expected)",
-            actual: "commitIndex \(index)")
+            [Fact("last indexes (S1 to S5)", "\(lastIndexes)")],
+            expected: "commitIndex \(expected)", actual: "commitIndex \(index)")
         }
       }
     }
 
-    // Catches acknowledgments that are kept from an earlier term, and a record of the leader's
-    // first entry that's never updated.
-    Check(
-      "4.6.counts-anew",
-      "A reelected leader counts only acknowledgments from its new term."
-    ) { check in
+    Check("4.6.counts-anew", "A reelected leader counts only acknowledgments from its new term.") {
+      check in
       try check.runOnce { simulation in
         let harness = await makeReelectedLeader(simulation)
         let (log, limit) = (await harness.log, await harness.server.report.commitIndex)
-        if log.lastTerm < 6 {
-          for peer in [ServerID(2), 3, 4] {
-            await harness.acknowledge(upTo: log.lastIndex, by: peer)
-          }
-          try await expectCommitIndex(
-            harness, atMost: limit, "Then S2, S3, and S4 acknowledged z.", check)
-        }
+        guard log.lastTerm < 6 else { return }
+        for peer in [ServerID(2), 3, 4] { await harness.acknowledge(upTo: log.lastIndex, by: peer) }
+        try await expectCommitIndex(harness, atMost: limit, "Then S2 to S4 acknowledged z.", check)
       }
       try check.runOnce { simulation in
         let harness = await makeReelectedLeader(simulation)
@@ -88,7 +76,7 @@ extension ReplicationChecks {
   /// Returns S1 as the leader of term 6 in a cluster of five. In term 1, it committed x0 and
   /// replicated two more entries to S2. In term 5, S3 overwrote those two with its own entry.
   private static func makeReelectedLeader(_ simulation: Simulation) async -> ServerHarness<State> {
-    let harness = ServerHarness<State>(simulation, servers: 5) { _, _ in .unreachable() }
+    let harness = ServerHarness<State>(simulation, servers: 5)
     await harness.makeLeader()
     if let committed = await harness.proposeAndGetIndex("x0") {
       for peer in [ServerID(2), 3] { await harness.acknowledge(upTo: committed, by: peer) }
@@ -113,7 +101,7 @@ extension ReplicationChecks {
     let commitIndex = await harness.server.report.commitIndex
     if commitIndex <= limit { return }
     throw check.violation(
-      "S1 was reelected and committed entries without a quorum for an entry from its new term.",
+      "S1 was reelected, and committed entries before a quorum had one from its new term.",
       [
         Fact(
           "history",

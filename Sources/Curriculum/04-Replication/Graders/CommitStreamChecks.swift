@@ -1,4 +1,5 @@
 internal import Contracts
+internal import Curriculum03
 internal import Grading
 internal import Raft
 internal import RaftTesting
@@ -10,12 +11,10 @@ extension ReplicationChecks {
   @Checks static var commitStreamChecks: [Check] {
     Checks.defaults(calling: "commits", section: "§5.3, Figure 2")
 
-    // Catches a leader that skips, repeats, or reorders entries.
     Check("4.7.leader", "A leader yields every committed entry once, in order.") { check in
       for servers in 1...5 {
         try check.runSeeds(servers == 1 ? 1 : 4) { simulation in
-          let peers = RaftTesting.peers(of: 1, in: servers)
-          let followers = ModelFollowers(peers)
+          let followers = ModelFollowers(RaftTesting.peers(of: 1, in: servers))
           let harness = ServerHarness<State>(simulation, servers: servers) { message, peer in
             // A minority is unreachable.
             peer.number > 1 + servers / 2 + servers % 2
@@ -24,14 +23,13 @@ extension ReplicationChecks {
                 message, peer, after: .milliseconds(1 + simulation.randomInt(below: 40)))
           }
           await harness.makeLeader()
-          let reader = CommitReader(harness.server, simulation)
+          let reader = CommitReader(harness)
           for number in 1...10 {
             // An empty command is still a command.
             await harness.propose(Command(number == 4 ? "" : "x\(number)"))
-            await harness.run(
-              until: simulation.now + .milliseconds(simulation.randomInt(below: 60) + 1))
+            await harness.run(for: .milliseconds(simulation.randomInt(below: 60) + 1))
           }
-          await harness.run(until: simulation.now + .seconds(1))
+          await harness.run(for: .seconds(1))
           try await expectCommits(
             reader, harness, wholeLog: true, "S1 accepted ten commands as the leader.", check)
           reader.stop()
@@ -41,14 +39,11 @@ extension ReplicationChecks {
 
     reappliesAfterRestart
 
-    // Catches a commit that carries the current term instead of its entry's.
     Check("4.7.own-term", "A commit carries its entry's term, not the current term.") { check in
       let log = Log([1, 1, 3].map { LogEntry(term: $0, command: "a") })
-      try check.withServer(
-        State.self, servers: 3, saved: PersistentState(currentTerm: 4, log: log),
-        peers: { _, _ in .heartbeat(success: true) }
-      ) { harness in
-        let reader = CommitReader(harness.server, harness.simulation)
+      let saved = PersistentState(currentTerm: 4, log: log)
+      try check.withServer(State.self, saved: saved, reply: .heartbeat(success: true)) { harness in
+        let reader = CommitReader(harness)
         await harness.makeLeader()
         await harness.propose("x")
         // One round is enough unless the server sends small batches.
@@ -60,26 +55,22 @@ extension ReplicationChecks {
           reader, harness, wholeLog: true, "S1 won term 5 with entries from terms 1 and 3.", check)
         reader.stop()
       }
-      let saved = PersistentState(currentTerm: 4, log: log)
-      try check.withServer(State.self, servers: 3, saved: saved) { harness in
-        let reader = CommitReader(harness.server, harness.simulation)
+      try check.withServer(State.self, saved: saved) { harness in
+        let reader = CommitReader(harness)
         await harness.deliver(
-          AppendEntries(
-            term: 7, leaderID: 3, prevLogIndex: 3, prevLogTerm: 3, leaderCommit: 3))
+          AppendEntries(term: 7, leaderID: 3, prevLogIndex: 3, prevLogTerm: 3, leaderCommit: 3))
         await harness.wait(until: .milliseconds(10))
         try await expectCommits(
-          reader, harness, wholeLog: true, "S3, the leader of term 7, committed every entry.", check
-        )
+          reader, harness, wholeLog: true, "S3 won term 7 and committed every entry.", check)
         reader.stop()
       }
     }
 
-    // Catches a follower that never yields entries, or yields them as soon as they arrive.
     Check(
       "4.7.follower", "A follower yields exactly the entries that the leader says are committed."
     ) { check in
-      try check.withServer(State.self, servers: 3) { harness in
-        let reader = CommitReader(harness.server, harness.simulation)
+      try check.withServer(State.self) { harness in
+        let reader = CommitReader(harness)
         let entries = (1...6).map { LogEntry(term: Term(($0 + 2) / 3), command: Command("a\($0)")) }
         // Each pair is a request's last index and `leaderCommit`. The final request is duplicated,
         // and then followed by an old one.
@@ -99,11 +90,8 @@ extension ReplicationChecks {
       }
       // A single request replaces some entries and commits the new ones.
       try check.runOnce { simulation in
-        let log = Log(["a", "b", "c"].map { LogEntry(term: 1, command: $0) })
-        let harness = ServerHarness<State>(
-          simulation, servers: 3, saved: PersistentState(currentTerm: 1, log: log)
-        ) { _, _ in .unreachable() }
-        let reader = CommitReader(harness.server, simulation)
+        let harness = ServerHarness<State>(simulation, servers: 3, saved: threeEntries)
+        let reader = CommitReader(harness)
         await harness.deliver(
           AppendEntries(
             term: 2, leaderID: 2, prevLogIndex: 1, prevLogTerm: 1,
@@ -115,30 +103,24 @@ extension ReplicationChecks {
       }
     }
 
-    // Catches tasks that yield entries out of order, or that race on `lastApplied`.
-    Check("4.7.every-order", "Each commit is yielded once, in order, however tasks interleave.") {
+    Check("4.7.every-order", "Under any interleaving, each commit is yielded once, in order.") {
       check in
       try check.runEverySchedule { simulation in
-        let log = Log(["a", "b", "c"].map { LogEntry(term: 1, command: $0) })
-        let harness = ServerHarness<State>(
-          simulation, servers: 3, saved: PersistentState(currentTerm: 1, log: log)
-        ) { _, _ in .unreachable() }
+        let harness = ServerHarness<State>(simulation, servers: 3, saved: threeEntries)
         for committed: LogIndex in [1, 3] {
           await harness.deliver(
             AppendEntries(
               term: 1, leaderID: 2, prevLogIndex: 3, prevLogTerm: 1, leaderCommit: committed))
         }
         await harness.wait(until: .milliseconds(1))
-        let reader = CommitReader(harness.server, simulation)
+        let reader = CommitReader(harness)
         await harness.wait(until: .milliseconds(2))
         try await expectCommits(
-          reader, harness, wholeLog: true, "Two requests in a row advanced S1's commitIndex.", check
-        )
+          reader, harness, wholeLog: true, "Two requests advanced S1's commitIndex.", check)
         reader.stop()
       }
     }
 
-    // Catches entries that are yielded as soon as they're appended or stored on one peer.
     Check("4.7.not-before", "An entry isn't yielded until commitIndex reaches it.") { check in
       for servers in 2...5 {
         try check.withServer(
@@ -146,7 +128,7 @@ extension ReplicationChecks {
           peers: { _, peer in .heartbeat(success: true, after: .milliseconds(10 * peer.number)) }
         ) { harness in
           await harness.makeLeader()
-          let reader = CommitReader(harness.server, harness.simulation)
+          let reader = CommitReader(harness)
           await harness.propose("x")
           harness.fireHeartbeatTimer()
           await harness.wait(until: .milliseconds(5))
@@ -161,6 +143,11 @@ extension ReplicationChecks {
     }
 
     commitConsumerChecks
+  }
+
+  private static var threeEntries: PersistentState {
+    PersistentState(
+      currentTerm: 1, log: Log(["a", "b", "c"].map { LogEntry(term: 1, command: $0) }))
   }
 
   /// Checks that the stream yielded exactly the committed prefix of S1's log.
@@ -180,10 +167,10 @@ extension ReplicationChecks {
       Fact("history", history), Fact("S1's log", log.fullDescription),
       Fact("commitIndex", "\(report.commitIndex)"), Fact("yielded", reader.commits.abbreviated),
     ]
-    let isUndercommitted =
+    let isCommitIndexBehind =
       report.commitIndex < end && matchCount == report.commitIndex.number
       && matchCount == reader.commits.count
-    if isUndercommitted || reader.commits == expected {
+    if isCommitIndexBehind || reader.commits == expected {
       throw check.violation(
         "S1's commitIndex is wrong, so the bug is probably in step 4.5 or 4.6.", facts,
         expected: "commitIndex \(end)", actual: "commitIndex \(report.commitIndex)")
@@ -194,7 +181,7 @@ extension ReplicationChecks {
       } ?? "no more commits"
     }
     throw check.violation(
-      "S1's commits stream differs from its committed log at position \(matchCount + 1).", facts,
+      "S1's commits stream differs from its committed log at index \(matchCount + 1).", facts,
       expected: describeMismatch(in: expected), actual: describeMismatch(in: reader.commits))
   }
 }

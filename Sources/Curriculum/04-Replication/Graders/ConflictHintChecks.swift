@@ -8,7 +8,6 @@ extension ReplicationChecks {
   @Checks static var conflictHintChecks: [Check] {
     Checks.defaults(calling: "receive(reply, from: peer, to: request)", section: "end of §5.3")
 
-    // Catches a hint that's missing, or that has the wrong term or index.
     Check(
       "4.11.hint",
       "A rejection's hint gives the conflicting term and that term's first index in the log.",
@@ -20,9 +19,7 @@ extension ReplicationChecks {
             currentTerm: 3, log: Log(terms.map { LogEntry(term: Term($0), command: "a") }))
           for index in 1...terms.count + 2 {
             for term in 1...3 where index > terms.count || terms[index - 1] != term {
-              let harness = ServerHarness<State>(simulation, servers: 3, saved: saved) { _, _ in
-                .unreachable()
-              }
+              let harness = ServerHarness<State>(simulation, servers: 3, saved: saved)
               let request = AppendEntries(
                 term: 4, leaderID: 2, prevLogIndex: LogIndex(index), prevLogTerm: Term(term))
               let hint = await harness.deliver(request)?.conflict
@@ -41,23 +38,20 @@ extension ReplicationChecks {
       }
     }
 
-    // Catches a leader that ignores the hint and backtracks by one entry.
     Check(
-      "4.11.terms-at-a-time",
-      "With hints, repairing a peer takes at most one round trip per term."
+      "4.11.terms-at-a-time", "With hints, repairing a peer takes at most one round trip per term."
     ) { check in
       // Each pair lists the terms in the leader's log and in the peer's.
       for (leaderTerms, peerTerms) in [
         ([1, 3, 5], [1]), ([1, 3, 5], []), ([1, 1, 5, 5], [1, 2, 3, 4]),
-        ([1, 2, 3, 4], [1, 1, 1]),
-        ([4, 4, 4], [1, 2, 3, 3, 3]), ([1, 2, 2, 6], [1, 2, 2, 2, 2, 3]),
+        ([1, 2, 3, 4], [1, 1, 1]), ([4, 4, 4], [1, 2, 3, 3, 3]),
+        ([1, 2, 2, 6], [1, 2, 2, 2, 2, 3]),
       ] {
         try checkRepair(of: peerTerms, from: leaderTerms, entriesPerTerm: 40, check)
       }
     }
 
-    // Catches copying the log for each entry it backtracks over. The hang detector stops a server
-    // that spends a second on one reply.
+    // The hang detector stops a server that copies the log for each entry that it skips.
     Check("4.11.any-hint", "A leader follows a hint quickly, no matter how far back it points.") {
       check in
       try checkRepair(of: [1, 2], from: [1, 3], entriesPerTerm: 100_000, check)
@@ -121,7 +115,7 @@ extension ReplicationChecks {
           + "\(maxRejections - 1) terms.",
         [Fact("S1's log", log.fullDescription), Fact("S2's log", peerLog.fullDescription)],
         expected: "a matching prevLogIndex within \(maxRejections + 1) rounds",
-        actual: "no match after trying \(harness.prevLogIndexes(sentTo: 2))")
+        actual: "no match at indexes \(harness.prevLogIndexes(sentTo: 2))")
     }
   }
 }

@@ -10,17 +10,15 @@ extension ReplicationChecks {
 
     conflictHintChecks
 
-    // Catches a command that waits for the next heartbeat, always or only behind older entries.
     Check(
       "4.11.at-once", "A leader sends a command immediately if no other is in flight.",
       calling: "propose(command)"
     ) { check in
       for servers in 2...5 {
-        for older in [0, 2] {
+        for olderEntries in [0, 2] {
           try check.runOnce { simulation in
             let saved = PersistentState(
-              currentTerm: 1,
-              log: Log(Array(repeating: LogEntry(term: 1, command: "a"), count: older)))
+              currentTerm: 1, log: Log(repeating: "a", count: olderEntries))
             let harness = ServerHarness<State>(simulation, servers: servers, saved: saved) { _, _ in
               .heartbeat(success: true, after: .milliseconds(5))
             }
@@ -35,8 +33,7 @@ extension ReplicationChecks {
               let start = simulation.now
               let index = await harness.proposeAndGetIndex(command) ?? 0
               await harness.run(until: start + .milliseconds(4))
-              try await expectEntrySent(
-                harness, index, since: start, "no other was in flight", check)
+              try await expectEntrySent(harness, index, since: start, "no others", check)
               await harness.run(until: start + .milliseconds(15))
             }
           }
@@ -44,10 +41,8 @@ extension ReplicationChecks {
       }
     }
 
-    // Catches commands that arrive during a round trip and wait for the next heartbeat.
     Check(
-      "4.11.meanwhile",
-      "Commands that arrive during a round trip go out as soon as it completes.",
+      "4.11.meanwhile", "Commands that arrive during a round trip go out as soon as it completes.",
       calling: "receive(reply, from: peer, to: request)"
     ) { check in
       for servers in 2...5 {
@@ -64,12 +59,11 @@ extension ReplicationChecks {
           let index = await harness.proposeAndGetIndex("y") ?? 0
           await harness.propose("z")
           await harness.run(until: start + .milliseconds(18))
-          try await expectEntrySent(harness, index, since: start, "another was in flight", check)
+          try await expectEntrySent(harness, index, since: start, "another", check)
         }
       }
     }
 
-    // Catches a leader that responds to every reply with another request or a whole new round.
     Check(
       "4.11.no-storm", "Sending eagerly takes at most two requests per command for each peer.",
       calling: "heartbeatIntervalElapsed()"
@@ -85,18 +79,18 @@ extension ReplicationChecks {
           // Poll the timer often, so that the harness doesn't throttle a flood of messages.
           let interval = Duration.microseconds(100)
           await harness.run(until: .milliseconds(100), pollInterval: interval)
-          let commands = 150
-          for number in 1...commands {
+          let commandCount = 150
+          for number in 1...commandCount {
             await harness.propose(Command("x\(number)"))
-            await harness.run(until: simulation.now + .milliseconds(1), pollInterval: interval)
+            await harness.run(for: .milliseconds(1), pollInterval: interval)
           }
           await harness.run(until: .milliseconds(400), pollInterval: interval)
           try await expectMessageCount(
-            harness, since: .milliseconds(100), atMost: 2 * commands + 8,
-            "S1 accepted \(commands) commands, one per millisecond.", check)
+            harness, since: .milliseconds(100), atMost: 2 * commandCount + 8,
+            "S1 accepted \(commandCount) commands, one per millisecond.", check)
           // Give a server that sends one entry at a time a chance to finish.
           for _ in 1...50 where await !followers.peers(differingFrom: harness.log).isEmpty {
-            await harness.run(until: simulation.now + .milliseconds(100))
+            await harness.run(for: .milliseconds(100))
           }
           let start = simulation.now + .milliseconds(100)
           await harness.run(until: start + .milliseconds(500), pollInterval: interval)
@@ -110,15 +104,14 @@ extension ReplicationChecks {
 
   /// Checks that the entry at `index` has been sent to every peer.
   private static func expectEntrySent(
-    _ harness: ServerHarness<State>, _ index: LogIndex, since start: Duration, _ when: String,
+    _ harness: ServerHarness<State>, _ index: LogIndex, since start: Duration, _ inFlight: String,
     _ check: CheckContext
   ) async throws {
     for peer in harness.peers {
       let sent = harness.appendEntries(to: peer, since: start)
       if sent.contains(where: { $0.message.lastIndex >= index }) { continue }
       throw check.violation(
-        "A command arrived while \(when), but S1 didn't send it to \(peer) before the next "
-          + "heartbeat.",
+        "S1 didn't send \(peer) a command before the next heartbeat, with \(inFlight) in flight.",
         [Fact("S1's log", await harness.log.fullDescription)],
         expected: "a request with the entry at index \(index)",
         actual: sent.isEmpty ? "no request" : sent.abbreviated(as: \.message.fullDescription))

@@ -1,4 +1,5 @@
 internal import Contracts
+internal import Curriculum03
 internal import Grading
 internal import Raft
 internal import RaftTesting
@@ -10,8 +11,7 @@ internal import Simulator
 /// missing every command that the leader has accepted since its election.
 extension ReplicationChecks {
   @Checks static var entrySendingChecks: [Check] {
-    let shared = HeartbeatChecks<State>(
-      step: "4.3", reply: .unreachable(after: .milliseconds(250)))
+    let shared = HeartbeatChecks<State>(step: "4.3", reply: .unreachable(after: .milliseconds(250)))
     Checks.defaults(calling: "heartbeatIntervalElapsed()", section: "§5.3")
 
     shared.leaderOnly
@@ -23,8 +23,6 @@ extension ReplicationChecks {
     shared.unreachablePeer
     shared.slowReplies
 
-    // Catches a cached request, truncated commands, skipped empty commands, and a late vote that
-    // resets `nextIndex`.
     Check(
       "4.3.as-of-now", "Each request is built when it's sent, so it includes the latest commands."
     ) { check in
@@ -34,17 +32,14 @@ extension ReplicationChecks {
       ] {
         try check.withServer(
           State.self, servers: servers, saved: PersistentState(currentTerm: 3, log: saved),
-          peers: { _, _ in .unreachable(after: .milliseconds(40)) }
+          reply: .unreachable(after: .milliseconds(40))
         ) { harness in
           await harness.makeLeader()
           await harness.run(until: .milliseconds(60))
           // The first command alone exceeds a sensible request size.
-          let first =
-            await harness.proposeAndGetIndex(Command(String(repeating: "x", count: 1 << 20 + 1)))
-            ?? 0
-          for text in ["", "x", " ", "\u{0}"] {
-            await harness.propose(Command(text))
-          }
+          let largeCommand = Command(String(repeating: "x", count: 1 << 20 + 1))
+          let first = await harness.proposeAndGetIndex(largeCommand) ?? 0
+          for command: Command in ["", "x", " ", "\u{0}"] { await harness.propose(command) }
           if servers > 2 { await harness.deliverLateVote() }
           let start = harness.simulation.now
           await harness.run(until: start + .milliseconds(160))
@@ -70,15 +65,10 @@ extension ReplicationChecks {
 
     shared.ownTerm
 
-    // Catches one request shared by all peers, or a request sent to the wrong peer. It needs the
-    // handler from step 4.5 to give the peers different progress.
+    // This check needs the handler from step 4.5 to give the peers different progress.
     Check(
       "4.3.its-own-part", "Each peer gets the entries that it's missing.",
-      preparing: {
-        try $0.runOnce { simulation in
-          _ = await makeLeaderWithUnevenPeers(simulation)
-        }
-      },
+      preparing: { check in try check.runOnce { _ = await makeLeaderWithUnevenPeers($0) } },
       { check in
         try check.runSeeds(20) { simulation in
           let harness = await makeLeaderWithUnevenPeers(simulation)
@@ -105,21 +95,20 @@ extension ReplicationChecks {
         }
       })
 
-    // Catches a request whose fields are read at different times. It needs the handler from step
-    // 4.4 so that another leader can change S1's log.
+    // This check needs the handler from step 4.4, so that another leader can change S1's log.
     Check(
       "4.3.one-moment",
       "A request is built atomically, so all of its fields reflect the same moment.",
       preparing: {
         try $0.runOnce { simulation in
-          let harness = await deposedWhileSending(simulation, servers: 2).harness
+          let harness = await deposeWhileSending(simulation, servers: 2).harness
           await harness.wait(until: .milliseconds(10))
         }
       },
       { check in
         for servers in 2...3 {
           try check.runEverySchedule { simulation in
-            let (harness, before) = await deposedWhileSending(simulation, servers: servers)
+            let (harness, before) = await deposeWhileSending(simulation, servers: servers)
             await harness.wait(until: .milliseconds(10))
             for sent in harness.sentAppendEntries {
               let request = sent.message
@@ -129,12 +118,9 @@ extension ReplicationChecks {
               log.append(
                 contentsOf: request.entries.dropFirst(max(0, overlap)).filter { $0.term == 3 })
               // Step 4.6 checks whether the commit index itself is correct.
-              if request.term == 3, request.leaderCommit <= before.commitIndex,
-                sent.isSlice(of: log)
-              {
-                continue
-              }
-              throw check.violation(
+              try check.expect(
+                request.term == 3 && request.leaderCommit <= before.commitIndex
+                  && sent.isSlice(of: log),
                 "S1 was deposed while sending, and its request to \(sent.peer) includes state from "
                   + "after it stepped down.",
                 [Fact("history", "S3 won term 5, overwrote S1's x, and committed its own entry.")],
@@ -143,8 +129,7 @@ extension ReplicationChecks {
             }
           }
         }
-        try check.runOnce { simulation in try await checkRequestsAfterReelection(simulation, check)
-        }
+        try check.runOnce { try await checkRequestsAfterReelection($0, check) }
       })
   }
 
@@ -189,19 +174,16 @@ extension ReplicationChecks {
     let start = simulation.now
     await harness.run(until: start + .milliseconds(10))
     let log = await harness.log
-    guard
-      let wrong = harness.sentAppendEntries.first(where: {
-        $0.time >= start && !$0.isSlice(of: log)
-      })
-    else { return }
+    let sent = harness.sentAppendEntries.filter { $0.time >= start }
+    guard let wrong = sent.first(where: { !$0.isSlice(of: log) }) else { return }
     throw check.violation(
       "After S1 was reelected, it sent a request that doesn't match its log.",
-      [Fact("history", "S1 led with a and x. S3 overwrote them with z. S1 won and appended y.")],
+      [Fact("history", "S3 overwrote S1's a and x with z. Then S1 won again and appended y.")],
       expected: "a slice of \(log.fullDescription)", actual: wrong.message.fullDescription)
   }
 
   /// Deposes S1 during a heartbeat round, and returns the harness and S1's state as the leader.
-  private static func deposedWhileSending(
+  private static func deposeWhileSending(
     _ simulation: Simulation, servers: Int
   ) async -> (harness: ServerHarness<State>, before: ServerReport) {
     let saved = PersistentState(currentTerm: 2, log: [LogEntry(term: 2, command: "a")])
@@ -228,7 +210,6 @@ extension ServerHarness where State: ReplicationChapter {
     let report = await server.report
     guard let voter = peers.last else { return }
     let request = RequestVote(term: report.persistent.currentTerm, candidateID: id)
-    let vote = RequestVote.Reply(term: request.term, voteGranted: true)
-    await invoke(handler: "a vote from \(voter)") { $0.receive(vote, from: voter, to: request) }
+    await deliverVote(granted: true, from: voter, to: request)
   }
 }

@@ -11,7 +11,7 @@ final class HarnessClients<State: ReplicationChapter>: Sendable {
     var tasks: [Command: Task<Void, Never>] = [:]
   }
 
-  private let harness: ServerHarness<State>
+  let harness: ServerHarness<State>
   private let records = Mutex(Records())
 
   init(_ harness: ServerHarness<State>) { self.harness = harness }

@@ -49,7 +49,6 @@ extension ReplicationChecks {
 
     compareAndSetChecks
 
-    // Catches strings that are trimmed, lowercased, normalized, truncated, or split.
     Check(
       "4.8.any-text",
       "Any string is a valid key or value, whether it's empty, long, or in any script."
@@ -69,7 +68,6 @@ extension ReplicationChecks {
 
     manyKeys
 
-    // Catches values that are kept outside the store, or in an object that its copies share.
     Check("4.8.independent", "A store has value semantics: changing one never affects another.") {
       check in
       var original = State.Store()
@@ -85,16 +83,14 @@ extension ReplicationChecks {
         try check.expect(
           "Writing to one store changed another.",
           [Fact("history", "The original was set to \"blue\", and \(name) to \"green\".")],
-          equal: ComparedValue("\(name), before its put, has", expected: expected, actual: answer) {
-            $0.shortDescription
-          },
-          ComparedValue("the original has", expected: .value("blue"), actual: originalAnswer) {
+          equal: ComparedValue(
+            "\(name) returns", expected: expected, actual: answer, describe: \.shortDescription),
+          ComparedValue("the original returns", expected: .value("blue"), actual: originalAnswer) {
             $0.shortDescription
           })
       }
     }
 
-    // Catches bugs that appear only after a particular sequence of operations.
     Check(
       "4.8.same-everywhere",
       "The same sequence of operations produces the same answers on every server."
@@ -104,15 +100,15 @@ extension ReplicationChecks {
         var store = State.Store()
         var secondStore = State.Store()
         var reference = KeyValue.Store()
-        var before: [KeyValue.Operation] = []
+        var earlier: [KeyValue.Operation] = []
         for _ in 1...200 {
           let operation = KeyValue.Operation.random(using: &rng)
           let answers = [store.apply(operation), secondStore.apply(operation)]
           let expected = reference.apply(operation)
           for answer in answers where answer != expected {
-            throw wrongAnswer(operation, answer, expected, after: before, check)
+            throw wrongAnswer(operation, answer, expected, after: earlier, check)
           }
-          before.append(operation)
+          earlier.append(operation)
         }
       }
     }
@@ -120,8 +116,6 @@ extension ReplicationChecks {
 
   private static var section: String { "§2, chapter 4, The key-value store" }
 
-  /// Catches a comparison that's missing, inverted, or treats a missing key as "", a value that's
-  /// stored or skipped regardless of the comparison, and a wrong answer.
   @Checks private static var compareAndSetChecks: [Check] {
     scriptedCheck(
       "4.8.compare-and-set",
@@ -168,27 +162,25 @@ extension ReplicationChecks {
   /// Applies the operations to an empty store and checks each answer.
   private static func runScript(_ exchanges: [Exchange], _ check: CheckContext) throws {
     var store = State.Store()
-    var before: [KeyValue.Operation] = []
+    var earlier: [KeyValue.Operation] = []
     for (operation, expected) in exchanges {
       let answer = store.apply(operation)
-      if answer != expected { throw wrongAnswer(operation, answer, expected, after: before, check) }
-      before.append(operation)
+      if answer != expected {
+        throw wrongAnswer(operation, answer, expected, after: earlier, check)
+      }
+      earlier.append(operation)
     }
   }
 
   private static func wrongAnswer(
     _ operation: KeyValue.Operation, _ answer: KeyValue.Answer, _ expected: KeyValue.Answer,
-    after before: [KeyValue.Operation], _ check: CheckContext
+    after earlier: [KeyValue.Operation], _ check: CheckContext
   ) -> RuleViolation {
-    check.violation(
-      "The store gave the wrong answer to \(operation.shortDescription).",
-      [
-        Fact(
-          "history",
-          before.isEmpty
-            ? "a new, empty store"
-            : before.suffix(4).map(\.shortDescription).joined(separator: "; "))
-      ], expected: expected.shortDescription, actual: answer.shortDescription)
+    let history = earlier.suffix(4).map(\.shortDescription).joined(separator: "; ")
+    return check.violation(
+      "The store gave the wrong answer to `\(operation.shortDescription)`.",
+      [Fact("history", earlier.isEmpty ? "a new, empty store" : history)],
+      expected: expected.shortDescription, actual: answer.shortDescription)
   }
 
   /// Strings that are distinct both as `String` values and as bytes.
@@ -204,7 +196,7 @@ extension ReplicationChecks {
   private static var manyKeys: Check {
     let keys = (1...5_000).map { "k\($0)" }
     return scriptedCheck(
-      "4.8.many-keys", "A key keeps its value until it's deleted, however many keys there are.",
+      "4.8.many-keys", "A key keeps its value until it's deleted, even in a large store.",
       keys.map { (.put(key: $0, value: $0), .done) } + keys.map { (.get(key: $0), .value($0)) })
   }
 }

@@ -10,22 +10,17 @@ internal import Simulator
 /// client's index. It may also respond "applied" if the command is committed after all. It must
 /// never leave a client waiting forever.
 extension ReplicationChecks {
-  private static var section: String { "§8" }
-  private static var call: String { "submit(command)" }
   private static var x: Command { KeyValue.Operation.put(key: "a", value: "x").command }
   private static var y: Command { KeyValue.Operation.put(key: "a", value: "y").command }
 
   @Checks static var leadershipLossChecks: [Check] {
-    Checks.defaults(calling: call, section: section)
+    Checks.defaults(calling: "submit(command)", section: "§8")
 
-    // Catches a client that hangs or gets the result of another command at its index, and a server
-    // that handles only some of the ways it can be deposed.
     Check(
-      "4.9.unknown",
-      "If a leader is deposed before it sees the commit, the outcome is \"unknown\"."
+      "4.9.unknown", "If a leader is deposed before it sees the commit, the outcome is \"unknown\"."
     ) { check in
-      for cause in ["a candidate's request", "a leader's message", "a reply"] {
-        for isSent in [true, false] {
+      for cause in ["a candidate's request", "a leader's request", "a reply"] {
+        for sendsEntriesFirst in [true, false] {
           try check.runOnce { simulation in
             let harness = ServerHarness<State>(simulation, servers: 5) { _, peer in
               // Only S2 gets the entries, which isn't a quorum.
@@ -38,52 +33,47 @@ extension ReplicationChecks {
             let clients = HarnessClients(harness)
             for command in [x, y] { clients.submit(command) }
             await harness.settle()
-            if isSent || cause == "a reply" { harness.fireHeartbeatTimer() }
+            if sendsEntriesFirst || cause == "a reply" { harness.fireHeartbeatTimer() }
             if cause == "a candidate's request" { await harness.deliverTerm5VoteRequest() }
             await harness.settle()
             await harness.overwriteLog(from: 1)
             await harness.settle()
             try await expectUnknownOrApplied(
-              clients, [x, y], harness, check,
+              clients, [x, y], check,
               "S1 was deposed by \(cause). Then other entries replaced its commands.")
           }
         }
       }
     }
 
-    // Catches a client that's forgotten or misinformed when the server steps down.
     Check(
       "4.9.comes-through",
       "A deposed leader's command may still commit, so its client's response must be accurate."
     ) { check in
-      for missing in 0...1 {
-        try check.withServer(State.self, servers: 3) { harness in
+      for missingEntries in 0...1 {
+        try check.withServer(State.self) { harness in
           await harness.makeLeader()
           let clients = HarnessClients(harness)
           for command in [x, y] { clients.submit(command) }
           await harness.settle()
           let log = await harness.log
-          // S3 has S1's log, possibly without the last entry, and commits it with an entry of its
-          // own.
-          let last = LogIndex(max(0, log.lastIndex.number - missing))
+          // S3 has S1's log, possibly without the last entry, and commits it by adding its own.
+          let last = LogIndex(max(0, log.lastIndex.number - missingEntries))
           await harness.deliver(
             AppendEntries(
               term: 5, leaderID: 3, prevLogIndex: last, prevLogTerm: log.term(at: last) ?? 0,
               entries: [LogEntry(term: 5, command: "z")], leaderCommit: last.next))
           await harness.settle()
           try await expectUnknownOrApplied(
-            clients, [x, y], harness, check,
-            "S3 took over and committed \(missing == 0 ? "both" : "one") of S1's commands.")
+            clients, [x, y], check,
+            "S3 took over and committed \(missingEntries == 0 ? "both" : "one") of S1's commands.")
         }
       }
     }
 
-    // Catches a client that's displaced by a later one at the same index, and a response that
-    // matches the index but not the term.
     Check(
       "4.9.leads-again", "A client gets the result of its own entry, matched by index and term."
-    ) {
-      check in
+    ) { check in
       try check.runOnce { simulation in
         // Acknowledge nothing in S1's first term, so that the entries S3 overwrites aren't
         // committed even if S1 sends them immediately.
@@ -108,10 +98,9 @@ extension ReplicationChecks {
         let later = [KeyValue.Operation.get(key: "a").command, "later"]
         for command in later { clients.submit(command) }
         await harness.run(until: .seconds(1))
-        try await expectApplied(
-          clients, later, harness, check, "S1 was deposed by S3 and then reelected.")
+        try await expectApplied(clients, later, check, "S1 was deposed by S3 and then reelected.")
         try await expectUnknownOrApplied(
-          clients, [x, y], harness, check,
+          clients, [x, y], check,
           "S1 accepted two commands, which S3 overwrote. Then S1 was reelected.")
       }
     }
@@ -119,16 +108,16 @@ extension ReplicationChecks {
 
   /// Checks that each client got either "unknown" or its command's actual result.
   private static func expectUnknownOrApplied(
-    _ clients: HarnessClients<State>, _ commands: [Command], _ harness: ServerHarness<State>,
-    _ check: CheckContext, _ history: String
+    _ clients: HarnessClients<State>, _ commands: [Command], _ check: CheckContext,
+    _ history: String
   ) async throws {
-    let answers = await harness.expectedAnswers(KeyValue.Store.self)
+    let answers = await clients.harness.expectedAnswers(KeyValue.Store.self)
     for command in commands {
       if clients[command] == .unknown { continue }
       if let answer = answers[command], clients[command] == .applied(answer) { continue }
       var violation = check.violation(
         clients.summarizeWrongOutcome(of: command),
-        [Fact("history", history), Fact("S1's log", await harness.log.fullDescription)],
+        [Fact("history", history), Fact("S1's log", await clients.harness.log.fullDescription)],
         expected: "unknown"
           + (answers[command].map { " or applied: \($0.shortDescription)" } ?? ""),
         actual: clients.describeOutcome(of: command))
@@ -138,9 +127,8 @@ extension ReplicationChecks {
   }
 
   @Checks static var clientRaceChecks: [Check] {
-    Checks.defaults(calling: call, section: section)
+    Checks.defaults(calling: "submit(command)", section: "§8")
 
-    // Catches a cancellation that affects other clients or removes the command from the log.
     Check(
       "4.9.client-gone",
       "Canceling a client affects no other client, and its command is still applied."
@@ -158,17 +146,16 @@ extension ReplicationChecks {
         let commands = operations.map(\.command)
         for command in commands {
           clients.submit(command)
-          await harness.run(until: simulation.now + .milliseconds(1))
+          await harness.run(for: .milliseconds(1))
         }
         clients.cancel(commands[0])
         await harness.run(until: .seconds(1))
         try await expectApplied(
-          clients, Array(commands.dropFirst()), harness, check,
+          clients, Array(commands.dropFirst()), check,
           "The first of three clients was canceled before its command was committed.")
         var store = await harness.server.store
         let stored = store.apply(.get(key: "a"))
-        var isRejected = false
-        if case .refused = clients[commands[0]] { isRejected = true }
+        let isRejected = if case .refused = clients[commands[0]] { true } else { false }
         try check.expect(
           stored == .value("2"),
           "After the first of three clients was canceled, the store didn't reflect every command.",
@@ -179,14 +166,12 @@ extension ReplicationChecks {
       }
     }
 
-    // Catches a role or term that's read before a suspension and used after it.
     Check(
-      "4.9.own-term",
-      "A server appends a command only in a term in which it's the leader.",
+      "4.9.own-term", "A server appends a command only in a term in which it's the leader.",
       section: "§5.3"
     ) { check in
       try check.runEverySchedule { simulation in
-        let harness = ServerHarness<State>(simulation, servers: 3) { _, _ in .unreachable() }
+        let harness = ServerHarness<State>(simulation, servers: 3)
         await harness.makeLeader()
         HarnessClients(harness).submit(x)
         simulation.spawn { await harness.deliverTerm5VoteRequest() }
@@ -194,16 +179,14 @@ extension ReplicationChecks {
         let log = await harness.log
         if log.lastTerm <= 1 { return }
         throw check.violation(
-          "S1 was deposed during submit, and appended the command in a term that it doesn't lead.",
+          "S1 was deposed during submit, but still appended the command in the new term.",
           expected: "entries from term 1 only", actual: log.fullDescription)
       }
     }
 
-    // Catches races around a suspension, such as registering a client too late or resuming it
-    // twice.
     Check(
       "4.9.every-order",
-      "Each client gets one response, however clients, replies, and higher terms interleave."
+      "Each client gets one response, no matter how submissions and term changes interleave."
     ) { check in
       for (servers, sendsHeartbeat, commands) in [(3, false, [x, y]), (2, true, [x])] {
         try check.runEverySchedule { simulation in
@@ -220,7 +203,7 @@ extension ReplicationChecks {
           let first = report.commitIndex.next
           if first <= report.persistent.log.lastIndex { await harness.overwriteLog(from: first) }
           await harness.settle()
-          try await expectResponsesAfterStepDown(clients, commands, harness, check)
+          try await expectResponsesAfterStepDown(clients, commands, check)
         }
       }
     }
@@ -228,14 +211,13 @@ extension ReplicationChecks {
 
   /// Checks that each command was either rejected and not appended, or got a valid response.
   private static func expectResponsesAfterStepDown(
-    _ clients: HarnessClients<State>, _ commands: [Command], _ harness: ServerHarness<State>,
-    _ check: CheckContext
+    _ clients: HarnessClients<State>, _ commands: [Command], _ check: CheckContext
   ) async throws {
-    let log = await harness.uncompacted(harness.log).entries.map(\.command)
+    let log = await clients.harness.uncompacted(clients.harness.log).entries.map(\.command)
     for command in commands {
       if case .refused = clients[command], !log.contains(command) { continue }
       try await expectUnknownOrApplied(
-        clients, [command], harness, check, "S1 saw term 5 while a client was submitting.")
+        clients, [command], check, "S1 saw term 5 while a client was submitting.")
     }
   }
 }

@@ -18,7 +18,8 @@ extension CheckContext {
         Fact("S1's log", log.fullDescription), Fact("\(peer)'s log", peerLog.fullDescription),
       ],
       expected: "\(peer)'s log ends at index \(log.lastIndex) and matches S1's",
-      actual: "\(peer)'s log ends at index \(peerLog.lastIndex) and matches up to \(match ?? 0)")
+      actual: "\(peer)'s log ends at index \(peerLog.lastIndex) and matches through index "
+        + "\(match ?? 0)")
   }
 }
 

@@ -6,8 +6,7 @@ internal import RaftTesting
 extension ReplicationChecks {
   @Checks static var cluster: [Check] {
     check(.agrees, [.none], servers: 1...5, seeds: 1)
-    check(
-      .agrees, [.minorityDown, .concurrentStarts, .unacknowledged], servers: 3...4, seeds: 1)
+    check(.agrees, [.minorityDown, .concurrentStarts, .unacknowledged], servers: 3...4, seeds: 1)
     check(.agrees, [.everyServer], servers: 2...5, seeds: 1)
     check(
       .agrees, [.oddCommands, .blockedConsumer, .callDrops, .leaderBriefly], servers: 3...3,
@@ -39,8 +38,7 @@ extension Rule {
     "A quorum of servers that can communicate soon elects a leader, whatever their logs.",
     section: "§5.2, §5.4.1")
   static let agrees = Rule(
-    "4.10.agrees",
-    "A leader accepts commands, and every server it can reach soon applies them.",
+    "4.10.agrees", "A leader accepts commands, and every server it can reach soon applies them.",
     section: "§5.3")
   static let catchesUp = Rule(
     "4.10.catches-up",
@@ -48,14 +46,12 @@ extension Rule {
     section: "§5.3")
   static let frugal = Rule(
     "4.10.frugal",
-    "A leader sends each entry to each peer about once, and only heartbeats when it's idle.",
+    "A leader sends each entry to each peer about once, and sends only heartbeats when idle.",
     section: "chapter 4, The cluster")
   static let linearizable = Rule(
     "4.10.linearizable",
-    "Responses are linearizable, as if one store ran the commands one at a time.",
-    section: "§8")
+    "Responses are linearizable, as if one store ran the commands one at a time.", section: "§8")
   static let safe = Rule(
-    "4.10.safe",
-    "No fault can lose a committed entry or make servers disagree about one.",
+    "4.10.safe", "No fault can lose a committed entry or make servers disagree about one.",
     section: "Figure 3, §5.4.3")
 }

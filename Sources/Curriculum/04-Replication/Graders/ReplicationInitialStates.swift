@@ -4,8 +4,7 @@ internal import RaftTesting
 extension SearchSetup {
   /// The model checker's initial states for chapter 4.
   static let replication: [SearchSetup] = [
-    SearchSetup(
-      name: "three servers, fresh cluster", servers: 3, maxElections: 2, maxCommands: 2),
+    SearchSetup(name: "three servers, fresh cluster", servers: 3, maxElections: 2, maxCommands: 2),
     SearchSetup(
       name: "Figure 8, with three servers", servers: 3, disks: PaperLogs.smallFigure8,
       maxElections: 2),

@@ -19,9 +19,9 @@ extension ReplicationScenario: ClusterScenario {
 
   func faultPlan(servers count: Int, seed: UInt64) -> FaultPlan {
     guard self == .random else { return .none }
-    let down = seed.isMultiple(of: 2) ? (count - 1) / 2 : 0
+    let downCount = seed.isMultiple(of: 2) ? (count - 1) / 2 : 0
     return FaultPlan.seeded(
-      seed, servers: count, until: .seconds(2), kinds: [.all, .consumers], leavingDown: down)
+      seed, servers: count, until: .seconds(2), kinds: [.all, .consumers], leavingDown: downCount)
   }
 
   func run(in harness: ClusterHarness, _ plan: FaultPlan) async throws -> [String] {

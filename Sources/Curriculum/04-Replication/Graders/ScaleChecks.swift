@@ -1,4 +1,5 @@
 internal import Contracts
+internal import Curriculum03
 internal import Grading
 internal import Raft
 internal import RaftTesting
@@ -15,11 +16,8 @@ extension ReplicationChecks {
     ) { check in
       try check.runOnce { simulation in
         let saved = PersistentState(currentTerm: 2, log: [LogEntry(term: 2, command: "a")])
-        let harness = ServerHarness<State>(simulation, servers: 3, saved: saved) { _, _ in
-          .unreachable()
-        }
-        let request = RequestVote(
-          term: 3, candidateID: 2, lastLogIndex: 10_000_000, lastLogTerm: 1)
+        let harness = ServerHarness<State>(simulation, servers: 3, saved: saved)
+        let request = RequestVote(term: 3, candidateID: 2, lastLogIndex: 10_000_000, lastLogTerm: 1)
         guard await harness.deliver(request)?.voteGranted == true else { return }
         throw check.violation(
           "S1 voted for S2, whose log is much longer than S1's but ends in a lower term.",
@@ -35,14 +33,14 @@ extension ReplicationChecks {
       "4.4.full-message", "A success means that every entry in the request is in the log.",
       section: "§5.3", calling: "receive(request)"
     ) { check in
-      try check.withServer(State.self, servers: 3) { harness in
+      try check.withServer(State.self) { harness in
         let entries = Array(repeating: LogEntry(term: 1, command: "a"), count: 1_000)
         let reply = await harness.deliver(AppendEntries(term: 1, leaderID: 2, entries: entries))
         let log = await harness.log
         try check.expect(
           reply?.success != true || log.entries == entries,
           "S1 acknowledged a request with 1,000 entries, but didn't store exactly those entries.",
-          expected: "the request's 1000 entries", actual: "log \(log.fullDescription)")
+          expected: "the request's 1,000 entries", actual: "log \(log.fullDescription)")
       }
     }
   }
@@ -53,15 +51,11 @@ extension ReplicationChecks {
       "4.9.many", "A leader accepts and answers a thousand concurrent clients.",
       section: "§8", calling: "submit(command)"
     ) { check in
-      try check.withServer(
-        State.self, servers: 3,
-        peers: { _, _ in .heartbeat(success: true, after: .milliseconds(30)) }
-      ) { harness in
+      try check.withServer(State.self, reply: .heartbeat(success: true, after: .milliseconds(30))) {
+        harness in
         await harness.makeLeader()
         let clients = HarnessClients(harness)
-        let commands = (1...1_100).map {
-          KeyValue.Operation.put(key: "\($0)", value: "1").command
-        }
+        let commands = (1...1_100).map { KeyValue.Operation.put(key: "\($0)", value: "1").command }
         // Submit everything before the first reply, but in bursts that a server can keep up with.
         for (offset, command) in commands.enumerated() {
           clients.submit(command)
@@ -71,11 +65,9 @@ extension ReplicationChecks {
         }
         // A server that sends one entry at a time needs a round for each.
         for _ in 1...commands.count where clients[commands[commands.count - 1]] == nil {
-          await harness.run(
-            until: harness.simulation.now + .milliseconds(60), pollInterval: .milliseconds(10))
+          await harness.run(for: .milliseconds(60), pollInterval: .milliseconds(10))
         }
-        try await expectApplied(
-          clients, commands, harness, check, "1,100 clients submitted at once.")
+        try await expectApplied(clients, commands, check, "1,100 clients submitted at once.")
       }
     }
   }
@@ -84,7 +76,7 @@ extension ReplicationChecks {
   /// backtracking.
   static var longAbsentPeer: Check {
     Check(
-      "4.5.comes-back", "A peer gets everything it missed, however long it was unreachable.",
+      "4.5.comes-back", "A peer gets everything it missed, no matter how long it was unreachable.",
       section: "§5.3", calling: "heartbeatIntervalElapsed()"
     ) { check in
       try check.runOnce { simulation in
@@ -99,42 +91,36 @@ extension ReplicationChecks {
           await harness.makeLeader()
           await harness.propose(Command("x\(round)"))
           await harness.run(
-            until: simulation.now + .milliseconds(round < 30 ? 200 : 30_000),
-            pollInterval: .milliseconds(10))
+            for: .milliseconds(round < 30 ? 200 : 30_000), pollInterval: .milliseconds(10))
           if round < 30 { await harness.depose(by: 3, followers: followers) }
         }
         isUnreachable.withLock { $0 = false }
         let end = simulation.now + .seconds(10)
         while simulation.now < end, await !followers.peers(differingFrom: harness.log).isEmpty {
-          await harness.run(
-            until: simulation.now + .milliseconds(100), pollInterval: .milliseconds(10))
+          await harness.run(for: .milliseconds(100), pollInterval: .milliseconds(10))
         }
         let log = await harness.log
-        guard let behind = followers.peers(differingFrom: log).first else { return }
-        let lastRequest = harness.appendEntries(to: behind).last?.message.fullDescription
+        guard let peer = followers.peers(differingFrom: log).first else { return }
+        let lastRequest = harness.appendEntries(to: peer).last?.message.fullDescription
         throw check.notCaughtUp(
-          behind, followers, log,
-          "S2 was unreachable while S1 won 30 elections, and 10 s after it came back, \(behind) "
+          peer, followers, log,
+          "S2 was unreachable while S1 won 30 elections, and 10 s after it came back, \(peer) "
             + "still hadn't caught up.", [Fact("last request", lastRequest ?? "none")])
       }
-      // First backtrack over more entries than fit in a request, then over a few entries many
-      // times.
-      for (count, elections) in [(1_100, 1), (50, 70)] {
-        try checkBacktracking(count, elections, check)
-      }
+      // Backtrack once over more entries than fit in a request, then many times over a few.
+      try checkBacktracking(entries: 1_100, elections: 1, check)
+      try checkBacktracking(entries: 50, elections: 70, check)
     }
   }
 
-  /// Checks that in each term it leads, S1 backtracks all the way to the start of an empty peer's
-  /// log.
+  /// Checks that after each election, S1 backtracks to the first entry for a peer with no log.
   private static func checkBacktracking(
-    _ count: Int, _ elections: Int, _ check: CheckContext
+    entries count: Int, elections: Int, _ check: CheckContext
   ) throws {
     try check.runOnce { simulation in
-      let log = Log(Array(repeating: LogEntry(term: 1, command: "a"), count: count))
-      let harness = ServerHarness<State>(
-        simulation, servers: 3, saved: PersistentState(currentTerm: 1, log: log)
-      ) { _, _ in .unreachable() }
+      let log = Log(repeating: "a", count: count)
+      let saved = PersistentState(currentTerm: 1, log: log)
+      let harness = ServerHarness<State>(simulation, servers: 3, saved: saved)
       for _ in 1...elections {
         await harness.makeLeader()
         let last = await harness.server.visit { server in

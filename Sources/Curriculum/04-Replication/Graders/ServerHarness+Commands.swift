@@ -4,7 +4,24 @@ internal import RaftTesting
 internal import Simulator
 internal import Tracing
 
+extension Log {
+  /// Creates a log of `count` identical entries from term 1.
+  init(repeating command: Command, count: Int) {
+    self.init(Array(repeating: LogEntry(term: 1, command: command), count: count))
+  }
+}
+
 extension ServerHarness where State: ReplicationChapter {
+  /// Creates a harness whose peers are unreachable.
+  init(_ simulation: Simulation, servers: Int, saved: PersistentState = PersistentState()) {
+    self.init(simulation, servers: servers, saved: saved) { _, _ in .unreachable() }
+  }
+
+  /// Advances virtual time by `duration`, firing the heartbeat timer whenever it's due.
+  func run(for duration: Duration, pollInterval: Duration = .milliseconds(1)) async {
+    await run(until: simulation.now + duration, pollInterval: pollInterval)
+  }
+
   /// Passes a command to S1's `propose` handler and returns the result.
   @discardableResult
   func propose(_ command: Command) async -> Proposal {

@@ -8,7 +8,7 @@ extension ReplicationExplorer {
 
   /// Returns short paths that make the server a candidate, or a follower with a committed entry.
   func nonLeaderPaths(from start: ExecutionPrefix) -> [[HandlerEvent]] {
-    guard ![3, 5, 6].contains(stateSpace.step) else { return [] }
+    guard ![3, 5, 6].contains(cases.step) else { return [] }
     let peers = start.history.peers
     let term = start.report.currentTerm
     var paths: [[HandlerEvent]] = peers.isEmpty ? [] : [[.electionTimeout]]
@@ -33,7 +33,7 @@ extension ReplicationExplorer {
     let peers = Array(leader.history.peers.indices)
     guard !peers.isEmpty else { return proposalPaths }
     let term = leader.report.currentTerm
-    return switch stateSpace.step {
+    return switch cases.step {
     case 1, 2, 4: [[], [.propose()]]
     case 3: sendPaths(peers, in: term)
     case 5: replyPaths(to: peers[0], peers[peers.count - 1], in: term)
@@ -54,17 +54,14 @@ extension ReplicationExplorer {
       }
   }
 
-  /// Returns paths that depose the server after a peer catches up, with or without changing its
-  /// log.
+  /// Returns paths that depose the server after a peer catches up. Half also change its log.
   func stepDownPaths(from leader: ExecutionPrefix) -> [[HandlerEvent]] {
     let peers = Array(leader.history.peers.indices)
-    guard stateSpace.step == 3, let first = peers.first, let last = peers.last else { return [] }
+    guard cases.step == 3, let first = peers.first, let last = peers.last else { return [] }
     let newTerm = leader.report.currentTerm.next
     let message = HandlerEvent.appendEntries(
       leader: last, term: newTerm, fresh: 1, count: 1, commit: .nothing)
-    let paths: [[HandlerEvent]] = [
-      [], roundTrip(first, times: 2), [.propose()] + roundTrip(first),
-    ]
+    let paths: [[HandlerEvent]] = [[], roundTrip(first, times: 2), [.propose()] + roundTrip(first)]
     return paths.flatMap { path -> [[HandlerEvent]] in
       [path + [.requestVote(last, in: newTerm)], path + [message]]
     }
@@ -83,21 +80,21 @@ extension ReplicationExplorer {
 
   private func replyPaths(to peer: Int, _ other: Int, in term: Term) -> [[HandlerEvent]] {
     let send = HandlerEvent.send(peer)
-    let lost = HandlerEvent.send(peer, arrives: false)
+    let lostSend = HandlerEvent.send(peer, arrives: false)
     return proposalPaths.flatMap { path -> [[HandlerEvent]] in
       [
         path + [send],
         path + [send, .propose(), send],
         path + [send, .propose(), send, .appendReply(peer)],
-        path + [lost, .propose()] + roundTrip(peer),
+        path + [lostSend, .propose()] + roundTrip(peer),
         path + roundTrip(peer),
         path + roundTrip(peer) + [send],
         path + roundTrip(peer, times: 2) + [send],
         path + roundTrip(peer, times: 3),
         path + roundTrip(other) + [send],
-        path + [send, lost, .requestVote(other, in: term.next)],
-        path + [send, lost, .requestVote(other, in: term.next), .electionTimeout],
-        path + [.propose(), send, lost]
+        path + [send, lostSend, .requestVote(other, in: term.next)],
+        path + [send, lostSend, .requestVote(other, in: term.next), .electionTimeout],
+        path + [.propose(), send, lostSend]
           + reelection(peer == other ? [peer] : [peer, other], after: term, deposedBy: other),
       ]
     }
@@ -107,21 +104,23 @@ extension ReplicationExplorer {
   private func commitPaths(_ peers: [Int]) -> [[HandlerEvent]] {
     var paths: [[HandlerEvent]] = []
     for count in 0...peers.count {
-      let reached = peers.prefix(count)
+      let receivers = peers.prefix(count)
       for path in proposalPaths {
-        paths.append(path + reached.flatMap { roundTrip($0) })
-        paths.append(path + reached.flatMap { roundTrip($0, times: 3) })
-        guard let last = reached.last else { continue }
+        paths.append(path + receivers.flatMap { roundTrip($0) })
+        paths.append(path + receivers.flatMap { roundTrip($0, times: 3) })
+        guard let last = receivers.last else { continue }
         // The last peer's reply is still in flight.
-        paths.append(path + reached.dropLast().flatMap { roundTrip($0, times: 2) } + [.send(last)])
+        paths.append(
+          path + receivers.dropLast().flatMap { roundTrip($0, times: 2) } + [.send(last)])
       }
       // Commands arrive between the requests and the replies, or only after a full round trip.
-      let replies: [HandlerEvent] = reached.map { .appendReply($0) }
-      let sent: [HandlerEvent] = [.propose()] + reached.map { HandlerEvent.send($0) } + [.propose()]
+      let replies: [HandlerEvent] = receivers.map { .appendReply($0) }
+      let sent: [HandlerEvent] =
+        [.propose()] + receivers.map { HandlerEvent.send($0) } + [.propose()]
       paths += [sent + replies, sent + replies.dropLast()]
-      paths.append(reached.flatMap { roundTrip($0) } + [.propose()])
+      paths.append(receivers.flatMap { roundTrip($0) } + [.propose()])
       paths.append(
-        [.propose()] + reached.flatMap { roundTrip($0) } + [.propose()]
+        [.propose()] + receivers.flatMap { roundTrip($0) } + [.propose()]
           + peers.prefix(max(0, count - 1)).flatMap { roundTrip($0) })
     }
     return paths

@@ -34,21 +34,21 @@ struct ReplicationExplorer<Server: ReplicationChapter> {
     }
   }
 
-  private(set) var stateSpace: TestCaseGenerator<Server>
+  private(set) var cases: TestCaseGenerator<Server>
   private var seenCases: Set<CaseKey> = []
 
-  init(_ stateSpace: TestCaseGenerator<Server>) { self.stateSpace = stateSpace }
+  init(_ cases: TestCaseGenerator<Server>) { self.cases = cases }
 
-  private var step: Int { stateSpace.step }
+  private var step: Int { cases.step }
 
   /// Adds the cases reachable from `start`, whose `index` determines how deep to search.
   mutating func explore(from start: InitialState, at index: Int) {
     // A full search also covers volatile state. That's slower, so only some starts get one.
-    let isFull = index % (step == 4 ? 16 : 4) == 0 || start.name != nil
-    guard isFull || step != 7 else { return }
+    let isFullSearch = index % (step == 4 ? 16 : 4) == 0 || start.name != nil
+    guard isFullSearch || step != 7 else { return }
     let root = ExecutionPrefix(start)
     if step <= 4 || step == 7 { recordAllCases(at: root) }
-    guard isFull else { return }
+    guard isFullSearch else { return }
     for path in nonLeaderPaths(from: root) {
       if let end = follow(path, from: root) { recordAllCases(at: end) }
     }
@@ -58,8 +58,7 @@ struct ReplicationExplorer<Server: ReplicationChapter> {
     }
     for path in stepDownPaths(from: leader) {
       // A server that's reelected must reset the progress from its previous term.
-      let end = follow(path, from: leader)
-      _ = end.flatMap { winElection(from: $0) }
+      if let end = follow(path, from: leader) { _ = winElection(from: end) }
     }
   }
 
@@ -73,7 +72,7 @@ struct ReplicationExplorer<Server: ReplicationChapter> {
   }
 
   private func apply(_ event: HandlerEvent, to prefix: ExecutionPrefix) -> ExecutionPrefix? {
-    guard var next = stateSpace.apply(event, after: prefix) else { return nil }
+    guard var next = cases.apply(event, after: prefix) else { return nil }
     // Step 4.6 tests the commit rule in isolation, so undo anything that the reply committed.
     if step == 6, prefix.report.role == .leader {
       next.report.commitIndex = prefix.report.commitIndex
@@ -109,24 +108,24 @@ struct ReplicationExplorer<Server: ReplicationChapter> {
     guard let call = prefix.call(for: event),
       seenCases.insert(CaseKey(call, at: prefix, for: step)).inserted
     else { return }
-    stateSpace.addCase(event, after: prefix)
+    cases.addCase(event, after: prefix)
   }
 
   /// Returns the events that test this step's handlers in the given state.
   private func events(at prefix: ExecutionPrefix) -> [HandlerEvent] {
     let isLeader = prefix.report.role == .leader
     switch step {
-    case 1: return comparisons(at: prefix)
+    case 1: return electionEvents(at: prefix)
     case 2: return [.propose(), .propose(again: true)]
     case 3:
       return isLeader
         ? prefix.history.peers.indices.prefix(2).map { .send($0, arrives: false) } : []
-    case 4: return messages(at: prefix)
+    case 4: return requests(at: prefix)
     case 5: return replies(at: prefix)
     case 6: return (isLeader ? [.advanceCommit, .propose()] : []) + replies(at: prefix)
     default:
       let replies = prefix.history.peers.indices.map { HandlerEvent.appendReply($0) }
-      return messages(at: prefix, committing: true) + replies + (isLeader ? [.propose()] : [])
+      return requests(at: prefix, committing: true) + replies + (isLeader ? [.propose()] : [])
     }
   }
 }
@@ -134,7 +133,7 @@ struct ReplicationExplorer<Server: ReplicationChapter> {
 // MARK: - Events to test
 
 extension ReplicationExplorer {
-  private func comparisons(at prefix: ExecutionPrefix) -> [HandlerEvent] {
+  private func electionEvents(at prefix: ExecutionPrefix) -> [HandlerEvent] {
     let term = prefix.report.currentTerm
     let (peers, cluster) = (prefix.history.peers, prefix.history.cluster)
     var events: [HandlerEvent] = peers.isEmpty ? [] : [.electionTimeout]
@@ -154,7 +153,7 @@ extension ReplicationExplorer {
   /// Returns requests from every actual or possible leader, varying the entries and `leaderCommit`.
   ///
   /// - Parameter committing: Whether to send only whole logs that commit as much as possible.
-  private func messages(at prefix: ExecutionPrefix, committing: Bool = false) -> [HandlerEvent] {
+  private func requests(at prefix: ExecutionPrefix, committing: Bool = false) -> [HandlerEvent] {
     let term = prefix.report.currentTerm
     let (peers, cluster) = (prefix.history.peers, prefix.history.cluster)
     var leaders = cluster.leaderTerms.sorted { $0.key < $1.key }.compactMap { term, leadership in
@@ -165,24 +164,24 @@ extension ReplicationExplorer {
       if cluster.leaderTerms[term] == nil { leaders.append((term, peer)) }
     }
     return leaders.flatMap { term, leader in
-      (0...1).flatMap { fresh -> [HandlerEvent] in
+      (0...1).flatMap { newCommands -> [HandlerEvent] in
         var model = cluster
-        guard model.elect(peers[leader], in: term, asking: peers), model.propose(fresh, in: term),
-          let log = model.leaderTerms[term]?.log
+        guard model.elect(peers[leader], in: term, asking: peers),
+          model.propose(newCommands, in: term), let log = model.leaderTerms[term]?.log
         else { return [] }
-        func message(
+        func request(
           _ previous: LogIndex, _ count: Int, _ commit: HandlerEvent.LeaderCommit
         ) -> HandlerEvent {
           .appendEntries(
-            leader: leader, term: term, fresh: fresh, previous: previous, count: count,
+            leader: leader, term: term, fresh: newCommands, previous: previous, count: count,
             commit: commit)
         }
-        if committing { return [message(0, log.lastIndex.number, .all)] }
-        // Try an already known commit index only in requests without new commands.
+        if committing { return [request(0, log.lastIndex.number, .all)] }
+        // Only requests without new commands try a commit index that's already known.
         let commits: [HandlerEvent.LeaderCommit] =
-          fresh == 0 ? [.nothing, .known, .all] : [.nothing, .all]
+          newCommands == 0 ? [.nothing, .known, .all] : [.nothing, .all]
         return slices(of: log).flatMap { previous, count in
-          commits.map { message(previous, count, $0) }
+          commits.map { request(previous, count, $0) }
         }
       }
     }

@@ -44,7 +44,7 @@ package enum ReplicationRules<Server: ReplicationChapter>: HandlerChapter {
     for starts in InitialState.withLogs {
       for (offset, start) in starts.enumerated() { explorer.explore(from: start, at: offset) }
     }
-    cases = explorer.stateSpace
+    cases = explorer.cases
   }
 
   /// Picks a step first and then an event, because requests far outnumber all other events.
@@ -65,16 +65,16 @@ package enum ReplicationRules<Server: ReplicationChapter>: HandlerChapter {
     case 0:
       // Votes can elect the server, which needs the code from step 4.3.
       guard last >= 3, let election = history.elections.keys.max() else { return nil }
-      let ballots: [HandlerEvent.ReplyKind] = [
+      let replies: [HandlerEvent.ReplyKind] = [
         .granted, .granted, .granted, .rejected(election), .rejected(max(election, term).next),
       ]
-      return .voteReply(peer, in: election, ballots.randomElement(using: &rng) ?? .granted)
+      return .voteReply(peer, in: election, replies.randomElement(using: &rng) ?? .granted)
     case 1:
       if server.role == .follower, Bool.random(using: &rng) { return .electionTimeout }
       return .requestVote(peer, in: Bool.random(using: &rng) ? term : term.next)
     case 2: return .propose()
     case 3: return .send(peer, arrives: Int.random(in: 0..<4, using: &rng) > 0)
-    case 4: return randomMessage(from: peer, in: term, history, using: &rng)
+    case 4: return randomRequest(from: peer, in: term, history, using: &rng)
     case 5:
       let variants: [HandlerEvent.ReplyVariant] = [
         .plain, .plain, .plain, .withConflictHint, .higherTerm,
@@ -87,7 +87,7 @@ package enum ReplicationRules<Server: ReplicationChapter>: HandlerChapter {
   }
 
   /// Returns a request from an actual leader, or from one that could win this term or the next.
-  private static func randomMessage(
+  private static func randomRequest(
     from peer: Int, in term: Term, _ history: ClusterHistory, using rng: inout SeededGenerator
   ) -> HandlerEvent? {
     var term = Bool.random(using: &rng) ? term : term.next
@@ -136,21 +136,20 @@ extension InitialState {
 
   /// Returns the possible histories of a term: who leads it, and which servers get its entries.
   private static func leaderships(in term: Term, servers: Int) -> [PastTerm] {
-    var reaches: [(Int, [[Int: LogIndex]])] = [(1, [[:]])]
-    if servers >= 2 {
-      reaches = [(1, [[:], [2: 9]]), (2, [[:], [1: 1], [1: 9]])]
-    }
-    if servers >= 3 {
-      reaches = [
-        (1, [[:], [2: 9], [3: 9]]), (2, [[:], [1: 1], [1: 9], [3: 9], [1: 9, 3: 9]]),
-        (3, [[:], [1: 9]]),
-      ]
-    }
-    return reaches.flatMap { leader, reaches in
-      reaches.flatMap { reach in
-        (1...2).map { commands in
-          .led(term, of: leader, commands: commands, reaching: reach)
-        }
+    // For each possible leader, the ways that its entries can spread: the last index on each peer.
+    let leaders: [(Int, [[Int: LogIndex]])] =
+      switch servers {
+      case 1: [(1, [[:]])]
+      case 2: [(1, [[:], [2: 9]]), (2, [[:], [1: 1], [1: 9]])]
+      default:
+        [
+          (1, [[:], [2: 9], [3: 9]]), (2, [[:], [1: 1], [1: 9], [3: 9], [1: 9, 3: 9]]),
+          (3, [[:], [1: 9]]),
+        ]
+      }
+    return leaders.flatMap { leader, distributions in
+      distributions.flatMap { lastIndexes in
+        (1...2).map { .led(term, of: leader, commands: $0, reaching: lastIndexes) }
       }
     }
   }
@@ -161,21 +160,19 @@ extension InitialState {
 
   /// Returns a few histories for larger clusters, where only the size matters.
   private static func largeClusters(servers: Int) -> [InitialState] {
-    let all = Dictionary(uniqueKeysWithValues: (3...servers).map { ($0, LogIndex(9)) })
+    let others = Dictionary(uniqueKeysWithValues: (3...servers).map { ($0, LogIndex(9)) })
+    let all = others.merging([1: 9]) { first, _ in first }
     let histories: [[PastTerm]] = [
       [.vote(1, for: 2)],
       [.led(1, of: 1, commands: 1, reaching: [:])],
-      [.led(1, of: 1, commands: 2, reaching: all)],
+      [.led(1, of: 1, commands: 2, reaching: others)],
       [.led(1, of: 2, commands: 2, reaching: [1: 9])],
-      [.led(1, of: 2, commands: 2, reaching: all.merging([1: 9]) { one, _ in one })],
+      [.led(1, of: 2, commands: 2, reaching: all)],
       [
         .led(1, of: 1, commands: 2, reaching: [2: 1]),
         .led(2, of: 3, commands: 1, reaching: [4: 9]),
       ],
-      [
-        .led(1, of: 2, commands: 1, reaching: all.merging([1: 9]) { one, _ in one }),
-        .led(2, of: 1, commands: 1, reaching: [2: 9]),
-      ],
+      [.led(1, of: 2, commands: 1, reaching: all), .led(2, of: 1, commands: 1, reaching: [2: 9])],
     ]
     return histories.map { InitialState(servers: servers, pastTerms: $0) }.filter(\.isReachable)
   }

@@ -163,8 +163,7 @@ extension Transition {
 
   fileprivate var expectedCommitIndex: LogIndex {
     after.role == .leader && quorumIndex > before.commitIndex
-      && after.log.term(at: quorumIndex) == after.currentTerm
-      ? quorumIndex : before.commitIndex
+      && after.log.term(at: quorumIndex) == after.currentTerm ? quorumIndex : before.commitIndex
   }
 
   fileprivate var canCommit: Bool { expectedCommitIndex > before.commitIndex }

@@ -74,8 +74,7 @@ extension ReplicationTransitions {
   private static let mergingEntries: [TransitionRule<AppendEntries>] = transitionRules {
     given({ $0.isFromCurrentLeader && $0.passesConsistencyCheck }) {
       TransitionRule(
-        "4.4.accepts", "§5.3",
-        "A follower accepts a request if its log matches at prevLogIndex."
+        "4.4.accepts", "§5.3", "A follower accepts a request if its log matches at prevLogIndex."
       )
       .then(.success, is: true)
       TransitionRule(
@@ -109,8 +108,7 @@ extension ReplicationTransitions {
       .whenOutcome { $0.after.log.lastIndex > $0.call.lastIndex }
       .then(.log, is: \.mergedLog)
       TransitionRule(
-        "4.4.appends", "§5.3",
-        "A follower appends the missing entries in order, at their indexes."
+        "4.4.appends", "§5.3", "A follower appends the missing entries in order, at their indexes."
       )
       .then(.log, is: \.mergedLog)
     }
@@ -158,9 +156,7 @@ extension Transition<AppendEntries> {
   /// The log up to the mismatched entry, or `nil` if that entry is missing or committed.
   fileprivate var logBeforeMismatch: Log? {
     guard before.log.term(at: call.prevLogIndex) != nil, call.prevLogIndex > before.commitIndex
-    else {
-      return nil
-    }
+    else { return nil }
     var log = before.log
     log.truncate(after: call.prevLogIndex.previous)
     return log
@@ -189,9 +185,9 @@ extension Transition<AppendEntries> {
     max(before.commitIndex, min(call.leaderCommit, call.lastIndex))
   }
 
-  /// The highest safe commit index, limited by the highest `leaderCommit` seen and by how much of
-  /// the log is known to match this leader's. That includes whatever matched an earlier request
-  /// from this leader, and everything before an entry from this term.
+  /// The highest safe commit index. It's limited by the highest `leaderCommit` seen and by the
+  /// prefix known to match this leader's log: whatever matched one of its earlier requests, and
+  /// everything up to an entry from this term.
   fileprivate var maxCommitIndex: LogIndex {
     let currentTermEnd = after.log.lastTerm == call.term ? after.log.lastIndex : 0
     let matched = max(call.lastIndex, history.matchedIndices[call.term] ?? 0, currentTermEnd)

@@ -13,7 +13,7 @@ extension ReplicationTransitions {
         "4.2.refuses", "§8",
         "Only the leader accepts commands. Any other server rejects them and changes nothing."
       )
-      .then(expecting: "refused", \.isRejected)
+      .then(expecting: "rejected", \.isRejected)
       .changesNothing()
       TransitionRule(
         "4.2.hint", "§8",
@@ -24,7 +24,7 @@ extension ReplicationTransitions {
 
     given({ $0.before.role == .leader }) {
       TransitionRule(
-        "4.2.answer", "§8", "An accepted proposal has the new entry's index and term."
+        "4.2.answer", "§8", "An accepted proposal returns the new entry's index and term."
       )
       .whenOutcome { !$0.isRejected }
       .then(.output) {
@@ -41,11 +41,9 @@ extension ReplicationTransitions {
       .then(.log) {
         Log($0.before.log.entries + [LogEntry(term: $0.before.currentTerm, command: $0.call)])
       }
-      TransitionRule(
-        "4.2.nothing-else", "§5.3", "Accepting a command changes only the log."
-      )
-      .remainsLeader()
-      .keepsProgress()
+      TransitionRule("4.2.nothing-else", "§5.3", "Accepting a command changes only the log.")
+        .remainsLeader()
+        .keepsProgress()
     }
     committing(
       "4.6.alone",
@@ -57,7 +55,7 @@ extension ReplicationTransitions {
 
   /// Returns the rules for a new leader's state, however it won.
   ///
-  /// - Parameter before: Chapter 3's rules for the same call.
+  /// - Parameter electionRules: Chapter 3's rules for the same call.
   static func becomingLeader<Call>(
     _ electionRules: [TransitionRule<Call>], when wins: @escaping TransitionRule<Call>.Condition
   ) -> [TransitionRule<Call>] {
@@ -128,9 +126,8 @@ extension ReplicationTransitions {
       $0.output.lastIndex >= min($0.next, $0.before.log.lastIndex)
     }
     .then(.entries) {
-      Log(
-        Array(
-          $0.before.log.suffix(from: $0.output.prevLogIndex.next).prefix($0.output.entries.count)))
+      let suffix = $0.before.log.suffix(from: $0.output.prevLogIndex.next)
+      return Log(Array(suffix.prefix($0.output.entries.count)))
     }
     TransitionRule(
       "4.3.commit-index", "§5.3", "A request tells the peer how far the leader has committed."
@@ -172,8 +169,8 @@ extension Transition<Command> {
   fileprivate var isRejected: Bool { if case .refused = output { true } else { false } }
 
   fileprivate var allowedRejections: [Proposal] {
-    let known = before.leader == nil ? [self.history.leaders[before.currentTerm]] : []
-    return ([before.leader] + known).map { .refused(leader: $0) }
+    let actualLeader = before.leader == nil ? [history.leaders[before.currentTerm]] : []
+    return ([before.leader] + actualLeader).map { .refused(leader: $0) }
   }
 }
 

@@ -42,13 +42,11 @@ extension ReplicationTransitions {
   }
 
   private static let noOtherChanges = TransitionRule<AppendReplyCall>(
-    "4.5.nothing-else", "§5.3",
-    "A reply changes only that peer's nextIndex and matchIndex.")
+    "4.5.nothing-else", "§5.3", "A reply changes only that peer's nextIndex and matchIndex.")
 
   /// The rules for a reply to a request from the leader's current term.
   private static let trackingProgress: [TransitionRule<AppendReplyCall>] = transitionRules {
-    noOtherChanges
-      .then(.role, is: .leader)
+    noOtherChanges.then(.role, is: .leader)
     TransitionRule(
       "4.5.that-peer-only", "§5.3", "A reply updates only the progress of the peer that sent it."
     )
@@ -80,13 +78,10 @@ extension ReplicationTransitions {
     }
 
     given({ !$0.call.reply.success }) {
+      TransitionRule("4.5.failure-is-no-match", "§5.3", "A rejection doesn't change matchIndex.")
+        .keeps(.match)
       TransitionRule(
-        "4.5.failure-is-no-match", "§5.3", "A rejection doesn't change matchIndex."
-      )
-      .keeps(.match)
-      TransitionRule(
-        "4.5.floor", "§5.3",
-        "nextIndex never drops below 1, the index of the first entry."
+        "4.5.floor", "§5.3", "nextIndex never drops below 1, the index of the first entry."
       )
       .whenOutcome { $0.next < 1 }
       .then(.next) { 1...$0.maxNextAfterRejection }
@@ -97,9 +92,7 @@ extension ReplicationTransitions {
       .then(.next) { 1...$0.maxNextAfterRejection }
     }
 
-    noOtherChanges
-      .remainsLeader()
-      .keeps(.log)
+    noOtherChanges.remainsLeader().keeps(.log)
   }
 }
 
@@ -130,7 +123,7 @@ extension Transition<AppendReplyCall> {
   fileprivate var match: LogIndex { after.match(of: call.peer) }
   fileprivate var next: LogIndex { after.next(for: call.peer) }
 
-  /// The valid range of `nextIndex`. Too low is only slow, but newly acknowledged entries must not
+  /// The valid range of `nextIndex`. A low value is safe, but newly acknowledged entries must not
   /// be resent.
   fileprivate var nextAfterSuccess: ClosedRange<LogIndex> {
     let (old, match) = (before.next(for: call.peer), max(oldMatch, call.request.lastIndex))

@@ -45,8 +45,7 @@ package enum ReplicationTransitions {
     .when { request($0).lastLogIndex != $0.before.log.lastIndex }
     .then(answer) { request($0).lastLogIndex > $0.before.log.lastIndex }
     TransitionRule(
-      "4.1.equal-logs", "§5.4.1",
-      "A candidate's log only has to be as up to date as the voter's."
+      "4.1.equal-logs", "§5.4.1", "A candidate's log only has to be as up to date as the voter's."
     )
     .when { request($0).lastLogTerm == $0.before.log.lastTerm }
     .when { request($0).lastLogIndex == $0.before.log.lastIndex }
@@ -75,10 +74,7 @@ package enum ReplicationTransitions {
   }
 
   private static let rejectingVotes: [TransitionRule<RequestVote>] = transitionRules {
-    TransitionRule.allow(
-      "§6", "A server that has a leader may reject all candidates and stay in its term."
-    )
-    .when(\.staysWithLeader)
+    ElectionTransitions.leaderStickiness
     TransitionRule.allow(
       "§5.2", "A server may repeat a vote that it has granted without comparing logs again."
     )
@@ -101,7 +97,7 @@ package enum ReplicationTransitions {
         .then(.currentTerm, is: \.call.term)
       TransitionRule(
         "4.1.refusal-changes-nothing", "§5.2",
-        "Rejecting a candidate's log doesn't use up the vote or restart the timer."
+        "Rejecting a candidate for its log doesn't use up the vote or restart the timer."
       )
       .when { $0.call.term >= $0.before.currentTerm }
       .then(.voteGranted, is: false)
@@ -116,7 +112,7 @@ package enum ReplicationTransitions {
 
   private static let rejectionAdoptsTerm = TransitionRule<RequestVote>(
     "4.1.refusal-follows-term", "§5.1",
-    "A server adopts a request's higher term even if it rejects the candidate's log.")
+    "A server adopts a request's higher term even if the candidate's log is behind.")
 
   package static let startingElection: [TransitionRule<BecomeCandidateCall>] = transitionRules {
     given({ !$0.isSingleServer }) {
@@ -151,13 +147,11 @@ extension TransitionField where Call == BecomeCandidateCall {
 extension Transition<IsUpToDateCall> {
   /// A summary of the server's answer and of how each log ends.
   var comparisonDescription: String {
-    func end(_ term: Term, _ index: LogIndex) -> String {
-      index == 0 ? "is empty" : "ends at index \(index) in term \(term)"
-    }
     let request = call.request
-    return "\(serverID) \(output ? "accepted" : "rejected") \(request.candidateID)'s log, which "
-      + "\(end(request.lastLogTerm, request.lastLogIndex)), although its own "
-      + "\(end(before.log.lastTerm, before.log.lastIndex))."
+    return "\(serverID) considered \(request.candidateID)'s log (last index "
+      + "\(request.lastLogIndex), term \(request.lastLogTerm)) "
+      + "\(output ? "at least as up to date as" : "less up to date than") its own (last index "
+      + "\(before.log.lastIndex), term \(before.log.lastTerm))."
   }
 }
 
