@@ -1,8 +1,7 @@
 internal import Foundation
 
 extension Data {
-  /// Renders a template by replacing each `{{name}}` with its value, or with nothing if it has
-  /// none.
+  /// Renders a template, replacing each `{{name}}` with its value. Unknown names are removed.
   init(template: [UInt8], _ values: [String: Data]) {
     self.init()
     let pieces = String(decoding: template, as: UTF8.self).split(separator: /\{\{|\}\}/)

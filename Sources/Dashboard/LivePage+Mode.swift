@@ -3,11 +3,10 @@ internal import Foundation
 extension LivePage {
   /// The kind of cluster that a live page shows.
   public enum Mode: Sendable {
-    /// Servers that run as real processes. The page's state holds their current status in
-    /// `servers`.
+    /// Servers that run as real processes. The page's state lists their status in `servers`.
     case cluster
-    /// A finished simulation that the page plays back. The page's state holds the number of the
-    /// published `run` and says whether the latest attempt failed.
+    /// A finished simulation that the page plays back. The page's state holds the latest `run`
+    /// number and whether the last attempt to simulate failed.
     case simulation
   }
 }

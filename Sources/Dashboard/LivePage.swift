@@ -53,8 +53,7 @@ public final class LivePage: @unchecked Sendable {
   ///   - port: The port to listen on, or 0 for any free port.
   ///   - rng: The source of the token, so it must be unpredictable.
   ///   - script: Extra JavaScript to run in the page. Tests use it to drive the page.
-  ///   - commandTimeout: The time limit for a command, in seconds. It may have to wait for a
-  ///     leader.
+  ///   - commandTimeout: A command's time limit in seconds, including any wait for a leader.
   /// - Throws: An error for which `isAddressInUse` is true if the port is taken.
   public init(
     _ mode: Mode, port: Int, rng: any RandomNumberGenerator & Sendable, script: String = "",
@@ -88,9 +87,7 @@ public final class LivePage: @unchecked Sendable {
     }
   }
 
-  /// Pushes a new state to every open page.
-  ///
-  /// - Parameter state: A JSON object on a single line.
+  /// Pushes a new state, which must be a single-line JSON object, to every open page.
   public func show(_ state: String) {
     loop.execute { [self] in
       guard state != self.state else { return }
@@ -99,9 +96,7 @@ public final class LivePage: @unchecked Sendable {
     }
   }
 
-  /// Makes a run's trace available at `/trace`.
-  ///
-  /// - Parameter trace: The trace in JSON Lines format.
+  /// Serves a run's trace, in JSON Lines format, at `/trace`.
   public func publish(trace: Data) {
     loop.execute { [self] in self.trace = String(decoding: trace, as: UTF8.self) }
   }
@@ -145,15 +140,12 @@ extension LivePage {
     }
   }
 
-  /// Rejects cross-origin requests, and DNS rebinding attacks that use another name for this
-  /// machine.
+  /// Rejects cross-origin requests and DNS rebinding attacks.
   private func checkHostAndOrigin(of request: HTTPRequest) throws(HTTPResponse) {
     guard let host = request.headers["host"], allowedHosts.contains(host) else {
-      throw .error(
-        .forbidden, "The dashboard is available only at 127.0.0.1 or localhost.")
+      throw .error(.forbidden, "The dashboard is available only at 127.0.0.1 or localhost.")
     }
-    guard let origin = request.headers["origin"] else { return }
-    guard origin == "http://\(host)" else {
+    if let origin = request.headers["origin"], origin != "http://\(host)" {
       throw .error(.forbidden, "Cross-origin requests aren't allowed.")
     }
   }
@@ -185,8 +177,7 @@ extension LivePage {
 
   private func eventStreamResponse() throws(HTTPResponse) -> HTTPResponse {
     guard streams.count < Self.maxViewers else {
-      throw .error(
-        .unavailable, "\(streams.count) pages are already open. Close one and try again.")
+      throw .error(.unavailable, "\(streams.count) pages are already open. Close one and retry.")
     }
     let stream = EventStream(initialEvent: state)
     let key = ObjectIdentifier(stream)

@@ -14,8 +14,7 @@ public struct TracePage: Sendable {
     ]
     let values: [String: Data] = [
       "style": Data(PackageResources.base_css + PackageResources.trace_css),
-      "script": Data(script.joined()),
-      "trace": Self.escapedForScript(trace.jsonLines),
+      "script": Data(script.joined()), "trace": Self.escapedForScript(trace.jsonLines),
     ]
     html = Data(template: PackageResources.trace_html, values)
   }
@@ -24,14 +23,8 @@ public struct TracePage: Sendable {
   ///
   /// In JSON, "<" occurs only inside strings, where a Unicode escape means the same thing.
   static func escapedForScript(_ json: Data) -> Data {
-    var result = Data(capacity: json.count)
-    for byte in json {
-      if byte == UInt8(ascii: "<") {
-        result.append(contentsOf: "\\u003c".utf8)
-      } else {
-        result.append(byte)
-      }
-    }
-    return result
+    Data(
+      json.split(separator: UInt8(ascii: "<"), omittingEmptySubsequences: false).joined(
+        separator: "\\u003c".utf8))
   }
 }

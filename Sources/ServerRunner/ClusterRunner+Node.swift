@@ -12,8 +12,7 @@ extension ClusterRunner {
     USAGE: runner node CHAPTER --subject learner|solution --id N --data FOLDER
              --peers 1=HOST:PORT/HOST:PORT,2=… --client HOST:PORT [--founders 1,2,3]
              [--election-timeout 300-600] [--heartbeat 75] [--open] [--tell] [--faults]
-             [--power-cuts]
-             [--trace FILE [--trace-start NANOSECONDS]]
+             [--power-cuts] [--trace FILE [--trace-start NANOSECONDS]]
     Each --peers entry gives a server's peer address and, after the slash, its client address.
     Servers that aren't listed in --founders can join later (chapter 10).
     """
@@ -23,9 +22,7 @@ extension ClusterRunner {
   ///
   /// The exit code is 0 after SIGINT or SIGTERM, 64 for invalid arguments, 69 if this build has no
   /// such server, 71 if it can't start, 73 if a port is in use, 74 if the disk fails, and 75 if the
-  /// parent process has exited.
-  ///
-  /// - Parameter arguments: The arguments that follow `node`.
+  /// parent process has exited. `arguments` are the ones that follow `node`.
   static func hostNode(_ arguments: [String]) -> Never {
     ProcessGuard.exitWhenOrphaned()
     ProcessGuard.limit(memory: 8 << 30, fileSize: 1 << 40)
@@ -37,10 +34,7 @@ extension ClusterRunner {
       if let warning = settings.warning { logToStandardError(warning) }
       let loop = try EventLoop()
       guard let node = try makeNode(server(of: chapter.state(target)), of: number, settings, loop)
-      else {
-        fail(
-          "Chapter \(number) has no runnable server in this build.", code: 69)
-      }
+      else { fail("Chapter \(number) has no runnable server in this build.", code: 69) }
       withExtendedLifetime(node) { loop.run() }
       exit(0)
     } catch let usageError as WorkbookError {
@@ -53,11 +47,10 @@ extension ClusterRunner {
   private static func parseArguments(
     _ arguments: [String]
   ) throws(WorkbookError) -> (Int, GradingTarget, [String]) {
-    var rest = arguments
-    guard let chapter = rest.first.flatMap(Int.init) else {
+    guard let chapter = arguments.first.flatMap(Int.init) else {
       throw WorkbookError("The first argument must be a chapter number.")
     }
-    rest.removeFirst()
+    var rest = Array(arguments.dropFirst())
     guard let index = rest.firstIndex(of: "--subject") else { return (chapter, .learner, rest) }
     guard let target = GradingTarget(rawValue: rest.dropFirst(index + 1).first ?? "") else {
       throw WorkbookError("--subject must be learner or solution.")
@@ -82,27 +75,25 @@ extension ClusterRunner {
       }
     }
     // `Commands` and `Saving` need the server's concrete type, so open it with generic functions.
-    func saving(_ type: (some DisksChapter).Type) throws -> RaftNode {
+    func makeDiskNode(_ type: (some DisksChapter).Type) throws -> RaftNode {
       try node(type, Commands(), Saving())
     }
-    func replicating(_ type: (some ReplicationChapter).Type) throws -> RaftNode {
+    func makeReplicationNode(_ type: (some ReplicationChapter).Type) throws -> RaftNode {
       try node(type, Commands(), nil)
     }
-    func electing(_ type: (some ElectionsChapter).Type) throws -> RaftNode {
+    func makeElectionNode(_ type: (some ElectionsChapter).Type) throws -> RaftNode {
       try node(type, nil, nil)
     }
     return switch server {
-    case let server as any DisksChapter.Type: try saving(server)
-    case let server as any ReplicationChapter.Type: try replicating(server)
-    case let server as any ElectionsChapter.Type: try electing(server)
+    case let server as any DisksChapter.Type: try makeDiskNode(server)
+    case let server as any ReplicationChapter.Type: try makeReplicationNode(server)
+    case let server as any ElectionsChapter.Type: try makeElectionNode(server)
     default: nil
     }
   }
 }
 
-private func logToStandardError(_ message: String) {
-  Terminal.standardError.write(message + "\n")
-}
+private func logToStandardError(_ message: String) { Terminal.standardError.write(message + "\n") }
 
 extension Error {
   fileprivate var exitCode: Int32 {

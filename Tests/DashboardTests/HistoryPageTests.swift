@@ -22,7 +22,7 @@ import Testing
       """)
     #expect(
       notes == [
-        "Linearizable: no. No order explains client 2's get x → no value. "
+        "Linearizable: no. No order explains “get x → no value” (client 2). "
           + "Sequentially consistent: yes. The numbers show a valid order.",
         "Linearizable: yes. The numbers show an order that explains every response. "
           + "Sequentially consistent: yes.", "2,1",

@@ -193,7 +193,7 @@ import Testing
       }
       var open = try (0..<16).map { _ in try listen() }
       #expect(open.allSatisfy { $0.1.hasPrefix("HTTP/1.1 200 OK\r\n") })
-      #expect(try listen().1.contains("16 pages are already open. Close one and try again."))
+      #expect(try listen().1.contains("16 pages are already open. Close one and retry."))
       open.removeAll()
       let deadline = Self.deadline
       while page.hasViewers, MonotonicClock.nanoseconds < deadline { await Task.yield() }

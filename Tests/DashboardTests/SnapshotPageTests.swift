@@ -62,12 +62,12 @@ import Tracing
       """)
     #expect(
       notes == [
-        "snapshot up to 2|3: 1 put key3 3 / snapshot up to 2",
-        "S2: InstallSnapshot → InstallSnapshot.Reply(term 1); installs the leader's snapshot up to "
-          + "2, commitIndex 0 → 2, lastApplied → 2",
+        "snapshot through 2|3: 1 put key3 3 / snapshot through 2",
+        "S2: InstallSnapshot → InstallSnapshot.Reply(term 1); installs the leader's snapshot "
+          + "through index 2, commitIndex 0 → 2, lastApplied → 2",
         "1: 1 put key1 1|2: 1 put key2 2|3: 1 put key3 3 / ",
-        "snapshot up to 2|3: 1 put key3 3 / ",
-        "S1: takes a snapshot up to 2", "snapshot up to 2",
+        "snapshot through 2|3: 1 put key3 3 / ",
+        "S1: takes a snapshot through index 2", "snapshot through 2",
       ])
   }
 
@@ -80,7 +80,7 @@ import Tracing
       const blocks = () => [...document.querySelectorAll(".snapshot")].map((block) => block.textContent);
       await waitFor("the beginning", () => serverElements.length === 2 && blocks().length === 0);
       press("End");
-      await waitFor("two snapshots", () => blocks().join() === "snapshot up to 2,snapshot up to 2");
+      await waitFor("two snapshots", () => blocks().join() === "snapshot through 2,snapshot through 2");
       await waitFor("the store", () => byId("store").textContent === "key222key111");
       goToTime(25 * MILLISECOND);
       await waitFor("the message", () => document.querySelector(".InstallSnapshot .letter")?.textContent === "≤2");

@@ -93,8 +93,9 @@ import Tracing
     #expect(
       notes == [
         "0.106 s S2: RequestVote → vote granted (term 1); votedFor S3",
-        "0.106 s S2 receives RequestVote(term 1, candidate S3, last log 0 of term 0) from S3",
-        "0.000 s S3 starts in term 0, with a log up to 0",
+        "0.106 s S2 receives RequestVote(term 1, candidate S3, lastLogIndex 0, lastLogTerm 0) "
+          + "from S3",
+        "0.000 s S3 starts in term 0, with a log through index 0",
         "0.100 s S3: term 0 → 1, follower → candidate, votedFor S3",
         "#t=0.100000 e=5",
         "0.106 s S2 voted twice in term 1. (one vote per server and term)",

@@ -1,5 +1,6 @@
 import Foundation
 import Raft
+import Simulator
 import Testing
 
 @testable import Server
@@ -21,29 +22,29 @@ import Testing
 
   @Test(arguments: 1...8 as ClosedRange<UInt64>)
   func `no input crashes the log parser`(_ seed: UInt64) {
-    var rng = SplitMix64(seed)
+    var rng = SeededGenerator(seed: seed)
     for _ in 0..<Fuzz.inputs / 8 {
       let bytes = Self.mutate(Self.log, &rng)
       if let parsed = try? ParsedLog(bytes, of: 1, path: "log") {
         #expect(parsed.validLength <= bytes.count)
       }
       // Checksums stop most inputs before they reach the change decoder, so fuzz it directly too.
-      let start = rng.int(below: bytes.count + 1)
-      _ = try? WALFrame.changes(in: bytes[start...].prefix(rng.int(below: 80)))
+      let start = rng.pick(from: bytes.count + 1)
+      _ = try? WALFrame.changes(in: bytes[start...].prefix(rng.pick(from: 80)))
     }
   }
 
-  static func mutate(_ original: [UInt8], _ rng: inout SplitMix64) -> [UInt8] {
+  static func mutate(_ original: [UInt8], _ rng: inout SeededGenerator) -> [UInt8] {
     var bytes = original
-    switch rng.int(below: 5) {
-    case 0: bytes = (0..<rng.int(below: 200)).map { _ in UInt8(rng.int(below: 256)) }
-    case 1: bytes.removeLast(rng.int(below: bytes.count))
-    case 2: bytes.insert(UInt8(rng.int(below: 256)), at: rng.int(below: bytes.count))
+    switch rng.pick(from: 5) {
+    case 0: bytes = (0..<rng.pick(from: 200)).map { _ in UInt8(rng.pick(from: 256)) }
+    case 1: bytes.removeLast(rng.pick(from: bytes.count))
+    case 2: bytes.insert(UInt8(rng.pick(from: 256)), at: rng.pick(from: bytes.count))
     case 3:
-      bytes.replaceSubrange(rng.int(below: bytes.count)..., with: [0, 0, 0, 0, 0, 0, 0, 0])
+      bytes.replaceSubrange(rng.pick(from: bytes.count)..., with: [0, 0, 0, 0, 0, 0, 0, 0])
     default:
-      for _ in 0...rng.int(below: 6) {
-        bytes[rng.int(below: bytes.count)] ^= 1 << rng.int(below: 8)
+      for _ in 0...rng.pick(from: 6) {
+        bytes[rng.pick(from: bytes.count)] ^= 1 << rng.pick(from: 8)
       }
     }
     return bytes

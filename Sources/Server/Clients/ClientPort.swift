@@ -27,11 +27,9 @@ package final class ClientPort: @unchecked Sendable {
   private let redis: RedisClient.Handler?
   private let limiter: AdmissionLimiter
   private var clients: [ObjectIdentifier: any AcceptedClient] = [:]
-  /// The number of Redis clients accepted so far.
-  private var redisClientCount = 0
+  private var lastRedisClientID = 0
 
-  /// The number of connected clients.
-  var count: Int { clients.count }
+  var clientCount: Int { clients.count }
 
   package init(
     _ listener: Listener, _ limits: NodeLimits, redis: RedisClient.Handler? = nil,
@@ -53,8 +51,7 @@ package final class ClientPort: @unchecked Sendable {
     guard clients.count < limits.maxClients else {
       let reason = "\(limits.maxClients) clients are already connected. Try again later."
       if redis == nil {
-        let response = HTTPResponse.error(.unavailable, reason)
-        connection.send(response.bytes(keepsAlive: false))
+        connection.send(HTTPResponse.error(.unavailable, reason).bytes(isKeepAlive: false))
       } else {
         connection.send(RedisValue.error("ERR max number of clients reached: \(reason)").bytes)
       }
@@ -65,8 +62,8 @@ package final class ClientPort: @unchecked Sendable {
       client.onRedis = { [weak self, weak client, limits, limiter] bytes in
         guard let self else { return }
         client?.onEnd?()
-        redisClientCount += 1
-        let client = RedisClient(connection, id: redisClientCount, limits, limiter, redis)
+        lastRedisClientID += 1
+        let client = RedisClient(connection, id: lastRedisClientID, limits, limiter, redis)
         add(client)
         bytes.withUnsafeBytes { client.read($0) }
       }
@@ -98,7 +95,7 @@ final class HTTPConnection: AcceptedClient, @unchecked Sendable {
   private enum Phase {
     case idle, receiving
     /// Request `number` is being handled. The other values determine how to send its response.
-    case awaitingResponse(number: Int, keepsAlive: Bool, withBody: Bool)
+    case awaitingResponse(number: Int, isKeepAlive: Bool, withBody: Bool)
     /// The client is receiving server-sent events and sends no more requests.
     case streaming(EventStream)
   }
@@ -136,9 +133,7 @@ final class HTTPConnection: AcceptedClient, @unchecked Sendable {
   }
 
   private func notifyClosed() {
-    let callback = onEnd
-    onEnd = nil
-    callback?()
+    onEnd.take()?()
     if case .streaming(let stream) = phase { stream.end() }
   }
 
@@ -192,17 +187,16 @@ final class HTTPConnection: AcceptedClient, @unchecked Sendable {
   private func dispatch(_ request: HTTPRequest) {
     requestCount += 1
     let number = requestCount
-    enter(
-      .awaitingResponse(
-        number: number, keepsAlive: request.keepsAlive, withBody: request.method != "HEAD"))
+    let withBody = request.method != "HEAD"
+    enter(.awaitingResponse(number: number, isKeepAlive: request.isKeepAlive, withBody: withBody))
     handler(request) { [weak self] in self?.respond(to: number, with: $0) }
   }
 
   private func respond(to number: Int, with response: HTTPResponse) {
-    guard case .awaitingResponse(number, let keepsAlive, let withBody) = phase else { return }
+    guard case .awaitingResponse(number, let isKeepAlive, let withBody) = phase else { return }
     if case .events(let stream) = response.body { return startStreaming(response, stream) }
-    let staysOpen = keepsAlive && !isHalfClosed
-    connection.send(response.bytes(keepsAlive: staysOpen, withBody: withBody))
+    let staysOpen = isKeepAlive && !isHalfClosed
+    connection.send(response.bytes(isKeepAlive: staysOpen, withBody: withBody))
     enter(.idle)
     guard staysOpen else {
       connection.closeAfterSending()
@@ -213,21 +207,18 @@ final class HTTPConnection: AcceptedClient, @unchecked Sendable {
   }
 
   private func startStreaming(_ response: HTTPResponse, _ stream: EventStream) {
-    connection.send(response.bytes(keepsAlive: false))
+    connection.send(response.bytes(isKeepAlive: false))
     phase = .streaming(stream)
     stream.begin { [weak self] bytes in
       guard let self else { return }
       // Disconnect a client that can't keep up. It can reconnect and start from the current state.
-      if connection.unsentByteCount > limits.maxUnsentBytes {
-        close()
-      } else {
-        connection.send(bytes)
-      }
+      guard connection.unsentByteCount <= limits.maxUnsentBytes else { return close() }
+      connection.send(bytes)
     }
   }
 
   private func reject(_ error: HTTPResponse) {
-    connection.send(error.bytes(keepsAlive: false))
+    connection.send(error.bytes(isKeepAlive: false))
     connection.closeAfterSending()
     notifyClosed()
   }
@@ -242,9 +233,8 @@ final class HTTPConnection: AcceptedClient, @unchecked Sendable {
       reject(.error(.requestTimeout, "The request timed out after \(seconds) seconds."))
     case .streaming: break
     case .awaitingResponse(let number, _, _):
-      if now - phaseStart > responseTimeout {
-        respond(to: number, with: .unknownOutcome(after: responseTimeout))
-      }
+      guard now - phaseStart > responseTimeout else { return }
+      respond(to: number, with: .unknownOutcome(after: responseTimeout))
     }
   }
 }
@@ -252,8 +242,7 @@ final class HTTPConnection: AcceptedClient, @unchecked Sendable {
 extension HTTPResponse {
   fileprivate static func unknownOutcome(after nanoseconds: Int64) -> HTTPResponse {
     let seconds = nanoseconds / 1_000_000_000
-    let message =
-      "Timed out after \(seconds) seconds. The command may or may not take effect."
+    let message = "Timed out after \(seconds) seconds. The command may or may not take effect."
     return HTTPResponse(
       .gatewayTimeout, .object([("outcome", .string("unknown")), ("error", .string(message))]))
   }

@@ -16,11 +16,8 @@ struct ProtocolDetector {
 
   /// Buffers more bytes and returns the protocol, or nil if it's still unknown.
   mutating func add(_ newBytes: some Collection<UInt8>) -> ClientProtocol? {
-    if bytes.isEmpty {
-      bytes.append(contentsOf: newBytes.drop { $0 == 10 || $0 == 13 })
-    } else {
-      bytes.append(contentsOf: newBytes)
-    }
+    let skippedCount = bytes.isEmpty ? newBytes.prefix { $0 == 10 || $0 == 13 }.count : 0
+    bytes.append(contentsOf: newBytes.dropFirst(skippedCount))
     guard let first = bytes.first else { return nil }
     if first == UInt8(ascii: "*") { return .redis }
     if first < 0x20 && first != 9 || first >= 0x7F { return .http }

@@ -4,15 +4,14 @@ internal import Raft
 extension RaftNode {
   private static let maxDelayMilliseconds = 10_000
 
-  /// Injects a fault: a partition, a message delay, a stuck fsync, or an election. Also heals.
+  /// Injects a fault (a partition, a message delay, a stuck fsync, or an election) or heals one.
   func handleFault(_ request: HTTPRequest, _ respond: @escaping ResponseHandler)
     throws(HTTPResponse)
   {
     try validateFaultRequest(request)
     let success = HTTPResponse(.ok, .object([("outcome", .string("ok"))]))
     switch request.path {
-    case "/faults/cut":
-      peers.partition(from: try Self.parsePeers(request.body, of: environment.settings))
+    case "/faults/cut": peers.partition(from: try parsePeers(request.body))
     case "/faults/slow": peers.delayMessages(by: try Self.parseDelay(request.body))
     case "/faults/heal":
       peers.partition(from: [])
@@ -26,8 +25,7 @@ extension RaftNode {
       let timerNotRunning = HTTPResponse.error(
         .conflict, "\(environment.settings.id)'s election timer isn't running.")
       return host.triggerElection { respond($0 ? success : timerNotRunning) }
-    default:
-      throw .error(.notFound, "Unknown fault. Use cut, slow, sync, elect, or heal.")
+    default: throw .error(.notFound, "Unknown fault. Use cut, slow, sync, elect, or heal.")
     }
     respond(success)
   }
@@ -39,36 +37,30 @@ extension RaftNode {
     // A browser can't send this header without a CORS preflight, which this server never approves.
     guard request.headers["x-workbook"] == "cut",
       Self.isLoopback(host: request.headers["host"] ?? "")
-    else {
-      throw .error(.forbidden, "Fault requests must be local and include X-Workbook: cut.")
-    }
+    else { throw .error(.forbidden, "Fault requests must be local and include X-Workbook: cut.") }
     guard request.method == "POST" else {
       throw .error(.methodNotAllowed, "Fault requests must use POST.", allowed: "POST")
     }
   }
 
   /// Decodes one field of a JSON object.
-  private static func decodeField<Value: Decodable>(
-    _ name: String, of type: Value.Type, in body: [UInt8]
-  ) -> Value? {
+  private static func decodeField<Value: Decodable>(_ name: String, in body: [UInt8]) -> Value? {
     (try? JSONDecoder().decode([String: Value].self, from: Data(body)))?[name]
   }
 
-  private static func parsePeers(
-    _ body: [UInt8], of settings: NodeSettings
-  ) throws(HTTPResponse) -> Set<ServerID> {
-    guard let peers = decodeField("peers", of: [ServerID].self, in: body) else {
+  private func parsePeers(_ body: [UInt8]) throws(HTTPResponse) -> Set<ServerID> {
+    guard let peers: [ServerID] = Self.decodeField("peers", in: body) else {
       throw .error(.badRequest, #"Expected a body like {"peers":[2,3]}."#)
     }
-    for peer in peers where !settings.peers.contains(peer) {
-      throw .error(.badRequest, "\(peer) is not a peer of \(settings.id).")
+    for peer in peers where !environment.settings.peers.contains(peer) {
+      throw .error(.badRequest, "\(peer) is not a peer of \(environment.settings.id).")
     }
     return Set(peers)
   }
 
   /// Returns the requested delay in nanoseconds.
   private static func parseDelay(_ body: [UInt8]) throws(HTTPResponse) -> Int64 {
-    guard let milliseconds = decodeField("milliseconds", of: Int.self, in: body),
+    guard let milliseconds: Int = decodeField("milliseconds", in: body),
       (0...maxDelayMilliseconds).contains(milliseconds)
     else {
       throw .error(

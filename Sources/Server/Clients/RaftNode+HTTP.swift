@@ -1,6 +1,6 @@
 internal import Networking
 
-/// The node's HTTP routes: its status and, if enabled, fault injection.
+/// The server's HTTP routes: its status and, if enabled, fault injection.
 extension RaftNode {
   typealias ResponseHandler = @Sendable (HTTPResponse) -> Void
 

@@ -8,15 +8,13 @@ extension RaftNode {
     throws(HTTPResponse)
   {
     guard ["GET", "HEAD"].contains(request.method) else {
-      throw .error(
-        .methodNotAllowed, "/status supports only GET and HEAD.", allowed: "GET, HEAD")
+      throw .error(.methodNotAllowed, "/status supports only GET and HEAD.", allowed: "GET, HEAD")
     }
     let count = try Self.integerParameter("entries", of: request, upTo: Self.maxStatusEntries)
     let from = try Self.integerParameter("from", of: request, upTo: 1 << 60)
     let since = try Self.integerParameter("since", of: request, upTo: 1 << 60)
     guard request.query.keys.allSatisfy({ ["entries", "from", "since"].contains($0) }) else {
-      throw .error(
-        .badRequest, "/status accepts only ?entries=N, ?from=INDEX, and ?since=SEQUENCE.")
+      throw .error(.badRequest, "/status accepts only the parameters entries, from, and since.")
     }
     host.fetchReport { [self] report in
       let fields = statusFields(report, entries: count, from: from) + trafficFields(since: since)
@@ -53,29 +51,24 @@ extension RaftNode {
       fields.append(("servers", .array(servers(in: report).map { .number($0.number) })))
     }
     if let snapshot = report.persistent.snapshot {
-      let snapshotFields = [
-        ("lastIncludedIndex", JSON.number(snapshot.lastIncludedIndex.number)),
-        ("bytes", .number(snapshot.contents.count)),
-      ]
-      fields.append(("snapshot", .object(snapshotFields)))
+      let index = JSON.number(snapshot.lastIncludedIndex.number)
+      let size = JSON.number(snapshot.contents.count)
+      fields.append(("snapshot", .object([("lastIncludedIndex", index), ("bytes", size)])))
     }
     let states = peers.states.map { ("\($0.0.number)", JSON.string($0.1.rawValue)) }
-    fields += [
+    return fields + [
       ("peers", .object(states)), ("storage", storageStatus),
-      ("clients", .number(port?.count ?? 0)), ("memory", .number(ProcessGuard.peakMemory)),
+      ("clients", .number(port?.clientCount ?? 0)), ("memory", .number(ProcessGuard.peakMemory)),
     ]
-    return fields
   }
 
   /// Returns the fields that describe the election timer and recently sent messages.
   private func trafficFields(since sequence: Int?) -> [(String, JSON)] {
     var fields: [(String, JSON)] = []
-    if let schedule = host.electionTimer.schedule {
+    if let (due, period) = host.electionTimer.schedule {
       // All processes on a machine share the monotonic clock, so clients can interpret `due`.
-      let timer = [
-        ("due", JSON.number(Int(schedule.due))), ("period", .number(Int(schedule.period))),
-      ]
-      fields.append(("timer", .object(timer)))
+      let timer = JSON.object([("due", .number(Int(due))), ("period", .number(Int(period)))])
+      fields.append(("timer", timer))
     }
     fields.append(("sent", .number(environment.traffic.lastSequence)))
     guard let sequence else { return fields }
@@ -114,12 +107,10 @@ extension RaftNode {
   private var storageStatus: JSON {
     let statistics = environment.storage.statistics
     let mean = statistics.fsyncs == 0 ? 0 : statistics.nanoseconds / Int64(statistics.fsyncs)
+    let timings = [("mean", mean), ("longest", statistics.longest)]
     return .object([
       ("fsyncs", .number(statistics.fsyncs)), ("saves", .number(environment.outbox.count)),
-      (
-        "fsyncMilliseconds",
-        .object([("mean", .milliseconds(mean)), ("longest", .milliseconds(statistics.longest))])
-      ),
+      ("fsyncMilliseconds", .object(timings.map { ($0, .milliseconds($1)) })),
     ])
   }
 }

@@ -18,8 +18,7 @@ package final class EventStream: @unchecked Sendable {
   }
 
   func end() {
-    let callback = onEnd
-    (deliver, onEnd) = (nil, nil)
-    callback?()
+    deliver = nil
+    onEnd.take()?()
   }
 }

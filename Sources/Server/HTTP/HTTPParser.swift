@@ -35,10 +35,7 @@ struct HTTPParser {
   }
 
   /// Returns true once for each request whose client is waiting for "100 Continue".
-  mutating func takeContinue() -> Bool {
-    defer { expectsContinue = false }
-    return expectsContinue
-  }
+  mutating func takeContinue() -> Bool { exchange(&expectsContinue, with: false) }
 
   /// Returns the next request, or nil if it's incomplete.
   ///

@@ -17,7 +17,7 @@ extension HTTPRequest {
     }
     contentLength = try Self.parseContentLength(headers, upTo: bodyLimit)
     let options = (headers["connection"] ?? "").lowercased().split { $0 == "," || $0 == " " }
-    keepsAlive = isHTTP10 ? options.contains("keep-alive") : !options.contains("close")
+    isKeepAlive = isHTTP10 ? options.contains("keep-alive") : !options.contains("close")
   }
 
   private static func isHTTP10(version: ArraySlice<UInt8>) throws(HTTPResponse) -> Bool {
@@ -26,8 +26,7 @@ extension HTTPRequest {
     case "HTTP/1.0": return true
     case let other where other.hasPrefix("HTTP/"):
       throw .error(.versionNotSupported, "This server supports only HTTP/1.1.")
-    default:
-      throw .error(.badRequest, "The request line must end with HTTP/1.1.")
+    default: throw .error(.badRequest, "The request line must end with HTTP/1.1.")
     }
   }
 
@@ -60,9 +59,7 @@ extension HTTPRequest {
       }
       guard let high = rest.popFirst().flatMap(hexDigit),
         let low = rest.popFirst().flatMap(hexDigit)
-      else {
-        throw .error(.badRequest, "A percent sign must be followed by two hex digits.")
-      }
+      else { throw .error(.badRequest, "A percent sign must be followed by two hex digits.") }
       decoded.append(high << 4 | low)
     }
     guard let text = String(validating: decoded, as: UTF8.self) else {
@@ -89,10 +86,8 @@ extension HTTPRequest {
         parts[1].allSatisfy({ $0 >= 32 && $0 != 127 || $0 == 9 })
       else { throw .error(.badRequest, "Each header must have the form Name: value.") }
       let isWhitespace: (UInt8) -> Bool = { $0 == 32 || $0 == 9 }
-      let value = String(
-        decoding: parts[1].drop(while: isWhitespace).reversed().drop(while: isWhitespace)
-          .reversed(),
-        as: UTF8.self)
+      let trimmed = parts[1].drop(while: isWhitespace).reversed().drop(while: isWhitespace)
+      let value = String(decoding: trimmed.reversed(), as: UTF8.self)
       if let earlier = headers[name], earlier != value {
         guard name != "content-length", name != "host" else {
           throw .error(.badRequest, "The request has conflicting \(name) headers.")
@@ -109,8 +104,7 @@ extension HTTPRequest {
     _ headers: [String: String], upTo limit: Int
   ) throws(HTTPResponse) -> Int {
     guard headers["transfer-encoding"] == nil else {
-      throw .error(
-        .lengthRequired, "Transfer-Encoding isn't supported. Use Content-Length.")
+      throw .error(.lengthRequired, "Transfer-Encoding isn't supported. Use Content-Length.")
     }
     guard let text = headers["content-length"] else { return 0 }
     guard !text.isEmpty, text.utf8.allSatisfy({ (48...57).contains($0) }) else {
@@ -124,14 +118,11 @@ extension HTTPRequest {
 
   /// Returns the bytes as a string if they form a valid token (RFC 9110, 5.6.2).
   private static func parseToken(_ bytes: ArraySlice<UInt8>) -> String? {
-    let symbols = Array("!#$%&'*+-.^_`|~".utf8)
+    let symbols = "!#$%&'*+-.^_`|~".utf8
+    let alphanumerics: [ClosedRange<UInt8>] = [48...57, 65...90, 97...122]
     let isValid = bytes.allSatisfy { byte in
-      switch byte {
-      case 48...57, 65...90, 97...122: true
-      default: symbols.contains(byte)
-      }
+      alphanumerics.contains { $0.contains(byte) } || symbols.contains(byte)
     }
-    return isValid && !bytes.isEmpty && bytes.count <= 64
-      ? String(decoding: bytes, as: UTF8.self) : nil
+    return isValid && (1...64).contains(bytes.count) ? String(decoding: bytes, as: UTF8.self) : nil
   }
 }

@@ -8,45 +8,26 @@ package struct HTTPRequest: Hashable, Sendable {
   /// The headers, keyed by lowercase name.
   package let headers: [String: String]
   /// Whether the connection stays open for another request.
-  let keepsAlive: Bool
+  let isKeepAlive: Bool
   /// The declared length of the body, which is known before the body arrives.
   let contentLength: Int
   package var body: [UInt8] = []
 }
 
-/// The status codes that this server uses (RFC 9110).
-package enum HTTPStatus: Int, Sendable {
-  case ok = 200
-  case badRequest = 400
-  case forbidden = 403
-  case notFound = 404
-  case methodNotAllowed = 405
-  case requestTimeout = 408
-  case conflict = 409
-  case lengthRequired = 411
-  case contentTooLarge = 413
-  case targetTooLong = 414
-  case headersTooLarge = 431
-  case unavailable = 503
-  case gatewayTimeout = 504
-  case versionNotSupported = 505
-
-  var reason: String {
-    switch self {
-    case .ok: "OK"
-    case .badRequest: "Bad Request"
-    case .forbidden: "Forbidden"
-    case .notFound: "Not Found"
-    case .methodNotAllowed: "Method Not Allowed"
-    case .requestTimeout: "Request Timeout"
-    case .conflict: "Conflict"
-    case .lengthRequired: "Length Required"
-    case .contentTooLarge: "Content Too Large"
-    case .targetTooLong: "URI Too Long"
-    case .headersTooLarge: "Request Header Fields Too Large"
-    case .unavailable: "Service Unavailable"
-    case .gatewayTimeout: "Gateway Timeout"
-    case .versionNotSupported: "HTTP Version Not Supported"
-    }
-  }
+/// The statuses that this server uses, as they appear in a status line (RFC 9110).
+package enum HTTPStatus: String, Sendable {
+  case ok = "200 OK"
+  case badRequest = "400 Bad Request"
+  case forbidden = "403 Forbidden"
+  case notFound = "404 Not Found"
+  case methodNotAllowed = "405 Method Not Allowed"
+  case requestTimeout = "408 Request Timeout"
+  case conflict = "409 Conflict"
+  case lengthRequired = "411 Length Required"
+  case contentTooLarge = "413 Content Too Large"
+  case targetTooLong = "414 URI Too Long"
+  case headersTooLarge = "431 Request Header Fields Too Large"
+  case unavailable = "503 Service Unavailable"
+  case gatewayTimeout = "504 Gateway Timeout"
+  case versionNotSupported = "505 HTTP Version Not Supported"
 }

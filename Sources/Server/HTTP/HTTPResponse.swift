@@ -24,28 +24,24 @@ package struct HTTPResponse: Error {
   /// Returns an error response with `message` in a JSON body.
   ///
   /// - Parameter allowed: The value of the `Allow` header, for a 405 response.
-  package static func error(_ status: HTTPStatus, _ message: String, allowed: String? = nil)
-    -> Self
+  package static func error(_ status: HTTPStatus, _ message: String, allowed: String? = nil) -> Self
   {
-    Self(
-      status, .object([("error", .string(message))]),
-      headers: allowed.map { ["Allow: \($0)"] } ?? [])
+    let headers = allowed.map { ["Allow: \($0)"] } ?? []
+    return Self(status, .object([("error", .string(message))]), headers: headers)
   }
 
-  /// Returns the serialized response.
-  ///
-  /// - Parameter withBody: False for a response to HEAD, which has the same headers but no body.
-  func bytes(keepsAlive: Bool, withBody: Bool = true) -> [UInt8] {
+  /// Serializes the response. `withBody` is false for HEAD, which gets only the headers.
+  func bytes(isKeepAlive: Bool, withBody: Bool = true) -> [UInt8] {
     let (content, type): (String?, String) =
       switch body {
       case .json(let json): ("\(json)\n", "application/json")
       case .text(let text, let type): (text, type)
       case .events: (nil, "text/event-stream")
       }
-    var head = "HTTP/1.1 \(status.rawValue) \(status.reason)\r\nContent-Type: \(type)\r\n"
+    var head = "HTTP/1.1 \(status.rawValue)\r\nContent-Type: \(type)\r\n"
     if let content { head += "Content-Length: \(content.utf8.count)\r\n" }
     for header in headers { head += header + "\r\n" }
-    head += keepsAlive ? "\r\n" : "Connection: close\r\n\r\n"
+    head += isKeepAlive ? "\r\n" : "Connection: close\r\n\r\n"
     return Array((head + (withBody ? content ?? "" : "")).utf8)
   }
 

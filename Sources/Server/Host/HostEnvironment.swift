@@ -24,8 +24,7 @@ package final class HostEnvironment: Sendable {
   /// - Parameters:
   ///   - managesOwnFiles: Whether the server persists its state itself.
   ///   - log: Called with messages for the operator.
-  ///   - fail: Called if the disk fails or its contents are unusable. The server sends nothing
-  ///     after that.
+  ///   - fail: Called if the storage fails or is unusable. The server sends nothing after that.
   package init(
     _ settings: NodeSettings, _ limits: NodeLimits, on loop: EventLoop, chapter: Int,
     managesOwnFiles: Bool = false, rng: any RandomNumberGenerator & Sendable,
@@ -51,8 +50,7 @@ package final class HostEnvironment: Sendable {
     let header = Trace.Header(
       chapter: chapter, servers: settings.servers.count, seed: nil, scenario: "\(settings.id)")
     let file = try TraceFile(
-      trace.file, of: settings.id, header: header,
-      since: trace.start ?? MonotonicClock.nanoseconds)
+      trace.file, of: settings.id, header: header, since: trace.start ?? MonotonicClock.nanoseconds)
     return NodeTracer(file, roleLogger, of: settings.id)
   }
 
@@ -78,7 +76,7 @@ package final class HostEnvironment: Sendable {
     let now = MonotonicClock.nanoseconds
     let shouldLog = lastLogTimes.withLock { times in
       if let lastTime = times[topic], now - lastTime < 1_000_000_000 { return false }
-      // Only unknown programs connecting to the port can produce this many topics.
+      // Bound the memory used. Only stray connections to the port can produce this many topics.
       if times.count >= 256 { times = [:] }
       times[topic] = now
       return true

@@ -18,7 +18,7 @@ final class HostTimer: RestartableTimer {
     var nextCheck = Int64.max
 
     /// Cancels the pending expiry and returns the new generation.
-    mutating func invalidate() -> Int {
+    @discardableResult mutating func invalidate() -> Int {
       generation += 1
       due = nil
       return generation
@@ -75,7 +75,7 @@ final class HostTimer: RestartableTimer {
   func expireEarly() -> Bool {
     let wasRunning = state.withLock { state in
       guard state.due != nil else { return false }
-      _ = state.invalidate()
+      state.invalidate()
       return true
     }
     if wasRunning { environment.tracer?.timer(.timerFired, kind) }
@@ -83,10 +83,9 @@ final class HostTimer: RestartableTimer {
   }
 
   private func scheduleCheck(at time: Int64) {
-    environment.loop.perform { [self] in
-      environment.loop.after(time - MonotonicClock.nanoseconds) {
-        self.checkExpiry(scheduledFor: time)
-      }
+    let loop = environment.loop
+    loop.perform { [self] in
+      loop.after(time - MonotonicClock.nanoseconds) { self.checkExpiry(scheduledFor: time) }
     }
   }
 

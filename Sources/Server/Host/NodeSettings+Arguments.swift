@@ -6,11 +6,7 @@ internal import Raft
 extension NodeSettings {
   /// Parses the arguments that follow `runner node CHAPTER`, other than `--subject`.
   ///
-  ///     --id 1 --data DIR --peers 1=HOST:PORT/HOST:PORT,2=… --client HOST:PORT
-  ///     [--founders 1,2,3]
-  ///     [--election-timeout 300-600] [--heartbeat 75] [--open] [--tell] [--faults]
-  ///     [--power-cuts]
-  ///     [--trace FILE [--trace-start NANOSECONDS]]
+  /// `ClusterRunner.nodeUsage` lists the options.
   ///
   /// - Throws: `WorkbookError` if an option is missing, unknown, or invalid.
   public init(arguments: [String]) throws(WorkbookError) {
@@ -82,13 +78,12 @@ extension NodeSettings {
     guard founders.count == numbers.count, founders.allSatisfy({ servers[$0] != nil }),
       Set(founders).count == founders.count
     else {
-      throw WorkbookError(
-        "--founders must list servers from --peers, such as 1,2,3, but got \(text).")
+      throw WorkbookError("--founders must list servers from --peers, like 1,2,3, but got \(text).")
     }
     return founders.sorted()
   }
 
-  /// Requires every address that the node listens on or connects to to be local, unless it's open.
+  /// Rejects any address that isn't a loopback address, unless `--open` was given.
   private func requireLoopbackUnlessOpen() throws(WorkbookError) {
     guard !isOpen, let address = addresses.first(where: { !$0.isLoopback }) else { return }
     throw WorkbookError(
@@ -100,16 +95,14 @@ extension NodeSettings {
     [client] + servers.sorted { $0.key < $1.key }.map(\.value.peer)
   }
 
-  /// The warning to show if other machines can reach the node, or nil if they can't.
+  /// The warning to show if other machines can reach this server, or nil if they can't.
   public var warning: String? {
     guard isOpen, addresses.contains(where: { !$0.isLoopback }) else { return nil }
     return "\(id) is open to other machines. There are no passwords, so anyone who can reach "
       + "\(client) can read and write all data."
   }
 
-  private static func parseServers(
-    _ text: String
-  ) throws(WorkbookError) -> [ServerID: Addresses] {
+  private static func parseServers(_ text: String) throws(WorkbookError) -> [ServerID: Addresses] {
     var servers: [ServerID: Addresses] = [:]
     for part in text.split(separator: ",", omittingEmptySubsequences: false) {
       let pair = part.split(separator: "=", maxSplits: 1)

@@ -2,7 +2,7 @@ public import Foundation
 public import Networking
 public import Raft
 
-/// A node's identity, its peers' addresses, and its options.
+/// A server's identity, its peers' addresses, and its options.
 public struct NodeSettings: Sendable {
   /// The addresses of one server.
   public struct Addresses: Hashable, Sendable {
@@ -17,17 +17,17 @@ public struct NodeSettings: Sendable {
   public let servers: [ServerID: Addresses]
   /// The servers in the initial configuration.
   public var founders: [ServerID]
-  /// The address on which this node accepts clients. Port 0 means any free port.
+  /// The address on which this server accepts clients. Port 0 means any free port.
   public let client: SocketAddress
-  /// The folder that holds the node's durable state.
+  /// The folder that holds the server's durable state.
   public let folder: URL
   /// The range, in milliseconds, from which each election timeout is drawn (§5.2).
   public var electionTimeout = 300...600
   /// The time between heartbeats in milliseconds.
   public var heartbeatInterval = 75
-  /// Whether other machines may reach the node.
+  /// Whether other machines may reach this server.
   public var isOpen = false
-  /// Whether the node logs each time it becomes a candidate, leader, or follower.
+  /// Whether the server logs each time it becomes a candidate, leader, or follower.
   public var logsRoleChanges = false
   /// Whether the `/faults/` routes are enabled.
   public var allowsFaultInjection = false
@@ -35,13 +35,10 @@ public struct NodeSettings: Sendable {
   public var simulatesPowerFailures = false
 
   /// The trace file, which is overwritten, and the `MonotonicClock` reading that counts as time 0.
-  ///
-  /// If `start` is nil, time 0 is when the node starts.
+  /// If `start` is nil, time 0 is when the server starts.
   public var trace: (file: URL, start: Int64?)?
 
-  init(
-    id: ServerID, servers: [ServerID: Addresses], client: SocketAddress, folder: URL
-  ) {
+  init(id: ServerID, servers: [ServerID: Addresses], client: SocketAddress, folder: URL) {
     self.id = id
     self.servers = servers
     founders = servers.keys.sorted()
@@ -57,7 +54,7 @@ public struct NodeSettings: Sendable {
   var peers: [ServerID] { servers.keys.filter { $0 != id }.sorted() }
 }
 
-/// A node's timeouts, in nanoseconds, and its resource limits.
+/// A server's timeouts, in nanoseconds, and its resource limits.
 package struct NodeLimits: Sendable {
   /// How long an RPC waits for its reply. This exceeds the election timeout so that replies from
   /// past elections still arrive.
@@ -72,7 +69,7 @@ package struct NodeLimits: Sendable {
   package var maxUnsentBytes = 4 << 20
   /// How many requests from one peer may be in flight.
   var maxInboundRequests = 64
-  /// How many open connections may still owe their hello.
+  /// How many connections may be open without having sent their hello.
   var maxPendingHandshakes = 32
   /// How many RPCs to one peer may be awaiting a reply.
   var maxPendingRPCs = 4_096

@@ -33,8 +33,8 @@ final class Outbox: Sendable {
 
   /// Runs `action` on the event loop's thread once `state` is durable.
   ///
-  /// Call this from the same actor visit that read `state`. States then arrive in the order the
-  /// server had them, so a later one can safely supersede the earlier ones.
+  /// Call this without suspending after reading `state` on the server's actor. States then arrive
+  /// in order, so a newer one can safely supersede the older ones.
   func send(afterPersisting state: PersistentState, _ action: @escaping SendAction) {
     if case .files(let folder) = storage {
       return loop.perform { [self] in
@@ -53,9 +53,7 @@ final class Outbox: Sendable {
 
   private func flush() {
     guard let batch = pendingBatch.withLock({ $0.take() }), case .log(let committer, _) = storage
-    else {
-      return
-    }
+    else { return }
     committer.save(batch.state) { [self] error in
       loop.perform { [self] in
         if let error { return onFailure(error) }

@@ -22,15 +22,9 @@ final class PendingRPC: Sendable {
   /// Completes the RPC unless it's already complete. Safe to call from any thread.
   func complete(with result: Result<AnyMessage, any Error>) {
     let waiter = state.withLock { state -> CheckedContinuation<AnyMessage, any Error>? in
-      switch state {
-      case .open:
-        state = .completed(result)
-        return nil
-      case .awaited(let continuation):
-        state = .completed(result)
-        return continuation
-      case .completed: return nil
-      }
+      if case .completed = state { return nil }
+      defer { state = .completed(result) }
+      return if case .awaited(let continuation) = state { continuation } else { nil }
     }
     waiter?.resume(with: result)
   }

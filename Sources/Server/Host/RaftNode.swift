@@ -9,14 +9,14 @@ internal import Raft
 /// is sent until the state it depends on is durable, and each timer or message is handled
 /// atomically.
 ///
-/// The node serves its key-value store over the Redis protocol and its status over HTTP. After
+/// It serves its key-value store over the Redis protocol and its status over HTTP. After
 /// initialization, use it only on the event loop's thread.
 package final class RaftNode: @unchecked Sendable {
   let environment: HostEnvironment
   let chapter: Int
   let host: any AnyServerHost
   let peers: PeerConnections
-  /// Nil once the node is stopped.
+  /// Nil once the server has stopped.
   private(set) var port: ClientPort?
   var pendingCommandCount = 0
   /// Commands that never entered the log and are waiting for a redirect, oldest first.
@@ -87,10 +87,8 @@ package final class RaftNode: @unchecked Sendable {
     let hadLostQuorum = peers.hasLostQuorum
     if host.supportsMembershipChanges { host.fetchReport { [self] in updateMembership($0) } }
     peers.sweep(now)
+    let isIsolated = hadLostQuorum && peers.hasLostQuorum
     let limits = environment.limits
-    port?.sweep(
-      now,
-      responseTimeout: hadLostQuorum && peers.hasLostQuorum
-        ? limits.isolatedResponseTimeout : limits.responseTimeout)
+    port?.sweep(now, responseTimeout: isIsolated ? limits.isolatedResponseTimeout : nil)
   }
 }

@@ -14,13 +14,13 @@ protocol AnyServerHost: AnyObject, Sendable {
   ///
   /// `completion` runs on the event loop's thread.
   func deliver(
-    _ request: AnyMessage, as requestID: Int, from peer: ServerID,
+    _ request: AnyMessage, requestID: Int, from peer: ServerID,
     then completion: @escaping @Sendable (AnyMessage) -> Void)
   /// Fires the election timer if it's running, and reports whether it was.
   func triggerElection(then completion: @escaping @Sendable (Bool) -> Void)
   /// Calls `completion` with the server's report once its persistent state is durable.
   func fetchReport(then completion: @escaping @Sendable (ServerReport) -> Void)
-  /// Whether clients can submit commands, which they can from chapter 4 on.
+  /// Whether clients can submit commands (chapter 4 and later).
   var acceptsCommands: Bool { get }
   /// Whether the server can serve reads without appending to the log.
   var supportsLogFreeReads: Bool { get }
@@ -37,10 +37,9 @@ protocol AnyServerHost: AnyObject, Sendable {
 
 /// Drives a `RaftServer`, delivering its messages, timers, and commands.
 ///
-/// This type is generic, so anything that doesn't need the server's type lives elsewhere. Each
-/// event is a task that prefers the event loop, so handlers normally run on the loop's thread. The
-/// server is an actor and may safely use other threads too. The host's own mutable state is
-/// confined to the loop's thread.
+/// Each event is a task that prefers the event loop, so handlers normally run on the loop's thread.
+/// The server is an actor and may safely use other threads too. The host's own mutable state is
+/// confined to the loop's thread. Code that doesn't need the server's type lives elsewhere.
 final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
   private let server: Server
   private let loop: EventLoop
@@ -67,30 +66,26 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
     storage = environment.storage
     outbox = environment.outbox
     tracer = environment.tracer
-    electionTimer = HostTimer(.election, environment) {
+    let onExpiry: @Sendable (HostTimer, Int) -> Void = {
       host.value?.handleExpiry($0, generation: $1)
     }
-    heartbeatTimer = HostTimer(.heartbeat, environment) {
-      host.value?.handleExpiry($0, generation: $1)
-    }
+    electionTimer = HostTimer(.election, environment, onExpiry: onExpiry)
+    heartbeatTimer = HostTimer(.heartbeat, environment, onExpiry: onExpiry)
     self.commands = commands
     self.saving = saving
     self.sendRPC = sendRPC
     let network = PeerNetwork { rpc in
-      guard let host = host.value else {
-        return rpc.complete(with: .failure(CancellationError()))
-      }
+      guard let host = host.value else { return rpc.complete(with: .failure(CancellationError())) }
       await host.dispatch(rpc)
     } onEnd: {
       host.value?.scheduleTraceUpdate()
     }
+    let (id, founders) = (environment.settings.id, environment.settings.founders)
     server = Server(
       ServerSetup(
-        id: environment.settings.id,
-        peers: environment.settings.founders.filter { $0 != environment.settings.id },
-        network: network,
-        electionTimer: electionTimer, heartbeatTimer: heartbeatTimer, saved: storage.saved,
-        folder: storage.folder, founders: environment.settings.founders, clock: environment.clock))
+        id: id, peers: founders.filter { $0 != id }, network: network, electionTimer: electionTimer,
+        heartbeatTimer: heartbeatTimer, saved: storage.saved, folder: storage.folder,
+        founders: founders, clock: environment.clock))
     host.withLock { $0 = self }
     if let commits = commands?.commits(server) {
       // Clients get their responses from `submit`, so nothing needs the commit stream. Once its
@@ -132,7 +127,7 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
   }
 
   func deliver(
-    _ request: AnyMessage, as requestID: Int, from peer: ServerID,
+    _ request: AnyMessage, requestID: Int, from peer: ServerID,
     then completion: @escaping @Sendable (AnyMessage) -> Void
   ) {
     let messageID = TrafficRecorder.messageID(requestID, from: peer, isReply: false)
@@ -167,7 +162,7 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
   func triggerElection(then completion: @escaping @Sendable (Bool) -> Void) {
     Task(executorPreference: loop) { [self] in
       await server.elapse(.election) { server in
-        // Expire the timer inside this visit. Any earlier, a queued heartbeat could restart it.
+        // Expire the timer on the server's actor, or a queued heartbeat could restart it first.
         let wasRunning = electionTimer.expireEarly()
         if wasRunning { traceExpiry(.election, at: server) }
         outbox.send(afterPersisting: server.report.persistent) { completion(wasRunning) }
@@ -200,7 +195,7 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
     Task(executorPreference: loop) { [self] in
       let client = tracer?.submitted(command)
       if client != nil { scheduleTraceUpdate() }
-      await server.executeCommand(command, by: execute) { [self] server, outcome in
+      await server.executeCommand(command, using: execute) { [self] server, outcome in
         if let tracer, let client {
           tracer.observe(server.report)
           tracer.answered(command, outcome, to: client)
@@ -230,9 +225,7 @@ extension ServerHost {
       // It takes a few turns of the event loop for a reply to reach its handler.
       loop.after(500_000) { [self] in
         isTraceUpdateScheduled = false
-        Task(executorPreference: loop) { [self] in
-          await server.visit { tracer.observe($0.report) }
-        }
+        Task(executorPreference: loop) { await self.server.visit { tracer.observe($0.report) } }
       }
     }
   }
@@ -243,8 +236,7 @@ extension RaftServer {
   ///
   /// If there's a reply, `completion` receives it before anything else can run on the actor.
   fileprivate func handleRequest(
-    _ request: AnyMessage,
-    after prepare: @Sendable (isolated Self) -> Void,
+    _ request: AnyMessage, after prepare: @Sendable (isolated Self) -> Void,
     then completion: @Sendable (isolated Self, AnyMessage) -> Void
   ) async throws {
     prepare(self)
@@ -253,7 +245,7 @@ extension RaftServer {
 
   /// Executes a command and passes on the outcome before anything else can run on the actor.
   fileprivate func executeCommand(
-    _ command: Command, by execute: @Sendable (isolated Self, Command) async -> Outcome,
+    _ command: Command, using execute: @Sendable (isolated Self, Command) async -> Outcome,
     then completion: @Sendable (isolated Self, Outcome) -> Void
   ) async {
     let outcome = await execute(self, command)

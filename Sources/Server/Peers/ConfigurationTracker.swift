@@ -18,8 +18,8 @@ struct ConfigurationTracker {
     if log.term(at: lastScanned.index) != lastScanned.term {
       (servers, lastScanned.index) = (state.snapshot?.servers ?? founders, log.baseIndex)
     }
-    let new = log.suffix(from: lastScanned.index.next)
-    servers = new.reversed().lazy.compactMap(\.command.servers).first ?? servers
+    let newEntries = log.suffix(from: lastScanned.index.next)
+    servers = newEntries.reversed().lazy.compactMap(\.command.servers).first ?? servers
     lastScanned = (log.lastIndex, log.lastTerm)
   }
 }

@@ -71,9 +71,8 @@ final class IncomingLink: @unchecked Sendable {
   private func notifyClosed(_ reason: String?) {
     guard !isClosed else { return }
     isClosed = true
-    let callback = onEnd
-    (onHello, onEnd) = (nil, nil)
-    callback?(reason)
+    onHello = nil
+    onEnd.take()?(reason)
   }
 
   /// Closes the connection if the hello is overdue or the other side has stopped reading.
@@ -117,7 +116,7 @@ final class IncomingLink: @unchecked Sendable {
       }
       inFlight.count += 1
       inFlight.bytes += size
-      host.deliver(request, as: requestID, from: peer) { [weak self] in
+      host.deliver(request, requestID: requestID, from: peer) { [weak self] in
         self?.finishRequest(requestID, $0, size: size)
       }
     default: close(because: "received an unexpected message")
@@ -127,9 +126,8 @@ final class IncomingLink: @unchecked Sendable {
   private func finishRequest(_ requestID: Int, _ reply: AnyMessage, size: Int) {
     inFlight.count -= 1
     inFlight.bytes -= size
-    if let peer {
-      environment.traffic.recordSent(reply, requestID, to: peer, send(reply, to: requestID))
-    }
+    guard let peer else { return }
+    environment.traffic.recordSent(reply, requestID, to: peer, send(reply, to: requestID))
   }
 
   /// Sends a reply and returns nil, or returns the reason it was lost.

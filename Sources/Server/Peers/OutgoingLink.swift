@@ -7,7 +7,7 @@ internal import Tracing
 /// The connection that carries this server's requests to one peer.
 ///
 /// A request that can't be sent right away is dropped, as on any unreliable network, because a
-/// fresh request is more useful than a stale one. Its RPC still fails only when the reply timeout
+/// fresh request is more useful than a stale one. Its RPC doesn't fail until the reply timeout
 /// expires. Use only on the event loop's thread.
 final class OutgoingLink: @unchecked Sendable {
   /// The link's state, as reported by `/status`.
@@ -69,8 +69,8 @@ final class OutgoingLink: @unchecked Sendable {
       self?.timeOut(requestID)
     }
     let isDuplicateSnapshot = snapshotInFlight != nil && rpc.request.base is InstallSnapshot
-    environment.traffic.recordSent(
-      rpc.request, requestID, to: peer, transmit(rpc.request, as: requestID))
+    let loss = transmit(rpc.request, requestID: requestID)
+    environment.traffic.recordSent(rpc.request, requestID, to: peer, loss)
     if isDuplicateSnapshot { sendHeartbeat(inPlaceOf: rpc.request) }
   }
 
@@ -83,16 +83,15 @@ final class OutgoingLink: @unchecked Sendable {
   }
 
   /// Sends a request and returns nil, or returns the reason it was lost.
-  private func transmit(_ request: AnyMessage, as requestID: Int) -> LossReason? {
+  private func transmit(_ request: AnyMessage, requestID: Int) -> LossReason? {
     guard isEstablished, let queue else { return isPartitioned ? .cut : .down }
     let isSnapshot = request.base is InstallSnapshot
     guard !queue.isFull, !isSnapshot || snapshotInFlight == nil else { return .dropped }
     guard let frame = PeerMessage.raft(number: requestID, request).frame else {
-      environment.logThrottled(
-        "long \(peer)",
+      let message =
         "Dropped a message to \(peer) that exceeds \(PeerMessage.maxSize >> 20) MB. Use "
-          + "log.batch(from:) to limit the entries per message. A snapshot must fit in one message."
-      )
+        + "log.batch(from:) to limit the entries per message. A snapshot must fit in one message."
+      environment.logThrottled("oversized \(peer)", message)
       return .dropped
     }
     guard queue.send(frame) else { return .dropped }
@@ -104,7 +103,7 @@ final class OutgoingLink: @unchecked Sendable {
 
   private func timeOut(_ requestID: Int) {
     guard let rpc = removeRPC(requestID) else { return }
-    // Silence isn't suspicious when no request is outstanding.
+    // With no request in flight, a silent peer isn't a sign of failure.
     if pendingRPCs.isEmpty, isEstablished { unreachableSince = nil }
     environment.traffic.recordTimeout(requestID, to: peer)
     rpc.complete(with: .failure(Unreachable(peer)))
@@ -118,8 +117,7 @@ final class OutgoingLink: @unchecked Sendable {
   func stop() {
     isStopped = true
     disconnect()
-    let rpcs = pendingRPCs.values
-    pendingRPCs = [:]
+    let rpcs = exchange(&pendingRPCs, with: [:]).values
     for rpc in rpcs { rpc.complete(with: .failure(CancellationError())) }
   }
 }
@@ -131,7 +129,7 @@ extension OutgoingLink {
   func reconnectNow() {
     guard !isEstablished else { return }
     backoff = environment.limits.backoff.lowerBound
-    if connection == nil { connect() }
+    connect()
   }
 
   func connect() {
@@ -210,8 +208,7 @@ extension OutgoingLink {
         guard handle(message) else { return handleDisconnect() }
       }
     } catch {
-      environment.logThrottled(
-        "broken \(peer)", "\(peer) at \(address) sent a malformed message: \(error).")
+      log("sent a malformed message: \(error).", topic: "malformed")
       handleDisconnect()
     }
   }
@@ -232,13 +229,15 @@ extension OutgoingLink {
       rpc?.complete(with: .success(reply))
       return true
     case .rejection(let reason):
-      environment.logThrottled(
-        "refused \(peer)", "\(peer) at \(address) rejected the connection: \(reason)")
+      log("rejected the connection: \(reason)", topic: "rejected")
       return false
     default:
-      environment.logThrottled(
-        "broken \(peer)", "\(peer) at \(address) sent an unexpected message.")
+      log("sent an unexpected message.", topic: "malformed")
       return false
     }
+  }
+
+  private func log(_ event: String, topic: String) {
+    environment.logThrottled("\(topic) \(peer)", "\(peer) at \(address) \(event)")
   }
 }

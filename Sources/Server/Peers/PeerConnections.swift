@@ -18,12 +18,10 @@ final class PeerConnections: @unchecked Sendable {
     self.listener = listener
     self.environment = environment
     members = environment.settings.founders
-    var links: [ServerID: OutgoingLink] = [:]
-    for peer in environment.settings.peers {
-      guard let address = environment.settings.servers[peer]?.peer else { continue }
-      links[peer] = OutgoingLink(to: peer, at: address, environment)
+    let peers = environment.settings.servers.filter { $0.key != environment.settings.id }
+    links = peers.reduce(into: [:]) { links, server in
+      links[server.key] = OutgoingLink(to: server.key, at: server.value.peer, environment)
     }
-    self.links = links
   }
 
   var states: [(ServerID, OutgoingLink.State)] {
@@ -37,26 +35,21 @@ final class PeerConnections: @unchecked Sendable {
     for link in links.values { link.connect() }
   }
 
-  func sendRPC(_ rpc: PendingRPC) {
-    if let link = links[rpc.peer] { link.sendRPC(rpc) }
-  }
+  func sendRPC(_ rpc: PendingRPC) { links[rpc.peer]?.sendRPC(rpc) }
 
   func isConnected(to peer: ServerID) -> Bool { links[peer]?.state == .connected }
 
   /// The peers that may know a leader that this server doesn't know.
   ///
   /// Without a quorum, these are the members on the other side of a partition. If there are none,
-  /// this server's configuration may be out of date, and servers outside of it may know better.
+  /// this server's configuration may be out of date, so servers outside it are tried.
   var redirectCandidates: [ServerID] {
     let connected = links.keys.filter(isConnected).sorted()
-    let (inside, outside) = (
-      connected.filter(members.contains), connected.filter { !members.contains($0) }
-    )
     let unreachable = members.filter {
       links[$0].map { $0.state != .connected && !$0.isDown } == true
     }
-    let preferred = hasLostQuorum ? unreachable.sorted() : inside
-    return preferred.isEmpty ? outside : preferred
+    let preferred = hasLostQuorum ? unreachable.sorted() : connected.filter(members.contains)
+    return preferred.isEmpty ? connected.filter { !members.contains($0) } : preferred
   }
 
   /// Blocks traffic to and from these peers, and unblocks all others.
@@ -93,8 +86,8 @@ final class PeerConnections: @unchecked Sendable {
   // MARK: - Incoming connections
 
   private func accept(_ connection: Connection, for host: any AnyServerHost) {
-    guard incoming.values.count(where: { $0.peer == nil }) < environment.limits.maxPendingHandshakes
-    else {
+    let handshakeCount = incoming.values.count { $0.peer == nil }
+    guard handshakeCount < environment.limits.maxPendingHandshakes else {
       return connection.close()
     }
     let link = IncomingLink(connection, environment, host)

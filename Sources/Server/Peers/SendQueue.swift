@@ -41,10 +41,8 @@ final class SendQueue: @unchecked Sendable {
     return true
   }
 
-  /// Sends every delayed frame immediately. Called when the delay changes.
-  func flushDelayed() { flushDelayed(until: .max) }
-
-  private func flushDelayed(until time: Int64) {
+  /// Sends the delayed frames that are due by `time`, or all of them by default.
+  func flushDelayed(until time: Int64 = .max) {
     let count = delayed.prefix { $0.due <= time }.count
     for (_, frame) in delayed.prefix(count) {
       delayedBytes -= frame.count

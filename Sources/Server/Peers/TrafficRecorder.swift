@@ -58,10 +58,9 @@ final class TrafficRecorder: @unchecked Sendable {
     let kind = message.kind
     let requester = kind.isReply ? peer : id
     let number = Self.messageID(requestID, from: requester, isReply: kind.isReply)
-    remember(number, peer, message, loss)
-    let requestMessageID =
-      kind.isReply ? Self.messageID(requestID, from: requester, isReply: false) : nil
-    tracer?.sent(message, number, to: peer, answers: requestMessageID, loss)
+    retain(message, number: number, to: peer, loss)
+    let request = kind.isReply ? Self.messageID(requestID, from: requester, isReply: false) : nil
+    tracer?.sent(message, number, to: peer, inReplyTo: request, loss)
   }
 
   /// Records an incoming reply and whether its RPC was still waiting.
@@ -70,20 +69,18 @@ final class TrafficRecorder: @unchecked Sendable {
     let number = Self.messageID(requestID, from: id, isReply: true)
     guard isAwaited else { return tracer.lost(number, from: peer, to: id, .unawaited) }
     let requestMessageID = Self.messageID(requestID, from: id, isReply: false)
-    tracer.delivered(reply, number, from: peer, answers: requestMessageID)
+    tracer.delivered(reply, number, from: peer, inReplyTo: requestMessageID)
   }
 
   func recordTimeout(_ requestID: Int, to peer: ServerID) {
     tracer?.timedOut(Self.messageID(requestID, from: id, isReply: false), to: peer)
   }
 
-  private func remember(_ number: Int, _ peer: ServerID, _ message: AnyMessage, _ loss: LossReason?)
-  {
+  private func retain(_ message: AnyMessage, number: Int, to peer: ServerID, _ loss: LossReason?) {
     lastSequence += 1
     let message = SentMessage(
       sequence: lastSequence, number: number, peer: peer, kind: message.kind, term: message.term,
-      loss: loss,
-      snapshotIndex: (message.base as? InstallSnapshot)?.snapshot.lastIncludedIndex)
+      loss: loss, snapshotIndex: (message.base as? InstallSnapshot)?.snapshot.lastIncludedIndex)
     if recent.count < Self.capacity {
       recent.append(message)
     } else {

@@ -4,9 +4,7 @@
 enum HashSlot {
   static let all = 0...16_383
 
-  static func slot(forKey key: [UInt8]) -> Int {
-    Int(crc16(hashTag(of: key)) & 16_383)
-  }
+  static func slot(forKey key: [UInt8]) -> Int { Int(crc16(hashTag(of: key)) & 16_383) }
 
   /// Returns the part of the key inside its first pair of braces, or the whole key if there's none.
   private static func hashTag(of key: [UInt8]) -> ArraySlice<UInt8> {

@@ -15,7 +15,7 @@ extension RaftNode {
     guard Set(keys.map(HashSlot.slot)).count == 1 else {
       throw .error("CROSSSLOT Keys in request don't hash to the same slot")
     }
-    let combiner = MultiKeyResponse(of: call, keys.count)
+    let combiner = MultiKeyResponse(call, keyCount: keys.count)
     var subcommands: [(RedisCommand.Call, KeyValue.Operation)] = []
     for key in keys {
       var subcommand = call
@@ -36,14 +36,14 @@ extension RaftNode {
 /// Combines the per-key responses to a multi-key command. Use only on the event loop's thread.
 private final class MultiKeyResponse: @unchecked Sendable {
   private let call: RedisCommand.Call
-  private let count: Int
+  private let keyCount: Int
   private var existingKeyCount = 0
   private var responseCount = 0
   private var errors: [RedisValue] = []
 
-  init(of call: RedisCommand.Call, _ count: Int) {
+  init(_ call: RedisCommand.Call, keyCount: Int) {
     self.call = call
-    self.count = count
+    self.keyCount = keyCount
   }
 
   func add(_ response: RedisValue) {
@@ -53,14 +53,15 @@ private final class MultiKeyResponse: @unchecked Sendable {
       errors.append(response)
     }
     responseCount += 1
-    if responseCount == count { call.respond(combined) }
+    if responseCount == keyCount { call.respond(combined) }
   }
 
   private var combined: RedisValue {
     guard let error = errors.first else { return .integer(existingKeyCount) }
     // A read is always safe to retry. Retrying a partly applied write would return the wrong count.
     if RedisCommand.named(call.arguments[0])?.flags.contains("readonly") == true { return error }
-    let isPartlyDone = errors.count < count || errors.contains(where: \.isUnknown)
-    return isPartlyDone && count > 1 ? .unknown("The command didn't complete for every key") : error
+    let isPartlyDone =
+      keyCount > 1 && (errors.count < keyCount || errors.contains(where: \.isUnknown))
+    return isPartlyDone ? .unknown("The command didn't complete for every key") : error
   }
 }

@@ -40,14 +40,12 @@ extension RaftNode {
     isPollingForLeader = true
     host.fetchReport { [self] report in
       let leader = reachableLeader(in: report) ?? blindRedirectTarget
-      let waiting = rejectedCommands
-      rejectedCommands = []
-      for command in waiting {
-        if let response = self.response(to: command, leader: leader) {
+      for var command in exchange(&rejectedCommands, with: []) {
+        if let response = response(to: command, leader: leader) {
           command.call.respond(response)
         } else {
+          command.hasWaited = true
           rejectedCommands.append(command)
-          rejectedCommands[rejectedCommands.count - 1].hasWaited = true
         }
       }
       isPollingForLeader = !rejectedCommands.isEmpty
@@ -55,12 +53,10 @@ extension RaftNode {
     }
   }
 
-  /// Where to send clients when this server has lost touch with the cluster: it's in a minority, or
-  /// it was removed and nobody told it. Not every client tries another server by itself, but all
-  /// of them follow redirects.
+  /// Where to redirect clients if this server is in a minority or was removed without knowing it.
   ///
-  /// If neither side has a quorum, clients would bounce back and forth forever, so these redirects
-  /// are rate limited.
+  /// Every client follows redirects, but not all of them try another server on their own. These
+  /// redirects are rate limited, or clients would bounce forever if neither side had a quorum.
   private var blindRedirectTarget: ServerID? {
     let now = MonotonicClock.nanoseconds
     let mayBeRemoved =
@@ -90,16 +86,14 @@ extension RaftNode {
     // wrongly claims to lead would send the client into an endless loop.
     guard leader != environment.settings.id || command.hasWaited else { return .noLeader }
     guard let address = environment.settings.clientAddress(of: leader) else {
-      return .error(
-        "CLUSTERDOWN \(leader) is the leader, but its client address is unknown.")
+      return .error("CLUSTERDOWN \(leader) is the leader, but its client address is unknown.")
     }
     let arguments = command.call.arguments
-    return .error(
-      "MOVED \(HashSlot.slot(forKey: arguments.count > 1 ? arguments[1] : [])) \(address)")
+    let slot = HashSlot.slot(forKey: arguments.count > 1 ? arguments[1] : [])
+    return .error("MOVED \(slot) \(address)")
   }
 }
 
 extension RedisValue {
-  fileprivate static let noLeader = error(
-    "CLUSTERDOWN There is no known leader. Try again shortly.")
+  fileprivate static let noLeader = error("CLUSTERDOWN There is no known leader. Try again soon.")
 }

@@ -6,9 +6,8 @@ internal import Platform
 /// Commands are pipelined: they start in order without waiting for one another, and their responses
 /// are sent in the same order. Use only on the event loop's thread.
 package final class RedisClient: AcceptedClient, @unchecked Sendable {
-  /// Executes a command and responds, either immediately or later.
-  package typealias Handler = (_ arguments: [[UInt8]], RedisClient, @escaping ResponseHandler) ->
-    Void
+  /// Executes a command, given its arguments, and responds either immediately or later.
+  package typealias Handler = ([[UInt8]], RedisClient, @escaping ResponseHandler) -> Void
   package typealias ResponseHandler = @Sendable (RedisValue) -> Void
 
   private struct PendingCommand {
@@ -68,8 +67,7 @@ package final class RedisClient: AcceptedClient, @unchecked Sendable {
   }
 
   private func notifyClosed() {
-    guard let callback = onEnd else { return }
-    onEnd = nil
+    guard let callback = onEnd.take() else { return }
     callback()
     let unanswered = pipeline[respondedCount...].filter { $0.response == nil }
     limiter.release(commands: unanswered.count, bytes: unanswered.reduce(0) { $0 + $1.size })
@@ -221,6 +219,8 @@ extension RedisValue {
   static func unknown(_ reason: String) -> RedisValue {
     .error("UNKNOWN \(reason). The command may or may not take effect.")
   }
+
+  static let steppedDown = unknown("The leader stepped down before confirming the commit")
 
   var isUnknown: Bool {
     if case .error(let text) = self { text.hasPrefix("UNKNOWN ") } else { false }

@@ -16,8 +16,7 @@ extension RedisCommand {
           .text("server"), .text("redis"), .text("version"), .text(RedisTopology.version),
           .text("proto"), .integer(version), .text("id"), .integer(id),
           .text("mode"), .text("cluster"), .text("role"),
-          .text(cluster.isMaster ? "master" : "replica"),
-          .text("modules"), .array([]),
+          .text(cluster.isMaster ? "master" : "replica"), .text("modules"), .array([]),
         ])
       }
     },
@@ -30,7 +29,7 @@ extension RedisCommand {
           redis_mode:cluster\r
           tcp_port:\(node.environment.settings.client.port)\r
           # Clients\r
-          connected_clients:\(node.port?.count ?? 0)\r
+          connected_clients:\(node.port?.clientCount ?? 0)\r
           # Persistence\r
           loading:0\r
           # Replication\r
@@ -42,15 +41,13 @@ extension RedisCommand {
       }
     },
     RedisCommand("CLUSTER word [words]", "loading") { node, call throws(RedisValue) in
-      let makeResponse: @Sendable (RedisTopology) -> RedisValue
       switch call.keyword(at: 1) {
-      case "SLOTS": makeResponse = \.slots
-      case "SHARDS": makeResponse = \.shards
-      case "NODES": makeResponse = \.nodes
-      case "INFO": makeResponse = \.info
+      case "SLOTS": node.respondWithTopology(call) { $0.slots }
+      case "SHARDS": node.respondWithTopology(call) { $0.shards }
+      case "NODES": node.respondWithTopology(call) { $0.nodes }
+      case "INFO": node.respondWithTopology(call) { $0.info }
       default: throw unknownSubcommand(of: call)
       }
-      node.respondWithTopology(call, makeResponse)
     },
   ]
 
@@ -83,9 +80,7 @@ extension RaftNode {
   fileprivate func respondWithTopology(
     _ call: RedisCommand.Call, _ makeResponse: @escaping @Sendable (RedisTopology) -> RedisValue
   ) {
-    host.fetchReport { [self] report in
-      call.respond(makeResponse(RedisTopology(self, report)))
-    }
+    host.fetchReport { call.respond(makeResponse(RedisTopology(self, $0))) }
   }
 }
 
@@ -124,10 +119,8 @@ private struct RedisTopology {
     hasLeader = leader != nil
     // Clients always expect a master. If this server knows of no leader, name one that might.
     let servers = node.servers(in: report)
-    let candidates =
-      [leader, node.redirectCandidate].compactMap { $0 } + servers.filter { $0 != localID } + [
-        localID
-      ]
+    let others = servers.filter { $0 != localID }
+    let candidates = [leader, node.redirectCandidate].compactMap { $0 } + others + [localID]
     let master = candidates.first { settings.clientAddress(of: $0) != nil }
     // The master and this server are listed even if they aren't in the configuration.
     members =
@@ -165,9 +158,8 @@ private struct RedisTopology {
         .text("replication-offset"), .integer(0), .text("health"), .text("online"),
       ])
     }
-    return .array([
-      .map([.text("slots"), .array(Self.slotRange), .text("nodes"), .array(members)])
-    ])
+    let slots = RedisValue.array(Self.slotRange)
+    return .array([.map([.text("slots"), slots, .text("nodes"), .array(members)])])
   }
 
   var nodes: RedisValue {

@@ -11,11 +11,9 @@ extension RedisCommand {
 
   static let groups: [Group] = [
     Group(
-      name: "store",
-      summary: "Reads and writes keys. Each key is a separate atomic operation.",
+      name: "store", summary: "Reads and writes keys. Each key is a separate atomic operation.",
       commands: store),
-    Group(
-      name: "sessions", summary: "Makes retries safe. See chapter 7.", commands: sessions),
+    Group(name: "sessions", summary: "Makes retries safe. See chapter 7.", commands: sessions),
     Group(
       name: "servers", summary: "Shows or changes the configuration. See chapter 10.",
       commands: servers),
@@ -53,8 +51,8 @@ extension RedisCommand {
       throw .error("ERR Invalid number of arguments specified for command")
     }
     guard command.keyIndex > 0 else { throw .error("ERR The command has no key arguments") }
-    return arguments[
-      command.keyIndex...(command.acceptsMultipleKeys ? arguments.count - 1 : command.keyIndex)]
+    let rest = arguments[command.keyIndex...]
+    return command.acceptsMultipleKeys ? rest : rest.prefix(1)
   }
 
   /// The ten-element description that Redis 7 returns from `COMMAND INFO`.
@@ -94,11 +92,9 @@ extension RedisCommand {
     let parts = usage.split(separator: " [", maxSplits: 1)
     let required = parts[0].split(separator: " ").dropFirst().map { word -> RedisValue in
       let isKeyword = word == word.uppercased()
-      return .map(
-        [
-          .text("name"), .text(word.lowercased()), .text("type"),
-          .text(isKeyword ? "pure-token" : "string"),
-        ] + (isKeyword ? [.text("token"), .text(String(word))] : []))
+      let type = isKeyword ? "pure-token" : "string"
+      let token = isKeyword ? ["token", String(word)] : []
+      return .map((["name", word.lowercased(), "type", type] + token).map(RedisValue.text))
     }
     let optional = parts.dropFirst().map { rest -> RedisValue in
       .map([

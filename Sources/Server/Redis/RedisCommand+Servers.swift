@@ -37,6 +37,7 @@ extension RaftNode {
 
   /// Proposes a configuration that consists of `servers`.
   func changeConfiguration(to servers: [ServerID], _ call: RedisCommand.Call) throws(RedisValue) {
+    let advice = "Change one server at a time, and let a new server catch up first."
     try checkCapacity()
     call.client.markAsWrite()
     pendingCommandCount += 1
@@ -45,13 +46,9 @@ extension RaftNode {
       switch outcome {
       case .applied: call.respond(.ok)
       case .refused(let leader?) where leader == environment.settings.id:
-        call.respond(
-          .error(
-            "TRYAGAIN The change can't start yet. Change one server at a time, and let a new "
-              + "server catch up first."))
+        call.respond(.error("TRYAGAIN The change can't start yet. \(advice)"))
       case .refused: redirect(call)
-      case .unknown:
-        call.respond(.unknown("The leader stepped down before confirming the commit"))
+      case .unknown: call.respond(.steppedDown)
       }
     }
   }

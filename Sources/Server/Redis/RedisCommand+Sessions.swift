@@ -4,12 +4,9 @@ extension RedisCommand {
   /// Client sessions, which deduplicate retried commands (chapter 7). Redis has no such commands.
   static let sessions = [
     RedisCommand("REGISTER", "write") { node, call throws(RedisValue) in
-      try node.submit(ClientRequest.register.command, call) {
-        if case .registered(let client) = $0 {
-          .integer(client)
-        } else {
-          RaftNode.errorResponse(for: $0)
-        }
+      try node.submit(ClientRequest.register.command, call) { answer in
+        guard case .registered(let id) = answer else { return RaftNode.errorResponse(for: answer) }
+        return .integer(id)
       }
     },
     RedisCommand("ONCE client number awaited command key [word ...]", "write") {
@@ -23,8 +20,7 @@ extension RedisCommand {
       var inner = call
       inner.arguments.removeFirst(4)
       inner.attachSession = {
-        NumberedCommand(
-          client: numbers[0], number: numbers[1], firstAwaited: numbers[2], $0)
+        NumberedCommand(client: numbers[0], number: numbers[1], firstAwaited: numbers[2], $0)
       }
       let name = inner.keyword(at: 0)
       guard let command = store.first(where: { $0.name == name }) else {

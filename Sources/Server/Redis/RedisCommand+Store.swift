@@ -11,7 +11,7 @@ extension RedisCommand {
       try node.submit(try parseSet(call), call)
     },
     RedisCommand("DEL key [key ...]", "write") { node, call throws(RedisValue) in
-      try node.submitForEachKey(call) { call throws(RedisValue) in .delete(key: try parseKey(call))
+      try node.submitForEachKey(call) { call throws(RedisValue) in try .delete(key: parseKey(call))
       }
     },
     RedisCommand("EXISTS key [key ...]", "readonly", "fast") { node, call throws(RedisValue) in
@@ -52,9 +52,9 @@ extension RaftNode {
     let request = call.attachSession.map { ClientRequest.command($0(operation)) }
     // A read inside a session must go through the log so that the session records it.
     let isRead = if case .get = operation { request == nil } else { false }
-    try submit(
-      request?.command ?? operation.command, isRead: isRead, call
-    ) { Self.redisValue(of: $0, to: operation, checksExistenceOnly) }
+    try submit(request?.command ?? operation.command, isRead: isRead, call) {
+      Self.redisValue(of: $0, to: operation, checksExistenceOnly)
+    }
   }
 
   /// Submits a command to the cluster and responds with its outcome.
@@ -82,7 +82,7 @@ extension RaftNode {
       case .applied(let answer): call.respond(makeResponse(answer))
       case .refused: redirect(call)
       case .unknown where isRead: redirect(call)
-      case .unknown: call.respond(.unknown("The leader stepped down before confirming the commit"))
+      case .unknown: call.respond(.steppedDown)
       }
     }
   }
@@ -112,8 +112,7 @@ extension RaftNode {
   static func errorResponse(for answer: KeyValue.Answer) -> RedisValue {
     switch answer {
     case .expired:
-      .error(
-        "EXPIRED The session or command number has expired. This request had no effect.")
+      .error("EXPIRED The session or command number has expired. This request had no effect.")
     case .notUnderstood:
       .error("ERR This store doesn't support the command. REGISTER and ONCE require chapter 7.")
     default: .error("MISMATCH The store's answer doesn't match the operation: \(answer).")

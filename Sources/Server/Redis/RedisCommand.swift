@@ -1,6 +1,6 @@
 internal import Contracts
 
-/// A Redis command that a node supports.
+/// A Redis command that a server supports.
 struct RedisCommand: Sendable {
   /// One invocation of a command. The first argument is the command's name.
   struct Call: Sendable {
@@ -119,12 +119,10 @@ extension RedisCommand {
     RedisCommand("CONFIG GET [names]", "admin") { _, call throws(RedisValue) in
       guard call.keyword(at: 1) == "GET" else { throw unknownSubcommand(of: call) }
       let settings = ["SAVE": "", "APPENDONLY": "yes", "APPENDFSYNC": "always"]
-      call.respond(
-        .map(
-          (2..<call.arguments.count).flatMap { index in
-            settings[call.keyword(at: index)].map { [.bytes(call.arguments[index]), .text($0)] }
-              ?? []
-          }))
+      let pairs = (2..<call.arguments.count).flatMap { index -> [RedisValue] in
+        settings[call.keyword(at: index)].map { [.bytes(call.arguments[index]), .text($0)] } ?? []
+      }
+      call.respond(.map(pairs))
     },
   ]
 

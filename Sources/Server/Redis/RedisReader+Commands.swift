@@ -18,9 +18,8 @@ extension RedisReader {
 
   /// Returns the arguments of the next command, or nil if it's incomplete.
   ///
-  /// A command is either an array of bulk strings or an inline command typed by hand. Empty
-  /// commands are skipped, as in Redis, because `redis-cli --pipe` ends its input with an empty
-  /// line.
+  /// A command is either an array of bulk strings or an inline command typed by hand. As in Redis,
+  /// empty commands are skipped, because `redis-cli --pipe` ends its input with an empty line.
   ///
   /// - Throws: If the input is malformed. The reader can't recover, so close the connection.
   package mutating func nextCommand() throws(MalformedDataError) -> [[UInt8]]? {
@@ -82,9 +81,7 @@ extension RedisReader {
     let limit = min(bytes.count, start + Self.maxInlineLength + 1)
     let scanStart = max(start, partial.scanOffset)
     guard let end = bytes[scanStart..<limit].firstIndex(of: 10) else {
-      guard count <= Self.maxInlineLength else {
-        throw MalformedDataError("too big inline request")
-      }
+      if count > Self.maxInlineLength { throw MalformedDataError("too big inline request") }
       partial.scanOffset = bytes.count
       return nil
     }

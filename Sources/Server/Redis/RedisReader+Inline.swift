@@ -22,9 +22,7 @@ extension RedisReader {
   private static let apostrophe = UInt8(ascii: "'")
   private static let backslash = UInt8(ascii: "\\")
 
-  private static func isWhitespace(_ byte: UInt8) -> Bool {
-    byte == 0x20 || (9...13).contains(byte)
-  }
+  private static func isWhitespace(_ byte: UInt8) -> Bool { byte == 0x20 || 9...13 ~= byte }
 
   private static func parseArgument(_ rest: inout ArraySlice<UInt8>) throws(MalformedDataError)
     -> [UInt8]

@@ -76,8 +76,8 @@ package struct RedisReader {
       }
       return .array(values)
     case let other:
-      throw MalformedDataError(
-        "expected '*', got '\(other.map { $0.escaped(asASCII: true) } ?? "")'")
+      let found = other?.escaped(asASCII: true) ?? ""
+      throw MalformedDataError("expected '*', got '\(found)'")
     }
   }
 

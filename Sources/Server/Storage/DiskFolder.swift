@@ -35,11 +35,9 @@ final class DiskFolder: DataFolder, @unchecked Sendable {
   /// Opens and locks the folder for the server that `owner` identifies.
   ///
   /// - Parameters:
-  ///   - onDataLoss: If not nil, enables simulated power failures and receives a description of
-  ///     what the last one lost.
+  ///   - onDataLoss: If not nil, enables simulated power failures and reports the data they lose.
   ///   - onFailure: Called with the first failure, on any thread.
-  /// - Throws: `StorageError` if the folder is in use or belongs to another server, or
-  ///   `SystemError` if a system call fails.
+  /// - Throws: `StorageError` if the folder is in use or another server's, or else `SystemError`.
   init(
     _ folder: URL, of owner: String, onDataLoss: ((String) -> Void)? = nil,
     onFailure: @escaping @Sendable (any Error) -> Void
@@ -57,11 +55,8 @@ final class DiskFolder: DataFolder, @unchecked Sendable {
     let ownerFile = folder.appendingPathComponent(".owner")
     if let file = try DurableFile(existing: ownerFile) {
       let recordedOwner = String(decoding: try file.contents(), as: UTF8.self)
-      guard recordedOwner == owner else {
-        throw StorageError.wrongFolderOwner(
-          folder: folder.path, owner: recordedOwner, opener: owner)
-      }
-      return
+      if recordedOwner == owner { return }
+      throw StorageError.wrongOwner(path: folder.path, owner: recordedOwner, opener: owner)
     }
     let names = try FileManager.default.contentsOfDirectory(atPath: folder.path)
     if let name = names.sorted().first(where: { !$0.hasPrefix(".") }) {
@@ -73,7 +68,6 @@ final class DiskFolder: DataFolder, @unchecked Sendable {
 
   var statistics: DiskStatistics { state.withLock { $0.statistics } }
   var hasFailed: Bool { state.withLock { $0.failure != nil } }
-  /// The size of the most recently read file.
   var lastReadSize: Int { state.withLock { $0.lastRead?.size ?? 0 } }
 
   /// Makes all later operations fail, and reports the error if it's the first.
@@ -195,9 +189,8 @@ final class DiskFolder: DataFolder, @unchecked Sendable {
     guard files.count < Self.maxFileCount else {
       throw StorageError.tooManyFiles(folder: folder.path)
     }
-    let file = try DurableFile(existing: url)
-    files[name] = file
-    return file
+    files[name] = try DurableFile(existing: url)
+    return files[name]
   }
 
   private func openOrCreate(_ name: String) throws -> DurableFile {

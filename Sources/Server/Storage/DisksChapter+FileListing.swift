@@ -49,7 +49,7 @@ private struct ReadOnlyFolder: DataFolder {
   func append(_ bytes: [UInt8], to file: String) async throws {}
   func cut(_ file: String, to length: Int) async throws {}
   func sync(_ file: String) async throws {}
-  func replace(_ file: String, with draft: String) async throws {}
+  func replace(_ file: String, with temporary: String) async throws {}
   func syncFolder() async throws {}
 }
 
@@ -99,8 +99,7 @@ extension Change {
   fileprivate var summary: String {
     switch self {
     case .promise(let term, let votedFor): PersistentState.summary(term, votedFor)
-    case .entries(let entries, let index):
-      "after \(index): \(entries.summary)"
+    case .entries(let entries, let index): "after \(index): \(entries.summary)"
     }
   }
 }

@@ -1,6 +1,6 @@
 internal import Raft
 
-/// Where a node keeps its server's durable state.
+/// Where a server keeps its durable state.
 enum NodeStorage: Sendable {
   /// A write-ahead log that the host maintains, and the state recovered from it at startup.
   case log(GroupCommitter, PersistentState)
@@ -14,8 +14,7 @@ enum NodeStorage: Sendable {
   ///   - onFailure: Called if one of the server's own files becomes unusable.
   static func open(
     _ settings: NodeSettings, _ chapter: Int, managesOwnFiles: Bool,
-    onRepair: @escaping (String) -> Void,
-    onFailure: @escaping @Sendable (any Error) -> Void
+    onRepair: @escaping (String) -> Void, onFailure: @escaping @Sendable (any Error) -> Void
   ) throws(StorageError) -> NodeStorage {
     do {
       guard managesOwnFiles else {
@@ -50,7 +49,7 @@ enum NodeStorage: Sendable {
   }
 }
 
-/// Counts and timings of a node's fsyncs.
+/// Counts and timings of a server's fsyncs.
 struct DiskStatistics: Hashable, Sendable {
   private(set) var fsyncs = 0
   /// The number of saves that those fsyncs covered.
@@ -74,7 +73,7 @@ extension PersistentState {
   /// Returns whether a file of this size would shrink substantially if it held only this state.
   func isWorthRewriting(fileSize size: Int) -> Bool {
     guard size > Self.maxObsoleteBytes else { return false }
-    return size
-      > log.entries.reduce(Self.maxObsoleteBytes) { $0 + 2 * ($1.command.text.utf8.count + 8) }
+    let liveSize = log.entries.reduce(0) { $0 + $1.command.text.utf8.count + 8 }
+    return size > Self.maxObsoleteBytes + 2 * liveSize
   }
 }

@@ -7,9 +7,8 @@ internal import Raft
 extension Snapshot {
   /// Loads the snapshot from a server's folder, or returns nil if there is none.
   static func stored(in folder: URL) throws -> Snapshot? {
-    guard let file = try DurableFile(existing: folder.appendingPathComponent("snapshot")) else {
-      return nil
-    }
+    let url = folder.appendingPathComponent("snapshot")
+    guard let file = try DurableFile(existing: url) else { return nil }
     let bytes = try file.contents()
     guard bytes.count > 4, UInt32(bytes[..<4]) == checksum(bytes[4...]) else {
       throw StorageError.corrupt(file: file.path, offset: 0, reason: "checksum mismatch")

@@ -1,6 +1,5 @@
 internal import Foundation
 internal import Platform
-package import Raft
 
 /// A reason that a server can't use its storage.
 package enum StorageError: Error, Hashable, Sendable, CustomStringConvertible {
@@ -9,7 +8,8 @@ package enum StorageError: Error, Hashable, Sendable, CustomStringConvertible {
   /// The file doesn't start with a log header.
   case notALog(file: String)
   case unknownVersion(file: String, version: UInt32)
-  case wrongLogOwner(file: String, owner: ServerID, opener: ServerID)
+  /// The log or folder belongs to another server, or to another chapter.
+  case wrongOwner(path: String, owner: String, opener: String)
   /// The data at `offset` is invalid, and a torn write doesn't explain it.
   case corrupt(file: String, offset: Int, reason: String)
   /// A single command is larger than the format allows.
@@ -19,8 +19,6 @@ package enum StorageError: Error, Hashable, Sendable, CustomStringConvertible {
 
   // These apply to servers that manage their own files.
 
-  /// The folder belongs to another server or another chapter.
-  case wrongFolderOwner(folder: String, owner: String, opener: String)
   /// The folder contains a file that this kind of server didn't create.
   case foreignFile(file: String, opener: String)
   /// The server's own code rejected what it read.
@@ -35,14 +33,12 @@ package enum StorageError: Error, Hashable, Sendable, CustomStringConvertible {
     switch self {
     case .inUse(let folder):
       "Another server is running in \(folder). Only one process can use a folder at a time."
-    case .notALog(let file):
-      "\(file) doesn't start with a Raft log header."
+    case .notALog(let file): "\(file) doesn't start with a Raft log header."
     case .unknownVersion(let file, let version):
       "\(file) uses log format version \(version), but this program reads only "
         + "version \(WriteAheadLog.version)."
-    case .wrongLogOwner(let file, let owner, let opener):
-      "\(file) belongs to \(owner), but this server is \(opener). "
-        + "Give each server its own folder."
+    case .wrongOwner(let path, let owner, let opener):
+      "\(path) belongs to \(owner), but this server is \(opener). Give each server its own folder."
     case .corrupt(let file, let offset, let reason):
       "\(file) is corrupt at byte \(offset): \(reason). A torn write can't explain this, so the "
         + "server won't start: it may have acknowledged data that it can no longer read. "
@@ -50,9 +46,6 @@ package enum StorageError: Error, Hashable, Sendable, CustomStringConvertible {
     case .tooLarge(let file):
       "A command is too large for \(file). The limit is \(WALFrame.maxSize >> 20) MB."
     case .failed(let message): message
-    case .wrongFolderOwner(let folder, let owner, let opener):
-      "\(folder) belongs to \(owner), but this server is \(opener). "
-        + "Give each server its own folder."
     case .foreignFile(let file, let opener):
       "\(file) wasn't created by \(opener) and was left untouched. Give the server an empty folder."
     case .unusable(let file, let reason):

@@ -12,8 +12,8 @@ final class UnsyncedWriteJournal {
     var starts = 0
     /// The durable length of each file, keyed by inode.
     var synced: [Int: Int] = [:]
-    /// The names that have changed since the folder was last fsynced, each with whether it used to
-    /// refer to a file, which is then kept as a backup.
+    /// The names changed since the folder's last fsync, and whether each has a backup of its old
+    /// file.
     var changedNames: [String: Bool] = [:]
 
     private enum CodingKeys: String, CodingKey {
@@ -50,10 +50,9 @@ final class UnsyncedWriteJournal {
     try write()
   }
 
-  /// Whether the server should rewrite its log at this start, which it does every other time.
+  /// Whether the server should rewrite its log, which it does at every other startup.
   ///
-  /// It doesn't after the first power failure, because that would hide how it handled the torn
-  /// write.
+  /// A rewrite right after the first power failure would hide how it handled the torn write.
   var wantsRewrite: Bool { record.starts % 2 == 1 }
 
   // MARK: - Recording
@@ -84,17 +83,14 @@ final class UnsyncedWriteJournal {
   }
 
   func didSyncFolder() throws {
-    let changedNames = record.changedNames
-    record.changedNames = [:]
+    let changedNames = exchange(&record.changedNames, with: [:])
     try write()
     for (name, hasBackup) in changedNames where hasBackup {
       try manager.removeItem(at: backupURL(name))
     }
   }
 
-  private func write() throws {
-    try file.append(Array(try JSONEncoder().encode(record)) + [10])
-  }
+  private func write() throws { try file.append(Array(try JSONEncoder().encode(record)) + [10]) }
 
   // MARK: - Simulating the power failure
 

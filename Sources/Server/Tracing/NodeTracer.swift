@@ -3,7 +3,7 @@ internal import Raft
 internal import Synchronization
 internal import Tracing
 
-/// Records a node's events in the simulator's trace format, logs its role changes, or both.
+/// Records a server's events in the simulator's trace format, logs its role changes, or both.
 final class NodeTracer: Sendable {
   private struct State {
     /// The most recently observed report.
@@ -88,21 +88,15 @@ final class NodeTracer: Sendable {
 
   func saved(_ state: PersistentState) {
     let now = Trace.State(state)
-    let isNew = tracked.withLock { current in
-      defer { current.saved = now }
-      return current.saved != now
-    }
-    if isNew { add(.saved(id, state)) }
+    if tracked.withLock({ exchange(&$0.saved, with: now) }) != now { add(.saved(id, state)) }
   }
 
-  // MARK: - Timers
+  // MARK: - Timers and clients
 
   func timer(_ kind: Trace.Kind, _ timer: TimerKind, dueIn period: Int64? = nil) {
     if kind == .timerElapsed { setLastMessageID(nil) }
     file?.add { time in .timer(kind, timer, of: id, due: period.map { time + $0 }).at(time) }
   }
-
-  // MARK: - Clients
 
   /// Records a submitted command and returns a new ID for its client.
   func submitted(_ command: Command) -> Int {
@@ -122,17 +116,14 @@ final class NodeTracer: Sendable {
   // MARK: - Messages
 
   /// Records an outgoing message, and its loss if it couldn't be sent.
-  ///
-  /// - Parameter request: For a reply, the message ID of its request.
   func sent(
-    _ message: AnyMessage, _ number: Int, to peer: ServerID, answers request: Int? = nil,
+    _ message: AnyMessage, _ number: Int, to peer: ServerID, inReplyTo request: Int? = nil,
     _ loss: LossReason?
   ) {
     add(.sent(message, number, from: id, to: peer, answering: request))
     if let loss { lost(number, from: id, to: peer, loss) }
   }
 
-  /// Records the loss of a message to or from this server.
   func lost(_ number: Int, from sender: ServerID, to receiver: ServerID, _ loss: LossReason) {
     add(.lost(number, from: sender, to: receiver, loss))
   }
@@ -143,7 +134,7 @@ final class NodeTracer: Sendable {
 
   /// Records an incoming message in full, since its sender may be killed before tracing it.
   func delivered(
-    _ message: AnyMessage, _ number: Int, from peer: ServerID, answers request: Int? = nil
+    _ message: AnyMessage, _ number: Int, from peer: ServerID, inReplyTo request: Int? = nil
   ) {
     guard file != nil else { return }
     setLastMessageID(number)

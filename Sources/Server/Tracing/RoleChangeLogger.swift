@@ -23,10 +23,7 @@ final class RoleChangeLogger: Sendable {
   /// Logs any change. Call it while isolated to the server, so that changes arrive in order.
   func observe(_ report: ServerReport) {
     let now = RoleState(role: report.role, term: report.currentTerm, leader: report.leader)
-    let before = last.withLock { last in
-      defer { last = now }
-      return last
-    }
+    let before = last.withLock { exchange(&$0, with: now) }
     guard now != before else { return }
     switch (now.role, now.leader) {
     case (.follower, let leader?): log("\(id) follows \(leader) in term \(now.term)")

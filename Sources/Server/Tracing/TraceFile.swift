@@ -60,8 +60,7 @@ final class TraceFile: @unchecked Sendable {
         queue.pending.append(truncationEvent(time, "events arrive faster than they can be written"))
         queue.isClosed = true
       }
-      defer { queue.isWriting = true }
-      return !queue.isWriting
+      return !exchange(&queue.isWriting, with: true)
     }
     if shouldStartWriter { worker.run { self.write() } }
   }
@@ -80,8 +79,7 @@ final class TraceFile: @unchecked Sendable {
         for event in events {
           guard size + lines.count < maxBytes else {
             let last = truncationEvent(event.time, "it reached the limit of \(maxBytes) bytes")
-            lines += writer.line(last)
-            try append(lines)
+            try append(lines + writer.line(last))
             return close()
           }
           lines += writer.line(event)
@@ -112,9 +110,6 @@ final class TraceFile: @unchecked Sendable {
   }
 
   private func close() {
-    queue.withLock { queue in
-      queue.pending = []
-      (queue.isClosed, queue.isWriting) = (true, false)
-    }
+    queue.withLock { $0 = Queue(isClosed: true) }
   }
 }

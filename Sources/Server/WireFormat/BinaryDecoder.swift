@@ -58,9 +58,9 @@ private struct KeyedContainer<Key: CodingKey>: KeyedDecodingContainerProtocol {
   /// Reads the presence flag of an optional field.
   func decodeNil(forKey: Key) throws -> Bool { try !decoder.reader.readBool() }
 
-  func nestedContainer<Inner>(keyedBy type: Inner.Type, forKey: Key) -> KeyedDecodingContainer<
-    Inner
-  > { decoder.container(keyedBy: type) }
+  func nestedContainer<Inner>(keyedBy type: Inner.Type, forKey: Key)
+    -> KeyedDecodingContainer<Inner>
+  { decoder.container(keyedBy: type) }
   func nestedUnkeyedContainer(forKey: Key) throws -> any UnkeyedDecodingContainer {
     try UnkeyedContainer(decoder)
   }

@@ -8,7 +8,6 @@ internal import Raft
 final class BinaryEncoder: Encoder, SingleValueEncodingContainer {
   fileprivate(set) var writer: ByteWriter
 
-  /// Creates an encoder that appends to `writer`.
   init(_ writer: ByteWriter = ByteWriter()) { self.writer = writer }
 
   var codingPath: [any CodingKey] { [] }

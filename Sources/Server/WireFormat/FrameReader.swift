@@ -2,8 +2,7 @@ internal import Contracts
 
 /// Splits a byte stream into length-prefixed peer messages.
 ///
-/// An oversized message is rejected as soon as its length is read, so `limit` bounds the memory
-/// used.
+/// To bound memory use, a message larger than `limit` is rejected as soon as its length is read.
 struct FrameReader {
   private var bytes: [UInt8] = []
   private var start = 0

@@ -40,8 +40,7 @@ extension PeerMessage {
       for number in [hello.version, hello.from.number, hello.to.number, hello.serverCount] {
         writer.put(number)
       }
-    case .welcome:
-      writer.put(byte: Kind.welcome.rawValue)
+    case .welcome: writer.put(byte: Kind.welcome.rawValue)
     case .rejection(let reason):
       writer.put(byte: Kind.rejection.rawValue)
       writer.put(reason)
@@ -71,10 +70,8 @@ extension PeerMessage {
         Hello(
           from: ServerID(try reader.readInt()), to: ServerID(try reader.readInt()),
           serverCount: try reader.readInt()))
-    case .welcome:
-      self = .welcome
-    case .rejection:
-      self = .rejection(try reader.readString())
+    case .welcome: self = .welcome
+    case .rejection: self = .rejection(try reader.readString())
     case nil:
       let index = Int(kind) - Self.firstRaftKind
       guard AnyMessage.kinds.indices.contains(index) else {

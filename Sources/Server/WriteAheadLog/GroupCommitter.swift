@@ -44,9 +44,8 @@ final class GroupCommitter: @unchecked Sendable {
 
   /// Persists `state` and calls `completion` once it's durable, which may be immediately.
   ///
-  /// States must arrive in the order the server had them, so call this from the same actor visit
-  /// that read `state`. A newer state supersedes an older one that's still waiting, and completes
-  /// its callbacks too.
+  /// States must arrive in order, so don't suspend between reading `state` and calling this. A
+  /// newer state supersedes an older one that's still waiting, and completes its callbacks too.
   func save(_ state: PersistentState, then completion: @escaping Completion) {
     let (isComplete, failure, startsWorker) = queue.withLock {
       queue -> (Bool, (any Error)?, Bool) in
@@ -75,12 +74,12 @@ final class GroupCommitter: @unchecked Sendable {
   private func writeBatches() {
     while let state = queue.withLock({ $0.current?.state }) {
       let start = MonotonicClock.nanoseconds
-      let result = Result { try file.save(state) }
-      let duration = MonotonicClock.nanoseconds - start
-      switch result {
-      case .success: finish(state, after: duration)
-      case .failure(let error): return fail(error)
+      do {
+        try file.save(state)
+      } catch {
+        return fail(error)
       }
+      finish(state, after: MonotonicClock.nanoseconds - start)
     }
   }
 
@@ -88,8 +87,7 @@ final class GroupCommitter: @unchecked Sendable {
     let completions = queue.withLock { queue in
       let completions = queue.current?.callbacks ?? []
       queue.saved = state
-      queue.current = queue.next
-      queue.next = nil
+      queue.current = queue.next.take()
       queue.statistics.add(duration, serving: completions.count)
       return completions
     }
@@ -99,11 +97,8 @@ final class GroupCommitter: @unchecked Sendable {
   /// Fails every pending and future save.
   private func fail(_ error: any Error) {
     let completions = queue.withLock { queue in
-      let completions = (queue.current?.callbacks ?? []) + (queue.next?.callbacks ?? [])
-      queue.current = nil
-      queue.next = nil
       queue.failure = error
-      return completions
+      return (queue.current.take()?.callbacks ?? []) + (queue.next.take()?.callbacks ?? [])
     }
     for completion in completions { completion(error) }
   }

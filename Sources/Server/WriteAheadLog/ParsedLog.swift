@@ -73,6 +73,6 @@ struct ParsedLog {
     guard version == WriteAheadLog.version else {
       throw .unknownVersion(file: path, version: version)
     }
-    throw .wrongLogOwner(file: path, owner: ServerID(Int(number)), opener: id)
+    throw .wrongOwner(path: path, owner: "\(ServerID(Int(number)))", opener: "\(id)")
   }
 }

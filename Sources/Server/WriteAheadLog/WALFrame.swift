@@ -4,7 +4,7 @@ internal import Contracts
 ///
 /// The header has three four-byte fields: the payload's length, the payload's checksum, and a
 /// checksum of those two and of the frame's offset in the file. A header is therefore valid only
-/// where it was written, so nothing in a client's command can pass for a frame.
+/// where it was written, so nothing in a client's command can be mistaken for one.
 ///
 /// Each frame is durable before the next is written. A torn write can occur only at the end of the
 /// file, and invalid data anywhere else is corruption.

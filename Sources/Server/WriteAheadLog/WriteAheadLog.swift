@@ -10,7 +10,6 @@ internal import Raft
 ///
 /// This class isn't thread-safe. `GroupCommitter` serializes access to it.
 final class WriteAheadLog {
-  /// The file format version.
   static let version: UInt32 = 3
 
   /// The durable state.
@@ -28,8 +27,7 @@ final class WriteAheadLog {
 
   /// Opens the log of server `id` in `folder`, creating it if necessary.
   ///
-  /// - Throws: `StorageError` if the file is corrupt or belongs to another server, or `SystemError`
-  ///   if a system call fails.
+  /// - Throws: `StorageError` if the file is corrupt or another server's, or else `SystemError`.
   init(_ folder: URL, of id: ServerID) throws {
     lock = try FileLock.lockingServerFolder(in: folder)
     self.id = id

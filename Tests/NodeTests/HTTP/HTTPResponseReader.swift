@@ -52,7 +52,7 @@ struct HTTPResponseReader {
   private func endOfHead() -> Int? {
     var offset = start
     while offset + 4 <= bytes.count {
-      // The fourth byte ahead determines how far it's safe to skip.
+      // Check the last byte of each four-byte window to decide how far to skip.
       switch bytes[offset + 3] {
       case 10:
         if bytes[offset] == 13, bytes[offset + 1] == 10, bytes[offset + 2] == 13 {

@@ -1,3 +1,4 @@
+import Simulator
 import Testing
 
 @testable import Server
@@ -28,10 +29,10 @@ import Testing
     #expect(requests[0].path == "/kv/a b")
     #expect(requests[0].query == ["expect": "x&y", "fast": ""])
     #expect(requests[0].body == Array("12\r\n5".utf8))
-    #expect(requests[0].keepsAlive)
+    #expect(requests[0].isKeepAlive)
     #expect(requests[1].path == "/status" && requests[1].body.isEmpty)
     #expect(requests[1].headers == ["host": "here", "x": "1, 2"])
-    #expect(requests[2].method == "DELETE" && !requests[2].keepsAlive)
+    #expect(requests[2].method == "DELETE" && !requests[2].isKeepAlive)
   }
 
   @Test func `keep-alive follows the version and the Connection header`() throws {
@@ -39,12 +40,12 @@ import Testing
       ("1.1\r\nHost: a", true), ("1.1\r\nHost: a\r\nConnection: Close", false),
       ("1.0", false), ("1.0\r\nConnection: Keep-Alive", true),
     ]
-    for (rest, keepsAlive) in cases {
-      #expect(try parse("GET / HTTP/\(rest)\r\n\r\n").first?.keepsAlive == keepsAlive)
+    for (rest, isKeepAlive) in cases {
+      #expect(try parse("GET / HTTP/\(rest)\r\n\r\n").first?.isKeepAlive == isKeepAlive)
     }
   }
 
-  @Test func `a client that expects 100 Continue gets it once`() throws {
+  @Test func `a client that expects 100 Continue gets it exactly once`() throws {
     var parser = HTTPParser()
     /// Feeds the parser, and returns any complete request and whether to send "100 Continue".
     func feed(_ text: String) throws -> (HTTPRequest?, Bool) {
@@ -109,10 +110,10 @@ import Testing
 
   @Test(arguments: 1...8 as ClosedRange<UInt64>)
   func `no input crashes the parser or grows its buffer without bound`(_ seed: UInt64) {
-    var rng = SplitMix64(seed)
+    var rng = SeededGenerator(seed: seed)
     for _ in 0..<Fuzz.inputs / 8 {
       var parser = HTTPParser()
-      for _ in 0...rng.int(below: 3) {
+      for _ in 0...rng.pick(from: 3) {
         parser.add(Self.fuzz(&rng))
         while let request = try? parser.next() { #expect(!request.method.isEmpty) }
         _ = parser.takeContinue()
@@ -121,15 +122,15 @@ import Testing
     }
   }
 
-  static func fuzz(_ rng: inout SplitMix64) -> [UInt8] {
+  static func fuzz(_ rng: inout SeededGenerator) -> [UInt8] {
     var bytes = Array(threeRequests.utf8)
-    switch rng.int(below: 4) {
-    case 0: bytes = (0..<rng.int(below: 200)).map { _ in UInt8(rng.int(below: 256)) }
-    case 1: bytes.removeLast(rng.int(below: bytes.count))
-    case 2: bytes.insert(UInt8(rng.int(below: 256)), at: rng.int(below: bytes.count))
+    switch rng.pick(from: 4) {
+    case 0: bytes = (0..<rng.pick(from: 200)).map { _ in UInt8(rng.pick(from: 256)) }
+    case 1: bytes.removeLast(rng.pick(from: bytes.count))
+    case 2: bytes.insert(UInt8(rng.pick(from: 256)), at: rng.pick(from: bytes.count))
     default:
-      for _ in 0...rng.int(below: 6) {
-        bytes[rng.int(below: bytes.count)] ^= 1 << rng.int(below: 8)
+      for _ in 0...rng.pick(from: 6) {
+        bytes[rng.pick(from: bytes.count)] ^= 1 << rng.pick(from: 8)
       }
     }
     return bytes
@@ -139,11 +140,11 @@ import Testing
     let response = HTTPResponse(
       .notFound, .object([("error", .string("There is no \"x\"."))]), headers: ["X-Term: 3"])
     #expect(
-      String(decoding: response.bytes(keepsAlive: true), as: UTF8.self)
+      String(decoding: response.bytes(isKeepAlive: true), as: UTF8.self)
         == "HTTP/1.1 404 Not Found\r\nContent-Type: application/json\r\nContent-Length: 31\r\n"
         + "X-Term: 3\r\n\r\n{\"error\":\"There is no \\\"x\\\".\"}\n")
     #expect(
-      String(decoding: response.bytes(keepsAlive: false, withBody: false), as: UTF8.self)
+      String(decoding: response.bytes(isKeepAlive: false, withBody: false), as: UTF8.self)
         .hasSuffix("Content-Length: 31\r\nX-Term: 3\r\nConnection: close\r\n\r\n"))
   }
 

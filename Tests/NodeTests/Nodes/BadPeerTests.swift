@@ -1,5 +1,6 @@
 import Contracts
 import Foundation
+import Platform
 import Raft
 import Testing
 
@@ -172,7 +173,7 @@ import Testing
     peer.send(Self.hello)
     #expect(try await peer.messages(1) == [.welcome])
     peer.stopReading()
-    // At 11 bytes or more each, the replies overflow both the socket's buffer and the node's.
+    // At 11 bytes or more each, the replies overflow both the socket's buffer and the server's.
     let requests = Array(repeating: Self.vote, count: 5_000).flatMap { $0 }
     for _ in 0..<400 { peer.send(requests) }
     try await eventually("the connection to close") {

@@ -1,5 +1,6 @@
 import Foundation
 import Networking
+import Platform
 import Raft
 import Testing
 
@@ -78,7 +79,7 @@ import Testing
     }
     #expect(
       try await cluster.execute(1, "SET", "x", "lost")
-        == .error("CLUSTERDOWN There is no known leader. Try again shortly."))
+        == .error("CLUSTERDOWN There is no known leader. Try again soon."))
   }
 
   @Test func `when a leader loses its quorum, a pending write is unknown and a read is redirected`()
@@ -106,7 +107,7 @@ import Testing
     }
   }
 
-  @Test func `after the leader crashes, a command waits for the next one`() async throws {
+  @Test func `after the leader crashes, a command waits for the next leader`() async throws {
     var limits = NodeLimits.relaxed
     limits.leaderWaitTimeout = 300_000_000_000
     let cluster = try await TestCluster.withStableLeader(3, limits)

@@ -5,7 +5,7 @@ import Testing
 
 @testable import Server
 
-/// A node that runs as a child process.
+/// A server that runs as a child process.
 final class NodeProcess: Sendable {
   private final class Anchor {}
 

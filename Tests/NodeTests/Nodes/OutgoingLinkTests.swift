@@ -1,6 +1,8 @@
 import Contracts
 import Networking
+import Platform
 import Raft
+import Simulator
 import Testing
 
 @testable import Server
@@ -48,7 +50,8 @@ import Testing
     var limits = NodeLimits.relaxed
     limits.replyTimeout = 300_000_000_000
     let environment = try HostEnvironment(
-      settings, limits, on: loop, chapter: 9, rng: SplitMix64(1), log: { _ in }, fail: { _ in })
+      settings, limits, on: loop, chapter: 9, rng: SeededGenerator(seed: 1), log: { _ in },
+      fail: { _ in })
     return OutgoingLink(to: 2, at: address, environment)
   }
 }

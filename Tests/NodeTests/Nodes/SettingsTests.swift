@@ -6,7 +6,7 @@ import Testing
 
 @testable import Server
 
-/// Tests the parsing of a node's command-line arguments.
+/// Tests the parsing of a server's command-line arguments.
 @Suite(.concurrent) struct SettingsTests {
   private static let peers = "1=127.0.0.1:7101/127.0.0.1:8101,2=127.0.0.1:7102"
   private static let required = [
@@ -103,7 +103,7 @@ import Testing
     }
   }
 
-  @Test func `an open node warns that it has no passwords`() throws {
+  @Test func `a server started with --open warns that it has no passwords`() throws {
     let settings = try NodeSettings(arguments: arguments("--client", "0.0.0.0:8101") + ["--open"])
     #expect(
       settings.warning

@@ -1,8 +1,10 @@
 import Contracts
 import Foundation
 import Networking
+import Platform
 import Raft
 import RaftTesting
+import Simulator
 import Testing
 
 @testable import Server
@@ -44,7 +46,7 @@ final class TestCluster {
   var limits: NodeLimits
   let ids: [ServerID]
   private(set) var settings: [ServerID: NodeSettings] = [:]
-  /// The messages that the nodes have logged.
+  /// The messages that the servers have logged.
   let notices = Locked<[String]>([])
   private var running: [ServerID: (node: RaftNode, loop: EventLoop)] = [:]
   private let chapter: Int
@@ -129,7 +131,8 @@ final class TestCluster {
       let loop = try EventLoop()
       let log = { @Sendable [notices] (line: String) in notices.withLock { $0.append(line) } }
       let environment = try HostEnvironment(
-        settings[id]!, limits, on: loop, chapter: chapter, rng: SplitMix64(UInt64(id.number)),
+        settings[id]!, limits, on: loop, chapter: chapter,
+        rng: SeededGenerator(seed: UInt64(id.number)),
         log: log, fail: { log("\($0)") })
       let commands: Commands<ModelNode>? = chapter > 3 ? Commands() : nil
       let node = try RaftNode(ModelNode.self, of: chapter, commands, nil, in: environment) { _, _ in

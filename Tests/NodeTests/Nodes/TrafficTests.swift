@@ -6,7 +6,7 @@ import Tracing
 
 @testable import Server
 
-/// Tests the message and timer information that a node reports to the dashboard.
+/// Tests the message and timer information that a server reports to the dashboard.
 @Suite(.concurrent) struct TrafficTests {
   private static let vote = AnyMessage(RequestVote(term: 3, candidateID: 1))
 
@@ -23,7 +23,7 @@ import Tracing
     #expect(traffic.messages(after: first + 150).isEmpty)
   }
 
-  @Test func `both ends compute the same message ID, and a reply gets its own`() {
+  @Test func `both ends compute the same message ID, and a reply has a distinct ID`() {
     let (requester, responder) = (
       TrafficRecorder(of: 1, since: 0), TrafficRecorder(of: 2, since: 0)
     )

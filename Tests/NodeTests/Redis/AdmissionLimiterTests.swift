@@ -1,5 +1,6 @@
 import Foundation
 import Networking
+import Platform
 import Testing
 
 @testable import Server

@@ -1,4 +1,5 @@
 import Contracts
+import Simulator
 import Testing
 
 @testable import Server
@@ -12,15 +13,15 @@ import Testing
   }
 
   /// Parses `bytes` in chunks of random size, or all at once if `rng` is nil.
-  private static func read(_ bytes: [UInt8], chunking rng: inout SplitMix64?) -> Outcome {
+  private static func read(_ bytes: [UInt8], chunking rng: inout SeededGenerator?) -> Outcome {
     var reader = RedisReader()
     var outcome = Outcome()
     var start = 0
     while start < bytes.count, outcome.error == nil {
-      let maxChunkSize = rng?.int(below: 4) == 0 ? 5_000 : 20
+      let maxChunkSize = rng?.pick(from: 4) == 0 ? 5_000 : 20
       let end = min(
         bytes.count,
-        start + (rng.map { _ in 1 + (rng?.int(below: maxChunkSize) ?? 0) } ?? .max >> 1))
+        start + (rng.map { _ in 1 + (rng?.pick(from: maxChunkSize) ?? 0) } ?? .max >> 1))
       reader.add(bytes[start..<end])
       start = end
       do throws(MalformedDataError) {
@@ -32,22 +33,22 @@ import Testing
     return outcome
   }
 
-  private static func randomArgument(_ rng: inout SplitMix64) -> [UInt8] {
-    let size = rng.int(below: 50) == 0 ? 3_000 : rng.int(below: 12)
+  private static func randomArgument(_ rng: inout SeededGenerator) -> [UInt8] {
+    let size = rng.pick(from: 50) == 0 ? 3_000 : rng.pick(from: 12)
     let letters = Array(#"ab "'\x4n$*"#.utf8) + [0, 9, 10, 13, 200]
-    return (0..<size).map { _ in letters[rng.int(below: letters.count)] }
+    return (0..<size).map { _ in letters[rng.pick(from: letters.count)] }
   }
 
   /// Returns an argument as it would be typed in an inline command.
-  private static func inlineForm(_ argument: [UInt8], _ rng: inout SplitMix64) -> [UInt8] {
+  private static func inlineForm(_ argument: [UInt8], _ rng: inout SeededGenerator) -> [UInt8] {
     let special = Array(#" "'\"#.utf8) + [0, 9, 10, 13]
     // A leading asterisk would start an array.
     let isPlain =
       !argument.isEmpty && argument[0] != 42 && !argument.contains(where: special.contains)
-    if isPlain, rng.int(below: 2) == 0 { return argument }
+    if isPlain, rng.pick(from: 2) == 0 { return argument }
     var text = Array("\"".utf8)
     for byte in argument {
-      if byte == 10 || special.contains(byte) || rng.int(below: 8) == 0 {
+      if byte == 10 || special.contains(byte) || rng.pick(from: 8) == 0 {
         let digits = String(byte, radix: 16)
         text += Array("\\x\(digits.count == 1 ? "0" : "")\(digits)".utf8)
       } else {
@@ -59,39 +60,41 @@ import Testing
 
   @Test(arguments: 1...8 as ClosedRange<UInt64>)
   func `random commands survive a round trip in either form and any chunking`(_ seed: UInt64) {
-    var rng = SplitMix64(seed)
+    var rng = SeededGenerator(seed: seed)
     for _ in 0..<Fuzz.inputs / 400 {
       var bytes: [UInt8] = []
       var commands: [[[UInt8]]] = []
-      for _ in 0...rng.int(below: 8) {
-        let arguments = (0...rng.int(below: 5)).map { _ in Self.randomArgument(&rng) }
-        switch rng.int(below: 5) {
+      for _ in 0...rng.pick(from: 8) {
+        let arguments = (0...rng.pick(from: 5)).map { _ in Self.randomArgument(&rng) }
+        switch rng.pick(from: 5) {
         case 0:
-          bytes += Array(["\r\n", "\n", " \t\r\n", "*0\r\n", "*-1\r\n"][rng.int(below: 5)].utf8)
+          bytes += Array(["\r\n", "\n", " \t\r\n", "*0\r\n", "*-1\r\n"][rng.pick(from: 5)].utf8)
         case 1, 2:
           for argument in arguments {
-            bytes += Self.inlineForm(argument, &rng) + [[32, 9][rng.int(below: 2)]]
+            bytes += Self.inlineForm(argument, &rng) + [[32, 9][rng.pick(from: 2)]]
           }
-          bytes += rng.int(below: 2) == 0 ? [13, 10] : [10]
+          bytes += rng.pick(from: 2) == 0 ? [13, 10] : [10]
           commands.append(arguments)
         default:
           bytes += RedisValue.command(arguments).bytes
           commands.append(arguments)
         }
       }
-      var chunking: SplitMix64? = SplitMix64(seed &+ UInt64(bytes.count))
+      var chunking: SeededGenerator? = SeededGenerator(seed: seed &+ UInt64(bytes.count))
       #expect(Self.read(bytes, chunking: &chunking) == Outcome(commands: commands))
     }
   }
 
   @Test(arguments: 1...8 as ClosedRange<UInt64>)
   func `chunking doesn't affect how arbitrary bytes are parsed`(_ seed: UInt64) {
-    var rng = SplitMix64(seed)
+    var rng = SeededGenerator(seed: seed)
     let start = RedisValue.command([Array("SET".utf8), [], [0, 13, 10, 255]]).bytes
     let valid = start + Array("set a \"b\\x00\" 'c'\r\n\r\n*1\r\n$4\r\nPING\r\n".utf8) + start
     for _ in 0..<Fuzz.inputs / 8 {
       let bytes = FuzzTests.mutate(valid, &rng) + FuzzTests.mutate(valid, &rng)
-      var (chunking, none): (SplitMix64?, SplitMix64?) = (SplitMix64(seed), nil)
+      var (chunking, none): (SeededGenerator?, SeededGenerator?) = (
+        SeededGenerator(seed: seed), nil
+      )
       #expect(Self.read(bytes, chunking: &chunking) == Self.read(bytes, chunking: &none))
     }
   }
@@ -129,7 +132,7 @@ import Testing
   @Test(arguments: invalidInputs.indices)
   func `a malformed command produces one error`(_ index: Int) {
     let (text, reason) = Self.invalidInputs[index]
-    var (chunking, none): (SplitMix64?, SplitMix64?) = (SplitMix64(1), nil)
+    var (chunking, none): (SeededGenerator?, SeededGenerator?) = (SeededGenerator(seed: 1), nil)
     let outcome = Outcome(error: MalformedDataError(reason))
     #expect(Self.read(Array(text.utf8), chunking: &chunking) == outcome)
     #expect(Self.read(Array(text.utf8), chunking: &none) == outcome)

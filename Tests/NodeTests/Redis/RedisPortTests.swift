@@ -1,5 +1,6 @@
 import Foundation
 import Networking
+import Platform
 import Raft
 import Testing
 
@@ -134,7 +135,7 @@ import Testing
     #expect(try await cluster.get("1") == "300")
   }
 
-  @Test func `a read that bypasses the log keeps its order in the pipeline`()
+  @Test func `a read that bypasses the log stays in pipeline order`()
     async throws
   {
     let cluster = try TestCluster.replication(1)
@@ -150,7 +151,7 @@ import Testing
     try await node.kill()
   }
 
-  @Test func `in chapter 8, every server serves reads and none is stale`() async throws {
+  @Test func `in chapter 8, every server serves reads and no read is stale`() async throws {
     let cluster = try TestCluster.replication(3)
     let nodes = cluster.ids.map { NodeProcess(cluster.arguments(for: $0, chapter: 8)) }
     for node in nodes { try await node.waitUntilReady() }
@@ -259,7 +260,8 @@ import Testing
     #expect(String(decoding: await client.readToEnd(), as: UTF8.self) == "$1\r\n1\r\n+OK\r\n")
   }
 
-  @Test func `followers redirect to the leader, and every server names the same one`() async throws
+  @Test func `followers redirect to the leader, and every server names the same leader`()
+    async throws
   {
     let cluster = try await TestCluster.withStableLeader(3)
     let leader = cluster.address(1)
@@ -288,7 +290,7 @@ import Testing
     try cluster.start([1])
     #expect(
       try await cluster.execute(1, "SET", "x", "1")
-        == .error("CLUSTERDOWN There is no known leader. Try again shortly."))
+        == .error("CLUSTERDOWN There is no known leader. Try again soon."))
     let info = try #require(try await cluster.execute(1, "CLUSTER", "INFO").text)
     #expect(info.hasPrefix("cluster_state:fail\r\n"))
     let status = try await cluster.status(1)

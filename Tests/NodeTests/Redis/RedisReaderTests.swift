@@ -1,4 +1,5 @@
 import Contracts
+import Simulator
 import Testing
 
 @testable import Server
@@ -71,10 +72,10 @@ import Testing
 
   @Test(arguments: 1...8 as ClosedRange<UInt64>)
   func `no input crashes the reader`(_ seed: UInt64) {
-    var rng = SplitMix64(seed)
+    var rng = SeededGenerator(seed: seed)
     for _ in 0..<Fuzz.inputs / 8 {
       var reader = RedisReader()
-      for _ in 0...rng.int(below: 3) {
+      for _ in 0...rng.pick(from: 3) {
         reader.add(FuzzTests.mutate(Self.stream, &rng))
         while let value = try? reader.next() { #expect(value.bytes.count > 2) }
       }
@@ -135,10 +136,10 @@ import Testing
 
   @Test(arguments: 1...8 as ClosedRange<UInt64>)
   func `random bytes survive a round trip`(_ seed: UInt64) {
-    var rng = SplitMix64(seed)
+    var rng = SeededGenerator(seed: seed)
     for _ in 0..<Fuzz.inputs / 80 {
-      let start = Self.distinctKeys[rng.int(below: Self.distinctKeys.count)]
-      let bytes = start + (0..<rng.int(below: 6)).map { _ in UInt8(rng.int(below: 256)) }
+      let start = Self.distinctKeys[rng.pick(from: Self.distinctKeys.count)]
+      let bytes = start + (0..<rng.pick(from: 6)).map { _ in UInt8(rng.pick(from: 256)) }
       #expect(BinarySafeString.decode(BinarySafeString.encode(bytes)) == bytes)
     }
   }

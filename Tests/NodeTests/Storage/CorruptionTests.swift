@@ -1,6 +1,7 @@
 import Contracts
 import Foundation
 import Raft
+import Simulator
 import Testing
 
 @testable import Server
@@ -126,7 +127,7 @@ import Testing
     }
   }
 
-  @Test func `a client's command can't pass for a frame`() throws {
+  @Test func `a client's command can't be mistaken for a frame`() throws {
     // A frame embedded in a command ends up at a different offset than it was encoded for.
     let inner = WALFrame.encode([.entries([], after: 0)], at: 0)
     #expect(inner.count < 40)
@@ -143,19 +144,19 @@ import Testing
 
   @Test(arguments: 1...10 as ClosedRange<UInt64>)
   func `no file crashes the parser`(_ seed: UInt64) {
-    var rng = SplitMix64(seed)
+    var rng = SeededGenerator(seed: seed)
     for _ in 0..<2_000 {
       var file = bytes
-      switch rng.int(below: 3) {
+      switch rng.pick(from: 3) {
       case 0: file = ParsedLog.header(of: 1)
-      case 1: file.removeLast(rng.int(below: file.count))
+      case 1: file.removeLast(rng.pick(from: file.count))
       default: break
       }
-      for _ in 0...rng.int(below: 8) where !file.isEmpty {
-        switch rng.int(below: 3) {
-        case 0: file[rng.int(below: file.count)] = UInt8(rng.int(below: 256))
-        case 1: file.insert(UInt8(rng.int(below: 256)), at: rng.int(below: file.count))
-        default: file += (0..<rng.int(below: 40)).map { _ in UInt8(rng.int(below: 256)) }
+      for _ in 0...rng.pick(from: 8) where !file.isEmpty {
+        switch rng.pick(from: 3) {
+        case 0: file[rng.pick(from: file.count)] = UInt8(rng.pick(from: 256))
+        case 1: file.insert(UInt8(rng.pick(from: 256)), at: rng.pick(from: file.count))
+        default: file += (0..<rng.pick(from: 40)).map { _ in UInt8(rng.pick(from: 256)) }
         }
       }
       // The file must either be rejected or yield one of the saved states.

@@ -1,5 +1,6 @@
 import Contracts
 import Foundation
+import Platform
 import Raft
 import Testing
 
@@ -131,7 +132,7 @@ import Testing
     }
     _ = try await reopen()
     await #expect(
-      throws: StorageError.wrongFolderOwner(folder: scratch.folder.path, owner: "S1", opener: "S2")
+      throws: StorageError.wrongOwner(path: scratch.folder.path, owner: "S1", opener: "S2")
     ) { try await reopen("S2") }
     let other = try ScratchFolder()
     _ = try WriteAheadLog(other.folder, of: 1)

@@ -1,5 +1,6 @@
 import Foundation
 import Raft
+import Simulator
 
 @testable import Server
 
@@ -41,19 +42,19 @@ struct StateHistory {
 
   /// Returns a history of random saves.
   static func random(_ saves: Int, seed: UInt64) -> StateHistory {
-    var rng = SplitMix64(seed)
+    var rng = SeededGenerator(seed: seed)
     var history = StateHistory()
     var state = PersistentState()
     for _ in 0..<saves {
-      switch rng.int(below: 6) {
+      switch rng.pick(from: 6) {
       case 0:
-        state.currentTerm = Term(state.currentTerm.number + 1 + rng.int(below: 3))
-        state.votedFor = rng.int(below: 2) == 0 ? nil : ServerID(1 + rng.int(below: 5))
+        state.currentTerm = Term(state.currentTerm.number + 1 + rng.pick(from: 3))
+        state.votedFor = rng.pick(from: 2) == 0 ? nil : ServerID(1 + rng.pick(from: 5))
       case 1:
-        state.log.truncate(after: LogIndex(rng.int(below: state.log.lastIndex.number + 1)))
+        state.log.truncate(after: LogIndex(rng.pick(from: state.log.lastIndex.number + 1)))
       default:
-        for _ in 0...rng.int(below: 5) {
-          let text = String(repeating: "\(rng.int(below: 10))", count: rng.int(below: 60))
+        for _ in 0...rng.pick(from: 5) {
+          let text = String(repeating: "\(rng.pick(from: 10))", count: rng.pick(from: 60))
           state.log.append(LogEntry(term: state.currentTerm, command: Command(text)))
         }
       }

@@ -104,7 +104,7 @@ import Testing
   @Test func `another server's log is rejected`() throws {
     try open().save(StateHistory.small.states[1])
     #expect(
-      throws: StorageError.wrongLogOwner(file: scratch.log.path, owner: 1, opener: 2)
+      throws: StorageError.wrongOwner(path: scratch.log.path, owner: "S1", opener: "S2")
     ) { try open(2) }
   }
 
@@ -140,7 +140,7 @@ import Testing
       StorageError.inUse(folder: "node-1").description
         == "Another server is running in node-1. Only one process can use a folder at a time.")
     #expect(
-      StorageError.wrongLogOwner(file: "log", owner: 1, opener: 2).description
+      StorageError.wrongOwner(path: "log", owner: "S1", opener: "S2").description
         == "log belongs to S1, but this server is S2. Give each server its own folder.")
   }
 }

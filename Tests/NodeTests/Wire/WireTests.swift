@@ -1,6 +1,7 @@
 import Contracts
 import Foundation
 import Raft
+import Simulator
 import Testing
 
 @testable import Server
@@ -154,10 +155,10 @@ import Testing
   /// Feeds the reader random bytes, truncated frames, flipped bits, and wrong lengths.
   @Test(arguments: 1...8 as ClosedRange<UInt64>)
   func `no input crashes the reader or grows its buffer without bound`(_ seed: UInt64) {
-    var rng = SplitMix64(seed)
+    var rng = SeededGenerator(seed: seed)
     for _ in 0..<Fuzz.inputs / 8 {
       var reader = FrameReader()
-      for _ in 0...rng.int(below: 3) {
+      for _ in 0...rng.pick(from: 3) {
         reader.add(Fuzz.frame(Self.messages, &rng))
         while let message = try? reader.next() { #expect(message.frame != nil) }
       }
@@ -172,16 +173,16 @@ enum Fuzz {
   static let inputs =
     ProcessInfo.processInfo.environment["FUZZ"].flatMap(Int.init) ?? 50_000
 
-  static func frame(_ messages: [PeerMessage], _ rng: inout SplitMix64) -> [UInt8] {
-    var bytes = messages[rng.int(below: messages.count)].frame ?? []
-    switch rng.int(below: 5) {
-    case 0: bytes = (0..<rng.int(below: 64)).map { _ in UInt8(rng.int(below: 256)) }
-    case 1: bytes.removeLast(rng.int(below: bytes.count))
-    case 2: bytes[rng.int(below: 4)] = UInt8(rng.int(below: 256))
-    case 3: bytes.insert(UInt8(rng.int(below: 256)), at: rng.int(below: bytes.count))
+  static func frame(_ messages: [PeerMessage], _ rng: inout SeededGenerator) -> [UInt8] {
+    var bytes = messages[rng.pick(from: messages.count)].frame ?? []
+    switch rng.pick(from: 5) {
+    case 0: bytes = (0..<rng.pick(from: 64)).map { _ in UInt8(rng.pick(from: 256)) }
+    case 1: bytes.removeLast(rng.pick(from: bytes.count))
+    case 2: bytes[rng.pick(from: 4)] = UInt8(rng.pick(from: 256))
+    case 3: bytes.insert(UInt8(rng.pick(from: 256)), at: rng.pick(from: bytes.count))
     default:
-      for _ in 0...rng.int(below: 4) {
-        bytes[rng.int(below: bytes.count)] ^= 1 << rng.int(below: 8)
+      for _ in 0...rng.pick(from: 4) {
+        bytes[rng.pick(from: bytes.count)] ^= 1 << rng.pick(from: 8)
       }
     }
     return bytes

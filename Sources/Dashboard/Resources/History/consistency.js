@@ -7,9 +7,9 @@ function applyOperation(store, operation) {
   const current = store.get(key);
   if (kind === "get") return { value: current === undefined ? {} : { _0: current } };
   if (kind === "delete") return { deleted: { _0: store.delete(key) } };
-  const isPut = kind === "put" || current === expected;
-  if (isPut) store.set(key, value);
-  return kind === "put" ? { done: {} } : { swapped: { _0: isPut } };
+  const shouldWrite = kind === "put" || current === expected;
+  if (shouldWrite) store.set(key, value);
+  return kind === "put" ? { done: {} } : { swapped: { _0: shouldWrite } };
 }
 
 // Returns a valid order that respects `mustPrecede`, or null if there is none.
@@ -41,7 +41,7 @@ const sequentialOrder = (operations) =>
     first.client === second.client && first.called < second.called);
 
 // Returns the operation with the earliest response that makes the history nonlinearizable.
-function firstImpossible(operations) {
+function firstImpossibleOperation(operations) {
   const completed = operations.filter((op) => op.ending.ok)
     .sort((first, second) => first.returned - second.returned);
   return completed.find((last) => !linearization(

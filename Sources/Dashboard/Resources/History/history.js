@@ -49,7 +49,7 @@ function move(op, end, time) {
 
 function draw() {
   const linearOrder = linearization(operations);
-  const impossible = linearOrder ? undefined : firstImpossible(operations);
+  const impossible = linearOrder ? undefined : firstImpossibleOperation(operations);
   const sequence = linearOrder ?? sequentialOrder(operations);
   operations.forEach((op, offset) => {
     const { element, bar, handles } = rows[offset];
@@ -66,7 +66,7 @@ function draw() {
   });
   setText(byId("linearizable"), linearOrder
     ? "Linearizable: yes. The numbers show an order that explains every response."
-    : `Linearizable: no. No order explains client ${impossible.client}'s ${impossible.text}.`);
+    : `Linearizable: no. No order explains “${impossible.text}” (client ${impossible.client}).`);
   setText(byId("sequential"), sequence
     ? "Sequentially consistent: yes." + (linearOrder ? "" : " The numbers show a valid order.")
     : "Sequentially consistent: no.");

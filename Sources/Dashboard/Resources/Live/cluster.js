@@ -1,17 +1,6 @@
 // The dashboard for a cluster of real processes. It redraws on every update from the workbook.
 
-Object.assign(actions, {
-  l: () => sendCommand("kill leader"),
-  k: () => applyToSelection("kill"),
-  r: () => applyToSelection("restart"),
-  p: () => applyToSelection("pause"),
-  u: () => applyToSelection("resume"),
-  c: () => applyToSelection("cut"),
-  s: () => applyToSelection("slow", " 200"),
-  e: () => applyToSelection("elect"),
-  h: () => sendCommand("heal"),
-  "/": () => byId("key").focus(),
-});
+Object.assign(actions, serverActions(sendCommand), { l: () => sendCommand("kill leader") });
 addListeners();
 
 // Commands are split at whitespace, as in the terminal, so a key can't contain any.
@@ -78,7 +67,7 @@ events.onmessage = (event) => {
   setText(byId("legend"), cluster.messages
     ? "◆V is a RequestVote and ■A is an AppendEntries. Hollow shapes are replies, and ✗ marks a lost message."
       + (cluster.servers.some((server) => server.snapshot) ? " " + SNAPSHOT_LEGEND : "")
-    : "Individual messages are not drawn because the servers don't report them.");
+    : "Individual messages aren't drawn because the servers don't report them.");
   addMessages(cluster.messages || []);
 };
 events.onerror = () => {

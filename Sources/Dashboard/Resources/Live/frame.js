@@ -67,8 +67,7 @@ function serversAt(run, index, now) {
     const first = Math.max(base, count - MAX_ENTRIES);
     const lastLeader = latest(server.leaders, index);
     const timer = latest(server.timers, index);
-    const hasViolation = event.server === server.number
-      && ["broken", "misuse", "failed"].includes(event.kind);
+    const hasViolation = event.server === server.number && isFailure(event);
     return {
       view: {
         server: server.number, state: state.paused && state.role !== "down" ? "paused" : state.role,

@@ -11,7 +11,7 @@ function draw() {
   }
   cluster.servers.forEach((server, index) => drawServer(server, index, selected.has(index + 1)));
   cluster.servers.forEach(drawLog);
-  drawLinks();
+  links.forEach(drawLink);
   drawStore();
   // Chapter 3's servers have no logs, and a server that's down reports no commit index.
   if (cluster.servers.some((server) => (server.view.commit ?? null) !== null)) byId("contents").hidden = false;
@@ -56,7 +56,7 @@ async function sendCommand(line, label = line) {
 }
 
 // Builds a command for the selected servers and passes it to `execute`.
-function applyToSelection(verb, suffix = "", execute = sendCommand) {
+function applyToSelection(verb, execute, suffix = "") {
   if (selected.size) return execute(`${verb} ${[...selected].sort().join(",")}${suffix}`);
   return showResult(false, "Select servers first by clicking them or pressing their numbers.");
 }
@@ -64,7 +64,20 @@ function applyToSelection(verb, suffix = "", execute = sendCommand) {
 // Maps each key to its action. Buttons refer to these through their `data-key` attribute.
 const actions = {
   Escape: () => { selected.clear(); draw(); },
+  "/": () => byId("key").focus(),
 };
+
+// Returns the actions that inject faults. Each passes its command to `execute`.
+const serverActions = (execute) => ({
+  k: () => applyToSelection("kill", execute),
+  r: () => applyToSelection("restart", execute),
+  p: () => applyToSelection("pause", execute),
+  u: () => applyToSelection("resume", execute),
+  c: () => applyToSelection("cut", execute),
+  s: () => applyToSelection("slow", execute, " 200"),
+  e: () => applyToSelection("elect", execute),
+  h: () => execute("heal"),
+});
 
 function addListeners() {
   for (const button of document.querySelectorAll("[data-key]")) {

@@ -30,11 +30,8 @@ function drawLog(server, index) {
     if (server.log.length && server.log[0].index > server.snapshot + 1) row.snapshot.append(" …");
   } else if (isUp(server) && commit !== null && !server.log.length) addElement("small", row.cells, "", "no entries");
   for (const entry of server.log) {
-    const cell = addElement("span", row.cells, `cell t${entry.term % 8}`);
-    if (entry.index <= commit) cell.classList.add("committed");
-    if (entry.index === commit) cell.classList.add("end");
-    addElement("small", cell, "", `${entry.index}: `);
-    cell.append(`${entry.term} ${entry.command}`);
+    const cell = addLogCell(row.cells, entry, entry.index, commit);
+    cell.classList.add(`t${entry.term % 8}`);
     const status = entry.index <= commit ? "committed" : "not known to be committed";
     cell.title = `index ${entry.index}, term ${entry.term}, ${status}: ${entry.command}`;
   }

@@ -1,7 +1,7 @@
 // Draws the servers in a ring, the links between them, and the messages in flight.
 
 let cluster = { servers: [], store: [] };
-const serverElements = [], links = new Map();
+const serverElements = [], links = [];
 
 function ringPosition(index, count) {
   const angle = (index / count) * 2 * Math.PI - Math.PI / 2;
@@ -16,15 +16,13 @@ function buildRing(count, onSelect) {
   const ring = byId("ring");
   ring.replaceChildren();
   serverElements.length = 0;
-  links.clear();
+  links.length = 0;
   const marker = addElement("marker", addElement("defs", ring));
   setAttributes(marker, { id: "tip", viewBox: "0 0 10 10", refX: 9, refY: 5, markerWidth: 12,
     markerHeight: 12, markerUnits: "userSpaceOnUse", orient: "auto" });
   setAttributes(addElement("path", marker), { d: "M0 0 L10 5 L0 10 z" });
   for (let from = 0; from < count; from += 1) {
-    for (let to = from + 1; to < count; to += 1) {
-      links.set(`${from} ${to}`, addElement("line", ring, "link"));
-    }
+    for (let to = from + 1; to < count; to += 1) links.push({ line: addElement("line", ring, "link"), from, to });
   }
   for (let index = 0; index < count; index += 1) {
     const { x, y } = ringPosition(index, count);
@@ -41,11 +39,10 @@ function buildRing(count, onSelect) {
     });
     group.addEventListener("click", () => onSelect(index + 1));
     group.addEventListener("keydown", (event) => {
-      if (event.key === "Enter" || event.key === " ") {
-        event.preventDefault();
-        event.stopPropagation();
-        onSelect(index + 1);
-      }
+      if (event.key !== "Enter" && event.key !== " ") return;
+      event.preventDefault();
+      event.stopPropagation();
+      onSelect(index + 1);
     });
     serverElements.push({ group, lines, timer });
   }
@@ -94,7 +91,7 @@ function segmentBetween(from, to, side) {
   };
 }
 
-function drawLink(line, from, to) {
+function drawLink({ line, from, to }) {
   const [one, other] = [cluster.servers[from], cluster.servers[to]];
   const isCut = one.cut.includes(to + 1) || other.cut.includes(from + 1);
   const leads = (a, b) => isUp(a) && isUp(b) && a.view.state === "leader"
@@ -103,10 +100,6 @@ function drawLink(line, from, to) {
   const [start, end] = leads(other, one) ? [to, from] : [from, to];
   setAttributes(line, { class: "link" + (isCut ? " cut" : isFollowed ? " follows" : ""),
     ...segmentBetween(start, end, 0), "marker-end": isFollowed ? "url(#tip)" : "none" });
-}
-
-function drawLinks() {
-  for (const [name, line] of links) drawLink(line, ...name.split(" ").map(Number));
 }
 
 // MARK: Messages in flight

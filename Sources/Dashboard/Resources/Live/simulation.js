@@ -2,16 +2,8 @@
 
 let trace = { events: [], servers: [], end: 0, violationIndex: -1 };
 const view = { now: 0, index: 0, steps: [], playing: false };
-let shownRun = 0, isRedrawScheduled = false, renderedIndex = -1;
-
-function cursorDidMove() {
-  if (isRedrawScheduled) return;
-  isRedrawScheduled = true;
-  requestAnimationFrame(() => {
-    isRedrawScheduled = false;
-    render();
-  });
-}
+let shownRun = 0, renderedIndex = -1;
+const cursorDidMove = oncePerFrame(render);
 
 // Returns the current event's index, advanced past the invisible events that accompany it.
 function displayedIndex() {
@@ -43,32 +35,21 @@ function setSpeed(delta) {
   byId("speed").selectedIndex = Math.max(0, Math.min(selectedIndex + delta, options.length - 1));
 }
 
-const withURLUpdate = (action) => () => { action(); updateURL(); };
-Object.assign(actions, {
+Object.assign(actions, serverActions(injectNow), {
   " ": withURLUpdate(() => play(!view.playing)),
   ArrowLeft: withURLUpdate(() => { play(false); step(-1); }),
   ArrowRight: withURLUpdate(() => { play(false); step(1); }),
   Home: withURLUpdate(goToStart),
   End: withURLUpdate(() => goTo(trace.events.length - 1)),
   v: withURLUpdate(goToViolation),
-  l: () => killLeader(),
-  k: () => applyToSelection("kill", "", injectNow),
-  r: () => applyToSelection("restart", "", injectNow),
-  p: () => applyToSelection("pause", "", injectNow),
-  u: () => applyToSelection("resume", "", injectNow),
-  c: () => applyToSelection("cut", "", injectNow),
-  s: () => applyToSelection("slow", " 200", injectNow),
-  e: () => elect(),
-  h: () => injectNow("heal"),
-  z: () => undo(),
-  "/": () => byId("key").focus(),
+  l: killLeader,
+  e: elect,
+  z: undo,
   "+": () => setSpeed(1), "=": () => setSpeed(1), "-": () => setSpeed(-1),
 });
 addListeners();
+addSliderListeners();
 
-byId("slider").addEventListener("input", () => goToTime(Number(byId("slider").value)));
-byId("slider").addEventListener("change", updateURL);
-window.addEventListener("hashchange", goToURLPosition);
 byId("seeds").addEventListener("submit", (event) => {
   event.preventDefault();
   sendCommand(`seed ${byId("seed").value.trim()}`);
@@ -104,7 +85,7 @@ function killLeader() {
 function elect() {
   const idle = cluster.servers.filter(({ view, timer }) => selected.has(view.server) && !timer);
   return idle.length ? showResult(false, `S${idle[0].view.server}'s election timer isn't running at this moment.`)
-    : applyToSelection("elect", "", injectNow);
+    : applyToSelection("elect", injectNow);
 }
 
 byId("form").addEventListener("submit", (event) => {
@@ -118,36 +99,24 @@ byId("form").addEventListener("submit", (event) => {
     : showResult(false, "There's no leader at this moment to accept the command.");
 });
 
-function renderManualFaults() {
-  byId("manual-faults").hidden = !manualFaults.length;
-  setText(byId("manual-faults"), "Manual actions (times in ms): " + manualFaults.join("; "));
-}
-
 // MARK: Runs
 
 function renderRun() {
   const { header } = trace;
-  byId("title").textContent = `Chapter ${header.chapter}, simulated: faults ${header.scenario}, seed ${header.seed}`;
-  document.title = byId("title").textContent;
+  setTitle(`Chapter ${header.chapter}, simulated: faults ${header.scenario}, seed ${header.seed}`);
   if (document.activeElement !== byId("seed")) byId("seed").value = header.seed;
   byId("slider").max = trace.end;
   setText(byId("legend"), "◆V is a RequestVote, ■A an AppendEntries, and ●♥ a heartbeat. Hollow shapes are replies: "
     + "✓ accepts and – rejects. ✗ marks a lost message."
     + (trace.hasSnapshots ? " " + SNAPSHOT_LEGEND : ""));
-  const failure = trace.events[trace.failureIndex] || trace.events[trace.violationIndex];
-  byId("failure").hidden = !failure;
-  byId("failure-text").replaceChildren();
-  if (!failure) return;
-  addElement("b", byId("failure-text"), "", "✗ " + (failure.word ? failure.word + " " : ""));
-  byId("failure-text").append(failure.sentence + " ");
+  renderFailure();
 }
 
 async function loadRun(run) {
   const response = await fetch("/trace");
   if (!response.ok) return;
   trace = readRun(await response.text());
-  view.steps = [];
-  trace.events.forEach((event, index) => { if (isStep(event)) view.steps.push(index); });
+  findSteps(isStep);
   const isFirst = !shownRun;
   shownRun = run;
   renderedIndex = -1;
@@ -162,8 +131,9 @@ updates.onmessage = (event) => {
   const { run, isTrouble, said, byHand: faultList } = JSON.parse(event.data);
   if (said) showResult(!isTrouble, said);
   manualFaults = faultList ? faultList.split("; ") : [];
-  renderManualFaults();
-  if (!run) setText(byId("status"), "There is no run yet.");
+  byId("manual-faults").hidden = !manualFaults.length;
+  setText(byId("manual-faults"), "Manual actions (times in ms): " + manualFaults.join("; "));
+  if (!run) setText(byId("status"), "There's no run yet.");
   else if (run !== shownRun) loadRun(run);
 };
 updates.onerror = () => {

@@ -15,8 +15,18 @@ function addElement(tag, parent, className, text) {
 
 // Appends the block that stands in for the compacted prefix of a log.
 function addSnapshotBlock(parent, last) {
-  addElement("span", parent, "snapshot", `snapshot up to ${last}`).title =
+  addElement("span", parent, "snapshot", `snapshot through ${last}`).title =
     `The entries through index ${last} have been compacted into a snapshot.`;
+}
+
+// Appends a log entry's cell, marking whether the entry is committed.
+function addLogCell(parent, entry, index, commitIndex) {
+  const cell = addElement("span", parent, "cell");
+  if (index <= commitIndex) cell.classList.add("committed");
+  if (index === commitIndex) cell.classList.add("end");
+  addElement("small", cell, "", `${index}: `);
+  cell.append(`${entry.term} ${entry.command}`);
+  return cell;
 }
 
 function setAttributes(element, attributes) {

@@ -2,6 +2,23 @@
 // last event up to that time (`index`), and the indexes of the events to stop at (`steps`). It also
 // defines `cursorDidMove`, which redraws.
 
+// Returns a function that schedules `action` for the next frame, unless it's already scheduled.
+function oncePerFrame(action) {
+  let isScheduled = false;
+  return () => {
+    if (isScheduled) return;
+    isScheduled = true;
+    requestAnimationFrame(() => {
+      isScheduled = false;
+      action();
+    });
+  };
+}
+
+function findSteps(isStep) {
+  view.steps = [...trace.events.keys()].filter((index) => isStep(trace.events[index]));
+}
+
 function goTo(index, { keepTime = false } = {}) {
   if (!trace.events.length) return;
   view.index = Math.max(0, Math.min(index, trace.events.length - 1));
@@ -49,12 +66,31 @@ function updateURL() {
   history.replaceState(null, "", `#t=${(view.now / 1e9).toFixed(6)}&e=${view.index}`);
 }
 
+const withURLUpdate = (action) => () => { action(); updateURL(); };
+
 // Moves to the position in the URL, and returns whether the URL has one.
 function goToURLPosition() {
   const parameters = new URLSearchParams(location.hash.slice(1));
   if (parameters.has("e")) goTo(Number(parameters.get("e")) || 0);
   else if (parameters.has("t")) goToTime((Number(parameters.get("t")) || 0) * 1e9);
   return parameters.has("e") || parameters.has("t");
+}
+
+function addSliderListeners() {
+  byId("slider").addEventListener("input", () => goToTime(Number(byId("slider").value)));
+  byId("slider").addEventListener("change", updateURL);
+  window.addEventListener("hashchange", goToURLPosition);
+}
+
+function setTitle(title) { document.title = byId("title").textContent = title; }
+
+function renderFailure() {
+  const failure = trace.events[trace.failureIndex] || trace.events[trace.violationIndex];
+  byId("failure").hidden = !failure;
+  byId("failure-text").replaceChildren();
+  if (!failure) return;
+  addElement("b", byId("failure-text"), "", "✗ " + (failure.word ? failure.word + " " : ""));
+  byId("failure-text").append(failure.sentence + " ");
 }
 
 // Lists the steps around the current one.
@@ -73,7 +109,7 @@ function renderNearbySteps() {
       button.className = "current";
       button.setAttribute("aria-current", "step");
     }
-    if (["broken", "misuse", "failed"].includes(event.kind)) button.classList.add("error");
+    if (isFailure(event)) button.classList.add("error");
     button.addEventListener("click", () => goTo(index));
   }
 }

@@ -1,24 +1,22 @@
 // Parses a trace into a form that's easy to draw, and describes its events.
 
 const MILLISECOND = 1e6;
+const isFailure = (event) => ["broken", "misuse", "failed"].includes(event.kind);
 
 // Builds an arrow for each message and a state history for each server in one pass over the events.
 function readTrace(text) {
-  const lines = JSON.parse("[" + text.trim().split("\n").join(",") + "]");
-  const header = lines[0];
-  const events = lines.slice(1);
+  const [header, ...events] = JSON.parse("[" + text.trim().split("\n").join(",") + "]");
   const servers = Array.from({ length: header.servers }, (_, offset) => ({
     number: offset + 1,
     states: [{ index: -1, time: 0, term: 0, role: "down", log: emptyLog() }],
   }));
   const messages = new Map();
   const arrows = [];
-  let firstViolation = -1;
   events.forEach((event, index) => {
     trackServer(servers[event.server - 1], event, index);
     trackMessage(messages, arrows, event, index);
-    if (firstViolation < 0 && (event.kind === "broken" || event.kind === "misuse")) firstViolation = index;
   });
+  const firstViolation = events.findIndex(({ kind }) => kind === "broken" || kind === "misuse");
   const end = events.length ? events[events.length - 1].time : 0;
   for (const message of messages.values()) {
     if (!message.endCount) arrows.push({ message, start: message.time, end, outcome: "in flight" });
@@ -37,8 +35,7 @@ function readTrace(text) {
 
 function trackServer(server, event, index) {
   if (!server) return;
-  const last = server.states[server.states.length - 1];
-  const state = Object.assign({}, last, { index, time: event.time });
+  const state = { ...server.states[server.states.length - 1], index, time: event.time };
   const after = event.after;
   if (event.kind === "crashed") state.role = "down";
   else if (event.kind === "paused") state.paused = true;
@@ -50,15 +47,11 @@ function trackServer(server, event, index) {
     const diskLog = state.disk ? state.disk.log : emptyLog();
     state.disk = { term: after.term, votedFor: after.votedFor, log: applyLogChange(diskLog, event.log, after.baseIndex) };
     return server.states.push(state);
-  }
-  else if (!after && !event.log) return;
+  } else if (!after && !event.log) return;
   if (event.kind === "started") Object.assign(state, { paused: false, read: 0, log: emptyLog() });
   if (after) {
-    state.term = after.term;
-    state.role = after.role;
-    state.votedFor = after.votedFor;
-    state.commit = after.commitIndex;
-    state.applied = after.lastApplied;
+    const { term, role, votedFor, commitIndex: commit, lastApplied: applied } = after;
+    Object.assign(state, { term, role, votedFor, commit, applied });
   }
   const reported = after || event.before;
   if (reported) state.log = applyLogChange(state.log, event.log, reported.baseIndex);
@@ -106,7 +99,7 @@ function describeUnsynced({ disk, term, votedFor, log }) {
   if (disk.term !== term) parts.push("term " + term);
   if (votedFor && (disk.term !== term || disk.votedFor !== votedFor)) parts.push("its vote for S" + votedFor);
   const saved = Math.max(durableCount(disk, log), log.base);
-  if (disk.log.count < log.base) parts.push("the snapshot up to " + log.base);
+  if (disk.log.count < log.base) parts.push("the snapshot through index " + log.base);
   if (saved < log.count) parts.push((saved + 1 === log.count ? "entry " : "entries ") + formatRange(saved, log.count));
   return parts.join(", ");
 }
@@ -138,6 +131,7 @@ const stateAt = (server, index) =>
 // MARK: Descriptions
 
 const formatSeconds = (time) => (time / 1e9).toFixed(3) + " s";
+const describeVote = ({ votedFor }) => (votedFor ? `votedFor S${votedFor}` : "no vote");
 
 const LOSS_REASONS = {
   dropped: "the network dropped it", cut: "the network is partitioned", down: "the receiver is down",
@@ -152,35 +146,33 @@ function describeMessage(body) {
   const term = "term " + body.term;
   switch (body.kind) {
     case "RequestVote":
-      return `RequestVote(${term}, candidate S${body.candidateID}, last log ${body.lastLogIndex} of term ${body.lastLogTerm})`;
+      return `RequestVote(${term}, candidate S${body.candidateID}, lastLogIndex ${body.lastLogIndex}, lastLogTerm ${body.lastLogTerm})`;
     case "RequestVote.Reply": return `vote ${body.voteGranted ? "granted" : "denied"} (${term})`;
     case "PreVote.Reply": return `pre-vote ${body.voteGranted ? "granted" : "denied"} (${term})`;
     case "AppendEntries": {
-      const entries = body.count
-        ? `${body.count} ${body.count === 1 ? "entry" : "entries"}` : "heartbeat";
-      return `AppendEntries(${term}, leader S${body.leaderID}, after ${body.prevLogIndex} of term ${body.prevLogTerm}, ${entries}, leaderCommit ${body.leaderCommit})`;
+      const entries = body.count ? `${body.count} ${body.count === 1 ? "entry" : "entries"}` : "heartbeat";
+      return `AppendEntries(${term}, leader S${body.leaderID}, prevLogIndex ${body.prevLogIndex}, prevLogTerm ${body.prevLogTerm}, ${entries}, leaderCommit ${body.leaderCommit})`;
     }
     case "AppendEntries.Reply":
-      return `${body.success ? "success" : "rejected"} (${term}${body.conflict ? ", conflict at " + body.conflict.firstIndex : ""})`;
+      return `${body.success ? "success" : "rejected"} (${term}${body.conflict ? ", conflict at index " + body.conflict.firstIndex : ""})`;
     case "InstallSnapshot":
-      return `InstallSnapshot(${term}, leader S${body.leaderID}, up to ${body.snapshot.lastIncludedIndex} of term ${body.snapshot.lastIncludedTerm})`;
+      return `InstallSnapshot(${term}, leader S${body.leaderID}, lastIncludedIndex ${body.snapshot.lastIncludedIndex}, lastIncludedTerm ${body.snapshot.lastIncludedTerm})`;
     default: return `${body.kind}(${describeFields(body)})`;
   }
 }
 
-// Formats the indexes after `first` through `last`, such as "4" or "4–6".
-const formatRange = (first, last) => (first + 1 === last ? `${last}` : `${first + 1}–${last}`);
+// Formats the indexes in (previous, last], such as "4" or "4–6".
+const formatRange = (previous, last) => (previous + 1 === last ? `${last}` : `${previous + 1}–${last}`);
 
 // Returns a label that's short enough to fit next to an arrow.
-function messageLabel(message) {
-  const body = message.body;
+function messageLabel({ body }) {
   switch (body.kind) {
     case "RequestVote": return "RequestVote " + body.term;
     case "RequestVote.Reply": return (body.voteGranted ? "vote " : "denied ") + body.term;
     case "AppendEntries":
       return body.count ? "Append " + formatRange(body.prevLogIndex, body.prevLogIndex + body.count) : "♥ " + body.term;
     case "AppendEntries.Reply": return (body.success ? "ok " : "rejected ") + body.term;
-    case "InstallSnapshot": return "snapshot up to " + body.snapshot.lastIncludedIndex;
+    case "InstallSnapshot": return "snapshot through " + body.snapshot.lastIncludedIndex;
     case "InstallSnapshot.Reply": return "snapshot reply " + body.term;
     default: return `${body.kind} ${body.term}`;
   }
@@ -195,7 +187,7 @@ function messageTooltip(arrow) {
   ];
   if (message.answers !== undefined) lines.push(`reply to message ${message.answers}`);
   (message.body.entries || []).forEach((entry, offset) => {
-    lines.push(`  ${message.body.prevLogIndex + 1 + byId}: term ${entry.term}, ${entry.command}`);
+    lines.push(`  ${message.body.prevLogIndex + 1 + offset}: term ${entry.term}, ${entry.command}`);
   });
   const rest = (message.body.count || 0) - (message.body.entries || []).length;
   if (rest > 0) lines.push(`  and ${rest} more`);
@@ -218,21 +210,15 @@ function describeChange(event) {
   const parts = [];
   if (after.term !== before.term) parts.push(`term ${before.term} → ${after.term}`);
   if (after.role !== before.role) parts.push(`${before.role} → ${after.role}`);
-  if (after.votedFor !== before.votedFor) {
-    parts.push(after.votedFor ? `votedFor S${after.votedFor}` : "no vote");
-  }
+  if (after.votedFor !== before.votedFor) parts.push(describeVote(after));
   if (log && log.kept < before.lastIndex) parts.push("truncates " + formatRange(log.kept, before.lastIndex));
   const installed = installedSnapshot(event);
-  if (installed) parts.push("installs the leader's snapshot up to " + installed);
-  if (log && log.appended.length) {
-    parts.push("appends " + formatRange(log.kept, log.kept + log.appended.length));
-  }
-  if (after.commitIndex > before.commitIndex) {
-    parts.push(`commitIndex ${before.commitIndex} → ${after.commitIndex}`);
-  }
+  if (installed) parts.push("installs the leader's snapshot through index " + installed);
+  if (log?.appended.length) parts.push("appends " + formatRange(log.kept, log.kept + log.appended.length));
+  if (after.commitIndex > before.commitIndex) parts.push(`commitIndex ${before.commitIndex} → ${after.commitIndex}`);
   if (after.lastApplied > before.lastApplied) parts.push(`lastApplied → ${after.lastApplied}`);
   const taken = takenSnapshot(event);
-  if (taken) parts.push(`takes a snapshot up to ${taken}`);
+  if (taken) parts.push(`takes a snapshot through index ${taken}`);
   return parts.join(", ");
 }
 
@@ -240,10 +226,10 @@ function describeEvent(trace, event) {
   const name = "S" + event.server;
   const message = trace.messages.get(event.number);
   const description = message ? describeMessage(message.body) : "a message";
-  const snapshot = event.after && event.after.baseIndex ? `a snapshot up to ${event.after.baseIndex} and ` : "";
+  const snapshot = event.after && event.after.baseIndex ? `a snapshot through index ${event.after.baseIndex} and ` : "";
   switch (event.kind) {
     case "started":
-      return `${name} starts in term ${event.after.term}, with ${snapshot}a log up to ${event.after.lastIndex}`;
+      return `${name} starts in term ${event.after.term}, with ${snapshot}a log through index ${event.after.lastIndex}`;
     case "crashed": return name + " crashes";
     case "paused": return name + " is paused";
     case "resumed": return name + " resumes";
@@ -268,13 +254,12 @@ function describeEvent(trace, event) {
     case "changed":
       return `${name}: ${describeChange(event) || "updates what it knows about its peers"}`;
     case "saved":
-      return `${name} persists term ${event.after.term}, ${event.after.votedFor ? "votedFor S" + event.after.votedFor : "no vote"}, ${snapshot}log up to ${event.after.lastIndex}`;
+      return `${name} persists term ${event.after.term}, ${describeVote(event.after)}, ${snapshot}its log through index ${event.after.lastIndex}`;
     case "submitted": return `A client submits “${event.command}” to ${name}`;
     case "applied": return `${name} applies entry ${event.index}: “${event.command}”`;
     case "consumerBlocked": return `The consumer of ${name}'s commits stops reading`;
     case "consumerUnblocked": return `The consumer of ${name}'s commits resumes reading`;
-    case "broken": return `${event.sentence} (${event.word})`;
-    case "failed": return `${event.sentence} (${event.word})`;
+    case "broken": case "failed": return `${event.sentence} (${event.word})`;
     default: return event.sentence || `${name}: ${event.kind}`;
   }
 }

@@ -30,19 +30,15 @@ const xToTime = (x) => view.start + ((x - LEFT) / (view.width - LEFT - RIGHT)) *
 // MARK: Filtering and scrolling
 
 function kindOf(event) {
+  const messageKind = trace.messages.get(event.number)?.kind;
   switch (event.kind) {
-    case "sent": case "delivered": case "lost": case "duplicated": {
-      const message = trace.messages.get(event.number);
-      return message ? message.kind : null;
-    }
+    case "sent": case "delivered": case "lost": case "duplicated": return messageKind;
     case "timerSet": case "timerStopped": case "timerFired": case "timerElapsed": return "timer";
     case "saved": return "saved";
     case "submitted": case "answered": case "applied": return "command";
-    case "called": {
+    case "called":
       if (event.word === "propose") return "command";
-      const message = trace.messages.get(event.number);
-      return event.after || event.log ? null : message ? message.kind : null;
-    }
+      return event.after || event.log ? null : messageKind;
     default: return null;
   }
 }
@@ -59,48 +55,36 @@ function isShown(event) {
 const isArrowShown = ({ message }) =>
   view.kinds.has(message.kind) && view.servers.has(message.from) && view.servers.has(message.to);
 
-function findSteps() {
-  view.steps = [];
-  trace.events.forEach((event, index) => { if (isShown(event)) view.steps.push(index); });
-}
-
 // Scrolls to keep the cursor visible.
 function cursorDidMove() {
   const margin = view.span * 0.12;
   if (view.now < view.start + margin || view.now > view.start + view.span - margin) {
     view.start = view.now - view.span * (view.playing ? 0.2 : 0.6);
   }
-  clampScroll();
-  refresh();
+  scrollToTime(view.start);
 }
 
-// Prevents scrolling past either end of the run.
-function clampScroll() {
-  view.start = Math.max(-view.span * 0.02, Math.min(view.start, trace.end - view.span * 0.8));
+// Puts `time` at the left edge, without scrolling past either end of the run.
+function scrollToTime(time) {
+  view.start = Math.max(-view.span * 0.02, Math.min(time, trace.end - view.span * 0.8));
+  refresh();
 }
 
 function zoom(factor, around = view.now) {
   const span = Math.max(5 * MILLISECOND, Math.min(view.span * factor, (trace.end || MILLISECOND) * 1.1));
-  view.start = around - ((around - view.start) / view.span) * span;
+  const start = around - ((around - view.start) / view.span) * span;
   view.span = span;
-  clampScroll();
-  refresh();
+  scrollToTime(start);
 }
 
 // MARK: Drawing
 
 // Everything below visits only the visible time range, so long traces stay responsive.
 
-let isRedrawScheduled = false;
-function refresh() {
-  if (isRedrawScheduled) return;
-  isRedrawScheduled = true;
-  requestAnimationFrame(() => {
-    isRedrawScheduled = false;
-    draw();
-    renderPanels();
-  });
-}
+const refresh = oncePerFrame(() => {
+  draw();
+  renderPanels();
+});
 
 function resizeCanvas() {
   const style = getComputedStyle(document.documentElement);
@@ -171,7 +155,7 @@ const WIDTHS = { follower: 2, candidate: 6, leader: 10, down: 1 };
 // Draws a band in the term's color, with a line whose thickness shows the server's role.
 function drawLane(server) {
   const y = laneY(server.number);
-  const states = server.states;
+  const { states } = server;
   const first = Math.max(0, findLastIndex(states, (state) => state.time <= view.start));
   let labelEnd = -Infinity;
   for (let offset = first; offset < states.length && states[offset].time <= view.start + view.span; ) {
@@ -211,8 +195,7 @@ function drawName(server) {
 function arrowStyle(message) {
   if (message.kind === "heartbeat") return { color: view.colors.heartbeat, width: 1 };
   if (message.kind === "InstallSnapshot") return { color: view.colors.append, width: 4 };
-  return message.body.kind.startsWith("RequestVote")
-    ? { color: view.colors.vote, width: 1.8 } : { color: view.colors.append, width: 1.8 };
+  return { color: view.colors[message.body.kind.startsWith("RequestVote") ? "vote" : "append"], width: 1.8 };
 }
 
 // Returns an arrow's endpoints. A message that's lost immediately still gets a short arrow, and one
@@ -229,15 +212,10 @@ function arrowLine(arrow) {
 }
 
 function shownArrows() {
-  const shown = [];
-  const first = findLastIndex(trace.arrows, (arrow) => arrow.start < view.start - trace.longestFlight) + 1;
-  const end = view.start + view.span;
-  for (let offset = first; offset < trace.arrows.length; offset += 1) {
-    const arrow = trace.arrows[offset];
-    if (arrow.start > end) break;
-    if (arrow.end >= view.start && isArrowShown(arrow)) shown.push(arrow);
-  }
-  return shown;
+  const { arrows, longestFlight } = trace;
+  const first = findLastIndex(arrows, (arrow) => arrow.start < view.start - longestFlight) + 1;
+  const last = findLastIndex(arrows, (arrow) => arrow.start <= view.start + view.span);
+  return arrows.slice(first, last + 1).filter((arrow) => arrow.end >= view.start && isArrowShown(arrow));
 }
 
 function drawArrows() {
@@ -257,8 +235,8 @@ function drawArrows() {
   if (arrows.length <= 400) for (const arrow of arrows) labelArrow(arrow, occupied);
 }
 
-const isViolatingArrow = (arrow) => trace.violationIndex >= 0 && trace.events[trace.violationIndex].number === arrow.message.number
-  && trace.events[trace.violationIndex].number !== undefined;
+const isViolatingArrow = ({ message }) =>
+  message.number !== undefined && trace.events[trace.violationIndex]?.number === message.number;
 
 function drawArrow(arrow, isZoomedOut) {
   const [x1, y1, x2, y2] = arrowLine(arrow);
@@ -270,8 +248,7 @@ function drawArrow(arrow, isZoomedOut) {
   drawLine(x1, y1, x2, y2, strokeColor, isSelected || isViolating ? Math.max(3.5, width + 1) : width, dash);
   if (isZoomedOut) return;
   if (arrow.isLost) return drawCross(x2, y2, strokeColor);
-  const angle = Math.atan2(y2 - y1, x2 - x1);
-  if (arrow.outcome === "arrives") drawArrowhead(x2, y2, angle, strokeColor);
+  if (arrow.outcome === "arrives") drawArrowhead(x2, y2, Math.atan2(y2 - y1, x2 - x1), strokeColor);
   if (view.now > arrow.start && view.now < arrow.end) {
     const fraction = (view.now - arrow.start) / (arrow.end - arrow.start);
     context.fillStyle = strokeColor;
@@ -281,13 +258,16 @@ function drawArrow(arrow, isZoomedOut) {
   }
 }
 
-function drawArrowhead(x, y, angle, color) {
+function fillPolygon(points, color) {
   context.fillStyle = color;
   context.beginPath();
-  context.moveTo(x, y);
-  context.lineTo(x - 9 * Math.cos(angle - 0.4), y - 9 * Math.sin(angle - 0.4));
-  context.lineTo(x - 9 * Math.cos(angle + 0.4), y - 9 * Math.sin(angle + 0.4));
+  for (const [x, y] of points) context.lineTo(x, y);
   context.fill();
+}
+
+function drawArrowhead(x, y, angle, color) {
+  const corner = (turn) => [x - 9 * Math.cos(angle + turn), y - 9 * Math.sin(angle + turn)];
+  fillPolygon([[x, y], corner(-0.4), corner(0.4)], color);
 }
 
 function drawCross(x, y, color) {
@@ -307,8 +287,7 @@ function labelArrow(arrow, occupied) {
     const y = arrow.isLost ? y2 + 4 + row * 12 : y2 + (side < 0 ? -15 - row * 12 : 38 + row * 11);
     const key = Math.round(y);
     const spans = occupied.get(key) || [];
-    const isFree = spans.every(([from, to]) => x2 + 8 > to || x2 + 8 + width < from);
-    if (!isFree) continue;
+    if (!spans.every(([from, to]) => x2 + 8 > to || x2 + 8 + width < from)) continue;
     spans.push([x2 + 5, x2 + 14 + width]);
     occupied.set(key, spans);
     return drawText(text, x2 + 8, y, isViolatingArrow(arrow) ? view.colors.error : arrowStyle(arrow.message).color, "11px system-ui, sans-serif");
@@ -357,10 +336,5 @@ function drawViolation(event) {
 function drawCursor() {
   const x = timeToX(view.now);
   drawLine(x, 0, x, view.height, view.colors.cursor, 1.5);
-  context.fillStyle = view.colors.cursor;
-  context.beginPath();
-  context.moveTo(x - 6, 0);
-  context.lineTo(x + 6, 0);
-  context.lineTo(x, 8);
-  context.fill();
+  fillPolygon([[x - 6, 0], [x + 6, 0], [x, 8]], view.colors.cursor);
 }

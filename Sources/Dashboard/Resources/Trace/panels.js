@@ -22,12 +22,10 @@ function renderServers(event) {
   for (const server of trace.servers) {
     const state = stateAt(server, view.index);
     const row = addElement("div", box, "server");
-    if (event.server === server.number) {
-      row.classList.add(["broken", "misuse", "failed"].includes(event.kind) ? "broken" : "changed");
-    }
+    if (event.server === server.number) row.classList.add(isFailure(event) ? "broken" : "changed");
     addElement("strong", row, "", "S" + server.number);
     addElement("span", row, "role " + state.role, state.paused ? "paused" : state.role);
-    const facts = ["term " + state.term, state.votedFor ? "votedFor S" + state.votedFor : "no vote"];
+    const facts = ["term " + state.term, describeVote(state)];
     if (trace.hasLogs && state.commit !== undefined) {
       facts.push("commitIndex " + state.commit, "lastApplied " + state.applied);
     }
@@ -41,15 +39,13 @@ function renderServers(event) {
 function renderDisk(row, state) {
   const { disk } = state;
   addElement("span", row, "disk", "disk");
-  const facts = ["term " + disk.term, disk.votedFor ? "votedFor S" + disk.votedFor : "no vote"];
   const unsynced = state.role === "down" ? "" : describeUnsynced(state);
-  const box = addElement("span", row, "details", facts.join(" · "));
+  const box = addElement("span", row, "details", `term ${disk.term} · ${describeVote(disk)}`);
   if (unsynced) addElement("b", box, "unsynced", " · a power failure would lose " + unsynced);
   renderLog(row, disk.log, 0);
 }
 
-// Shows the tail of a log. Entries the server knows to be committed are solid, and a bar marks the
-// last one.
+// Shows the tail of a log. Committed entries have a solid border, and a bar marks the last one.
 function renderLog(row, { entries, count, base }, commit) {
   if (!count) return;
   const box = addElement("div", row, "log");
@@ -60,13 +56,9 @@ function renderLog(row, { entries, count, base }, commit) {
   for (let offset = first; offset < count; offset += 1) {
     const entry = entries[offset];
     if (!entry) continue;
-    const cell = addElement("span", box, "cell");
+    const cell = addLogCell(box, entry, offset + 1, commit);
     cell.style.background = termColor(entry.term);
-    addElement("small", cell, "", offset + 1 + ": ");
-    cell.append(`${entry.term} ${entry.command}`);
     cell.title = `index ${offset + 1}, term ${entry.term}: ${entry.command}`;
-    if (offset + 1 <= commit) cell.classList.add("committed");
-    if (offset + 1 === commit) cell.classList.add("end");
   }
 }
 
@@ -74,14 +66,12 @@ function makeFilters() {
   const box = byId("filters");
   const add = (text, selection, value) => {
     const label = addElement("label", box);
-    const checkbox = addElement("input", label);
-    checkbox.type = "checkbox";
-    checkbox.checked = selection.has(value);
+    const checkbox = Object.assign(addElement("input", label), { type: "checkbox", checked: selection.has(value) });
     label.append(" " + text);
     checkbox.addEventListener("change", () => {
       if (checkbox.checked) selection.add(value);
       else selection.delete(value);
-      findSteps();
+      findSteps(isShown);
       refresh();
     });
   };
@@ -125,9 +115,7 @@ function addPointerListeners() {
     if (!drag) return hover(event);
     const delta = event.offsetX - drag.x;
     if (Math.abs(delta) > 3) drag.hasMoved = true;
-    view.start = drag.start - (delta / (view.width - LEFT - RIGHT)) * view.span;
-    clampScroll();
-    refresh();
+    scrollToTime(drag.start - (delta / (view.width - LEFT - RIGHT)) * view.span);
   });
   canvas.addEventListener("pointerup", (event) => {
     const wasClick = drag && !drag.hasMoved;
@@ -141,9 +129,7 @@ function addPointerListeners() {
   canvas.addEventListener("wheel", (event) => {
     event.preventDefault();
     if (event.shiftKey || Math.abs(event.deltaX) > Math.abs(event.deltaY)) {
-      view.start += ((event.deltaX || event.deltaY) / 800) * view.span;
-      clampScroll();
-      refresh();
+      scrollToTime(view.start + ((event.deltaX || event.deltaY) / 800) * view.span);
     } else {
       zoom(event.deltaY > 0 ? 1.2 : 1 / 1.2, xToTime(event.offsetX));
     }
@@ -152,7 +138,7 @@ function addPointerListeners() {
 
 const KEYS = {
   ArrowLeft: () => step(-1), ArrowRight: () => step(1), " ": () => play(!view.playing),
-  Home: goToStart, End: () => goTo(trace.events.length - 1), v: () => goToViolation(),
+  Home: goToStart, End: () => goTo(trace.events.length - 1), v: goToViolation,
   "+": () => zoom(1 / 1.5), "=": () => zoom(1 / 1.5), "-": () => zoom(1.5),
 };
 
@@ -167,18 +153,12 @@ function addListeners() {
     action();
     updateURL();
   });
-  const bindButton = (id, action) => byId(id).addEventListener("click", () => { action(); updateURL(); });
-  bindButton("first", KEYS.Home);
-  bindButton("back", KEYS.ArrowLeft);
-  bindButton("play", KEYS[" "]);
-  bindButton("forward", KEYS.ArrowRight);
-  bindButton("last", KEYS.End);
-  bindButton("jump", goToViolation);
-  bindButton("in", KEYS["+"]);
-  bindButton("out", KEYS["-"]);
-  byId("slider").addEventListener("input", () => goToTime(Number(byId("slider").value)));
-  byId("slider").addEventListener("change", updateURL);
-  window.addEventListener("hashchange", goToURLPosition);
+  const buttonKeys = { first: "Home", back: "ArrowLeft", play: " ", forward: "ArrowRight",
+    last: "End", jump: "v", in: "+", out: "-" };
+  for (const [id, key] of Object.entries(buttonKeys)) {
+    byId(id).addEventListener("click", withURLUpdate(KEYS[key]));
+  }
+  addSliderListeners();
   window.addEventListener("resize", resizeCanvas);
   matchMedia("(prefers-color-scheme: dark)").addEventListener("change", resizeCanvas);
   addPointerListeners();
@@ -188,17 +168,11 @@ function initialize() {
   const { header } = trace;
   const summary = header.seed === undefined ? header.scenario
     : `${header.servers} ${header.servers === 1 ? "server" : "servers"}, faults: ${header.scenario}, seed ${header.seed}`;
-  byId("title").textContent = `Chapter ${header.chapter}: ${summary}`;
-  document.title = byId("title").textContent;
+  setTitle(`Chapter ${header.chapter}: ${summary}`);
   byId("command").textContent = header.seat
     ? `S${header.seat} runs your code. The other servers run the reference solution.`
     : header.command || "";
-  const failure = trace.events[trace.failureIndex] || trace.events[trace.violationIndex];
-  if (failure) {
-    byId("failure").hidden = false;
-    addElement("b", byId("failure-text"), "", "✗ " + (failure.word ? failure.word + " " : ""));
-    byId("failure-text").append(failure.sentence + " ");
-  }
+  renderFailure();
   byId("legend").textContent = "A lane's line is thin for a follower, dashed for a candidate, and thick for a leader. "
     + "Dashed arrows are replies, and ✗ marks a lost message. ◷ timer fires, ▾ client request, "
     + "▴ response, • entry applied. Solid log cells are entries that the server knows are committed."
@@ -207,7 +181,7 @@ function initialize() {
   byId("slider").max = trace.end;
   view.span = Math.min(view.span * canvas.clientWidth / 1200, Math.max(20 * MILLISECOND, trace.end * 1.05));
   makeFilters();
-  findSteps();
+  findSteps(isShown);
   addListeners();
   resizeCanvas();
   const initialIndex = trace.violationIndex >= 0 ? trace.violationIndex : trace.events.findIndex((event) => event.time > 0);
