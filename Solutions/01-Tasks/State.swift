@@ -76,7 +76,7 @@ public actor State: TasksChapter {
     // END 1.4
   }
 
-  /// Returns the sum of the chunks, yielding to other tasks and stopping if it's cancelled.
+  /// Returns the sum of the chunks, yielding to other tasks and stopping if it's canceled.
   public func sum(_ chunks: [any Chunk]) async throws -> Int {
     // BEGIN 1.5 Yielding
     var total = 0
@@ -132,7 +132,7 @@ public actor State: TasksChapter {
 
   /// Returns the result of `operation`, or throws `DeadlineExceeded` if `limit` passes first.
   ///
-  /// The task that loses the race is cancelled, and finishes before this method returns.
+  /// The task that loses the race is canceled, and finishes before this method returns.
   public func withDeadline<Value: Sendable>(
     _ limit: Duration, _ operation: @escaping @Sendable () async throws -> Value
   ) async throws -> Value {
@@ -166,7 +166,7 @@ public actor State: TasksChapter {
     timer?.cancel()
     timer = Task {
       do { try await clock.sleep(for: period) } catch { return }
-      // The task may have been cancelled after the sleep ended but before it resumed on the actor.
+      // The task may have been canceled after the sleep ended but before it resumed on the actor.
       guard !Task.isCancelled else { return }
       action()
     }

@@ -68,7 +68,7 @@ public actor State: CounterChapter {
 
   /// Acquires the lock. If it's held, tasks wait in first-in, first-out order.
   ///
-  /// Throws `CancellationError`, without holding the lock, if the task is cancelled while waiting.
+  /// Throws `CancellationError`, without holding the lock, if the task is canceled while waiting.
   public func acquire() async throws {
     // BEGIN 2.4 An async lock
     try Task.checkCancellation()
@@ -97,7 +97,7 @@ public actor State: CounterChapter {
     // END 2.4
   }
 
-  /// Ends a cancelled task's wait, unless the lock has already been handed to that task.
+  /// Ends a canceled task's wait, unless the lock has already been handed to that task.
   func leaveQueue(_ ticket: Int) {
     // BEGIN 2.4 An async lock
     guard let index = queue.firstIndex(where: { $0.ticket == ticket }) else { return }

@@ -39,9 +39,7 @@ public final class Connection: Pollable, @unchecked Sendable {
     didSet { if isReading != oldValue { loop.update(self) } }
   }
 
-  var wantsToRead: Bool {
-    !hasReachedEOF && (phase == .closing || (phase == .open && isReading))
-  }
+  var wantsToRead: Bool { !hasReachedEOF && (phase == .closing || (phase == .open && isReading)) }
   var wantsToWrite: Bool { phase == .connecting || isBlocked }
 
   /// Starts connecting, or throws if the attempt can't be started.
@@ -52,7 +50,6 @@ public final class Connection: Pollable, @unchecked Sendable {
     loop.register(self)
   }
 
-  /// Wraps an accepted socket.
   init(accepted descriptor: Int32, on loop: EventLoop) {
     self.descriptor = descriptor
     self.loop = loop

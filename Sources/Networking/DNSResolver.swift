@@ -20,9 +20,7 @@ final class DNSResolver: Sendable {
   ) { self.lookup = lookup }
 
   /// Resolves `address` and calls `completion` on another thread.
-  func resolve(
-    _ address: SocketAddress, completion: @escaping @Sendable (Resolution) -> Void
-  ) {
+  func resolve(_ address: SocketAddress, completion: @escaping @Sendable (Resolution) -> Void) {
     let isFirst = waiting.withLock { waiting in
       waiting[address, default: []].append(completion)
       return waiting[address]?.count == 1

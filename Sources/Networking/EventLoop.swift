@@ -53,9 +53,8 @@ public final class EventLoop: TaskExecutor, @unchecked Sendable {
     poller.removeAll()
     (timers, endOfTurnCallbacks, pendingWriters, ready) = (TimerHeap(), [], [], [])
     Self.current.value = nil
-    let late = inbox.withLock { $0.take() }
     // Release the work outside the lock, because a deinitializer may call back into this loop.
-    _ = late
+    _ = inbox.withLock { $0.take() }
   }
 
   /// Runs the loop on a new thread.
@@ -120,7 +119,7 @@ extension EventLoop {
 // MARK: - Running a turn
 
 extension EventLoop {
-  /// A limit that keeps work that schedules more work from starving the sockets.
+  /// Prevents work that keeps scheduling more work from starving the sockets.
   private static let maxBatchesPerTurn = 64
 
   private func turn(mayWait: Bool) {

@@ -22,9 +22,9 @@ public final class Listener: Pollable, @unchecked Sendable {
     let (descriptor, port) = try Socket.listening(at: address)
     self.descriptor = descriptor
     self.loop = loop
-    var address = address
-    address.port = port
-    self.address = address
+    var bound = address
+    bound.port = port
+    self.address = bound
   }
 
   deinit {

@@ -39,7 +39,6 @@ public final class LoopbackConnection: Sendable {
   /// Whether the connection can be reused: it's still open and has no unread bytes.
   public var isIdle: Bool { !Self.wait(descriptor, for: Int16(POLLIN), until: 0) }
 
-  /// Sends all of `bytes`.
   public func send(_ bytes: [UInt8], until deadline: Int64) throws(Failure) {
     var sent = 0
     while sent < bytes.count {
@@ -91,9 +90,7 @@ public enum LoopbackPort {
   /// No port is returned twice. They're all below the ephemeral range, because otherwise a
   /// restarting server could find its port taken, and a client dialing a server that's down could
   /// be assigned that server's port and connect to itself.
-  public static func allocate(_ count: Int, using rng: inout some RandomNumberGenerator)
-    -> [Int]?
-  {
+  public static func allocate(_ count: Int, using rng: inout some RandomNumberGenerator) -> [Int]? {
     let range = 20_000..<32_000
     let start = Int.random(in: range, using: &rng)
     return allocated.withLock { allocated in

@@ -75,8 +75,7 @@ struct Poller {
     guard pollable.pollIndex != nil else { return }
     let hasFailed = events & Int16(POLLERR | POLLHUP | POLLNVAL) != 0
     pollable.handleReadiness(
-      readable: hasFailed || events & Int16(POLLIN) != 0,
-      writable: events & Int16(POLLOUT) != 0)
+      readable: hasFailed || events & Int16(POLLIN) != 0, writable: events & Int16(POLLOUT) != 0)
   }
 }
 

@@ -3,6 +3,12 @@ internal import Platform
 
 /// Wrappers for nonblocking socket calls that hide the differences between platforms.
 enum Socket {
+  #if canImport(Glibc)
+    static let streamType = Int32(SOCK_STREAM.rawValue)
+  #else
+    static let streamType = SOCK_STREAM
+  #endif
+
   /// Makes a descriptor nonblocking and close-on-exec.
   static func configure(_ descriptor: Int32) {
     _ = fcntl(descriptor, F_SETFL, fcntl(descriptor, F_GETFL) | O_NONBLOCK)
@@ -10,11 +16,7 @@ enum Socket {
   }
 
   static func make(_ family: Int32) throws(SystemError) -> Int32 {
-    #if canImport(Glibc)
-      let descriptor = socket(family, Int32(SOCK_STREAM.rawValue), 0)
-    #else
-      let descriptor = socket(family, SOCK_STREAM, 0)
-    #endif
+    let descriptor = socket(family, streamType, 0)
     guard descriptor >= 0 else { throw .last("creating a socket") }
     configure(descriptor)
     return descriptor

@@ -9,8 +9,7 @@ public struct SocketAddress: Hashable, Sendable, CustomStringConvertible {
 
   /// Parses "host:port", or returns nil if the string isn't a valid address.
   public init?(_ text: String) {
-    guard let colon = text.lastIndex(of: ":"),
-      let port = UInt16(text[text.index(after: colon)...])
+    guard let colon = text.lastIndex(of: ":"), let port = UInt16(text[text.index(after: colon)...])
     else { return nil }
     var host = String(text[..<colon])
     if host.hasPrefix("["), host.hasSuffix("]") {
@@ -18,11 +17,8 @@ public struct SocketAddress: Hashable, Sendable, CustomStringConvertible {
     } else if host.contains(":") {
       return nil
     }
-    let hasValidCharacters = host.utf8.allSatisfy { byte in
-      switch byte {
-      case 48...57, 65...90, 97...122, 45, 46, 58, 95: true
-      default: false
-      }
+    let hasValidCharacters = host.allSatisfy {
+      $0.isASCII && ($0.isLetter || $0.isNumber || "-.:_".contains($0))
     }
     guard !host.isEmpty, host.utf8.count <= 253, hasValidCharacters else { return nil }
     self.host = host == "localhost" ? "127.0.0.1" : host
@@ -36,20 +32,14 @@ public struct SocketAddress: Hashable, Sendable, CustomStringConvertible {
       || (parts.count == 4 && parts[0] == "127" && parts.allSatisfy { UInt8($0) != nil })
   }
 
-  public var description: String {
-    host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)"
-  }
+  public var description: String { host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)" }
 
   /// Returns the address in the form that socket calls need.
   ///
   /// - Parameter allowingDNS: Whether to look up a host name, which can block for a long time.
   func resolved(allowingDNS: Bool) throws(SystemError) -> Resolved {
     var hints = addrinfo()
-    #if canImport(Glibc)
-      hints.ai_socktype = Int32(SOCK_STREAM.rawValue)
-    #else
-      hints.ai_socktype = SOCK_STREAM
-    #endif
+    hints.ai_socktype = Socket.streamType
     hints.ai_flags = allowingDNS ? 0 : AI_NUMERICHOST
     var list: UnsafeMutablePointer<addrinfo>?
     guard getaddrinfo(host, "\(port)", &hints, &list) == 0, let first = list else {

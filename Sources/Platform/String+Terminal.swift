@@ -15,7 +15,6 @@ extension String {
   /// Returns the string left-aligned in a column of the given width.
   package func padded(to width: Int) -> String { self + padding(to: width) }
 
-  /// Returns the string right-aligned in a column of the given width.
   package func rightAligned(to width: Int) -> String { padding(to: width) + self }
 
   private func padding(to width: Int) -> String {

@@ -15,13 +15,8 @@ public struct WallClock: Sendable {
   public func timestamp(in zone: TimeZone = .current) -> String {
     var calendar = Calendar(identifier: .gregorian)
     calendar.timeZone = zone
-    let parts = calendar.dateComponents(
-      [.year, .month, .day, .hour, .minute, .second], from: now)
-    func twoDigits(_ number: Int?) -> String { String(format: "%02d", number ?? 0) }
-    let date = [
-      String(format: "%04d", parts.year ?? 0), twoDigits(parts.month), twoDigits(parts.day),
-    ]
-    let time = [twoDigits(parts.hour), twoDigits(parts.minute), twoDigits(parts.second)]
-    return date.joined(separator: "-") + "T" + time.joined(separator: "-")
+    let parts = calendar.dateComponents([.year, .month, .day, .hour, .minute, .second], from: now)
+    let fields = [parts.year, parts.month, parts.day, parts.hour, parts.minute, parts.second]
+    return String(format: "%04d-%02d-%02dT%02d-%02d-%02d", arguments: fields.map { $0 ?? 0 })
   }
 }

@@ -23,25 +23,16 @@ enum RuntimeHooks {
 
   private static func installEnqueueHooks() {
     hook("swift_task_enqueueGlobal_hook", EnqueueHook.self)?.pointee = { job, original in
-      if let simulation = Simulation.running.value {
-        simulation.enqueue(job)
-      } else {
-        original(job)
-      }
+      guard let simulation = Simulation.running.value else { return original(job) }
+      simulation.enqueue(job)
     }
     hook("swift_task_enqueueMainExecutor_hook", EnqueueHook.self)?.pointee = { job, original in
-      if let simulation = Simulation.running.value {
-        simulation.enqueue(job, on: simulation.mainExecutor)
-      } else {
-        original(job)
-      }
+      guard let simulation = Simulation.running.value else { return original(job) }
+      simulation.enqueue(job, on: simulation.mainExecutor)
     }
     hook("swift_task_getMainExecutor_hook", GetMainHook.self)?.pointee = { original in
-      if let simulation = Simulation.running.value {
-        simulation.mainExecutor.asUnownedSerialExecutor()
-      } else {
-        original()
-      }
+      guard let simulation = Simulation.running.value else { return original() }
+      return simulation.mainExecutor.asUnownedSerialExecutor()
     }
   }
 

@@ -15,9 +15,8 @@ public struct Decision: Hashable, Sendable {
 }
 
 extension [Decision] {
-  /// The estimated fraction of all schedules that a depth-first search has covered at this point.
-  ///
-  /// This is Knuth's estimate, which assumes that the branches of a decision are equally large.
+  /// The estimated fraction of all schedules that a depth-first search has covered once it reaches
+  /// this one. Knuth's estimate assumes that all subtrees of a decision are the same size.
   package var exploredFraction: Double {
     reversed().reduce(1) { (Double($1.pick) + $0) / Double($1.count) }
   }

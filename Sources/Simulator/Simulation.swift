@@ -25,7 +25,7 @@ public final class Simulation: @unchecked Sendable {
   var sleepers = SleepQueue()
   package internal(set) var nanoseconds: Int64 = 0
   var isInsideJob = false
-  /// Whether the run has ended and its leftover tasks are being cancelled, which isn't traced.
+  /// Whether the run has ended and its leftover tasks are being canceled, which isn't traced.
   private var isShuttingDown = false
 
   /// The source of randomness for injected dependencies, such as network delays.
@@ -63,7 +63,6 @@ public final class Simulation: @unchecked Sendable {
   /// The clock to inject into the simulated code.
   public var clock: VirtualClock { VirtualClock(self) }
 
-  /// The number of tasks currently sleeping on the virtual clock.
   public var sleepingTaskCount: Int { sleepers.count }
 
   /// The earliest virtual time at which another task can run, which is now if one is ready.
@@ -71,8 +70,7 @@ public final class Simulation: @unchecked Sendable {
 
   /// Adds an event to the trace. `lane` names the event's owner, such as "task 1" or "S2".
   public func record(_ lane: String, _ text: String) {
-    guard !isShuttingDown else { return }
-    trace.append(TaskEvent(time: now, lane: lane, text: text))
+    if !isShuttingDown { trace.append(TaskEvent(time: now, lane: lane, text: text)) }
   }
 
   /// Discards the server events, so that one run can contain several scenarios.
@@ -83,8 +81,7 @@ public final class Simulation: @unchecked Sendable {
 
   /// Records a server event for a diagram.
   public func attach(_ event: any Sendable) {
-    guard !isShuttingDown else { return }
-    attachments.append(event)
+    if !isShuttingDown { attachments.append(event) }
   }
 
   func recordLeak(_ leak: SimulationLeak) {
@@ -97,9 +94,7 @@ public final class Simulation: @unchecked Sendable {
   }
 
   /// Advances the clock without running any other job, to simulate a call that blocks its thread.
-  public func block(for duration: Duration) {
-    nanoseconds += duration.nanoseconds
-  }
+  public func block(for duration: Duration) { nanoseconds += duration.nanoseconds }
 }
 
 // MARK: - Running
@@ -107,7 +102,7 @@ public final class Simulation: @unchecked Sendable {
 extension Simulation {
   /// Runs `body` to completion and returns its result.
   ///
-  /// Any tasks that are still sleeping afterward are cancelled and allowed to finish.
+  /// Any tasks that are still sleeping afterward are canceled and allowed to finish.
   ///
   /// - Throws: The error from `body`, or a `SimulationError` if it can't finish.
   public func run<Value: Sendable>(
@@ -119,16 +114,12 @@ extension Simulation {
     defer { Simulation.running.value = outer }
     let box = ResultBox<Value>()
     let root = Task(executorPreference: taskExecutor) {
-      do { box.result = .success(try await body(self)) } catch {
-        box.result = .failure(error)
-      }
+      do { box.result = .success(try await body(self)) } catch { box.result = .failure(error) }
     }
     defer { shutDown(root) }
     let watchdog = limits.jobTimeout.map { Watchdog(watching: self, timeout: $0) }
     defer { watchdog?.stop() }
-    try withExtendedLifetime(box) {
-      while box.result == nil { try step() }
-    }
+    try withExtendedLifetime(box) { while box.result == nil { try step() } }
     if let result = box.result { return try result.get() }
     throw SimulationError.deadlock(after: now)
   }
@@ -196,9 +187,7 @@ extension Simulation {
   }
 
   private func wakeSleepers() {
-    while sleepers.nextDue <= nanoseconds, let sleeper = sleepers.popFirst() {
-      sleeper.wake(false)
-    }
+    while sleepers.nextDue <= nanoseconds, let wake = sleepers.popFirst() { wake(false) }
   }
 
   private func drainInbox() {
@@ -218,7 +207,7 @@ extension Simulation {
     var budget = 100_000
     while budget > 0, !ready.isEmpty || sleepers.count > 0 {
       budget -= 1
-      if ready.isEmpty { sleepers.popFirst()?.wake(true) } else { runNext(recording: false) }
+      if ready.isEmpty { sleepers.popFirst()?(true) } else { runNext(recording: false) }
     }
   }
 }

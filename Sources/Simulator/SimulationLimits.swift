@@ -31,8 +31,7 @@ public enum SimulationError: Error, Hashable, Sendable, CustomStringConvertible 
 
   public var description: String {
     switch self {
-    case .deadlock:
-      "Deadlock: every task is waiting, and nothing is left to wake one."
+    case .deadlock: "Deadlock: every task is waiting, and nothing is left to wake one."
     case .stepLimitExceeded(let steps):
       "The code is still running after \(steps) steps: it keeps suspending without ever finishing."
     case .notReproducible:

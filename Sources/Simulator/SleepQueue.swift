@@ -1,25 +1,23 @@
 internal import Platform
 
-/// The cancellable wakeups scheduled in virtual time, earliest first.
+/// The cancelable wakeups scheduled in virtual time, earliest first.
 struct SleepQueue {
-  struct Sleeper {
-    let wake: (_ isCancelled: Bool) -> Void
-  }
+  typealias Sleeper = (_ isCancelled: Bool) -> Void
 
   private var heap = TimerHeap<Sleeper>()
-  /// The IDs of cancelled sleepers, which stay in the heap until they reach the top.
-  private var cancelled: Set<Int> = []
+  /// The IDs of canceled sleepers, which stay in the heap until they reach the top.
+  private var canceled: Set<Int> = []
 
-  /// The number of sleepers that haven't been cancelled.
-  var count: Int { heap.count - cancelled.count }
+  /// The number of sleepers that haven't been canceled.
+  var count: Int { heap.count - canceled.count }
 
   /// When the next sleeper is due, or `Int64.max` if there isn't one.
   private(set) var nextDue = Int64.max
 
-  /// Adds a sleeper and returns an ID for cancelling it.
-  mutating func add(due: Int64, wake: @escaping (_ isCancelled: Bool) -> Void) -> Int {
+  /// Adds a sleeper and returns an ID for canceling it.
+  mutating func add(due: Int64, wake: @escaping Sleeper) -> Int {
     nextDue = min(nextDue, due)
-    return heap.insert(Sleeper(wake: wake), due: due)
+    return heap.insert(wake, due: due)
   }
 
   /// Removes and returns the sleeper that's due first.
@@ -30,15 +28,15 @@ struct SleepQueue {
 
   /// Removes a sleeper and returns it to be woken, or returns nil if it has already been woken.
   mutating func cancel(_ id: Int) -> Sleeper? {
-    guard !cancelled.contains(id), let element = heap.element(withID: id) else { return nil }
-    cancelled.insert(id)
+    guard !canceled.contains(id), let element = heap.element(withID: id) else { return nil }
+    canceled.insert(id)
     updateNextDue()
     return element.action
   }
 
-  /// Discards cancelled sleepers at the top of the heap, so the clock never jumps to one of them.
+  /// Discards canceled sleepers at the top of the heap, so the clock never jumps to one of them.
   private mutating func updateNextDue() {
-    while let top = heap.first, cancelled.remove(top.id) != nil { _ = heap.popFirst() }
+    while let top = heap.first, canceled.remove(top.id) != nil { _ = heap.popFirst() }
     nextDue = heap.first?.due ?? .max
   }
 }

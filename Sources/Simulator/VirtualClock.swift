@@ -31,16 +31,12 @@ public struct VirtualClock: Clock {
         (continuation: UnsafeContinuation<Void, any Error>) in
         if Task.isCancelled { return continuation.resume(throwing: CancellationError()) }
         sleeperID.value = simulation.sleepers.add(due: deadline.nanoseconds) { isCancelled in
-          if isCancelled {
-            continuation.resume(throwing: CancellationError())
-          } else {
-            continuation.resume()
-          }
+          continuation.resume(with: isCancelled ? .failure(CancellationError()) : .success(()))
         }
       }
     } onCancel: {
       guard let id = sleeperID.value else { return }
-      simulation.sleepers.cancel(id)?.wake(true)
+      simulation.sleepers.cancel(id)?(true)
     }
   }
 }

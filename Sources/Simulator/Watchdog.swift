@@ -9,14 +9,12 @@ internal import Platform
 final class Watchdog: @unchecked Sendable {
   private let thread = WatchedThread.current
   private unowned let simulation: Simulation
-  private let detector: HangDetector
   private let condition = NSCondition()
   private var isStopped = false
 
   init(watching simulation: Simulation, timeout: Double) {
     self.simulation = simulation
-    self.detector = HangDetector(seconds: timeout)
-    Thread { [self] in watch() }.start()
+    Thread { [self] in watch(timeout: timeout) }.start()
   }
 
   func stop() {
@@ -26,8 +24,8 @@ final class Watchdog: @unchecked Sendable {
     condition.unlock()
   }
 
-  private func watch() {
-    var detector = detector
+  private func watch(timeout: Double) {
+    var detector = HangDetector(seconds: timeout)
     condition.lock()
     defer { condition.unlock() }
     while !isStopped {
@@ -76,12 +74,12 @@ struct HangDetector {
   ///   - cpuSeconds: The thread's total CPU time across all jobs.
   mutating func sample(step: Int, cpuSeconds: Double) -> Hang? {
     guard step == self.step else {
-      (self.step, sampleCount, self.cpuSecondsAtStart) = (step, 0, cpuSeconds)
+      (self.step, sampleCount, cpuSecondsAtStart) = (step, 0, cpuSeconds)
       return nil
     }
     sampleCount += 1
     let elapsed = Double(sampleCount) * sampleInterval
-    let cpuTime = cpuSeconds - self.cpuSecondsAtStart
+    let cpuTime = cpuSeconds - cpuSecondsAtStart
     guard cpuTime >= seconds || elapsed >= seconds * Self.blockedTimeoutFactor else { return nil }
     // On a busy machine, a loop may get little CPU time, but a blocked thread uses none.
     return cpuTime >= elapsed * Self.idleThreshold ? .loop : .blocked

@@ -62,7 +62,7 @@ import Testing
 
 /// A scenario whose hosts request a snapshot after every entry.
 ///
-/// With seed 0, servers that would start empty start from a snapshot up to index 100.
+/// With seed 0, servers that would start empty start from a snapshot that ends at index 100.
 private struct CompactingScenario<Base: ClusterScenario>: ClusterScenario {
   let base: Base
 

@@ -84,7 +84,7 @@ import Testing
     #expect(models.min() == model)
   }
 
-  @Test func `normalizing drops failures, retires lost clients and makes timestamps unique`() {
+  @Test func `normalizing drops failures, renumbers clients and makes timestamps unique`() {
     func get(_ client: Int, _ called: Int64, _ ending: ClientOperation.Ending) -> ClientOperation {
       ClientOperation(
         client: client, .get(key: "x"), called: called, returned: called + 10, ending: ending)

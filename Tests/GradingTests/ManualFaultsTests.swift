@@ -90,7 +90,7 @@ import Testing
     #expect(changes.map(\.delay) == [50_000_000, 50_000_000, 0, 0])
   }
 
-  @Test func `a forced election starts immediately, unless the server leads or is paused`() throws {
+  @Test func `a forced election starts immediately, except on a leader or paused server`() throws {
     let baseline = try events(nil)
     let leader = try #require(baseline.first { $0.word == "leader" }?.server)
     let other = leader == 1 ? 2 : 1

@@ -41,7 +41,7 @@ import Testing
     #expect(violation.mismatch == Mismatch(expected: "no entry, firstIndex 1", actual: "no hint"))
   }
 
-  @Test func `a violation in an RPC check carries a trace of its run`() throws {
+  @Test func `a violation in an RPC check includes a trace of its run`() throws {
     let violation = try #require(
       #expect(throws: RuleViolation.self) {
         for check in Checks.optimizationChecks { try check.run() }

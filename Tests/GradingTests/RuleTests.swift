@@ -141,7 +141,7 @@ import Testing
     #expect(await canHappen(message, servers: 2, after: [.requestVote(0, in: 1)]))
   }
 
-  @Test func `a vote must answer a request, from a server that was free to grant it`() async {
+  @Test func `a vote requires a request and a server that hasn't voted yet`() async {
     let vote = HandlerEvent.voteReply(0, in: 1, .granted)
     #expect(await !canHappen(vote, servers: 3))
     #expect(await canHappen(vote, servers: 3, after: [.electionTimeout]))
@@ -153,11 +153,11 @@ import Testing
       start: InitialState(servers: 3), events: [.requestVote(0, in: 1), .requestVote(1, in: 2)])
     let runner = HandlerRunner(specification: ElectionRules<ModelNode>.specification, step: 5)
     #expect(
-      await runner.execute(path).transitions[0].call.narration(for: 1)
-        == "S2 asked for S1's vote in term 1")
+      await runner.execute(path).transitions[0].call.narration
+        == "S2 asked for its vote in term 1")
     #expect(
-      await runner.execute(path.relocated(to: 3)).transitions.map { $0.call.narration(for: 3) }
-        == ["S1 asked for S3's vote in term 1", "S2 asked for S3's vote in term 2"])
+      await runner.execute(path.relocated(to: 3)).transitions.map { $0.call.narration }
+        == ["S1 asked for its vote in term 1", "S2 asked for S3's vote in term 2"])
   }
 
   @Test func `the logs for Figures 7 and 8 match the paper`() {

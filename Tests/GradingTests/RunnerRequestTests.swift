@@ -17,7 +17,7 @@ import Testing
   @Test(arguments: ["", "4", "4.", "4.x", "stub", "handed-in.time"])
   func `other text isn't a step`(_ text: String) { #expect(StepID(startOf: text) == nil) }
 
-  @Test func `a request survives the trip through its arguments`() throws {
+  @Test func `a request round-trips through command-line arguments`() throws {
     let (chapter, step) = try #require(Curriculum.step("4.10"))
     let sent = RunnerRequest(
       .check, chapter, step: step, [.subject: "solution", .byHand: "200 kill 3", .depth: nil])

@@ -8,7 +8,7 @@ import Testing
 @testable import Curriculum09
 @testable import RaftTesting
 
-/// Covers what no mutant can reach: provided code, and runs that exercise nothing.
+/// Tests what mutants can't cover: the provided code, and runs that never exercise snapshots.
 @Suite(.concurrent) struct SnapshotGuardTests {
   @Test(arguments: [nil, "", " ", "two words", "\u{301}e", "\u{200D}"])
   func `a response round-trips through its text`(_ value: String?) {

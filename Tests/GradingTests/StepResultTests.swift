@@ -50,7 +50,7 @@ import Testing
     #expect(makeResult([.preparing, checking], end: .signaled(4)).status == .crashed)
   }
 
-  @Test func `an unimplemented step points at its todo`() {
+  @Test func `an unimplemented step points to its todo`() {
     let unimplemented = ReportLine.unimplemented(
       heading: "9.1 A step", path: "/anywhere/Chapters/01-Tasks/State.swift", line: 7)
     let result = makeResult([checking, unimplemented])
@@ -58,12 +58,12 @@ import Testing
     #expect(result.position == SourcePosition(file: file, line: 7))
   }
 
-  @Test func `a step that a check reports as unimplemented points at its function`() {
+  @Test func `a step that a check reports as unimplemented points to its function`() {
     let unimplemented = ReportLine.unimplemented(heading: "9.1 A step", path: file, line: 0)
     #expect(makeResult([checking, unimplemented]).position == SourcePosition(file: file, line: 2))
   }
 
-  @Test func `a violation points at the step's function`() {
+  @Test func `a violation points to the step's function`() {
     let violation = makeViolation()
     let result = makeResult([checking, .failed(violation)], text: "hello\n")
     #expect(result.status == .failed)
@@ -72,7 +72,7 @@ import Testing
     #expect(result.printed == ["hello"])
   }
 
-  @Test func `a deadlock points at the function's only suspension point`() {
+  @Test func `a deadlock points to the function's only suspension point`() {
     let result = makeResult([checking, .deadlocked(makeViolation())])
     #expect(result.status == .timeout)
     #expect(result.position == SourcePosition(file: file, line: 3))

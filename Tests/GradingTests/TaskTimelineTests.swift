@@ -35,9 +35,9 @@ import Testing
     #expect(lines == [#"readAtOnce("a", "b", "c")"#, "  It never returned."])
   }
 
-  @Test func `failed and cancelled reads are labeled`() throws {
+  @Test func `failed and canceled reads are labeled`() throws {
     let lines = try Timeline.lines(part: "readAll, c missing", width: 80)
-    #expect(lines.contains { $0.contains("  a  ") && $0.hasSuffix("0 s to 2 s, cancelled") })
+    #expect(lines.contains { $0.contains("  a  ") && $0.hasSuffix("0 s to 2 s, canceled") })
     #expect(lines.contains { $0.contains("  c  ") && $0.hasSuffix("0 s to 2 s, missing") })
     #expect(lines.last == #"  It threw NoSuchFile("c") after 2 s."#)
   }

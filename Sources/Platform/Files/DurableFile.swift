@@ -47,7 +47,6 @@ public final class DurableFile: Sendable {
     }
   }
 
-  /// Returns the file's entire contents.
   public func contents() throws(SystemError) -> [UInt8] {
     var bytes = [UInt8](repeating: 0, count: try size)
     var count = 0
@@ -77,7 +76,6 @@ public final class DurableFile: Sendable {
     }
   }
 
-  /// Truncates the file to `size` bytes.
   public func truncate(to size: Int) throws(SystemError) {
     guard ftruncate(descriptor, off_t(size)) == 0 else { throw .last("truncating \(path)") }
   }

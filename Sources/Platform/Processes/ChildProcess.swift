@@ -26,9 +26,8 @@ public struct ChildProcess: Sendable {
     self.directory = directory
   }
 
-  /// Runs the program with its output redirected to `output`, and waits for it to exit.
+  /// Runs the program with its output redirected to `output`, killing it after `timeout`.
   ///
-  /// - Parameter timeout: The time after which the child is killed.
   /// - Throws: An error if the program can't be started.
   public func run(output: FileHandle, timeout: Duration?) async throws -> ProcessExit {
     try await run(output: output, timeout: timeout) { _ in }
@@ -36,9 +35,8 @@ public struct ChildProcess: Sendable {
 
   /// Runs the program, passing each line of its standard output and standard error to `onLine`.
   ///
-  /// - Parameters:
-  ///   - onStart: Called once the program is running.
-  ///   - onPartialLine: Called with the start of a line whose newline hasn't arrived yet.
+  /// `onPartialLine` receives the start of a line whose newline hasn't arrived yet.
+  ///
   /// - Throws: An error if the program can't be started.
   public func run(
     timeout: Duration? = nil, onStart: @Sendable (RunningChild) -> Void = { _ in },
@@ -64,9 +62,7 @@ public struct ChildProcess: Sendable {
     from file: FileHandle, _ onPartialLine: (String) -> Void, _ onLine: (String) -> Void
   ) {
     var buffer = Data()
-    while true {
-      let data = file.availableData
-      if data.isEmpty { break }
+    while case let data = file.availableData, !data.isEmpty {
       buffer.append(data)
       while let end = buffer.firstIndex(of: UInt8(ascii: "\n")) {
         onLine(String(decoding: buffer[buffer.startIndex..<end], as: UTF8.self))
@@ -115,7 +111,7 @@ public struct ChildProcess: Sendable {
     return timedOut.value ? .timedOut : .signaled(process.terminationStatus)
   }
 
-  /// Waits for a stream to finish, even if the task is cancelled.
+  /// Waits for a stream to finish, even if the task is canceled.
   ///
   /// A plain loop would end on cancellation, but a process has no exit status until it exits.
   private static func wait(for completion: AsyncStream<Void>) async {
@@ -133,7 +129,6 @@ public struct RunningChild: Hashable, Sendable {
   /// Suspends the process. It keeps its state and connections, but stops running.
   public func pause() { ChildRegistry.send(SIGSTOP, to: self) }
 
-  /// Resumes the process after `pause()`.
   public func resume() { ChildRegistry.send(SIGCONT, to: self) }
 }
 

@@ -20,13 +20,9 @@ public enum Interrupts {
 
   /// Arranges for SIGINT, SIGTERM, or SIGHUP to kill all children, call `cleanup`, and exit.
   ///
-  /// A handler installed by `interceptNext` takes precedence.
-  ///
-  /// - Parameter code: The exit code. By shell convention, 130 means that a command was
-  ///   interrupted.
-  public static func exitOnSignal(
-    code: Int32 = 130, cleanup: @escaping @Sendable () -> Void
-  ) {
+  /// A handler installed by `interceptNext` takes precedence. The default exit code, 130, is the
+  /// shell's convention for an interrupted command.
+  public static func exitOnSignal(code: Int32 = 130, cleanup: @escaping @Sendable () -> Void) {
     // With this handler, writing to a closed pipe fails with an error instead of killing the
     // process. SIG_IGN would do the same, but children would inherit it.
     signal(SIGPIPE) { _ in }

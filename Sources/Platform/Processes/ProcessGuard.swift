@@ -11,9 +11,8 @@ public enum ProcessGuard {
 
   /// Limits the process's memory and the size of each file it writes, in bytes.
   ///
-  /// Memory use is polled, because macOS doesn't enforce a limit itself. A process that exceeds the
-  /// limit traps on the thread that called this method, so the backtrace shows the responsible
-  /// code.
+  /// Memory use is polled, because macOS doesn't enforce a limit itself. Exceeding it traps on the
+  /// thread that called this method, so the backtrace shows the responsible code.
   public static func limit(memory: Int, fileSize: Int) {
     let thread = WatchedThread.current
     Thread {
@@ -22,8 +21,8 @@ public enum ProcessGuard {
       thread.trap()
     }.start()
     #if canImport(Glibc)
-      limit(__rlimit_resource_t(RLIMIT_CORE.rawValue), to: 0)
-      limit(__rlimit_resource_t(RLIMIT_FSIZE.rawValue), to: fileSize)
+      limit(Resource(RLIMIT_CORE.rawValue), to: 0)
+      limit(Resource(RLIMIT_FSIZE.rawValue), to: fileSize)
     #else
       limit(RLIMIT_CORE, to: 0)
       limit(RLIMIT_FSIZE, to: fileSize)
@@ -69,21 +68,20 @@ public enum ProcessGuard {
 
   /// Raises the limit on open files and connections as far as the system allows.
   public static func raiseOpenFileLimit() {
-    var limit = rlimit()
     #if canImport(Glibc)
-      getrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &limit)
-      limit.rlim_cur = min(limit.rlim_max, 65_536)
-      setrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &limit)
-    #elseif os(Linux)
-      getrlimit(RLIMIT_NOFILE, &limit)
-      limit.rlim_cur = min(limit.rlim_max, 65_536)
-      setrlimit(RLIMIT_NOFILE, &limit)
+      let resource = Resource(RLIMIT_NOFILE.rawValue)
     #else
-      getrlimit(RLIMIT_NOFILE, &limit)
+      let resource = RLIMIT_NOFILE
+    #endif
+    var limit = rlimit()
+    getrlimit(resource, &limit)
+    #if os(Linux)
+      limit.rlim_cur = min(limit.rlim_max, 65_536)
+    #else
       // macOS reports an unlimited maximum, but the real one is OPEN_MAX.
       limit.rlim_cur = min(limit.rlim_max, rlim_t(OPEN_MAX))
-      setrlimit(RLIMIT_NOFILE, &limit)
     #endif
+    setrlimit(resource, &limit)
   }
 
   /// The process's peak resident memory in bytes.

@@ -5,9 +5,7 @@ internal import Foundation
 public struct BlockingWorker: Sendable {
   private let queue: DispatchQueue
 
-  public init(_ name: String) {
-    queue = DispatchQueue(label: name, qos: .userInitiated)
-  }
+  public init(_ name: String) { queue = DispatchQueue(label: name, qos: .userInitiated) }
 
   public func run(_ body: @escaping @Sendable () -> Void) { queue.async(execute: body) }
 }

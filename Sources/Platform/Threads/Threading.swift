@@ -20,11 +20,7 @@ public struct ThreadLocal<Object: AnyObject>: Sendable {
 
   /// The calling thread's object. It isn't retained, so the code that sets it must keep it alive.
   @inlinable public var value: Object? {
-    get {
-      pthread_getspecific(key).map {
-        Unmanaged<Object>.fromOpaque($0).takeUnretainedValue()
-      }
-    }
+    get { pthread_getspecific(key).map { Unmanaged<Object>.fromOpaque($0).takeUnretainedValue() } }
     nonmutating set {
       pthread_setspecific(
         key, newValue.map { UnsafeRawPointer(Unmanaged.passUnretained($0).toOpaque()) })
@@ -38,12 +34,9 @@ public struct ThreadLocal<Object: AnyObject>: Sendable {
 public struct WatchedThread: @unchecked Sendable {
   private let thread: pthread_t
 
-  /// The calling thread.
   public static var current: WatchedThread { WatchedThread(thread: pthread_self()) }
 
-  /// The thread's CPU time in seconds.
-  ///
-  /// Unlike wall-clock time, this isn't inflated by a busy or sleeping machine.
+  /// The thread's CPU time in seconds, which isn't inflated by a busy or sleeping machine.
   public var cpuSeconds: Double {
     #if os(Linux)
       var clock = clockid_t()
@@ -57,8 +50,7 @@ public struct WatchedThread: @unchecked Sendable {
         MemoryLayout<thread_basic_info>.size / MemoryLayout<integer_t>.size)
       let result = withUnsafeMutablePointer(to: &info) {
         $0.withMemoryRebound(to: integer_t.self, capacity: Int(size)) {
-          thread_info(
-            pthread_mach_thread_np(thread), thread_flavor_t(THREAD_BASIC_INFO), $0, &size)
+          thread_info(pthread_mach_thread_np(thread), thread_flavor_t(THREAD_BASIC_INFO), $0, &size)
         }
       }
       guard result == KERN_SUCCESS else { return 0 }

@@ -27,8 +27,7 @@ extension TasksChecks {
         for (previous, next) in zip(beats.times, beats.times.dropFirst())
         where next - previous > period {
           throw check.violation(
-            "The disk read blocked a thread in the cooperative pool. That delayed a heartbeat "
-              + "task that should run every 100 ms.",
+            "The disk read blocked a thread in the cooperative pool. A 100 ms heartbeat was late.",
             expected: "next beat at \(format(previous + period))",
             actual: "next beat at \(format(next))")
         }
@@ -37,10 +36,9 @@ extension TasksChecks {
 
     Check("1.4.contents", "A load returns the file's current contents on the disk.") { check in
       try runScenario(seeds: 3) { state, _ in
-        let result = try await state.load("a")
         try check.expectReturned(
-          result, TasksEnvironment.diskContents("a"),
-          "load(\"a\") didn't return the contents of a on the disk.")
+          await state.load("a"), TasksEnvironment.diskContents("a"),
+          "load(\"a\") didn't return the contents of file a from the disk.")
       }
       // Contents must not be cached, because the file may have changed.
       try runScenario(seeds: 1) { state, env in
@@ -55,11 +53,9 @@ extension TasksChecks {
         _ = await env.outcome { try await state.load("a") }
         env.createFile("a")
         let outcome = await env.outcome { try await state.load("a") }
-        guard case .success(TasksEnvironment.diskContents("a")) = outcome.result else {
-          throw check.violation(
-            "File a was created after a failed load, but the next load didn't return it.",
-            expected: "returns \"\(TasksEnvironment.diskContents("a"))\"", actual: outcome.summary)
-        }
+        try check.expect(
+          outcome, returns: TasksEnvironment.diskContents("a"),
+          "File a was created after a failed load, but the next load didn't return it.")
       }
     }
 
@@ -67,9 +63,7 @@ extension TasksChecks {
       try runScenario(seeds: 3, missing: ["a"]) { state, env in
         let outcome = await env.outcome { try await state.load("a") }
         try check.expect(
-          outcome.threw(.noSuchFile("a")),
-          "File a is missing from the disk, but the caller didn't get that error.",
-          expected: "throws NoSuchFile(\"a\")", actual: outcome.summary)
+          outcome, throws: .noSuchFile("a"), "File a is missing, but load didn't throw that error.")
       }
     }
 

@@ -14,48 +14,35 @@ extension TasksChecks {
         let result = try await state.readAtOnce("a", "b", "c")
         let read = env.reads.map(\.name).sorted()
         try check.expect(
-          read == ["a", "b", "c"], "readAtOnce didn't read each of a, b, and c exactly once.",
-          expected: "reads a, b, and c", actual: "reads \(list(read))")
+          read == ["a", "b", "c"], "readAtOnce didn't read each file exactly once.",
+          expected: "reads \(files(["a", "b", "c"]))", actual: "reads \(files(read))")
         try check.expect(
-          result.sorted() == contents(of: ["a", "b", "c"]),
-          "readAtOnce didn't return the contents of the three files.",
-          expected: "returns \(contents(of: ["a", "b", "c"]))", actual: "returns \(result)")
+          result.sorted() == contents(of: read), "readAtOnce returned the wrong contents.",
+          expected: "returns \(contents(of: read))", actual: "returns \(result)")
       }
       try runScenario(seeds: 1) { state, _ in
-        let result = try await state.readAtOnce("a", "b", "a")
         try check.expectReturned(
-          result, contents(of: ["a", "b", "a"]),
-          "readAtOnce returned the wrong contents when a was requested twice.")
+          await state.readAtOnce("a", "b", "a"), contents(of: ["a", "b", "a"]),
+          "readAtOnce returned the wrong contents when file a was requested twice.")
       }
     }
 
-    Check(
-      "1.2.at-once", "All three reads run concurrently, so the call takes as long as the slowest."
-    ) { check in
+    Check("1.2.at-once", "The reads run concurrently, so the call takes as long as the slowest.") {
+      check in
       try runScenario(seeds: 5, durations: ["a": .seconds(1), "b": .seconds(3), "c": .seconds(2)]) {
         state, env in
         _ = try await state.readAtOnce("a", "b", "c")
-        if let late = env.reads.first(where: { $0.start > .zero }) {
-          throw check.violation(
-            "The read of \(late.name) didn't start until \(format(late.start)).",
-            expected: "starts at 0 s", actual: "starts at \(format(late.start))")
-        }
-        try check.expect(
-          env.now == .seconds(3), "The call didn't take as long as its slowest read.",
-          expected: "takes 3 s", actual: "takes \(format(env.now))")
+        try expectConcurrentReads(in: env, taking: .seconds(3), check)
       }
     }
 
-    Check(
-      "1.2.order", "The contents are returned in argument order, whichever read finishes first."
-    ) {
+    Check("1.2.order", "The contents are in argument order, no matter which read finishes first.") {
       check in
       for order in [["a", "b", "c"], ["b", "c", "a"], ["c", "a", "b"], ["c", "b", "a"]] {
         try runScenario(seeds: 3, durations: durations(finishingInOrder: order)) { state, _ in
-          let result = try await state.readAtOnce("a", "b", "c")
           try check.expectReturned(
-            result, contents(of: ["a", "b", "c"]),
-            "readAtOnce returned the contents of a, b, and c in the wrong order.")
+            await state.readAtOnce("a", "b", "c"), contents(of: ["a", "b", "c"]),
+            "readAtOnce returned the contents in the wrong order.")
         }
       }
     }
@@ -65,9 +52,8 @@ extension TasksChecks {
         try runScenario(seeds: 2, missing: [missing]) { state, env in
           let outcome = await env.outcome { try await state.readAtOnce("a", "b", "c") }
           try check.expect(
-            outcome.threw(.noSuchFile(missing)),
-            "File \(missing) is missing, but the caller didn't get that error.",
-            expected: "throws NoSuchFile(\"\(missing)\")", actual: outcome.summary)
+            outcome, throws: .noSuchFile(missing),
+            "File \(missing) is missing, but the caller didn't get that error.")
         }
       }
     }
@@ -80,27 +66,40 @@ extension TasksChecks {
         await env.settle()
         try check.expect(
           env.readsInFlight.isEmpty,
-          "The read of b failed and the call ended at \(format(outcome.time)), but it left "
-            + "another read running.",
-          expected: "no reads in flight", actual: "\(list(env.readsInFlight)) in flight")
+          "The call failed at \(format(outcome.time)), but it left another read running.",
+          expected: "no reads in flight", actual: "still reading \(files(env.readsInFlight))")
       }
       try checkAwaitsCleanup(check, durations: ["c": .seconds(5)]) {
         try await $0.readAtOnce("a", "b", "c")
       }
     }
 
-    Check("1.2.cancelled", "Cancelling the caller cancels the reads.") { check in
+    Check("1.2.cancelled", "Canceling the caller cancels the reads.") { check in
       try checkCancellationPropagates(check) { try await $0.readAtOnce("a", "b", "c") }
     }
   }
 
-  /// Checks that after b fails, the call waits for the cancelled reads to close their files.
+  /// Checks that every read started at 0 s, and that the call ended with the slowest one.
+  static func expectConcurrentReads(
+    in env: TasksEnvironment, taking slowest: Duration, _ check: CheckContext
+  ) throws {
+    if let late = env.reads.first(where: { $0.start > .zero }) {
+      throw check.violation(
+        "The read of file \(late.name) didn't start until \(format(late.start)).",
+        expected: "starts at 0 s", actual: "starts at \(format(late.start))")
+    }
+    try check.expect(
+      env.now == slowest, "The call didn't end when its slowest read finished.",
+      expected: "takes \(format(slowest))", actual: "takes \(format(env.now))")
+  }
+
+  /// Checks that after file b fails, the call waits for the canceled reads to close their files.
   static func checkAwaitsCleanup(
     _ check: CheckContext, durations: [String: Duration],
     _ read: @escaping @Sendable (State) async throws -> [String]
   ) throws {
-    try runScenario(seeds: 5, durations: durations, missing: ["b"], cleanupTime: .milliseconds(500))
-    {
+    let cleanupTime = Duration.milliseconds(500)
+    try runScenario(seeds: 5, durations: durations, missing: ["b"], cleanupTime: cleanupTime) {
       state, env in
       let outcome = await env.outcome { try await read(state) }
       let inFlight = env.readsInFlight
@@ -108,12 +107,12 @@ extension TasksChecks {
       await env.sleepIgnoringCancellation(.seconds(1))
       try check.expect(
         inFlight.isEmpty,
-        "The call ended without waiting for its cancelled reads, which take 500 ms to close.",
-        [outcome.fact], expected: "no reads in flight", actual: "\(list(inFlight)) in flight")
+        "The call didn't wait for its canceled reads, which take 500 ms to close.",
+        [outcome.fact], expected: "no reads in flight", actual: "still reading \(files(inFlight))")
     }
   }
 
-  /// Checks that cancelling the caller at 500 ms cancels the reads and makes the call throw.
+  /// Checks that canceling the caller at 500 ms cancels the reads and makes the call throw.
   static func checkCancellationPropagates(
     _ check: CheckContext, _ read: @escaping @Sendable (State) async throws -> [String]
   ) throws {
@@ -122,21 +121,18 @@ extension TasksChecks {
         await env.outcome { try await read(state) }
       }
       await env.settle()
-      if let survivor = env.reads.first(where: { !$0.wasCancelled }) {
+      if let survivor = env.reads.first(where: { !$0.wasCanceled }) {
         throw check.violation(
-          "The caller was cancelled at 500 ms, but the read of \(survivor.name) kept running.",
-          expected: "read cancelled", actual: "read not cancelled")
+          "The caller was canceled at 500 ms, but the read of file \(survivor.name) kept running.",
+          expected: "read is canceled", actual: "read keeps running")
       }
-      try check.expect(
-        outcome.error is CancellationError,
-        "The caller and its reads were cancelled at 500 ms, but the call didn't report that.",
-        expected: "throws CancellationError()", actual: outcome.summary)
+      try check.expectCancellationError(
+        outcome, "The reads were canceled at 500 ms, but the call didn't report that.")
     }
   }
 
   /// Returns read durations that make the files finish in the given order, one second apart.
   static func durations(finishingInOrder order: [String]) -> [String: Duration] {
-    Dictionary(
-      uniqueKeysWithValues: order.enumerated().map { ($0.element, .seconds($0.offset + 1)) })
+    Dictionary(uniqueKeysWithValues: order.enumerated().map { ($1, .seconds($0 + 1)) })
   }
 }

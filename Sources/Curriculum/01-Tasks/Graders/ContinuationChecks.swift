@@ -20,10 +20,9 @@ extension TasksChecks {
             let value = await state.value()
             try check.expect(
               value == number && env.now == .zero,
-              "The value was already \(number), but the \(ordinal) call to value() didn't return "
-                + "it immediately.",
-              expected: "returns \(number) at 0 s",
-              actual: "returns \(value) at \(format(env.now))")
+              "The value was already set, but the \(ordinal) call didn't return it immediately.",
+              expected: "returns \(number) at 0 s", actual: "returns \(value) at \(format(env.now))"
+            )
           }
         }
       }
@@ -41,16 +40,12 @@ extension TasksChecks {
         env.record("setter", "fulfill(with: 7)")
         _ = await state.fulfill(with: 7)
         try await env.clock.sleep(for: .seconds(1))
-        guard let first = resumed.first else {
-          throw check.violation(
-            "The value was set to 7, but the task waiting for it never resumed.",
-            expected: "returns 7 at \(format(setTime))", actual: "still waiting")
-        }
         try check.expect(
-          first.value == 7 && first.time == setTime,
-          "The waiting task didn't receive the value at the moment it was set.",
-          expected: "returns 7 at \(format(setTime))",
-          actual: "returns \(first.value) at \(format(first.time))")
+          resumed.values == [7] && resumed.times == [setTime],
+          resumed.values.isEmpty
+            ? "The value was set to 7, but the task waiting for it never resumed."
+            : "The waiting task didn't receive the value at the moment it was set.",
+          expected: "returns 7 at \(format(setTime))", actual: describeFirst(of: resumed))
       }
     }
 
@@ -71,8 +66,7 @@ extension TasksChecks {
     }
 
     Check(
-      "1.6.once",
-      "Only the first call sets the value and returns true. Later calls have no effect.",
+      "1.6.once", "Only the first call sets the value and returns true. Later calls do nothing.",
       calling: "fulfill(with:), called repeatedly,"
     ) { check in
       try runScenario(seeds: 3) { state, env in
@@ -80,25 +74,22 @@ extension TasksChecks {
         try await env.clock.sleep(for: .seconds(1))
         for (number, isFirst) in [(7, true), (7, false), (8, false)] {
           env.record("setter", "fulfill(with: \(number))")
-          let result = await state.fulfill(with: number)
           try check.expectReturned(
-            result, isFirst,
+            await state.fulfill(with: number), isFirst,
             isFirst
               ? "fulfill(with: \(number)) was the first call, but it returned false."
               : "The value was already set, but fulfill(with: \(number)) returned true.")
         }
-        let value = await state.value()
-        try check.expect(
-          "The value was set to 7, but a later call changed it.",
-          equal: ComparedValue("value", expected: 7, actual: value))
+        try check.expectReturned(
+          await state.value(), 7, "A later call changed what value() returns.")
       }
     }
 
     Check(
-      "1.6.not-cancelled", "A cancelled task keeps waiting until the value is set.",
-      calling: "value(), cancelled at 1 s,"
+      "1.6.not-cancelled", "A canceled task keeps waiting until the value is set.",
+      calling: "value(), canceled at 1 s,"
     ) { check in
-      // The task is cancelled either while it's waiting or before it calls value().
+      // The task is canceled either while it's waiting or before it calls value().
       for callTime in [Duration.zero, .milliseconds(1500)] {
         try runScenario(seeds: 3) { state, env in
           let resumed = TimedValues<Int>(env)
@@ -108,27 +99,22 @@ extension TasksChecks {
             resumed.add(await state.value())
           }
           try await env.clock.sleep(for: .seconds(1))
-          env.record("waiter", "is cancelled")
+          env.record("waiter", "is canceled")
           waiter.cancel()
           try await env.clock.sleep(for: .seconds(1))
           env.record("setter", "fulfill(with: 7)")
           _ = await state.fulfill(with: 7)
           try await env.clock.sleep(for: .seconds(1))
-          guard resumed.values == [7], resumed.times == [.seconds(2)] else {
-            throw check.violation(
-              "A task that called value() at \(format(callTime)) and was cancelled at 1 s didn't "
-                + "receive the value when it was set.",
-              expected: "returns 7 at 2 s",
-              actual: resumed.first.map { "returns \($0.value) at \(format($0.time))" }
-                ?? "still waiting")
-          }
+          try check.expect(
+            resumed.values == [7] && resumed.times == [.seconds(2)],
+            "A canceled task that called value() at \(format(callTime)) didn't get the value.",
+            expected: "returns 7 at 2 s", actual: describeFirst(of: resumed))
         }
       }
     }
 
     Check(
-      "1.6.any-order",
-      "In every interleaving, all tasks receive the value that was set first.",
+      "1.6.any-order", "In every interleaving, all tasks receive the value that was set first.",
       calling: "value(), racing with fulfill(with:),"
     ) { check in
       for (waiters, setters) in [(2, [7]), (1, [7, 8])] {
@@ -137,6 +123,10 @@ extension TasksChecks {
         }
       }
     }
+  }
+
+  private static func describeFirst(of resumed: TimedValues<Int>) -> String {
+    resumed.first.map { "returns \($0.value) at \(format($0.time))" } ?? "still waiting"
   }
 
   /// Starts waiters and setters at the same time, and checks that they all agree on the value.
@@ -156,17 +146,15 @@ extension TasksChecks {
     try await env.clock.sleep(for: .seconds(1))
     guard let first = winners.values.first, winners.values.count == 1 else {
       throw check.violation(
-        "fulfill(with:) must return true exactly once, but it didn't in this interleaving.",
-        expected: "1 of \(setters.count) calls returns true",
-        actual: "\(winners.values.count) of \(setters.count) calls return true")
+        "In this interleaving, fulfill(with:) didn't return true exactly once.",
+        expected: "returns true once", actual: "returns true \(winners.values.count) times")
     }
-    let received = ComparedValue(
-      "received", expected: Array(repeating: first, count: waiters), actual: resumed.values)
+    let expected = Array(repeating: first, count: waiters)
     try check.expect(
       resumed.values.count == waiters
         ? "The value \(first) was set first, but not every task received it."
         : "A task called value() while the value was being set, and never resumed.",
-      equal: received)
+      equal: ComparedValue("received", expected: expected, actual: resumed.values))
   }
 
   /// Starts tasks that wait for the value, and returns a record of what they receive.

@@ -14,8 +14,8 @@ extension TasksChecks {
       for start in [3, 0] {
         try runScenario(seeds: 3) { state, env in
           let numbers = TimedValues<Int>(env)
-          let consumer = consume(
-            await state.countdown(from: start, every: .seconds(1)), in: env, numbers)
+          let stream = await state.countdown(from: start, every: .seconds(1))
+          let consumer = consume(stream, in: env, numbers)
           try await env.clock.sleep(for: .seconds(20))
           consumer.cancel()
           let expected = Array((0...start).reversed())
@@ -61,10 +61,9 @@ extension TasksChecks {
           consumer.cancel()
           try check.expect(
             hasFinished.value,
-            "The stream didn't finish after 0. A loop over it was still waiting "
-              + "\(20 - start) s later.",
-            [Fact("yielded", "\(numbers.values)")], expected: "stream finished",
-            actual: "stream still open")
+            "A loop over the stream was still waiting \(20 - start) s after the countdown ended.",
+            [Fact("yielded", "\(numbers.values)")], expected: "stream finishes",
+            actual: "stream stays open")
         }
       }
     }
@@ -83,23 +82,18 @@ extension TasksChecks {
             try await env.clock.sleep(for: .seconds(1))
           }
           let expected = Array((0...start).reversed())
-          guard numbers.values == expected else {
-            let isShort = expected.count < 10 || numbers.values.count == expected.count
-            func describe(_ values: [Int]) -> String {
-              isShort ? "\(values)" : "\(values.count) numbers"
-            }
-            throw check.violation(
-              "A consumer that took 1 s per number missed part of the countdown from \(start).",
-              expected: "receives \(describe(expected))",
-              actual: "receives \(describe(numbers.values))")
-          }
+          let isListed = expected.count < 10 || numbers.values.count == expected.count
+          try check.expect(
+            "A consumer that took 1 s per number missed part of the countdown from \(start).",
+            equal: ComparedValue("receives", expected: expected, actual: numbers.values) {
+              isListed ? "\($0)" : "\($0.count) numbers"
+            })
         }
       }
     }
 
     Check(
-      "1.7.stops",
-      "When the consumer stops, the countdown stops no later than its next number.",
+      "1.7.stops", "When the consumer stops, the countdown stops no later than its next number.",
       calling: "countdown(from: 100, every: .seconds(1))"
     ) { check in
       for isCancelled in [true, false] {
@@ -110,7 +104,7 @@ extension TasksChecks {
           if isCancelled {
             let consumer = consume(await state.countdown(from: 100, every: .seconds(1)), in: env)
             try await env.clock.sleep(for: .milliseconds(2500))
-            env.record("consumer", "is cancelled")
+            env.record("consumer", "is canceled")
             consumer.cancel()
           } else {
             await consumeFirstThree(state, env)
@@ -118,17 +112,16 @@ extension TasksChecks {
           let before = clock.sleepCount.value
           // Stop between two numbers, when a countdown that's still running must be asleep.
           try await env.clock.sleep(for: .milliseconds(2300))
-          let context = "The consumer \(isCancelled ? "was cancelled" : "left its loop") after 98"
+          let context = "The consumer \(isCancelled ? "was canceled" : "left its loop")"
           try check.expect(
-            "\(context), but the countdown was still running at \(format(env.now)).",
+            "\(context) after receiving 98, but the countdown kept running.",
             equal: ComparedValue(
               "sleeping tasks", expected: 0, actual: env.simulation.sleepingTaskCount))
-          // In a cancelled task, a sleep throws immediately. A loop that ignores the error spins.
+          // In a canceled task, a sleep throws immediately. A loop that ignores the error spins.
           let extraSleeps = clock.sleepCount.value - before
           try check.expect(
             extraSleeps <= 1,
-            "\(context). The countdown's task was cancelled too, but it ignored the error from "
-              + "sleep and kept counting.",
+            "\(context), but the countdown ignored the error from sleep and kept counting.",
             expected: "at most 1 more sleep", actual: "\(extraSleeps) more sleeps")
         }
       }
@@ -142,8 +135,7 @@ extension TasksChecks {
         let first = TimedValues<Int>(env)
         let second = TimedValues<Int>(env)
         let tasks = [
-          consume(
-            await state.countdown(from: 3, every: .seconds(1)), in: env, first, as: "first"),
+          consume(await state.countdown(from: 3, every: .seconds(1)), in: env, first, as: "first"),
           consume(
             await state.countdown(from: 3, every: .seconds(2)), in: env, second, as: "second"),
         ]
@@ -155,15 +147,13 @@ extension TasksChecks {
         try await env.clock.sleep(for: .seconds(20))
         for task in tasks { task.cancel() }
         try check.expect(
-          "Two countdowns from 3 ran concurrently while a third was cancelled at 1.5 s, and they "
-            + "yielded the wrong numbers.",
+          "Two countdowns yielded the wrong numbers while a third was canceled at 1.5 s.",
           equal: ComparedValue("first yields", expected: [3, 2, 1, 0], actual: first.values),
           ComparedValue("second yields", expected: [3, 2, 1, 0], actual: second.values))
         let endTimes = [first, second].compactMap(\.times.last)
         try check.expect(
           endTimes == [.seconds(3), .seconds(6)],
-          "Two concurrent countdowns from 3, with intervals of 1 s and 2 s, didn't each keep "
-            + "their own pace.",
+          "Two countdowns from 3, with intervals of 1 s and 2 s, ended at the wrong times.",
           expected: "end at 3 s and 6 s", actual: "end at " + list(endTimes.map(format)))
       }
     }

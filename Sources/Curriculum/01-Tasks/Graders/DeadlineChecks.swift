@@ -16,12 +16,9 @@ extension TasksChecks {
       try runScenario(seeds: 1) { state, env in
         let operation = SimulatedOperation(env: env, duration: .seconds(300 * 86_400))
         let outcome = await operation.outcome(within: .seconds(365 * 86_400), on: state)
-        guard case .success(7) = outcome.result else {
-          throw check.violation(
-            "The operation returned 7 after 300 days, within its one-year limit, but the caller "
-              + "didn't get that value.",
-            expected: "returns 7", actual: outcome.timedSummary)
-        }
+        try check.expect(
+          outcome, returns: 7,
+          "The limit was one year, but the caller didn't get a value that took 300 days.")
       }
       try runScenario(seeds: 5) { state, env in
         // Fractional times catch code that truncates to whole seconds.
@@ -48,11 +45,10 @@ extension TasksChecks {
               throw error
             }
           }
-          guard let thrown = outcome.error, "\(thrown)" == "\(error)" else {
-            throw check.violation(
-              "The operation threw \(error) at 1 s, but the caller didn't get that error.",
-              expected: "throws \(error)", actual: outcome.summary)
-          }
+          try check.expect(
+            outcome.error.map { "\($0)" } == "\(error)",
+            "The operation threw \(error) at 1 s, but the caller didn't get that error.",
+            expected: "throws \(error)", actual: outcome.summary)
         }
       }
     }
@@ -63,15 +59,13 @@ extension TasksChecks {
     ) { check in
       for behavior in SimulatedOperation.CancellationBehavior.allCases {
         try runScenario(seeds: 5) { state, env in
-          let operation = SimulatedOperation(
-            env: env, duration: .seconds(3), onCancel: behavior)
+          let operation = SimulatedOperation(env: env, duration: .seconds(3), onCancel: behavior)
           let outcome = await operation.outcome(within: .seconds(1), on: state)
           let detail =
             switch behavior {
             case .throwsCancellationError: ""
-            case .ignoresCancellation:
-              " The operation ignored its cancellation and returned at 3 s."
-            case .throwsAnotherError: " The cancelled operation threw a custom error."
+            case .ignoresCancellation: " The operation ignored cancellation and returned at 3 s."
+            case .throwsAnotherError: " The canceled operation threw a custom error."
             }
           try check.expect(
             outcome.error is DeadlineExceeded,
@@ -83,14 +77,13 @@ extension TasksChecks {
         let operation = SimulatedOperation(env: env, duration: .seconds(3))
         let outcome = await operation.outcome(within: .zero, on: state)
         try check.expect(
-          outcome.error is DeadlineExceeded,
-          "The limit was 0 s, but the caller didn't get DeadlineExceeded.",
+          outcome.error is DeadlineExceeded, "The call didn't time out with a limit of 0 s.",
           expected: "throws DeadlineExceeded() at 0 s", actual: outcome.timedSummary)
       }
     }
 
     Check(
-      "1.8.cancels-loser", "At the deadline, the operation is cancelled and the caller resumes.",
+      "1.8.cancels-loser", "At the deadline, the operation is canceled and the caller resumes.",
       calling: "withDeadline(.seconds(1)) { 7, after 9 s }"
     ) { check in
       try runScenario(seeds: 5) { state, env in
@@ -100,8 +93,8 @@ extension TasksChecks {
         await env.settle()
         try check.expect(
           operation.cancellationTime.value == .seconds(1),
-          "The deadline passed at 1 s, but the operation wasn't cancelled then.",
-          [outcome.fact], expected: "cancelled at 1 s", actual: operation.cancellationSummary)
+          "The deadline passed at 1 s, but the operation wasn't canceled then.",
+          [outcome.fact], expected: "canceled at 1 s", actual: operation.cancellationSummary)
         try check.expect(
           outcome.time == .seconds(1),
           "The deadline passed at 1 s, but the caller had to wait until \(format(outcome.time)).",
@@ -111,7 +104,7 @@ extension TasksChecks {
 
     Check(
       "1.8.awaits-loser", "The operation finishes before withDeadline returns or throws.",
-      calling: "withDeadline(.seconds(1)) { 7, after 9 s; 500 ms to clean up if cancelled }"
+      calling: "withDeadline(.seconds(1)) { 7, after 9 s; 500 ms to clean up if canceled }"
     ) { check in
       for limit in [1, 3] {
         try runScenario(seeds: 5) { try await checkAwaitsOperation(limit: limit, $0, $1, check) }
@@ -145,13 +138,13 @@ extension TasksChecks {
         _ = try await env.cancel(after: .seconds(1)) {
           await operation.outcome(within: .seconds(60), on: env.makeState(State.self))
         }
-        try await checkNoTaskSleeps(after: "The caller was cancelled at 1 s", env, check)
+        try await checkNoTaskSleeps(after: "The caller was canceled at 1 s", env, check)
       }
     }
 
     Check(
-      "1.8.cancelled", "Cancelling the caller cancels the operation, and isn't a missed deadline.",
-      calling: "withDeadline(.seconds(3)) { 7, after 2 s }, cancelled at 1 s,"
+      "1.8.cancelled", "Canceling the caller cancels the operation, and isn't a missed deadline.",
+      calling: "withDeadline(.seconds(3)) { 7, after 2 s }, canceled at 1 s,"
     ) { check in
       try runScenario(seeds: 5) { state, env in
         let operation = SimulatedOperation(env: env, duration: .seconds(2))
@@ -163,11 +156,11 @@ extension TasksChecks {
         await env.settle()
         try check.expect(
           operation.cancellationTime.value == .seconds(1),
-          "The caller was cancelled at 1 s, but the operation kept running.", [outcome.fact],
-          expected: "cancelled at 1 s", actual: operation.cancellationSummary)
+          "The caller was canceled at 1 s, but the operation kept running.", [outcome.fact],
+          expected: "canceled at 1 s", actual: operation.cancellationSummary)
         try check.expect(
           !(outcome.error is DeadlineExceeded),
-          "The caller was cancelled at 1 s and got DeadlineExceeded, but the limit was 3 s.",
+          "The caller was canceled at 1 s and got DeadlineExceeded, but the limit was 3 s.",
           expected: "throws CancellationError()", actual: outcome.summary)
       }
     }
@@ -193,22 +186,18 @@ extension TasksChecks {
           "Three concurrent calls didn't each end at their own deadline.",
           expected: "end at 1 s, 2 s, and 3 s", actual: "end at " + list(times.map(format)))
         let next = await env.outcome { try await state.withDeadline(.seconds(1)) { 7 } }
-        guard case .success(7) = next.result else {
-          throw check.violation(
-            "After three calls timed out, the next call didn't return its immediate result.",
-            expected: "returns 7", actual: next.summary)
-        }
+        try check.expect(
+          next, returns: 7, "After three calls timed out, the next call didn't return its result.")
       }
     }
   }
 
-  /// Checks that the call waits for an operation that's cancelled at 1 s, either by the deadline or
+  /// Checks that the call waits for an operation that's canceled at 1 s, either by the deadline or
   /// along with its caller.
   private static func checkAwaitsOperation(
     limit: Int, _ state: State, _ env: TasksEnvironment, _ check: CheckContext
   ) async throws {
-    let operation = SimulatedOperation(
-      env: env, duration: .seconds(9), cleanup: .milliseconds(500))
+    let operation = SimulatedOperation(env: env, duration: .seconds(9), cleanup: .milliseconds(500))
     let caller = Task {
       let outcome = await env.outcome {
         try await state.withDeadline(.seconds(limit)) { try await operation.run() }
@@ -218,14 +207,14 @@ extension TasksChecks {
     }
     if limit > 1 {
       try await env.clock.sleep(for: .seconds(1))
-      env.record("caller", "is cancelled")
+      env.record("caller", "is canceled")
       caller.cancel()
     }
     let (outcome, hadFinished) = await caller.value
     await env.sleepIgnoringCancellation(.seconds(1))
     try check.expect(
       hadFinished,
-      "The operation was cancelled at 1 s\(limit > 1 ? " along with its caller" : "") and takes "
+      "The operation was canceled at 1 s\(limit > 1 ? " along with its caller" : "") and takes "
         + "500 ms to clean up, but the caller resumed at \(format(outcome.time)).",
       [outcome.fact], expected: "operation finished", actual: "operation still running")
   }

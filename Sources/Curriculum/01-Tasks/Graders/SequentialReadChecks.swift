@@ -14,8 +14,8 @@ extension TasksChecks {
         for (previous, next) in zip(reads, reads.dropFirst())
         where previous.end.map({ next.start < $0 }) ?? true {
           throw check.violation(
-            "The read of \(next.name) started while \(previous.name) was still being read.",
-            expected: "starts after \(previous.name) finishes",
+            "The read of file \(next.name) started before file \(previous.name) had been read.",
+            expected: "starts after file \(previous.name) is read",
             actual: "starts at \(format(next.start))")
         }
         try check.expect(
@@ -35,8 +35,8 @@ extension TasksChecks {
         let read = env.reads.map(\.name)
         try check.expect(
           read.sorted() != names.sorted() || read == names,
-          "readInTurn read the files in the wrong order.", expected: "reads \(list(names))",
-          actual: "reads \(list(read))")
+          "The files were read in the wrong order.",
+          expected: "reads \(files(names))", actual: "reads \(files(read))")
       }
     }
 
@@ -50,16 +50,14 @@ extension TasksChecks {
         let read = env.reads.map(\.name)
         try check.expect(
           read == names, "readInTurn didn't read each file exactly once.",
-          expected: "reads \(list(names))", actual: "reads \(list(read))")
+          expected: "reads \(files(names))", actual: "reads \(files(read))")
         try check.expectReturned(
-          result, contents(of: names), "readInTurn didn't return the contents of the three files.")
+          result, contents(of: names), "readInTurn returned the wrong contents.")
       }
       try runScenario(seeds: 1) { state, _ in
-        let names = ["a", "b", "a"]
-        let result = try await state.readInTurn(names)
         try check.expectReturned(
-          result, contents(of: names),
-          "readInTurn returned the wrong contents when a was requested twice.")
+          await state.readInTurn(["a", "b", "a"]), contents(of: ["a", "b", "a"]),
+          "readInTurn returned the wrong contents when file a was requested twice.")
       }
       try checkCallsAreIndependent(check) { try await $0.readInTurn($1) }
     }
@@ -69,23 +67,19 @@ extension TasksChecks {
       try runScenario(seeds: 3, missing: ["b"]) { state, env in
         let outcome = await env.outcome { try await state.readInTurn(["a", "b", "c"]) }
         let read = env.reads.map(\.name)
+        let problem = outcome.error == nil ? "returned normally" : "threw a different error"
         try check.expect(
-          outcome.threw(.noSuchFile("b")),
-          outcome.error == nil
-            ? "File b is missing, but the call returned normally."
-            : "File b is missing, but the call threw a different error.",
-          expected: "throws NoSuchFile(\"b\")", actual: outcome.summary)
+          outcome, throws: .noSuchFile("b"), "File b is missing, but the call \(problem).")
         try check.expect(
           read == ["a", "b"], "File b is missing, but the call kept reading.",
-          expected: "reads a and b", actual: "reads \(list(read))")
+          expected: "reads \(files(["a", "b"]))", actual: "reads \(files(read))")
       }
-      try runScenario(seeds: 3) { try await checkStopsAfterCancelledRead($0, $1, check) }
+      try runScenario(seeds: 3) { try await checkStopsAfterCanceledRead($0, $1, check) }
     }
 
-    Check(
-      "1.1.none", "Given no names, it reads nothing and returns an empty array.",
-      calling: "readInTurn([])"
-    ) { check in
+    Check("1.1.none", "With no names, it reads nothing and returns [].", calling: "readInTurn([])")
+    {
+      check in
       try runScenario(seeds: 1) { state, env in
         let result = try await state.readInTurn([])
         try check.expect(
@@ -111,29 +105,24 @@ extension TasksChecks {
         [Fact("calls", "[c, a, b] and [b, c], then [a]")],
         equal: ComparedValue("returns", expected: expected, actual: result),
         ComparedValue(
-          "reads", expected: ["a", "a", "b", "b", "c", "c"], actual: read, describe: list))
+          "reads", expected: ["a", "a", "b", "b", "c", "c"], actual: read, describe: files))
     }
   }
 
-  /// Checks that a cancelled read counts as a failure.
+  /// Checks that a canceled read counts as a failure.
   ///
-  /// This doesn't require that cancelling the caller cancels the read.
-  private static func checkStopsAfterCancelledRead(
+  /// This doesn't require that canceling the caller cancels the read.
+  private static func checkStopsAfterCanceledRead(
     _ state: State, _ env: TasksEnvironment, _ check: CheckContext
   ) async throws {
     let outcome = try await env.cancel(after: .milliseconds(1500)) {
       await env.outcome { try await state.readInTurn(["a", "b", "c"]) }
     }
-    guard let failed = env.reads.first(where: \.wasCancelled) else { return }
+    guard let failed = env.reads.first(where: \.wasCanceled) else { return }
+    let context = "The read of file \(failed.name) was canceled at 1.5 s"
+    try check.expectCancellationError(outcome, "\(context), but the error didn't propagate.")
     try check.expect(
-      outcome.error is CancellationError,
-      "The caller was cancelled at 1.5 s and the read of \(failed.name) threw CancellationError, "
-        + "but the call didn't propagate it.",
-      expected: "throws CancellationError()", actual: outcome.summary)
-    guard let last = env.reads.last, last.wasCancelled else {
-      throw check.violation(
-        "The read of \(failed.name) was cancelled, but the call kept reading.",
-        expected: "reads a and b", actual: "reads \(list(env.reads.map(\.name)))")
-    }
+      env.reads.last?.wasCanceled == true, "\(context), but the call kept reading.",
+      expected: "reads \(files(["a", "b"]))", actual: "reads \(files(env.reads.map(\.name)))")
   }
 }

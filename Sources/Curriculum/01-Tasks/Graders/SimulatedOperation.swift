@@ -3,26 +3,23 @@ internal import Grading
 internal import Platform
 internal import Simulator
 
-/// A slow operation that records whether it was cancelled and whether it has finished.
+/// A slow operation that records whether it was canceled and whether it has finished.
 struct SimulatedOperation: Sendable {
   enum CancellationBehavior: CaseIterable, Sendable {
-    case throwsCancellationError
-    case ignoresCancellation
-    case throwsAnotherError
+    case throwsCancellationError, ignoresCancellation, throwsAnotherError
   }
 
   let env: TasksEnvironment
   let duration: Duration
-  /// How long the operation keeps running after it's cancelled.
+  /// How long the operation keeps running after it's canceled.
   var cleanup = Duration.zero
   var onCancel = CancellationBehavior.throwsCancellationError
   /// When the operation noticed its cancellation, or nil if it never did.
   let cancellationTime = SharedVariable<Duration?>(nil)
-  /// Whether the operation has returned or thrown.
   let hasFinished = SharedVariable(false)
 
   var cancellationSummary: String {
-    cancellationTime.value.map { "cancelled at \(ResultFormatter.describe($0))" } ?? "not cancelled"
+    cancellationTime.value.map { "canceled at \(ResultFormatter.describe($0))" } ?? "not canceled"
   }
 
   /// Runs the operation through the learner's `withDeadline` and returns the outcome.
@@ -41,7 +38,7 @@ struct SimulatedOperation: Sendable {
       }
     } catch {
       cancellationTime.value = env.now
-      env.record("operation", "is cancelled")
+      env.record("operation", "is canceled")
       if cleanup > .zero {
         await env.sleepIgnoringCancellation(cleanup)
         env.record("operation", "finishes cleanup")

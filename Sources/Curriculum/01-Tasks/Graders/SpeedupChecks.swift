@@ -28,8 +28,7 @@ extension TasksChecks {
     }
 
     Check(
-      "1.10.each-once",
-      "The whole job runs twice: once with one worker, and once with all of them.",
+      "1.10.each-once", "The job runs twice: once with one worker, and once with all of them.",
       calling: "measuredSpeedup(of: job, workers: 3), with 7, 2, or 0 pieces,"
     ) { check in
       for pieces in [7, 2, 0] {
@@ -41,11 +40,10 @@ extension TasksChecks {
           }
           for part in [nil] + (0..<pieces).map(Int?.some) {
             let count = job.work.count { $0.piece == part }
-            guard count != 2 else { continue }
-            let name = part.map { "piece \($0) of \(pieces)" } ?? "the serial part"
-            throw check.violation(
-              "The job must run once per measurement, but \(name) didn't run exactly twice.",
-              expected: "runs 2 times", actual: count == 1 ? "runs once" : "runs \(count) times")
+            let name = part.map { "Piece \($0) of \(pieces)" } ?? "The serial part"
+            try check.expect(
+              count == 2, "\(name) didn't run once per measurement.", expected: "runs twice",
+              actual: count == 1 ? "runs once" : "runs \(count) times")
           }
         }
       }
@@ -72,17 +70,14 @@ extension TasksChecks {
       }
     }
 
-    Check(
-      "1.10.bounded", "The number of pieces running at a time never exceeds the number of workers."
-    ) { check in
+    Check("1.10.bounded", "There are never more pieces running than there are workers.") { check in
       for workers in [3, 2] {
         try measureJob(pieces: 7, workers: workers) { job, _ in
           let peaks = job.peakConcurrency.sorted()
           guard peaks.count == 2, peaks[0] <= 1, peaks[1] <= workers else {
-            let isSingleWorkerRun = (peaks.first ?? 0) > 1
+            let run = (peaks.first ?? 0) > 1 ? "one worker" : "\(workers) workers"
             throw check.violation(
-              "The run with \(isSingleWorkerRun ? "one worker" : "\(workers) workers") had up to "
-                + "\((isSingleWorkerRun ? peaks.first : peaks.last) ?? 0) pieces running at once.",
+              "The run with \(run) had too many pieces running at once.",
               expected: "at most 1 and \(workers) pieces at a time",
               actual: "\(list(peaks.map { "\($0)" })) pieces at a time")
           }
@@ -97,22 +92,19 @@ extension TasksChecks {
       ] {
         try measureJob(pieces: pieces, workers: workers) { job, _ in
           let expected = [Duration.milliseconds(alone), .milliseconds(together)]
+          func describe(_ durations: [Duration]) -> String {
+            list(zip(durations, ["1 worker", "\(workers)"]).map { "\(format($0)) with \($1)" })
+          }
           try check.expect(
-            job.runDurations == expected,
-            "A worker was idle while there were pieces left to run.",
-            [
-              Fact("job", "a 500 ms serial part and \(pieces) pieces of 250 ms each"),
-              Fact("workers", "1, then \(workers)"),
-            ],
-            expected: "runs take \(list(expected.map(format)))",
-            actual: "runs take \(list(job.runDurations.map(format)))")
+            job.runDurations == expected, "The run times show that the workers weren't kept busy.",
+            [Fact("job", "a 500 ms serial part and \(pieces) pieces of 250 ms each")],
+            expected: describe(expected), actual: describe(job.runDurations))
         }
       }
     }
 
-    Check(
-      "1.10.ratio", "The speedup is the time with one worker divided by the time with all of them."
-    ) { check in
+    Check("1.10.ratio", "The speedup is the time with one worker divided by the time with all.") {
+      check in
       // One `State` starts measuring a second job while the first is still running.
       try runScenario(seeds: 3) { state, env in
         for number in 1...2 {
@@ -122,8 +114,7 @@ extension TasksChecks {
           let result = try await [state.measuredSpeedup(of: jobs[1], workers: 2), first]
           try check.expect(
             abs(result[0] - 1.5) <= 1e-9 && abs(result[1] - 1.8) <= 1e-9,
-            "Two jobs measured concurrently\(number == 1 ? "" : " for a second time") gave the "
-              + "wrong speedups.",
+            "In round \(number) of measuring two jobs concurrently, the speedups were wrong.",
             expected: "returns 1.5 and 1.8", actual: "returns \(list(result.map { "\($0)" }))")
         }
       }
@@ -131,33 +122,23 @@ extension TasksChecks {
         try measureJob(pieces: pieces) { job, result in
           try check.expect(
             abs(result - expected) <= 1e-9,
-            "The two runs took \(list(job.runDurations.map(format))), but the result isn't "
-              + "their ratio.",
+            "The result isn't the ratio of the run times, \(list(job.runDurations.map(format))).",
             expected: "returns \(expected)", actual: "returns \(result)")
         }
       }
     }
 
-    Check(
-      "1.10.failure",
-      "If any part of the job fails, its error propagates instead of a measurement."
-    ) { check in
+    Check("1.10.failure", "If any part of the job fails, its error propagates.") { check in
       // Include the last piece, because no other piece waits for it. Include both runs, because a
       // part that succeeded the first time can fail the second time.
       for (part, run) in [(4, 1), (6, 1), (nil, 1), (4, 2), (6, 2), (nil, 2)] as [(Int?, Int)] {
         try runScenario(seeds: 3) { state, env in
-          let failure = SimulatedJob.failure(of: part)
           let job = SimulatedJob(env: env, pieces: 7, failing: (part, run))
-          let outcome = await env.outcome {
-            try await state.measuredSpeedup(of: job, workers: 3)
-          }
-          guard outcome.threw(failure) else {
-            let name = part.map { "Piece \($0) of the job" } ?? "The serial part of the job"
-            throw check.violation(
-              "\(name) failed in the \(run == 1 ? "first" : "second") run, but the caller didn't "
-                + "get the error.",
-              expected: "throws \(failure)", actual: outcome.summary)
-          }
+          let outcome = await env.outcome { try await state.measuredSpeedup(of: job, workers: 3) }
+          let name = part.map { "Piece \($0)" } ?? "The serial part"
+          try check.expect(
+            outcome, throws: SimulatedJob.failure(of: part),
+            "\(name) failed in run \(run) of 2, but the caller didn't get the error.")
         }
       }
     }
@@ -170,8 +151,7 @@ extension TasksChecks {
   ) throws {
     try runScenario(seeds: 3) { state, env in
       let job = SimulatedJob(env: env, pieces: pieces)
-      let result = try await state.measuredSpeedup(of: job, workers: workers)
-      try verify(job, result)
+      try verify(job, await state.measuredSpeedup(of: job, workers: workers))
     }
   }
 }

@@ -15,15 +15,7 @@ extension TasksChecks {
       for names in [["a", "b", "c", "d", "e"], (1...40).map { "\($0)" }] {
         try runScenario(seeds: 3, durations: ["b": .seconds(2), "2": .seconds(2)]) { state, env in
           _ = try await state.readAll(names)
-          if let late = env.reads.first(where: { $0.start > .zero }) {
-            throw check.violation(
-              "With \(names.count) files, the read of file \(late.name) didn't start until "
-                + "\(format(late.start)).",
-              expected: "starts at 0 s", actual: "starts at \(format(late.start))")
-          }
-          try check.expect(
-            env.now == .seconds(2), "The call didn't take as long as its slowest read.",
-            expected: "takes 2 s", actual: "takes \(format(env.now))")
+          try expectConcurrentReads(in: env, taking: .seconds(2), check)
         }
       }
     }
@@ -38,31 +30,28 @@ extension TasksChecks {
         ["c", "b", "a"],
       ] {
         try runScenario(seeds: 3, durations: durations(finishingInOrder: order)) { state, _ in
-          let result = try await state.readAll(names)
           try check.expectReturned(
-            result, contents(of: names),
-            "readAll returned the contents of \(list(names)) in the wrong order.")
+            await state.readAll(names), contents(of: names),
+            "readAll returned the contents of \(files(names)) in the wrong order.")
         }
       }
       try checkCallsAreIndependent(check) { try await $0.readAll($1) }
     }
 
     Check(
-      "1.3.every-place",
-      "The result has one element for each name, even if a name appears twice.",
+      "1.3.every-place", "The result has one element for each name, even if a name appears twice.",
       calling: #"readAll(["a", "b", "a"])"#
     ) { check in
       try runScenario(seeds: 5) { state, _ in
-        let result = try await state.readAll(["a", "b", "a"])
         try check.expectReturned(
-          result, contents(of: ["a", "b", "a"]),
+          await state.readAll(["a", "b", "a"]), contents(of: ["a", "b", "a"]),
           "File a was requested twice, but its contents don't appear in both positions.")
       }
     }
 
     Check("1.3.first-failure", "The call throws the error from the read that fails first.") {
       check in
-      // A cancelled read may throw a custom error, which must not replace the original failure.
+      // A canceled read may throw a custom error, which must not replace the original failure.
       for throwsCustomError in [false, true] {
         for order in [["b", "c", "a"], ["c", "b", "a"], ["c", "a", "b"]] {
           try runScenario(
@@ -70,15 +59,12 @@ extension TasksChecks {
             throwsCustomError: throwsCustomError
           ) { state, env in
             let outcome = await env.outcome { try await state.readAll(["a", "b", "c"]) }
-            guard let index = order.firstIndex(where: { $0 != "c" }) else { return }
-            let first = WorkbookError.noSuchFile(order[index])
+            guard let first = order.first(where: { $0 != "c" }) else { return }
             try check.expect(
-              outcome.threw(first),
+              outcome, throws: .noSuchFile(first),
               outcome.error == nil
                 ? "Files a and b are missing, but the call returned normally."
-                : "The read of \(order[index]) failed first, at \(index + 1) s, but the caller got "
-                  + "a different error.",
-              expected: "throws \(first)", actual: outcome.summary)
+                : "The read of file \(first) failed first, but the caller got a different error.")
           }
         }
       }
@@ -92,11 +78,11 @@ extension TasksChecks {
         await env.settle()
         for read in env.reads where read.name != "b" {
           try check.expect(
-            read.wasCancelled && read.end.map({ $0 <= .seconds(1) + .nanoseconds(1) }) ?? false,
-            "The read of b failed at 1 s, but the read of \(read.name) wasn't cancelled then.",
-            [outcome.fact], expected: "cancelled at 1 s",
-            actual: read.wasCancelled
-              ? "cancelled at \(read.end.map(format) ?? "a later time")" : "not cancelled")
+            read.wasCanceled && read.end.map({ $0 <= .seconds(1) + .nanoseconds(1) }) ?? false,
+            "File b failed at 1 s, but the read of file \(read.name) wasn't canceled then.",
+            [outcome.fact], expected: "canceled at 1 s",
+            actual: read.wasCanceled
+              ? "canceled at \(read.end.map(format) ?? "a later time")" : "not canceled")
         }
       }
     }
@@ -113,24 +99,19 @@ extension TasksChecks {
         }
         await env.sleepIgnoringCancellation(.seconds(1))
         try check.expect(
-          names.isEmpty,
-          "The caller was cancelled at 500 ms, and the call ended without waiting for its reads, "
-            + "which take 500 ms to close.",
-          [outcome.fact], expected: "no reads in flight", actual: "\(list(names)) in flight")
+          names.isEmpty, "The canceled call didn't wait for its reads, which take 500 ms to close.",
+          [outcome.fact], expected: "no reads in flight", actual: "still reading \(files(names))")
       }
     }
 
-    Check("1.3.cancelled", "Cancelling the caller cancels the reads.") { check in
+    Check("1.3.cancelled", "Canceling the caller cancels the reads.") { check in
       try checkCancellationPropagates(check) { try await $0.readAll(["a", "b", "c"]) }
     }
 
-    Check(
-      "1.3.none", "Given no names, it reads nothing and returns an empty array.",
-      calling: "readAll([])"
-    ) { check in
+    Check("1.3.none", "With no names, it reads nothing and returns [].", calling: "readAll([])") {
+      check in
       try runScenario(seeds: 1) { state, _ in
-        let result = try await state.readAll([])
-        try check.expectReturned(result, [], "readAll([]) didn't return an empty array.")
+        try check.expectReturned(await state.readAll([]), [], "readAll([]) returned something.")
       }
     }
   }

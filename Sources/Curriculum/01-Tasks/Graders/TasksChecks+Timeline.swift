@@ -36,9 +36,7 @@ extension TasksChecks {
     _ call: @escaping @Sendable (State) async throws -> [String]
   ) -> [String] {
     // These durations make the reads finish out of alphabetical order.
-    let durations: [String: Duration] = [
-      "a": .seconds(3), "b": .seconds(1), "c": .seconds(2), "d": .milliseconds(2500),
-    ]
+    let durations = ["a": 3000, "b": 1000, "c": 2000, "d": 2500].mapValues(Duration.milliseconds)
     let simulation = Simulation(schedule: .inOrder, limits: .grading)
     let env = TasksEnvironment(simulation, durations: durations, missing: missing)
     let state = env.makeState(State.self)
@@ -56,10 +54,7 @@ extension TasksChecks {
     return [title] + bars(of: env.reads, over: span, width: width) + ["  " + summary]
   }
 
-  /// Returns one bar per read, all on the same time scale.
-  ///
-  /// - Parameter span: The duration of the full width. All parts use the same span, so their
-  ///   timelines are comparable.
+  /// Returns one bar per read. The full width represents `span`, so all the parts share one scale.
   private static func bars(
     of reads: [TasksEnvironment.FileRead], over span: Duration, width: Int
   ) -> [String] {
@@ -74,7 +69,7 @@ extension TasksChecks {
       let name = read.name.padded(to: nameWidth)
       let bar = String(repeating: " ", count: start) + String(repeating: "█", count: length)
       let times = format(read.start) + " to " + (read.end.map(format) ?? "…")
-      let status = read.wasCancelled ? ", cancelled" : read.wasMissing ? ", missing" : ""
+      let status = read.wasCanceled ? ", canceled" : read.wasMissing ? ", missing" : ""
       return "  \(name)  \(bar.padded(to: columns))  \(times)\(status)"
     }
   }

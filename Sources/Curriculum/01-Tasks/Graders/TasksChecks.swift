@@ -1,5 +1,6 @@
 package import Contracts
 package import Grading
+internal import Platform
 
 extension TasksChapter {
   package static var grader: any ChapterGrader.Type { TasksChecks<Self>.self }
@@ -49,18 +50,43 @@ enum TasksChecks<State: TasksChapter>: SimulationProvider {
     return names.dropLast().joined(separator: ", ") + (names.count > 2 ? ", and " : " and ") + last
   }
 
-  /// Returns the expected contents of the given files.
+  /// Describes a list of files, as in `files "a" and "b"`.
+  static func files(_ names: [String]) -> String {
+    names.isEmpty
+      ? "no files" : "file\(names.count > 1 ? "s" : "") \(list(names.map { "\"\($0)\"" }))"
+  }
+
   static func contents(of names: [String]) -> [String] { names.map(TasksEnvironment.fileContents) }
 }
 
 extension CheckContext {
-  /// Throws a violation unless a call returned the expected value.
-  func expectReturned<Value: Equatable>(
-    _ actual: Value, _ expected: Value, _ summary: @autoclosure () -> String
+  func expectReturned<Value: Equatable>(_ actual: Value, _ expected: Value, _ summary: String)
+    throws
+  {
+    try expect(
+      actual == expected, summary, expected: "returns \(String(reflecting: expected))",
+      actual: "returns \(String(reflecting: actual))")
+  }
+
+  func expect<Value: Equatable>(
+    _ outcome: CallOutcome<Value>, returns value: Value, _ summary: String
   ) throws {
     try expect(
-      summary(),
-      equal: ComparedValue("returns", expected: expected, actual: actual) { String(reflecting: $0) }
-    )
+      (try? outcome.result.get()) == value, summary,
+      expected: "returns \(String(reflecting: value))", actual: outcome.summary)
+  }
+
+  func expect<Value>(_ outcome: CallOutcome<Value>, throws error: WorkbookError, _ summary: String)
+    throws
+  {
+    try expect(
+      outcome.error as? WorkbookError == error, summary, expected: "throws \(error)",
+      actual: outcome.summary)
+  }
+
+  func expectCancellationError<Value>(_ outcome: CallOutcome<Value>, _ summary: String) throws {
+    try expect(
+      outcome.error is CancellationError, summary, expected: "throws CancellationError()",
+      actual: outcome.summary)
   }
 }

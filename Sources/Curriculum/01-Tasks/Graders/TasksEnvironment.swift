@@ -17,9 +17,8 @@ final class TasksEnvironment: Sendable {
   /// - Parameters:
   ///   - durations: How long each file takes to read. The default is one second.
   ///   - missing: The files that don't exist. Reading one takes the usual time and then fails.
-  ///   - cleanupTime: How long a read keeps running after it's cancelled.
-  ///   - throwsCustomError: Whether a cancelled read throws something other than
-  ///     `CancellationError`.
+  ///   - cleanupTime: How long a read keeps running after it's canceled.
+  ///   - throwsCustomError: Whether a canceled read throws its own error, not `CancellationError`.
   init(
     _ simulation: Simulation, durations: [String: Duration] = [:], missing: Set<String> = [],
     cleanupTime: Duration = .zero, throwsCustomError: Bool = false
@@ -32,28 +31,24 @@ final class TasksEnvironment: Sendable {
   }
 
   /// Creates a `State` that uses this environment and, by default, the simulation's clock.
-  func makeState<State: TasksChapter>(
-    _: State.Type, clock: (any Clock<Duration>)? = nil
-  ) -> State {
+  func makeState<State: TasksChapter>(_: State.Type, clock: (any Clock<Duration>)? = nil) -> State {
     State(clock: clock ?? simulation.clock, files: self, disk: self, threads: self)
   }
 }
 
 extension TasksEnvironment: Files {
-  /// A record of one call to `read`.
   struct FileRead: Sendable {
     let name: String
     let start: Duration
     /// When the read returned or threw, or nil while it's in flight.
     var end: Duration?
-    var wasCancelled = false
+    var wasCanceled = false
     var wasMissing = false
   }
 
   /// Every read so far, in order of start time.
   var reads: [FileRead] { log.value }
 
-  /// The names of the files that are currently being read.
   var readsInFlight: [String] { reads.filter { $0.end == nil }.map(\.name) }
 
   func read(_ name: String) async throws -> String {
@@ -64,8 +59,8 @@ extension TasksEnvironment: Files {
     do {
       try await clock.sleep(for: durations[name] ?? .seconds(1))
     } catch {
-      log.value[index].wasCancelled = true
-      record(name, "cancelled")
+      log.value[index].wasCanceled = true
+      record(name, "canceled")
       if cleanupTime > .zero {
         await sleepIgnoringCancellation(cleanupTime)
         record(name, "closed")
@@ -100,10 +95,8 @@ extension TasksEnvironment: Disk {
 extension TasksEnvironment: Threads {
   /// Runs `body` immediately, then sleeps for as long as it blocked, so other tasks can run.
   ///
-  /// Like a real thread, this can't be cancelled.
-  func run<Value: Sendable>(
-    _ body: @escaping @Sendable () throws -> Value
-  ) async throws -> Value {
+  /// Like a real thread, this can't be canceled.
+  func run<Value: Sendable>(_ body: @escaping @Sendable () throws -> Value) async throws -> Value {
     blockedTime.value = .zero
     let result = Result { try body() }
     let duration = blockedTime.value ?? .zero
@@ -131,7 +124,7 @@ extension WorkbookError {
     WorkbookError("NoSuchFile(\"\(name)\")")
   }
 
-  /// The error from a cancelled operation that doesn't throw `CancellationError`.
+  /// The error from a canceled operation that doesn't throw `CancellationError`.
   static var interrupted: WorkbookError { WorkbookError("Interrupted()") }
 }
 
@@ -146,7 +139,7 @@ extension TasksEnvironment {
   /// Waits for every task that's ready right now, and any tasks those wake, to run.
   func settle() async { try? await clock.sleep(for: .nanoseconds(1)) }
 
-  /// Sleeps even if the task is cancelled, like an operation that can't be interrupted.
+  /// Sleeps even if the task is canceled, like an operation that can't be interrupted.
   func sleepIgnoringCancellation(_ duration: Duration) async {
     await Task { try? await clock.sleep(for: duration) }.value
   }
@@ -162,12 +155,11 @@ extension TasksEnvironment {
 
   /// Runs `body` in a new task, cancels that task after `delay`, and waits for it to finish.
   func cancel<Value: Sendable>(
-    after delay: Duration,
-    _ body: @escaping @Sendable () async -> Value
+    after delay: Duration, _ body: @escaping @Sendable () async -> Value
   ) async throws -> Value {
     let caller = Task(operation: body)
     try await clock.sleep(for: delay)
-    record("caller", "is cancelled")
+    record("caller", "is canceled")
     caller.cancel()
     return await caller.value
   }
@@ -179,8 +171,6 @@ struct CallOutcome<Value: Sendable>: Sendable {
   let time: Duration
 
   var error: (any Error)? { if case .failure(let error) = result { error } else { nil } }
-
-  func threw(_ expected: WorkbookError) -> Bool { error as? WorkbookError == expected }
 
   /// A description such as "returns 7" or "throws CancellationError()".
   var summary: String {

@@ -30,7 +30,7 @@ extension TasksChecks {
 
     Check(
       "1.9.reset",
-      "A reset restarts the countdown: the action runs once, a period after the last one.",
+      "A reset restarts the timer, so the action runs one period after the last reset.",
       calling: "resetTimer()"
     ) { check in
       try runScenario(seeds: 3) { state, env in
@@ -44,14 +44,12 @@ extension TasksChecks {
         }
         try await env.clock.sleep(for: .seconds(20))
         try recorder.expectFirings(
-          at: [.seconds(9)], check,
-          "A 3 s timer was started at 0 s and reset at 2 s, 4 s, and 6 s.")
+          at: [.seconds(9)], check, "A 3 s timer started at 0 s was reset at 2 s, 4 s, and 6 s.")
       }
     }
 
-    Check(
-      "1.9.stop", "The action never runs after stopTimer() returns.", calling: "stopTimer()"
-    ) { check in
+    Check("1.9.stop", "The action never runs after stopTimer() returns.", calling: "stopTimer()") {
+      check in
       try runScenario(seeds: 3) { state, env in
         let recorder = ActionRecorder(env)
         env.record("you", "startTimer(3 s)")
@@ -60,8 +58,7 @@ extension TasksChecks {
         env.record("you", "stopTimer()")
         await state.stopTimer()
         try await env.clock.sleep(for: .seconds(20))
-        try recorder.expectFirings(
-          at: [], check, "A 3 s timer was started at 0 s and stopped at 2 s.")
+        try recorder.expectFirings(at: [], check, "A 3 s timer started at 0 s was stopped at 2 s.")
         // Stopping a timer that isn't running must be harmless.
         await state.stopTimer()
         await env.makeState(State.self).stopTimer()
@@ -85,8 +82,7 @@ extension TasksChecks {
         env.record("you", "resetTimer()")
         await state.resetTimer()
         try await env.clock.sleep(for: .seconds(8))
-        try old.expectFirings(
-          at: [], check, "A timer was started at 0 s and replaced by a new one at 1 s.")
+        try old.expectFirings(at: [], check, "A timer started at 0 s was replaced at 1 s.")
         try new.expectFirings(
           at: [.seconds(5)], check,
           "A running timer was replaced at 1 s by a 3 s timer, which was reset at 2 s.")
@@ -107,18 +103,15 @@ extension TasksChecks {
       }
     }
 
-    Check(
-      "1.9.on-the-actor",
-      "The action runs on the actor, so no stop can come between the final check and the action."
-    ) { check in
+    Check("1.9.on-the-actor", "The action runs on the actor, so it can't race with stopTimer().") {
+      check in
       try runScenario(seeds: 3) { state, env in
         let ranOffActor = TimedValues<Bool>(env)
         await state.startTimer(.seconds(3)) { ranOffActor.add(state.isCurrentExecutor == false) }
         try await env.clock.sleep(for: .seconds(10))
         try check.expect(
           !ranOffActor.values.contains(true),
-          "The action ran off the actor. With several threads, stopTimer() could run between "
-            + "the final cancellation check and the action.",
+          "The action ran off the actor, so on real threads it could run after stopTimer().",
           expected: "runs on the actor", actual: "runs off the actor")
       }
     }
@@ -155,8 +148,7 @@ extension TasksChecks {
         let after = recorder.times.dropFirst(before)
         try check.expect(
           after.allSatisfy({ $0 == .seconds(6) }) && after.count <= 1 && before + after.count > 0,
-          "A 3 s timer was reset at 3 s, after its sleep ended but before it fired. It didn't "
-            + "fire exactly once, 3 s later.",
+          "A 3 s timer was reset just before it fired, but it didn't fire once, 3 s later.",
           expected: "fires at 6 s",
           actual: after.isEmpty ? "never fires" : "fires at " + list(after.map(format)))
       }
@@ -261,10 +253,8 @@ private struct ActionRecorder: Sendable {
       return times.isEmpty ? "never fires" : "fires at \(list)"
     }
     guard times != expected else { return }
-    let problem =
-      times.isEmpty
-      ? "The action never ran."
-      : expected.isEmpty ? "Its action ran anyway." : "The action didn't run on schedule."
+    var problem = expected.isEmpty ? "Its action ran anyway." : "The action didn't run on schedule."
+    if times.isEmpty { problem = "The action never ran." }
     throw check.violation(
       "\(context) \(problem)", expected: describe(expected), actual: describe(times))
   }

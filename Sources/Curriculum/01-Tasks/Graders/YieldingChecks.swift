@@ -10,28 +10,24 @@ extension TasksChecks {
     Check("1.5.total", "The result is the sum of all the chunks.", calling: "sum(of 23 chunks)") {
       check in
       try runScenario(seeds: 3) { state, env in
-        let recorder = ChunkRecorder(env: env)
-        let total = try await state.sum(recorder.chunks(23))
-        let expected = (1...23).reduce(0, +)
+        let total = try await state.sum(ChunkRecorder(env: env).chunks(23))
         try check.expectReturned(
-          total, expected, "sum returned the wrong total for the chunks 1 through 23.")
+          total, 276, "sum returned the wrong total for the numbers 1 to 23.")
       }
-      // Sums must not share state with each other or with an earlier, cancelled sum.
+      // Sums must not share state with each other or with an earlier, canceled sum.
       try runScenario(seeds: 3) { state, env in
         let recorder = ChunkRecorder(env: env)
-        let cancelled = Task { try await state.sum(recorder.chunks(40)) }
-        recorder.onChunk.value[1] = { cancelled.cancel() }
-        _ = await cancelled.result
+        let canceled = Task { try await state.sum(recorder.chunks(40)) }
+        recorder.onChunk.value[1] = { canceled.cancel() }
+        _ = await canceled.result
         let outcome = await env.outcome {
           async let one = state.sum(recorder.chunks(23))
           async let two = state.sum(recorder.chunks(10))
           return try await [one, two]
         }
-        guard case .success([276, 55]) = outcome.result else {
-          throw check.violation(
-            "After one sum was cancelled, concurrent sums of 23 and 10 chunks went wrong.",
-            expected: "returns [276, 55]", actual: outcome.summary)
-        }
+        try check.expect(
+          outcome, returns: [276, 55],
+          "After one sum was canceled, two concurrent sums didn't return their own totals.")
       }
     }
 
@@ -46,8 +42,7 @@ extension TasksChecks {
         let stretch = recorder.longestStretch
         try check.expect(
           stretch.count <= maxChunksPerTurn,
-          "sum computed chunks \(stretch.lowerBound) to \(stretch.upperBound) without suspending. "
-            + "At 10 ms per chunk, no other task could run for \(stretch.count * 10) ms.",
+          "sum computed chunks \(stretch.lowerBound) to \(stretch.upperBound) without suspending.",
           expected: "at most \(maxChunksPerTurn) chunks in a row",
           actual: "\(stretch.count) chunks in a row")
       }
@@ -75,11 +70,10 @@ extension TasksChecks {
     }
 
     Check(
-      "1.5.stops",
-      "A cancelled sum throws CancellationError within \(maxChunksPerTurn) more chunks.",
-      calling: "sum(of 40 chunks), cancelled partway through,"
+      "1.5.stops", "A canceled sum throws CancellationError within \(maxChunksPerTurn) chunks.",
+      calling: "sum(of 40 chunks), canceled partway through,"
     ) { check in
-      // Try many chunks, because code that checks only every tenth one is in time for some.
+      // Try many chunks, because code that checks only every tenth chunk passes for some of them.
       for number in [10] + Array(1...30) {
         try runScenario(seeds: 2) {
           try await checkCancellation(duringChunk: number, $0, $1, check)
@@ -89,8 +83,7 @@ extension TasksChecks {
 
     Check("1.5.none", "The sum of no chunks is 0.", calling: "sum([])") { check in
       try runScenario(seeds: 1) { state, _ in
-        let total = try await state.sum([])
-        try check.expectReturned(total, 0, "sum([]) didn't return 0.")
+        try check.expectReturned(await state.sum([]), 0, "sum([]) didn't return 0.")
       }
     }
   }
@@ -104,18 +97,15 @@ extension TasksChecks {
     let recorder = ChunkRecorder(env: env)
     let caller = Task { try await state.sum(recorder.chunks(40)) }
     recorder.onChunk.value[number] = { caller.cancel() }
-    let result = await caller.result
+    let outcome = CallOutcome(result: await caller.result, time: env.now)
     let computed = recorder.computedCount
-    let outcome = CallOutcome(result: result, time: env.now)
     try check.expect(
       computed <= number + maxChunksPerTurn,
-      "sum was cancelled during chunk \(number), but kept going until chunk \(computed).",
+      "sum was canceled during chunk \(number), but kept going until chunk \(computed).",
       expected: "at most \(maxChunksPerTurn) more chunks",
       actual: "\(computed - number) more chunks")
-    try check.expect(
-      outcome.error is CancellationError,
-      "sum was cancelled during chunk \(number) of 40, but the caller didn't get the error.",
-      expected: "throws CancellationError()", actual: outcome.summary)
+    try check.expectCancellationError(
+      outcome, "sum was canceled during chunk \(number) of 40, but didn't report that.")
   }
 }
 
@@ -133,10 +123,9 @@ private struct ChunkRecorder: Sendable {
   }
 
   var computedCount: Int { jobs.value.count }
-  /// The number of chunks that were computed on the cooperative pool.
   var computedOnPoolCount: Int { jobs.value.count { $0 != nil } }
 
-  /// The longest run of chunks computed without a suspension, numbered from 1.
+  /// The longest sequence of chunks computed without a suspension, numbered from 1.
   var longestStretch: ClosedRange<Int> {
     let jobs = jobs.value
     var longest = 1...1

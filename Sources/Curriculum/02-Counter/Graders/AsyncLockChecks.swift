@@ -40,14 +40,11 @@ extension CounterChecks {
       }
     }
 
-    Check("2.4.fair", "The lock goes to the task that has waited longest.") {
-      check in
+    Check("2.4.fair", "The lock goes to the task that has waited longest.") { check in
       try check.runOnce { simulation in
         let monitor = LockMonitor(makeState(), in: simulation)
         await simulation.runScheduled((1...4).map { monitor.task($0, at: $0 - 1, holding: 5) })
-        if monitor.order.value != [1, 2, 3, 4] {
-          throw fairnessViolation(check, monitor, expected: "order 1, 2, 3, 4")
-        }
+        try expectOrder(check, [1, 2, 3, 4], actual: monitor.order.value)
       }
       // Just as task 2's turn comes, task 1 asks for the lock again and task 3 arrives.
       try check.runEverySchedule { simulation in
@@ -56,12 +53,9 @@ extension CounterChecks {
           ScheduledTask(0) { [state = monitor.state] in
             await state.holdLockTwice(task: 1, for: 5, monitor: monitor)
           },
-          monitor.task(2, at: 1),
-          monitor.task(3, at: 5),
+          monitor.task(2, at: 1), monitor.task(3, at: 5),
         ])
-        if monitor.order.value.prefix(2) != [1, 2] {
-          throw fairnessViolation(check, monitor, expected: "order 1, 2, …")
-        }
+        try expectOrder(check, [1, 2], actual: Array(monitor.order.value.prefix(2)))
       }
     }
 
@@ -83,33 +77,28 @@ extension CounterChecks {
     return monitor
   }
 
-  /// Throws a violation if `acquire()` threw. Use this only when no task was cancelled.
+  /// Throws a violation if `acquire()` threw. Use this only when no task was canceled.
   private static func expectNoErrors(_ check: CheckContext, _ monitor: LockMonitor<State>) throws {
     if let (number, failure) = monitor.failures.value.min(by: { $0.key < $1.key }) {
       throw check.violation(
-        "Task \(number) wasn't cancelled, but its call to acquire() threw an error.",
+        "Task \(number) wasn't canceled, but its call to acquire() threw an error.",
         expected: "acquires the lock", actual: "throws \(failure.error)")
     }
   }
 
   static func expectMutualExclusion(_ check: CheckContext, _ monitor: LockMonitor<State>) throws {
-    if let overlap = monitor.overlap.value {
-      var violation = check.violation(
-        "Task \(overlap.second) acquired the lock while task \(overlap.first) still held it.",
-        expected: "held by task \(overlap.first) only",
-        actual: "held by tasks \(overlap.first) and \(overlap.second)")
-      if overlap.wasWoken { violation.functions = ["release"] }
-      throw violation
-    }
+    guard let overlap = monitor.overlap.value else { return }
+    throw check.violation(
+      "Task \(overlap.second) acquired the lock while task \(overlap.first) still held it.",
+      expected: "held by task \(overlap.first) only",
+      actual: "held by tasks \(overlap.first) and \(overlap.second)",
+      in: overlap.wasWoken ? "release" : nil)
   }
 
-  private static func fairnessViolation(
-    _ check: CheckContext, _ monitor: LockMonitor<State>, expected: String
-  ) -> RuleViolation {
-    let order = monitor.order.value
-    let index = order.indices.first { order[$0] != $0 + 1 } ?? 0
-    return check.violation(
-      "Task \(order[index]) acquired the lock before task \(index + 1), which had waited longer.",
-      expected: expected, actual: "order \(list(order))")
+  private static func expectOrder(_ check: CheckContext, _ expected: [Int], actual: [Int]) throws {
+    let index = actual.indices.first { actual[$0] != $0 + 1 } ?? 0
+    try check.expect(
+      "Task \(actual[index]) acquired the lock before task \(index + 1), which had waited longer.",
+      equal: ComparedValue("order", expected: expected, actual: actual, describe: list))
   }
 }

@@ -42,7 +42,7 @@ struct IncrementRun: Sendable {
     returned = results.inOrder.suffix(tasks)
     value = await state.value
     self.duration = simulation.now - start
-    self.pauseCounts = pauses.map(\.callCount.value)
+    pauseCounts = pauses.map(\.callCount.value)
   }
 
   /// A pause long enough for all the tasks to overlap, which makes the race visible in a trace.
@@ -58,33 +58,27 @@ extension CounterChecks {
       try check.runOnce { simulation in
         let run = await IncrementRun(of: makeState(), in: simulation, tasks: 1)
         try check.expect(
-          run.pauseCounts == [1],
-          run.pauseCounts == [0]
-            ? "The increment never called its pause."
-            : "The increment called its pause more than once.",
+          run.pauseCounts == [1], "A single increment called pause() \(run.pauseCounts[0]) times.",
           expected: "1 call to pause()", actual: "\(run.pauseCounts[0]) calls to pause()")
       }
       try check.runOnce { simulation in
         let run = await IncrementRun(of: makeState(), in: simulation, tasks: 3, pause: .seconds(1))
         if let task = run.pauseCounts.firstIndex(where: { $0 != 1 }) {
           throw check.violation(
-            "With three concurrent increments, task \(task + 1) called its pause "
-              + "\(run.pauseCounts[task]) times.",
+            "With three concurrent increments, task \(task + 1) didn't pause exactly once.",
             expected: "calls per task 1, 1, 1", actual: "calls per task \(list(run.pauseCounts))")
         }
-        if run.duration < .seconds(1) {
-          throw check.violation(
-            "The increment returned before its 1 s pause had finished.", expected: "takes 1 s",
-            actual: "takes \(ResultFormatter.describe(run.duration))")
-        }
+        try check.expect(
+          run.duration >= .seconds(1), "The increment returned before its 1 s pause had finished.",
+          expected: "takes 1 s", actual: "takes \(ResultFormatter.describe(run.duration))")
       }
     }
 
-    Check("2.2.nothing-lost", "No increment is lost, however the tasks interleave.") {
+    Check("2.2.nothing-lost", "No increment is lost, no matter how the tasks interleave.") {
       check in
-      @Sendable func verify(
-        _ simulation: Simulation, _ tasks: Int, pause: Duration = .zero
-      ) async throws {
+      @Sendable func verify(_ simulation: Simulation, _ tasks: Int, pause: Duration = .zero)
+        async throws
+      {
         let run = await IncrementRun(of: makeState(), in: simulation, tasks: tasks, pause: pause)
         try check.expect(
           "\(tasks) tasks each incremented the counter once, but it ended at \(run.value).",
@@ -111,8 +105,7 @@ extension CounterChecks {
         if let value = run.foreignValue {
           throw check.violation(
             "A call returned \(value), but the counter didn't reach \(value) during that call.",
-            [Fact("returned", list(run.returned))], expected: "returns the value it produced",
-            actual: "returns \(value)")
+            expected: "returns the value it produced", actual: "returns \(value)")
         }
       }
       try check.runSeeds(20, replay: exploreCommand) {
@@ -124,13 +117,11 @@ extension CounterChecks {
 
     Check("2.2.together", "No task waits for another task's pause.") { check in
       try check.runOnce { simulation in
-        let run = await IncrementRun(
-          of: makeState(), in: simulation, tasks: 10, pause: .seconds(1))
-        if run.duration > .seconds(1) {
-          throw check.violation(
-            "Ten concurrent increments with 1 s pauses ran one at a time.", expected: "takes 1 s",
-            actual: "takes \(ResultFormatter.describe(run.duration))")
-        }
+        let run = await IncrementRun(of: makeState(), in: simulation, tasks: 10, pause: .seconds(1))
+        try check.expect(
+          run.duration <= .seconds(1),
+          "Ten concurrent increments with 1 s pauses ran one at a time.", expected: "takes 1 s",
+          actual: "takes \(ResultFormatter.describe(run.duration))")
       }
       try check.runOnce { simulation in
         let state = makeState()
@@ -143,14 +134,11 @@ extension CounterChecks {
           return simulation.trace.count { $0.text.hasPrefix("returns") }
         }
         try check.expect(
-          finishedCount == 2,
           "Tasks 2 and 3 pause for only 1 s, but they waited for task 1's 3 s pause.",
-          expected: "2 tasks done at 2 s", actual: "\(finishedCount) done at 2 s")
+          equal: ComparedValue("tasks done at 2 s:", expected: 2, actual: finishedCount))
       }
     }
   }
 
-  static func list(_ numbers: [Int]) -> String {
-    numbers.map(\.description).joined(separator: ", ")
-  }
+  static func list(_ numbers: [Int]) -> String { numbers.map { "\($0)" }.joined(separator: ", ") }
 }

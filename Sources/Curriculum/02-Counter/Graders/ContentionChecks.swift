@@ -5,7 +5,6 @@ internal import Simulator
 
 /// A slow sample that records whether its task held the total's lock during the evaluation.
 struct SimulatedSample: Sample {
-  /// The error thrown by a failing sample.
   static let unreadable = WorkbookError("Unreadable()")
 
   let task: Int
@@ -46,14 +45,13 @@ extension CounterChecks {
           let ledger = Ledger(simulation, balances: [1: 10])
           let count = await addSamples(1, to: ledger, fails: fails)[0].evaluationCount.value
           try check.expect(
-            count == 1, "One sample was evaluated \(count) times.", expected: "1 evaluation",
-            actual: "\(count) evaluations")
+            "A sample was evaluated \(count) times.",
+            equal: ComparedValue("evaluations", expected: 1, actual: count))
         }
       }
     }
 
-    Check("2.8.holds", "Only the task that holds the lock reads or writes the total.") {
-      check in
+    Check("2.8.holds", "Only the task that holds the lock reads or writes the total.") { check in
       try check.runOnce { simulation in
         let ledger = Ledger(simulation, balances: [1: 10])
         await addSamples(1, to: ledger)
@@ -72,21 +70,18 @@ extension CounterChecks {
           try ledger.expectNoLocksHeld(check, "\(context), but add never released the lock.")
           try expectTotal(check, ledger, fails ? 10 : 11, "\(context), but the total is wrong.")
           let expected = fails ? ["\(SimulatedSample.unreadable)"] : []
-          if errors.value != expected {
-            let problem =
-              !fails
-              ? "threw an error"
-              : errors.value.isEmpty ? "didn't propagate the error" : "threw a different error"
-            throw check.violation(
-              "\(context), but add \(problem).", expected: "throws \(expected.first ?? "nothing")",
-              actual: "throws \(errors.value.first ?? "nothing")")
-          }
+          var problem =
+            errors.value.isEmpty ? "didn't propagate the error" : "threw a different error"
+          if !fails { problem = "threw an error" }
+          try check.expect(
+            errors.value == expected, "\(context), but add \(problem).",
+            expected: "throws \(expected.first ?? "nothing")",
+            actual: "throws \(errors.value.first ?? "nothing")")
         }
       }
     }
 
-    Check("2.8.every-sample", "No sample is lost, however the tasks interleave.") {
-      check in
+    Check("2.8.every-sample", "No sample is lost, no matter how the tasks interleave.") { check in
       @Sendable func verify(_ simulation: Simulation, _ tasks: Int) async throws {
         let ledger = Ledger(simulation, balances: [1: 10])
         await addSamples(tasks, to: ledger)
@@ -125,7 +120,7 @@ extension CounterChecks {
       }
     }
 
-    Check("2.8.cancelled", "A task cancelled while waiting for the lock throws and adds nothing.") {
+    Check("2.8.cancelled", "A task canceled while waiting for the lock throws and adds nothing.") {
       check in
       try check.runOnce { simulation in
         let ledger = Ledger(simulation, balances: [1: 10])
@@ -134,13 +129,13 @@ extension CounterChecks {
         await simulation.runScheduled([
           ledger.hold(1, by: 2),
           ScheduledTask(1) {
-            await simulation.cancel(atSecond: 2, onCancel: { ledger.record(1, "is cancelled") }) {
+            await simulation.cancel(atSecond: 2, onCancel: ledger.recordCancellation) {
               await addSamples(1, on: state, to: ledger, errors: errors)
             }
           },
         ])
         try ledger.expectNoMisuse(check)
-        let context = "Task 1 was cancelled while waiting for the total's lock"
+        let context = "Task 1 was canceled while waiting for the total's lock"
         try ledger.expectNoLocksHeld(check, "\(context), but the lock is still held.")
         try expectTotal(check, ledger, 10, "\(context), but the total changed.")
         try check.expect(
@@ -154,16 +149,15 @@ extension CounterChecks {
         try check.runOnce { simulation in
           let ledger = Ledger(simulation, balances: [1: 10], accessTime: .seconds(2))
           let errors = SharedVariable<[String]>([])
-          await simulation.cancel(atSecond: second, onCancel: { ledger.record(1, "is cancelled") })
-          {
+          await simulation.cancel(atSecond: second, onCancel: ledger.recordCancellation) {
             await addSamples(1, to: ledger, errors: errors)
           }
+          let didThrow = !errors.value.isEmpty
+          let problem =
+            didThrow ? "It threw, but the total changed." : "It returned with the wrong total."
           try expectTotal(
-            check, ledger, errors.value.isEmpty ? 11 : 10,
-            "Task 1 was cancelled while adding 1 to 10. "
-              + (errors.value.isEmpty
-                ? "It returned normally, but the total is wrong."
-                : "It threw an error, but the total changed anyway."))
+            check, ledger, didThrow ? 10 : 11,
+            "Task 1 was canceled while adding 1 to 10. \(problem)")
         }
       }
     }

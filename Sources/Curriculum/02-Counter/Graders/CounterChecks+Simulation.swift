@@ -5,9 +5,8 @@ internal import Simulator
 extension CounterChecks {
   /// Shows several tasks calling `increment(pausing:)` concurrently, as graded in step 2.2.
   static func explore(_ options: RunOptions) throws -> RunOutput? {
-    let (seed, tasks) = (
-      options.number(.seed, default: UInt64(1)), options.number(.tasks, default: 2)
-    )
+    let seed = options.number(.seed, default: UInt64(1))
+    let tasks = options.number(.tasks, default: 2)
     let title =
       "\(tasks) tasks call your increment(pausing:) concurrently, scheduled by seed \(seed):"
     return try render(title, seed: seed, width: options.width, command: exploreCommand) {
@@ -18,17 +17,15 @@ extension CounterChecks {
         "The value is \(run.value), and the calls returned \(list(run.returned)). "
           + (isCorrect
             ? "No updates were lost in this run."
-            : "\(tasks) increments should leave the counter at \(tasks) and return each number "
-              + "once."),
+            : "\(tasks) increments should leave the counter at \(tasks), with distinct results."),
         indent: 0)
     }
   }
 
   /// Shows servers exchanging counts over an unreliable network, as graded in step 2.7.
   static func simulate(_ options: RunOptions) throws -> RunOutput? {
-    let (seed, servers) = (
-      options.number(.seed, default: UInt64(1)), options.number(.servers, default: 3)
-    )
+    let seed = options.number(.seed, default: UInt64(1))
+    let servers = options.number(.servers, default: 3)
     let title =
       "\(servers) servers each run \(CounterCluster<State>.rounds) exchanges over a network that "
       + "loses, delays, duplicates, and reorders messages, then one more without faults. "
@@ -63,9 +60,8 @@ extension CounterChecks {
     let conclusion: [String]
     do {
       conclusion = summary(try simulation.run(body), style)
-    } catch SimulationError.deadlock {
-      conclusion = style.wrapped(
-        "Deadlock: every task is waiting, and nothing is left to wake one.", indent: 0)
+    } catch SimulationError.deadlock(let time) {
+      conclusion = style.wrapped("\(SimulationError.deadlock(after: time))", indent: 0)
     }
     let table = TraceTable(simulation.trace, width: width - 2, maxRows: .max).lines.map {
       "  " + $0

@@ -32,3 +32,14 @@ enum CounterChecks<State: CounterChapter>: SimulationProvider, ExplorationProvid
     State(id: id, peers: peers, network: network, tickets: tickets)
   }
 }
+
+extension CheckContext {
+  /// Returns a violation that points to `function`, or by default to the function being called.
+  func violation(
+    _ summary: String, _ facts: [Fact] = [], expected: String, actual: String, in function: String?
+  ) -> RuleViolation {
+    var violation = violation(summary, facts, expected: expected, actual: actual)
+    if let function { violation.functions = [function] }
+    return violation
+  }
+}

@@ -59,24 +59,20 @@ final class CounterCluster<State: CounterChapter>: Sendable {
     }
   }
 
+  private var ids: [ServerID] { counters.value.indices.map { ServerID($0 + 1) } }
+
   /// Each server's own count at the end of the run.
   var trueCounts: [ServerID: Int] {
-    counters.value.enumerated().reduce(into: [:]) { counts, server in
-      counts[ServerID(server.offset + 1)] = server.element[ServerID(server.offset + 1)]
-    }
+    zip(ids, counters.value).reduce(into: [:]) { counts, row in counts[row.0] = row.1[row.0] }
   }
 
   /// Whether every server knows every other server's count, as it must after a fault-free round.
   var hasConverged: Bool {
-    let counters = counters.value
-    return counters.allSatisfy { known in
-      counters.indices.allSatisfy { known[ServerID($0 + 1)] == counters[$0][ServerID($0 + 1)] }
-    }
+    counters.value.allSatisfy { known in ids.allSatisfy { known[$0] == trueCounts[$0] } }
   }
 
   /// A table with one row per server, showing the count it knows for each server.
   var table: [String] {
-    let ids = counters.value.indices.map { ServerID($0 + 1) }
     func row(_ head: String, _ cells: [String]) -> String {
       ([head.padded(to: 6)] + cells.map { $0.rightAligned(to: 4) }).joined()
     }
@@ -111,14 +107,11 @@ extension CounterCluster {
     record(sender, "sends \(request.value) to \(peer)")
     guard let server = servers.value[peer], peer != sender else { throw Unreachable(peer) }
     let (requestDelay, replyDelay) = (randomDelay(), randomDelay())
-    let (isLost, isReplyLost, isDuplicated) = (
-      shouldInjectFault(20), shouldInjectFault(20), shouldInjectFault(20)
-    )
-    if isDuplicated {
-      _ = deliver(request, to: server, peer, after: randomDelay(), isDuplicate: true)
-    }
-    let delivery =
-      isLost ? nil : deliver(request, to: server, peer, after: requestDelay, isDuplicate: false)
+    let isLost = shouldInjectFault(20)
+    let isReplyLost = shouldInjectFault(20)
+    let isDuplicated = shouldInjectFault(20)
+    if isDuplicated { deliver(request, to: server, peer, after: randomDelay(), isDuplicate: true) }
+    let delivery = isLost ? nil : deliver(request, to: server, peer, after: requestDelay)
     guard let delivery, !isReplyLost, requestDelay + replyDelay <= Self.replyTimeout else {
       try await simulation.clock.sleep(for: Self.replyTimeout)
       record(sender, "no reply from \(peer)")
@@ -131,8 +124,9 @@ extension CounterCluster {
   }
 
   /// Delivers a request after `delay`, even if the sender has already timed out.
-  private func deliver(
-    _ request: Count, to server: State, _ id: ServerID, after delay: Duration, isDuplicate: Bool
+  @discardableResult private func deliver(
+    _ request: Count, to server: State, _ id: ServerID, after delay: Duration,
+    isDuplicate: Bool = false
   ) -> Task<Count.Reply, Never> {
     Task { [self] in
       try? await simulation.clock.sleep(for: delay)
@@ -146,9 +140,7 @@ extension CounterCluster {
     }
   }
 
-  /// Returns a network delay.
-  ///
-  /// Some delays exceed the timeout, so a message can arrive after ones that were sent later.
+  /// Returns a network delay. Some exceed the timeout, so later messages can overtake earlier ones.
   private func randomDelay() -> Duration {
     let milliseconds = shouldInjectFault(25) ? 100...600 : 1...50
     return .milliseconds(Int.random(in: milliseconds, using: &simulation.rng))
@@ -165,7 +157,6 @@ extension CounterCluster {
 // MARK: - Invariants
 
 extension CounterCluster {
-  /// Validates a server's current counters.
   private func inspect(_ id: ServerID) async {
     await servers.value[id]?.visit { validate(id, counters: $0.counters) }
   }
@@ -173,20 +164,18 @@ extension CounterCluster {
   private func validate(_ id: ServerID, counters: [ServerID: Int]) {
     for (other, before) in known.value[id] ?? [:] {
       let now = counters[other] ?? 0
-      if now < before {
-        report(
-          "\(id)'s count for \(other) decreased from \(before) to \(now).",
-          expected: "\(other): at least \(before)", actual: "\(other): \(now)")
-      }
+      guard now < before else { continue }
+      report(
+        "\(id)'s count for \(other) decreased from \(before) to \(now).",
+        expected: "\(other): at least \(before)", actual: "\(other): \(now)")
     }
     known.value[id] = counters
     for (other, count) in counters where other != id {
       let own = known.value[other]?[other] ?? 0
-      if count > own {
-        report(
-          "\(id)'s count for \(other) is \(count), but \(other) has only reached \(own).",
-          expected: "\(other): at most \(own)", actual: "\(other): \(count)")
-      }
+      guard count > own else { continue }
+      report(
+        "\(id)'s count for \(other) is \(count), but \(other) has only reached \(own).",
+        expected: "\(other): at most \(own)", actual: "\(other): \(count)")
     }
   }
 

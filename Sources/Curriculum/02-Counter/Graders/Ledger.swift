@@ -44,6 +44,9 @@ final class Ledger: Sendable {
     if deadlock.isEmpty { simulation.record("task \(task)", text) }
   }
 
+  /// Records the cancellation of task 1, the only task that the checks cancel.
+  func recordCancellation() { record(1, "is canceled") }
+
   /// Returns a task that holds an account's lock for the first ten seconds.
   func hold(_ number: Int, by task: Int) -> ScheduledTask {
     ScheduledTask(0) { [self] in
@@ -144,9 +147,7 @@ extension Ledger {
 
   fileprivate func release(_ number: Int, _ task: Int) {
     record(task, "releases account \(number)")
-    guard holders.value[number] == task else {
-      return requireLock(number, task, "released")
-    }
+    guard holders.value[number] == task else { return requireLock(number, task, "released") }
     let next = removeWaiter { $0.account == number }
     holders.value[number] = next?.task
     next?.continuation.resume()
@@ -170,8 +171,7 @@ extension Ledger {
   private func requireLock(_ number: Int, _ task: Int, _ verb: String) {
     let holder = holders.value[number]
     guard holder != task, firstMisuse.value == nil else { return }
-    firstMisuse.value = (
-      "Task \(task) \(verb) account \(number) without holding its lock.", task, holder
-    )
+    let summary = "Task \(task) \(verb) account \(number) without holding its lock."
+    firstMisuse.value = (summary, task, holder)
   }
 }

@@ -2,31 +2,25 @@ internal import Contracts
 internal import Grading
 internal import Simulator
 
-/// Step 2.4, continued: cancelling a task that's waiting for the lock.
+/// Step 2.4, continued: canceling a task that's waiting for the lock.
 extension CounterChecks {
   @Checks static var lockCancellationChecks: [Check] {
     Checks.defaults(calling: lockCall, section: "chapter 2, An async lock")
 
-    Check(
-      "2.4.cancelled",
-      "A task that's cancelled while waiting throws CancellationError immediately."
-    ) { check in
-      try checkCancelledWaiter(check) { _ in .ignored }
+    Check("2.4.cancelled", "A task canceled while waiting throws CancellationError immediately.") {
+      check in
+      try checkCanceledWaiter(check) { _ in .ignored }
     }
 
-    Check(
-      "2.4.resumed",
-      "A task that leaves the queue is resumed with CancellationError, so it doesn't wait forever."
-    ) { check in
-      try checkCancelledWaiter(check) {
-        .violatesRuleBecause(
-          "\($0), but its continuation was never resumed.", in: ["leaveQueue"])
+    Check("2.4.resumed", "A task that leaves the queue is resumed with CancellationError.") {
+      check in
+      try checkCanceledWaiter(check) {
+        .violatesRuleBecause("\($0), but its continuation was never resumed.", in: ["leaveQueue"])
       }
     }
 
-    Check(
-      "2.4.leaves", "A cancelled task leaves the queue, and the remaining tasks keep their order."
-    ) { check in
+    Check("2.4.leaves", "A canceled task leaves the queue, and the others keep their order.") {
+      check in
       let policy = CheckContext.DeadlockPolicy.violatesRuleBecause(
         "The lock went to a task that had left the queue, so the tasks behind it wait forever.")
       try check.runOnce(onDeadlock: policy) { simulation in
@@ -34,13 +28,13 @@ extension CounterChecks {
         await simulation.runScheduled([
           monitor.task(1, at: 0, holding: 10),
           monitor.task(2, at: 1),
-          monitor.task(3, at: 2, cancelledAt: 5),
+          monitor.task(3, at: 2, canceledAt: 5),
           monitor.task(4, at: 3),
           monitor.task(5, at: 4),
           monitor.task(6, at: 20),
         ])
         try expectMutualExclusion(check, monitor)
-        try expectOrder(check, monitor, cancelling: 3, order: [1, 2, 4, 5, 6])
+        try expectOrder(check, monitor, canceling: 3, order: [1, 2, 4, 5, 6])
       }
       // Task 5 arrives after task 2 leaves the queue, so it finds the same queue length as task 4.
       try check.runOnce(onDeadlock: policy) { simulation in
@@ -50,47 +44,46 @@ extension CounterChecks {
           monitor.task(2, at: 1, holding: 10),
           monitor.task(3, at: 2),
           monitor.task(4, at: 3),
-          monitor.task(5, at: 6, cancelledAt: 8),
+          monitor.task(5, at: 6, canceledAt: 8),
         ])
-        try expectOrder(check, monitor, cancelling: 5, order: [1, 2, 3, 4])
+        try expectOrder(check, monitor, canceling: 5, order: [1, 2, 3, 4])
       }
-      // Every waiter is cancelled in turn while task 1 still holds the lock.
+      // Every waiter is canceled in turn while task 1 still holds the lock.
       try check.runOnce(onDeadlock: policy) { simulation in
         let monitor = LockMonitor(makeState(), in: simulation)
         await simulation.runScheduled([
           monitor.task(1, at: 0, holding: 10),
-          monitor.task(2, at: 1, cancelledAt: 5),
-          monitor.task(3, at: 2, cancelledAt: 6),
+          monitor.task(2, at: 1, canceledAt: 5),
+          monitor.task(3, at: 2, canceledAt: 6),
           monitor.task(4, at: 7),
         ])
         try expectMutualExclusion(check, monitor)
-        try expectOrder(check, monitor, cancelling: 3, order: [1, 4])
+        try expectOrder(check, monitor, canceling: 3, order: [1, 4])
       }
     }
 
     Check(
       "2.4.never-lost",
-      "A task that's cancelled during the handoff either holds the lock or throws without it."
+      "A task that's canceled during the handoff either holds the lock or throws without it."
     ) { check in
       let policy = CheckContext.DeadlockPolicy.violatesRuleBecause(
         "The lock was lost: no task holds it, but a task that tries to acquire it waits forever.")
       @Sendable func verifyOtherTasks(_ monitor: LockMonitor<State>) throws {
         try expectMutualExclusion(check, monitor)
-        if let (number, failure) = monitor.failures.value.first(where: { $0.key != 2 }) {
-          throw check.violation(
-            "Task 2 was cancelled, but task \(number) got an error.",
-            expected: "task \(number) acquires the lock",
-            actual: "task \(number) throws \(failure.error)")
-        }
+        let unexpected = monitor.failures.value.first { $0.key != 2 }
+        guard let (task, failure) = unexpected else { return }
+        throw check.violation(
+          "Task 2 was canceled, but task \(task) got an error.", expected: "acquires the lock",
+          actual: "throws \(failure.error)")
       }
-      // Task 2 is cancelled just as the lock is handed to it, with or without a task behind it. In
+      // Task 2 is canceled just as the lock is handed to it, with or without a task behind it. In
       // the last case, it also calls acquire() at that same instant.
       for (arrival, next) in [(1, nil), (1, 3), (1, 5), (5, nil)] as [(Int, Int?)] {
         try check.runEverySchedule(onDeadlock: policy) { simulation in
           let monitor = LockMonitor(makeState(), in: simulation)
           var tasks = [
             monitor.task(1, at: 0, holding: 5),
-            monitor.task(2, at: 1, acquiringAt: arrival, cancelledAt: 5),
+            monitor.task(2, at: 1, acquiringAt: arrival, canceledAt: 5),
           ]
           if let next { tasks.append(monitor.task(3, at: next)) }
           await simulation.runScheduled(tasks)
@@ -103,7 +96,7 @@ extension CounterChecks {
         let monitor = LockMonitor(makeState(), in: simulation)
         await simulation.runScheduled([
           monitor.task(1, at: 0, holding: 5),
-          monitor.task(2, at: 1, cancelledAt: 5),
+          monitor.task(2, at: 1, canceledAt: 5),
           monitor.task(3, at: 5, holding: 1),
           monitor.task(4, at: 5, holding: 1),
         ])
@@ -117,21 +110,19 @@ extension CounterChecks {
   /// If task 2 hasn't thrown by 10 s, task 1 releases the lock to see if task 2 is still queued.
   ///
   /// - Parameter policy: How to grade a run in which task 2 gets neither an error nor the lock.
-  private static func checkCancelledWaiter(
+  private static func checkCanceledWaiter(
     _ check: CheckContext, _ policy: (_ context: String) -> CheckContext.DeadlockPolicy
   ) throws {
     for arrival in [1, 3] {
-      let context =
-        arrival < 2
-        ? "Task 2 was cancelled while waiting for the lock"
-        : "Task 2 was already cancelled when it called acquire()"
+      let moment = arrival < 2 ? "while waiting for the lock" : "before it called acquire()"
+      let context = "Task 2 was canceled \(moment)"
       try check.runOnce(onDeadlock: policy(context)) { simulation in
         let monitor = LockMonitor(makeState(), in: simulation)
         await simulation.runScheduled([
           ScheduledTask(0) { [state = monitor.state] in
             await state.takeLock(task: 1, monitor: monitor)
           },
-          monitor.task(2, at: 0, acquiringAt: arrival, cancelledAt: 2),
+          monitor.task(2, at: 0, acquiringAt: arrival, canceledAt: 2),
           ScheduledTask(10) { [state = monitor.state] in
             guard monitor.failures.value[2] == nil else { return }
             monitor.willRelease(1)
@@ -149,9 +140,7 @@ extension CounterChecks {
     let expected = "throws CancellationError() at 2 s"
     guard let failure = monitor.failures.value[2] else {
       let problem =
-        monitor.overlap.value == nil
-        ? "it kept waiting until the lock was released"
-        : "it continued without an error, as if it held the lock"
+        monitor.overlap.value == nil ? "it kept waiting" : "it continued as if it held the lock"
       throw check.violation(
         "\(context), but \(problem).", expected: expected, actual: "returns normally")
     }
@@ -161,18 +150,17 @@ extension CounterChecks {
       actual: "throws \(failure.error) at \(ResultFormatter.describe(failure.time))")
   }
 
-  /// Checks the order in which tasks acquired the lock after one waiter was cancelled.
+  /// Checks the order in which tasks acquired the lock after one waiter was canceled.
   private static func expectOrder(
-    _ check: CheckContext, _ monitor: LockMonitor<State>, cancelling number: Int, order: [Int]
+    _ check: CheckContext, _ monitor: LockMonitor<State>, canceling number: Int, order: [Int]
   ) throws {
     if monitor.order.value == order { return }
     let other = monitor.failures.value.keys.sorted().first { $0 != number }
-    var violation = check.violation(
-      "Task \(number) was cancelled while waiting, but "
-        + (other.map { "task \($0) also left the queue." }
-          ?? "the other tasks didn't acquire the lock in order."),
-      expected: "order \(list(order))", actual: "order \(list(monitor.order.value))")
-    violation.functions = ["leaveQueue"]
-    throw violation
+    let problem =
+      other.map { "task \($0) also left the queue" } ?? "the others got the lock out of order"
+    throw check.violation(
+      "Task \(number) was canceled while waiting, but \(problem).",
+      expected: "order \(list(order))", actual: "order \(list(monitor.order.value))",
+      in: "leaveQueue")
   }
 }

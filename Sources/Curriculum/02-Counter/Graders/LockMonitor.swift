@@ -41,12 +41,12 @@ final class LockMonitor<State: CounterChapter>: Sendable {
     }
   }
 
-  /// Returns a task that gets cancelled. It calls `acquire()` when it starts, or at `acquiringAt`.
-  func task(_ number: Int, at second: Int, acquiringAt: Int? = nil, cancelledAt: Int)
+  /// Returns a task that gets canceled. It calls `acquire()` when it starts, or at `acquiringAt`.
+  func task(_ number: Int, at second: Int, acquiringAt: Int? = nil, canceledAt: Int)
     -> ScheduledTask
   {
     ScheduledTask(second) { [self, state] in
-      await simulation.cancel(atSecond: cancelledAt, onCancel: { record(number, "is cancelled") }) {
+      await simulation.cancel(atSecond: canceledAt, onCancel: { record(number, "is canceled") }) {
         if let acquiringAt { await self.simulation.sleep(untilSecond: acquiringAt) }
         await state.holdLock(task: number, monitor: self)
       }

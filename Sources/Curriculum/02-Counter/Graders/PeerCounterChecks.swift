@@ -63,12 +63,10 @@ extension CounterChecks {
           await state.receive(Count.Reply(value: value), from: 3)
           let known = await state.counters.filter { $0.value > 0 }
           if known == [1: own, 2: 20, 3: value] { continue }
-          var violation = check.violation(
+          throw check.violation(
             "S1's counters are wrong after a reply from S3.",
             [Fact("received", "Count.Reply(\(value)) from S3")],
-            expected: "S1: \(own), S2: 20, S3: \(value)", actual: list(known))
-          violation.functions = [replyHandler]
-          throw violation
+            expected: "S1: \(own), S2: 20, S3: \(value)", actual: list(known), in: replyHandler)
         }
       }
     }
@@ -85,45 +83,34 @@ extension CounterChecks {
           let known = await state.counters
           for peer in [ServerID(2), 3] where known[peer] != 5 {
             let message = peer == 2 ? "Count(\(value)) from S2" : "Count.Reply(\(value)) from S3"
-            var violation = check.violation(
+            throw check.violation(
               "S1's count for \(peer) was 5, but a stale message changed it.",
               [Fact("received", message)], expected: "\(peer): 5",
-              actual: "\(peer): \(known[peer] ?? 0)")
-            if peer == 3 { violation.functions = [replyHandler] }
-            throw violation
+              actual: "\(peer): \(known[peer] ?? 0)", in: peer == 3 ? replyHandler : nil)
           }
         }
       }
     }
 
-    Check(
-      "2.7.sends",
-      "An exchange ticks once, sends that count to each peer once, and waits for the replies."
-    ) { check in
+    Check("2.7.sends", "An exchange ticks, sends each peer that count once, and awaits replies.") {
+      check in
       try check.runOnce { simulation in
         // The gap in the IDs catches code that doesn't use `peers`.
         let peers: [ServerID] = [2, 3, 5]
-        let network = ScriptedNetwork(
-          simulation,
-          [
-            2: .init(delay: .milliseconds(10), reply: 2),
-            3: .init(delay: .milliseconds(20), reply: 2),
-            5: .init(delay: .milliseconds(30), reply: 2),
-          ])
+        let scripts = zip(peers, [10, 20, 30]).map {
+          ($0, ScriptedNetwork.PeerScript(delay: .milliseconds($1), reply: 2))
+        }
+        let network = ScriptedNetwork(simulation, Dictionary(uniqueKeysWithValues: scripts))
         let state = makeState(id: 1, peers: peers, network: network)
         // S9 has a count but isn't a peer, so nothing may be sent to it.
-        for sender in [ServerID(2), 9] {
-          _ = await state.receive(Count(sender: sender, value: 4))
-        }
+        for sender in [ServerID(2), 9] { _ = await state.receive(Count(sender: sender, value: 4)) }
         await state.exchange()
         let known = await state.counters
         let sent = network.sentRequests
-        if simulation.now < .milliseconds(30), !sent.isEmpty {
-          throw check.violation(
-            "exchange() returned without waiting for the last reply.",
-            expected: "returns at 30 ms",
-            actual: "returns at \(ResultFormatter.describe(simulation.now))")
-        }
+        try check.expect(
+          simulation.now >= .milliseconds(30) || sent.isEmpty,
+          "exchange() returned without waiting for the last reply.", expected: "returns at 30 ms",
+          actual: "returns at \(ResultFormatter.describe(simulation.now))")
         if let wrong = sent.first(where: { !peers.contains($0.peer) }) {
           throw check.violation(
             wrong.peer == 1
@@ -131,9 +118,8 @@ extension CounterChecks {
             expected: "sends to S2, S3, S5", actual: "sends to \(network.recipients)")
         }
         try check.expect(
-          sent.map(\.peer).sorted() == peers,
-          "S1 didn't send to each of its peers exactly once.", expected: "sends to S2, S3, S5",
-          actual: "sends to \(network.recipients)")
+          sent.map(\.peer).sorted() == peers, "S1 didn't send to each of its peers exactly once.",
+          expected: "sends to S2, S3, S5", actual: "sends to \(network.recipients)")
         try check.expect(
           "S1's highest known count was 4, but it didn't tick once and send 5 to every peer.",
           equal: ComparedValue("own count", expected: 5, actual: known[1] ?? 0),
@@ -154,8 +140,7 @@ extension CounterChecks {
       }
     }
 
-    Check("2.7.at-once", "A slow peer doesn't delay others: each reply is handled when it arrives.")
-    {
+    Check("2.7.at-once", "Each reply is handled when it arrives, even if another peer is slow.") {
       check in
       // Three peers give a readable trace, and about forty expose any concurrency limit.
       for others in [[], (5...40).map { ServerID($0) }] {
@@ -208,9 +193,8 @@ extension CounterChecks {
         }
         for peer in [ServerID(2), 3] {
           let sent = network.sentRequests.filter { $0.peer == peer }.map(\.request.value).sorted()
-          guard sent != [1, 2] else { continue }
-          throw check.violation(
-            "Two exchanges ticked to 1 and 2, but \(peer) was sent different counts.",
+          try check.expect(
+            sent == [1, 2], "Two exchanges ticked to 1 and 2, but \(peer) got other counts.",
             expected: "sends 1, 2 in any order", actual: "sends \(list(sent))")
         }
       }

@@ -10,12 +10,11 @@ extension CounterChecks {
 
     Check("2.7.lost", "A lost message doesn't affect any other message.") { check in
       try check.runSeeds(20) { simulation in
-        let network = ScriptedNetwork(
-          simulation,
-          [
-            2: .init(delay: .milliseconds(250), reply: nil), 3: .init(delay: .seconds(1), reply: 8),
-            4: .init(delay: .milliseconds(100), reply: 9),
-          ])
+        let scripts: [ServerID: ScriptedNetwork.PeerScript] = [
+          2: .init(delay: .milliseconds(250), reply: nil), 3: .init(delay: .seconds(1), reply: 8),
+          4: .init(delay: .milliseconds(100), reply: 9),
+        ]
+        let network = ScriptedNetwork(simulation, scripts)
         let state = makeState(id: 1, peers: [2, 3, 4], network: network)
         await state.exchange()
         let known = await state.counters

@@ -9,7 +9,12 @@ internal import Simulator
 /// interleavings of its reads and writes, so they're the same for every `State`.
 extension CounterChecks {
   @Checks static var racePredictionChecks: [Check] {
-    boundsChecks
+    boundCheck("2.1.least", "lower bound", \.lowerBound, after: "worst") {
+      $0.min { $0.value < $1.value }
+    }
+    boundCheck("2.1.greatest", "upper bound", \.upperBound, after: "best") {
+      $0.max { $0.value < $1.value }
+    }
 
     Check(
       "2.1.no-task", "A counter that no task increments stays at 0.",
@@ -39,63 +44,37 @@ extension CounterChecks {
     ]
   }
 
-  @Checks private static var boundsChecks: [Check] {
-    Checks.defaults(calling: "finalValues(tasks: n)", section: "chapter 2, Predicting a race")
-
-    Check(
-      "2.1.least", "The lower bound is the final value after the worst interleaving."
-    ) { check in
-      for tasks in [1, 2, 3, 10] {
-        let range = try predictedRange(tasks: tasks)
-        let seen = try replays(tasks)
-        guard let worst = seen.min(by: { $0.value < $1.value }) else { continue }
-        try expectBound(
-          "lower bound", range.lowerBound, of: range, toMatch: worst, among: seen.count,
-          tasks: tasks, check)
-      }
-    }
-
-    Check(
-      "2.1.greatest",
-      "The upper bound is the final value after the best interleaving."
-    ) { check in
-      for tasks in [1, 2, 3, 10] {
-        let range = try predictedRange(tasks: tasks)
-        let seen = try replays(tasks)
-        guard let best = seen.max(by: { $0.value < $1.value }) else { continue }
-        try expectBound(
-          "upper bound", range.upperBound, of: range, toMatch: best, among: seen.count,
-          tasks: tasks, check)
-      }
-    }
-  }
-
   private typealias ReplayedRun = (value: Int, trace: [TaskEvent])
 
-  private static func replays(_ tasks: Int) throws -> [ReplayedRun] {
-    try interleavings(tasks: tasks).map(ReadWaitWriteCounter.replay)
-  }
-
-  /// Throws a violation unless a predicted bound equals the final value of the most extreme run.
-  private static func expectBound(
-    _ name: String, _ bound: Int, of range: ClosedRange<Int>, toMatch extreme: ReplayedRun,
-    among runCount: Int, tasks: Int, _ check: CheckContext
-  ) throws {
-    guard bound != extreme.value else { return }
-    let taskCount = tasks == 1 ? "1 task" : "\(tasks) tasks"
-    let (expected, actual) = ("\(name) \(extreme.value)", "\(name) \(bound)")
-    let returned = Fact("returned", "\(range)")
-    if range.contains(extreme.value) {
-      throw check.violation(
-        "No interleaving of \(taskCount) leaves the counter at \(bound).",
-        [Fact("tried", describeSearch(tasks: tasks, runCount)), returned], expected: expected,
-        actual: actual)
+  /// Returns a check that a predicted bound equals the final value of the most extreme run.
+  private static func boundCheck(
+    _ id: String, _ name: String, _ bound: @escaping @Sendable (ClosedRange<Int>) -> Int,
+    after adjective: String, _ mostExtreme: @escaping @Sendable ([ReplayedRun]) -> ReplayedRun?
+  ) -> Check {
+    Check(
+      id, "The \(name) is the final value after the \(adjective) interleaving.",
+      section: "chapter 2, Predicting a race", calling: "finalValues(tasks: n)"
+    ) { check in
+      for tasks in [1, 2, 3, 10] {
+        let range = try predictedRange(tasks: tasks)
+        let runs = try interleavings(tasks: tasks).map(ReadWaitWriteCounter.replay)
+        guard let extreme = mostExtreme(runs), bound(range) != extreme.value else { continue }
+        let taskCount = tasks == 1 ? "1 task" : "\(tasks) tasks"
+        let (expected, actual) = ("\(name) \(extreme.value)", "\(name) \(bound(range))")
+        let returned = Fact("returned", "\(range)")
+        if range.contains(extreme.value) {
+          throw check.violation(
+            "No interleaving of \(taskCount) leaves the counter at \(bound(range)).",
+            [Fact("tried", describeSearch(tasks: tasks, runs.count)), returned], expected: expected,
+            actual: actual)
+        }
+        var violation = check.violation(
+          "With \(taskCount), the interleaving below leaves the counter at \(extreme.value).",
+          [returned], expected: expected, actual: actual)
+        violation.trace = extreme.trace
+        throw violation
+      }
     }
-    var violation = check.violation(
-      "With \(taskCount), the interleaving below leaves the counter at \(extreme.value).",
-      [returned], expected: expected, actual: actual)
-    violation.trace = extreme.trace
-    throw violation
   }
 
   private static func describeSearch(tasks: Int, _ count: Int) -> String {
@@ -151,9 +130,7 @@ extension CounterChecks {
         if hasWritten[number] != nil { return "Task \(number) reads twice." }
         hasWritten[number] = false
       case .write(let number):
-        guard let done = hasWritten[number] else {
-          return "Task \(number) writes before it reads."
-        }
+        guard let done = hasWritten[number] else { return "Task \(number) writes before it reads." }
         if done { return "Task \(number) writes twice." }
         hasWritten[number] = true
       }
@@ -161,7 +138,6 @@ extension CounterChecks {
     if let unfinished = hasWritten.filter({ !$0.value }).keys.min() {
       return "Task \(unfinished) reads but never writes."
     }
-    if hasWritten.count < 2 { return "It takes at least two tasks to lose an update." }
-    return nil
+    return hasWritten.count < 2 ? "It takes at least two tasks to lose an update." : nil
   }
 }

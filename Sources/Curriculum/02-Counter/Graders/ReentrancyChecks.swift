@@ -45,8 +45,6 @@ struct LimitedRun: Sendable {
     askCounts = permissions.map(\.callCount.value)
   }
 
-  /// The number of tasks that were granted permission.
-  var permittedCount: Int { answers.count { $0 } }
   var successCount: Int { returned.count { $0 } }
 }
 
@@ -60,10 +58,7 @@ extension CounterChecks {
       try check.runOnce { simulation in
         let run = await LimitedRun(of: makeState(), in: simulation, limit: 3, answers: [true])
         try check.expect(
-          run.askCounts == [1],
-          run.askCounts == [0]
-            ? "The counter was below its limit, but the increment didn't ask for permission."
-            : "One increment asked for permission more than once.",
+          run.askCounts == [1], "A single increment didn't ask for permission exactly once.",
           expected: "asks once", actual: "asks \(run.askCounts[0]) times")
         try check.expect(
           "The counter was below its limit and permission was granted, but the increment failed.",
@@ -73,8 +68,7 @@ extension CounterChecks {
       try forEachLimitedRun(check) { run in
         if let task = run.askCounts.firstIndex(where: { $0 > 1 }) {
           throw check.violation(
-            "With \(run.answers.count) concurrent increments, task \(task + 1) asked for "
-              + "permission more than once.",
+            "With \(run.answers.count) concurrent increments, task \(task + 1) asked repeatedly.",
             expected: "asks at most once", actual: "asks \(run.askCounts[task]) times")
         }
       }
@@ -96,29 +90,25 @@ extension CounterChecks {
       }
     }
 
-    Check("2.3.limit", "The limit applies at the moment of the increment, not when the task asks.")
-    {
+    Check("2.3.limit", "The limit must be checked after permission arrives, not only before.") {
       check in
       @Sendable func verify(_ run: LimitedRun) throws {
-        if run.value > run.limit {
-          throw check.violation(
-            "\(run.answers.count) concurrent tasks pushed the counter past its limit.",
-            expected: "value at most \(run.limit)", actual: "value \(run.value)")
-        }
+        try check.expect(
+          run.value <= run.limit,
+          "\(run.answers.count) concurrent tasks pushed the counter past its limit.",
+          expected: "value at most \(run.limit)", actual: "value \(run.value)")
       }
       try forEachLimitedRun(check, verify)
       try check.runEverySchedule { simulation in
         try verify(
-          await LimitedRun(
-            of: makeState(), in: simulation, limit: 2, answers: [true, true, true]))
+          await LimitedRun(of: makeState(), in: simulation, limit: 2, answers: [true, true, true]))
       }
       try check.runOnce { simulation in
         let state = makeState()
         for (limit, value) in [(2, 1), (2, 2), (1, 2), (3, 3)] {
           let run = await LimitedRun(of: state, in: simulation, limit: limit, answers: [true])
           try check.expect(
-            "In a sequence of calls with the limits 2, 2, 1, and 3, a call with limit \(limit) "
-              + "didn't use its own limit.",
+            "In calls with limits 2, 2, 1, and 3, a call didn't apply its own limit of \(limit).",
             equal: ComparedValue("value", expected: value, actual: run.value))
         }
       }
@@ -127,8 +117,7 @@ extension CounterChecks {
     Check("2.3.counts", "A call returns true if and only if it incremented the counter.") { check in
       try forEachLimitedRun(check) { run in
         try check.expect(
-          "\(run.successCount) of \(run.answers.count) calls returned true, but the counter "
-            + "ended at \(run.value).",
+          "\(run.successCount) calls returned true, but the counter ended at \(run.value).",
           [Fact("returned", run.returned.map { "\($0)" }.joined(separator: ", "))],
           equal: ComparedValue("value", expected: run.successCount, actual: run.value))
       }
@@ -137,13 +126,11 @@ extension CounterChecks {
     Check("2.3.room", "A task with permission increments the counter if it's below the limit.") {
       check in
       try forEachLimitedRun(check) { run in
-        let expected = min(run.limit, run.permittedCount)
-        if run.value < expected {
-          throw check.violation(
-            "\(run.permittedCount) of \(run.answers.count) tasks had permission and the limit was "
-              + "\(run.limit), but a task was rejected unnecessarily.",
-            expected: "value \(expected)", actual: "value \(run.value)")
-        }
+        let expected = min(run.limit, run.answers.count { $0 })
+        try check.expect(
+          run.value >= expected,
+          "A task with permission was rejected, although the limit was \(run.limit).",
+          expected: "value \(expected)", actual: "value \(run.value)")
       }
     }
 
@@ -152,11 +139,10 @@ extension CounterChecks {
         let run = await LimitedRun(
           of: makeState(), in: simulation, limit: 10, answers: Array(repeating: true, count: 10),
           asking: .seconds(1))
-        if run.duration > .seconds(1) {
-          throw check.violation(
-            "Ten concurrent tasks asked for permission one at a time, taking 1 s each.",
-            expected: "takes 1 s", actual: "takes \(ResultFormatter.describe(run.duration))")
-        }
+        try check.expect(
+          run.duration <= .seconds(1),
+          "Ten concurrent tasks asked for permission one at a time, taking 1 s each.",
+          expected: "takes 1 s", actual: "takes \(ResultFormatter.describe(run.duration))")
       }
       try check.runOnce { simulation in
         let state = makeState()
@@ -192,7 +178,7 @@ extension CounterChecks {
         let value = await state.value
         try check.expect(
           "Alternating calls to the two increment methods didn't share one counter.",
-          [Fact("calls", "pausing, up to 2, pausing, up to 3")],
+          [Fact("calls", "increment(pausing:), increment(upTo: 2), and both again with limit 3")],
           equal: ComparedValue("returns", expected: ["1", "true", "3", "false"], actual: results) {
             $0.joined(separator: ", ")
           }, ComparedValue("value", expected: 3, actual: value))

@@ -37,7 +37,6 @@ final class SimulatedMutex: Guarded {
     return result
   }
 
-  /// Runs `call` as the given simulated thread.
   func run(asThread other: Int, _ call: () -> Int) -> Int {
     let before = thread.value
     thread.value = other
@@ -48,11 +47,14 @@ final class SimulatedMutex: Guarded {
     return ticket
   }
 
-  /// Returns the violation with the threads' events as its trace.
-  func attachingTrace(_ violation: RuleViolation) -> RuleViolation {
-    var violation = violation
+  /// Throws a violation, with the threads' events as its trace, unless the condition is true.
+  func expect(
+    _ condition: Bool, _ check: CheckContext, _ summary: String, expected: String, actual: String
+  ) throws {
+    guard !condition else { return }
+    var violation = check.violation(summary, expected: expected, actual: actual)
     violation.trace = trace.value
-    return violation
+    throw violation
   }
 
   private func record(_ text: String) {

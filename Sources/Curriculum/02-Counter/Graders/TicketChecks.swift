@@ -12,12 +12,10 @@ extension CounterChecks {
       try check.runOnce { _ in
         let mutex = SimulatedMutex()
         _ = takeTickets(1, [makeState(tickets: mutex)], mutex)
-        if mutex.wasReentered.value {
-          throw mutex.attachingTrace(
-            check.violation(
-              "withLock was called inside withLock, which would deadlock a real thread.",
-              expected: "locks once at a time", actual: "locks while holding the lock"))
-        }
+        try mutex.expect(
+          !mutex.wasReentered.value, check,
+          "withLock was called inside withLock, which would deadlock a real thread.",
+          expected: "unlocks before locking again", actual: "locks while holding the lock")
       }
     }
 
@@ -25,12 +23,9 @@ extension CounterChecks {
       try check.runOnce { _ in
         let mutex = SimulatedMutex()
         let tickets = takeTickets(3, [makeState(tickets: mutex)], mutex)
-        if tickets != [1, 2, 3] {
-          throw mutex.attachingTrace(
-            check.violation(
-              "Three threads took a ticket in sequence, but got the wrong numbers.",
-              expected: "tickets 1, 2, 3", actual: "tickets \(list(tickets))"))
-        }
+        try mutex.expect(
+          tickets == [1, 2, 3], check, "Three threads took turns, but got the wrong tickets.",
+          expected: "tickets 1, 2, 3", actual: "tickets \(list(tickets))")
       }
     }
 
@@ -53,15 +48,13 @@ extension CounterChecks {
           }
           let first = mutex.run(asThread: 1) { state.nextTicket() }
           let tickets = [first] + second.value
-          if tickets.sorted() != Array(1...tickets.count) {
-            throw mutex.attachingTrace(
-              check.violation(
-                "Thread 2 ran in the middle of thread 1's call, and "
-                  + (first == second.value.first
-                    ? "both threads got ticket \(first)." : "the tickets came out wrong."),
-                expected: "tickets \(list(Array(1...tickets.count))) in any order",
-                actual: "tickets \(list(tickets))"))
-          }
+          let expected = Array(1...tickets.count)
+          let problem =
+            first == second.value.first ? "both got ticket \(first)" : "they got the wrong tickets"
+          try mutex.expect(
+            tickets.sorted() == expected, check,
+            "Thread 2 ran in the middle of thread 1's call, and \(problem).",
+            expected: "tickets \(list(expected)) in any order", actual: "tickets \(list(tickets))")
         }
       }
     }
@@ -69,25 +62,18 @@ extension CounterChecks {
     Check("2.5.shared", "Every ticket comes from the injected `tickets` counter.") { check in
       try check.runOnce { _ in
         let mutex = SimulatedMutex()
-        let states = [
-          makeState(id: 1, peers: [2], tickets: mutex),
-          makeState(id: 2, peers: [1], tickets: mutex),
-        ]
+        let states = [(1, 2), (2, 1)].map { makeState(id: $0, peers: [$1], tickets: mutex) }
         let tickets = takeTickets(4, states, mutex)
-        if tickets != [1, 2, 3, 4] {
-          throw mutex.attachingTrace(
-            check.violation(
-              "Two servers that share a counter took turns issuing tickets, but got the wrong "
-                + "numbers.",
-              expected: "tickets 1, 2, 3, 4", actual: "tickets \(list(tickets))"))
-        }
+        try mutex.expect(
+          tickets == [1, 2, 3, 4], check,
+          "Two servers that share a counter took turns, but issued the wrong tickets.",
+          expected: "tickets 1, 2, 3, 4", actual: "tickets \(list(tickets))")
       }
     }
   }
 
   /// Takes `count` tickets, each on a new thread, cycling through `states`.
-  private static func takeTickets(_ count: Int, _ states: [State], _ mutex: SimulatedMutex)
-    -> [Int]
+  private static func takeTickets(_ count: Int, _ states: [State], _ mutex: SimulatedMutex) -> [Int]
   {
     (0..<count).map { index in
       mutex.run(asThread: index + 1) { states[index % states.count].nextTicket() }

@@ -1,19 +1,19 @@
 internal import Grading
 internal import Simulator
 
-/// Step 2.6, continued: cancelling a task during a transfer.
+/// Step 2.6, continued: canceling a task during a transfer.
 extension CounterChecks {
   static var transferCancellationCheck: Check {
     Check(
       "2.6.cancelled",
-      "A transfer that's cancelled while waiting for a lock throws and releases the other lock.",
+      "A transfer that's canceled while waiting for a lock throws and releases the other lock.",
       section: "chapter 2, Lock ordering", calling: transferCall
     ) { check in
       for (source, target) in [(1, 2), (2, 1), (1, 1)] {
         for busy in Set([source, target]).sorted() {
           try check.runOnce { simulation in
             let request = TransferRequest(4, from: source, to: target)
-            try await checkCancelledTransfer(request, waitingFor: busy, simulation, check)
+            try await checkCanceledTransfer(request, waitingFor: busy, simulation, check)
           }
         }
       }
@@ -23,13 +23,12 @@ extension CounterChecks {
         try check.runOnce { simulation in
           let ledger = Ledger(simulation, balances: [1: 10, 2: 0], accessTime: .seconds(2))
           let results = SharedVariable<[TransferResult]>([])
-          await simulation.cancel(atSecond: second, onCancel: { ledger.record(1, "is cancelled") })
-          {
+          await simulation.cancel(atSecond: second, onCancel: ledger.recordCancellation) {
             results.value = await runTransfers([TransferRequest(4, from: 1, to: 2)], in: ledger)
           }
           let isDone = results.value == [.returned(true)]
           try check.expect(
-            "Task 1 was cancelled while transferring 4, and the balances don't match its result.",
+            "Task 1 was canceled while transferring 4, and the balances don't match its result.",
             [Fact("result", describe(results.value))],
             equal: balances(of: ledger, expected: isDone ? [1: 6, 2: 4] : [1: 10, 2: 0]))
         }
@@ -37,7 +36,7 @@ extension CounterChecks {
     }
   }
 
-  /// Checks that a transfer that's later cancelled doesn't make a concurrent one fail.
+  /// Checks that a transfer that's later canceled doesn't make a concurrent one fail.
   ///
   /// Task 1 never gets account 2's lock, so account 1 keeps its 10 and task 2 can take 6.
   private static func checkConcurrentTransferSucceeds(
@@ -49,25 +48,22 @@ extension CounterChecks {
     await simulation.runScheduled([
       ledger.hold(2, by: 3),
       ScheduledTask(1) {
-        await simulation.cancel(atSecond: 3, onCancel: { ledger.record(1, "is cancelled") }) {
-          await runTransfer(
-            TransferRequest(6, from: 1, to: 2), task: 1, on: state, in: ledger, results)
+        await simulation.cancel(atSecond: 3, onCancel: ledger.recordCancellation) {
+          await runTransfer(.init(6, from: 1, to: 2), task: 1, on: state, in: ledger, results)
         }
       },
       ScheduledTask(2) {
-        await runTransfer(
-          TransferRequest(6, from: 1, to: 3), task: 2, on: state, in: ledger, results)
+        await runTransfer(.init(6, from: 1, to: 3), task: 2, on: state, in: ledger, results)
       },
     ])
     try check.expect(
-      "Tasks 1 and 2 each tried to transfer 6 out of 10. Task 1 was cancelled while waiting for "
-        + "its second lock, so task 2 should have succeeded.",
+      "Task 1 was canceled before it moved any money, so task 2's transfer should have succeeded.",
       equal: ComparedValue("task 2", expected: .returned(true), actual: results[2]) {
         $0?.description ?? "never finishes"
       }, balances(of: ledger, expected: [1: 4, 2: 0, 3: 6]))
   }
 
-  private static func checkCancelledTransfer(
+  private static func checkCanceledTransfer(
     _ request: TransferRequest, waitingFor busy: Int, _ simulation: Simulation,
     _ check: CheckContext
   ) async throws {
@@ -78,13 +74,13 @@ extension CounterChecks {
     await simulation.runScheduled([
       ledger.hold(busy, by: 2),
       ScheduledTask(1) {
-        await simulation.cancel(atSecond: 2, onCancel: { ledger.record(1, "is cancelled") }) {
+        await simulation.cancel(atSecond: 2, onCancel: ledger.recordCancellation) {
           await runTransfer(request, task: 1, on: state, in: ledger, results)
         }
       },
     ])
     try ledger.expectNoMisuse(check)
-    let context = "Task 1 was cancelled while waiting for account \(busy)"
+    let context = "Task 1 was canceled while waiting for account \(busy)"
     try ledger.expectNoLocksHeld(check, "\(context), but a lock is still held.")
     guard case .threw = results[1] else {
       throw check.violation(

@@ -32,23 +32,16 @@ extension CounterChecks {
     Checks.defaults(calling: transferCall, section: "chapter 2, Lock ordering")
 
     Check("2.6.moves", "A transfer debits the source and credits the target.") { check in
-      try checkSingleTransfer(
-        check, 4, returns: true, leaving: [1: 6, 2: 4],
-        "A transfer of 4 from an account with 10 gave the wrong result.")
-      try checkSingleTransfer(
-        check, 10, returns: true, leaving: [1: 0, 2: 10],
-        "A transfer of the full balance of 10 gave the wrong result.")
+      try checkSingleTransfer(check, 4, returns: true, leaving: [1: 6, 2: 4])
+      try checkSingleTransfer(check, 10, returns: true, leaving: [1: 0, 2: 10])
     }
 
-    Check("2.6.too-little", "If the balance is too low, it returns false and changes nothing.") {
+    Check("2.6.too-little", "A transfer above the balance returns false and moves nothing.") {
       check in
-      try checkSingleTransfer(
-        check, 11, returns: false, leaving: [1: 10, 2: 0],
-        "A transfer of 11 from an account with only 10 gave the wrong result.")
+      try checkSingleTransfer(check, 11, returns: false, leaving: [1: 10, 2: 0])
     }
 
-    Check("2.6.holds", "Only the task that holds an account's lock reads or writes it.") {
-      check in
+    Check("2.6.holds", "Only the task that holds an account's lock reads or writes it.") { check in
       for amount in [4, 11] {
         try check.runOnce { simulation in
           let ledger = Ledger(simulation, balances: [1: 10, 2: 0])
@@ -88,8 +81,8 @@ extension CounterChecks {
           try ledger.expectNoMisuse(check)
           try expectOutcome(
             results, requests.map { _ in .returned(true) }, in: ledger, balances: finalBalances,
-            check,
-            "\(requests.count) concurrent transfers all had enough funds, but the result is wrong.")
+            check, "\(requests.count) concurrent transfers with enough funds gave the wrong result."
+          )
         }
       }
     }
@@ -113,9 +106,7 @@ extension CounterChecks {
       }
     }
 
-    Check(
-      "2.6.enough", "The balance check and the transfer happen under the same locks."
-    ) { check in
+    Check("2.6.enough", "The balance is checked and updated under the same locks.") { check in
       try check.runEverySchedule { simulation in
         let ledger = Ledger(simulation, balances: [1: 10, 2: 0, 3: 0])
         let results = await runTransfers(
@@ -169,14 +160,14 @@ extension CounterChecks {
 
   /// Checks one transfer from an account with 10 to an empty account.
   private static func checkSingleTransfer(
-    _ check: CheckContext, _ amount: Int, returns succeeds: Bool, leaving balances: [Int: Int],
-    _ summary: String
+    _ check: CheckContext, _ amount: Int, returns succeeds: Bool, leaving balances: [Int: Int]
   ) throws {
     try check.runOnce { simulation in
       let ledger = Ledger(simulation, balances: [1: 10, 2: 0])
       let results = await runTransfers([TransferRequest(amount, from: 1, to: 2)], in: ledger)
       try expectOutcome(
-        results, [.returned(succeeds)], in: ledger, balances: balances, check, summary)
+        results, [.returned(succeeds)], in: ledger, balances: balances, check,
+        "A transfer of \(amount) from an account with a balance of 10 gave the wrong result.")
     }
   }
 

@@ -13,8 +13,7 @@ extension Chapter {
       Step("2.7", "A counter per peer", ["tick", "receive", "exchange"]),
       Step("2.8", "Lock contention", ["add"]),
     ],
-    simulation: .init(
-      .servers, "your servers from chapter 2 on an unreliable network"),
+    simulation: .init(.servers, "your servers from chapter 2 on an unreliable network"),
     suggestions: [
       .init("explore 2.2", "run your counter under different schedules"),
       .init("simulate 2", "watch your servers exchange counts"),

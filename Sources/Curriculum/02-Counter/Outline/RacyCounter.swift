@@ -18,9 +18,8 @@ public enum RacyCounter {
     lines += style.wrapped(summary(of: found, tasks: tasks), indent: 0)
     if let odds = try describeOdds(tasks: tasks) { lines += style.wrapped(odds, indent: 0) }
     let tasksFlag = tasks == 2 ? "" : " --tasks \(tasks)"
-    return lines + [
-      "", "Another run: swift run workbook explore 2 --seed \((seed ?? 6) &+ 1)\(tasksFlag)",
-    ]
+    let command = "swift run workbook explore 2 --seed \((seed ?? 6) &+ 1)\(tasksFlag)"
+    return lines + ["", "Another run: \(command)"]
   }
 
   private struct Run {
@@ -76,8 +75,8 @@ public enum RacyCounter {
     for event in trace where event.text.hasPrefix("writes ") {
       guard let written = Int(event.text.dropFirst(7)) else { continue }
       if let writer, written <= value {
-        return " \(event.lane.capitalizedFirst) overwrote \(writer)'s \(value) with \(written),"
-          + " without ever reading it."
+        let task = event.lane.prefix(1).uppercased() + event.lane.dropFirst()
+        return " \(task) overwrote \(writer)'s \(value) with \(written), without ever reading it."
       }
       value = written
       writer = event.lane
@@ -90,16 +89,11 @@ public enum RacyCounter {
     guard (1...3).contains(tasks) else { return nil }
     let orders = ReadWaitWriteCounter.interleavings(tasks: tasks)
     let losing = try orders.count { try ReadWaitWriteCounter.replay($0).value < tasks }
-    return
-      "These reads and writes have \(count(orders.count, "possible interleaving")), and "
+    return "These reads and writes have \(count(orders.count, "possible interleaving")), and "
       + "\(losing) \(losing == 1 ? "loses" : "lose") an update."
   }
 
   private static func count(_ number: Int, _ noun: String) -> String {
     "\(number) \(noun)\(number == 1 ? "" : "s")"
   }
-}
-
-extension String {
-  fileprivate var capitalizedFirst: String { prefix(1).uppercased() + dropFirst() }
 }

@@ -2,8 +2,7 @@ package import Contracts
 internal import Grading
 package import Simulator
 
-/// The racy counter from the workshop slides. It reads, waits, and writes, so it loses updates even
-/// though it's an actor.
+/// The racy counter from the workshop slides. It loses updates even though it's an actor.
 package actor ReadWaitWriteCounter {
   private(set) var value = 0
   private let simulation: Simulation
@@ -52,14 +51,8 @@ package actor ReadWaitWriteCounter {
     func extend() {
       if order.count == 2 * tasks { return orders.append(order) }
       for number in 1...tasks {
-        let event: CounterEvent
-        if !order.contains(.read(number)) {
-          event = .read(number)
-        } else if !order.contains(.write(number)) {
-          event = .write(number)
-        } else {
-          continue
-        }
+        let next = [CounterEvent.read(number), .write(number)].first { !order.contains($0) }
+        guard let event = next else { continue }
         order.append(event)
         extend()
         order.removeLast()

@@ -13,17 +13,11 @@ public enum RealThreads {
   /// plain variable would be a data race, which is undefined behavior in Swift.
   public static func lines() -> [String] {
     let unlocked = Atomic(0)
-    let unlockedTotal = run {
-      unlocked.store(unlocked.load(ordering: .relaxed) + 1, ordering: .relaxed)
-    } reading: {
-      unlocked.load(ordering: .relaxed)
-    }
+    run { unlocked.store(unlocked.load(ordering: .relaxed) + 1, ordering: .relaxed) }
+    let unlockedTotal = unlocked.load(ordering: .relaxed)
     let locked = Mutex(0)
-    let lockedTotal = run {
-      locked.withLock { $0 += 1 }
-    } reading: {
-      locked.withLock { $0 }
-    }
+    run { locked.withLock { $0 += 1 } }
+    let lockedTotal = locked.withLock { $0 }
     let expected = threadCount * incrementsPerThread
     return [
       "\(threadCount) real threads each increment a counter \(grouped(incrementsPerThread)) times.",
@@ -39,19 +33,16 @@ public enum RealThreads {
   }
 
   private static func line(_ name: String, _ total: Int, _ expected: Int) -> String {
-    let name = name.padded(to: 18)
     let lost = expected - total
-    return "  \(name) \(grouped(total)) of \(grouped(expected)), "
+    return "  \(name.padded(to: 18)) \(grouped(total)) of \(grouped(expected)), "
       + (lost == 0 ? "none lost" : "\(grouped(lost)) lost")
   }
 
-  /// Calls `increment` repeatedly on each thread, waits for them all, and returns the final value.
+  /// Calls `increment` repeatedly on each thread, and waits for them all.
   ///
   /// The threads wait for each other before they start. Otherwise, the first could finish before
   /// the last begins, and no updates would be lost.
-  private static func run(
-    _ increment: @escaping @Sendable () -> Void, reading finalValue: () -> Int
-  ) -> Int {
+  private static func run(_ increment: @escaping @Sendable () -> Void) {
     let running = DispatchGroup()
     let arrived = Atomic(0)
     for _ in 0..<threadCount {
@@ -64,7 +55,6 @@ public enum RealThreads {
       }.start()
     }
     running.wait()
-    return finalValue()
   }
 
   /// Formats a number with thousands separators, as in "400,000".
