@@ -6,71 +6,67 @@ internal import RaftTesting
 /// Steps 5.3 and 5.4: computing the changes between two states, and replaying them.
 extension DisksChecks {
   @Checks static var changeChecks: [Check] {
-    Check.synchronous(
-      "5.3.nothing", "If the state hasn't changed, there's nothing to write.", calling: changesCall,
-      of: State.self
+    serverCheck(
+      "5.3.nothing", "If the state hasn't changed, there's nothing to write.", calling: changesCall
     ) { server, check in
       for state in DiskFixtures.states {
         let changes = server.changes(from: state, to: state)
-        guard !changes.isEmpty else { continue }
-        throw check.violation(
-          "changes(from:to:) returned changes for two equal states.",
+        try check.expect(
+          changes.isEmpty, "changes(from:to:) returned changes for two equal states.",
           [Fact("state", state.shortDescription)], expected: "no changes",
           actual: describeSequence(changes))
       }
     }
 
-    // Catches failing to truncate the log, and failing to clear the vote.
-    Check.synchronous(
-      "5.3.leads-there", "Applying the changes to the earlier state produces the later state.",
-      section: "§5.1 to §5.3", calling: changesCall, of: State.self
+    serverCheck(
+      "5.3.leads-there", "Replaying the changes on the old state must reproduce the new state.",
+      section: "§5.1 to §5.3", calling: changesCall
     ) { server, check in
       try forEachStatePair { earlier, later in
         let changes = server.changes(from: earlier, to: later)
-        let end = changes.reduce(into: earlier) { $0.apply($1) }
-        guard end != later else { return }
-        throw check.violation(
-          "Applying the changes produced the wrong state.",
+        let replayed = changes.reduce(into: earlier) { $0.apply($1) }
+        try check.expect(
+          replayed == later, "The changes from changes(from:to:) lead to the wrong state.",
           [Fact("from", earlier.shortDescription), Fact("changes", describeSequence(changes))],
-          expected: later.shortDescription, actual: end.shortDescription)
+          expected: later.shortDescription, actual: replayed.shortDescription)
       }
     }
 
-    // Catches removing unchanged entries and appending them again, and writing a vote before its
-    // term.
-    Check.synchronous(
+    serverCheck(
       "5.3.every-beginning",
-      "The power can fail between any two records, so the state after each change must be safe to "
-        + "restart from.", calling: changesCall, of: State.self
+      "The power can fail between records, so it must be safe to restart after any change.",
+      calling: changesCall
     ) { server, check in
       try forEachStatePair { earlier, later in
         var state = earlier
         let common = later.log.lastCommonIndex(with: earlier.log)
         for change in server.changes(from: earlier, to: later) {
           state.apply(change)
-          let losesEntries = state.log.lastCommonIndex(with: earlier.log) < common
-          guard losesEntries || state.revokesVote(of: earlier) else { continue }
-          throw check.violation(
-            "A power failure right after the change “\(change.shortDescription)” would "
-              + (losesEntries ? "lose entries." : "lose the vote in term \(state.currentTerm)."),
-            [Fact("from", earlier.shortDescription), Fact("to", later.shortDescription)],
-            expected: losesEntries
-              ? "entries intact through index \(common)"
-              : "votedFor \(earlier.votedFor.shortDescription)",
-            actual: losesEntries
-              ? "log \(state.log.fullDescription)" : "votedFor \(state.votedFor.shortDescription)")
+          var failure: String { "A power failure right after “\(change.shortDescription)”" }
+          var facts: [Fact] {
+            [Fact("from", earlier.shortDescription), Fact("to", later.shortDescription)]
+          }
+          try check.expect(
+            state.log.lastCommonIndex(with: earlier.log) >= common,
+            "\(failure) would lose entries.",
+            facts, expected: "entries intact through index \(common)",
+            actual: "log \(state.log.fullDescription)")
+          try check.expect(
+            !state.revokesVote(of: earlier), "\(failure) would lose a vote.", facts,
+            expected: "votedFor \(earlier.votedFor.shortDescription)",
+            actual: "votedFor \(state.votedFor.shortDescription)")
         }
       }
     }
   }
 
   @Checks static var replayChecks: [Check] {
-    Check.synchronous(
+    serverCheck(
       "5.4.all-changes", "Replaying all changes in order reproduces the saved state.",
-      section: "Figure 2", calling: replayCall, of: State.self
+      section: "Figure 2", calling: "replay(changes)"
     ) { server, check in
       // The server's current state must not affect the result.
-      _ = server.deliver(AnyMessage(DiskHarness<State>.requests[1]))
+      _ = server.deliver(AnyMessage(DiskFixtures.requests[1]))
       // End with a truncation that's identical to an earlier one.
       let all = DiskFixtures.changes + [.entries([], after: 2)]
       let twice = all.flatMap { [$0, $0] }
@@ -78,20 +74,18 @@ extension DisksChecks {
         for changes in [Array(all.prefix(count)), Array(twice.prefix(count))] {
           let expected = DiskFixtures.state(after: changes)
           let state = Result { try server.replay(changes) }
-          if (try? state.get()) == expected { continue }
-          throw check.violation(
-            "replay(_:) didn't reproduce the saved state.",
-            [
-              Fact("change count", "\(changes.count)"),
-              Fact("last changes", describeSequence(changes.suffix(3))),
-            ], expected: expected.shortDescription, actual: describeReplay(state))
+          try check.expect(
+            (try? state.get()) == expected,
+            "Replaying \(changes.count) changes gave the wrong state.",
+            [Fact("last changes", describeSequence(changes.suffix(3)))],
+            expected: expected.shortDescription, actual: describeReplay(state))
         }
       }
     }
 
-    Check.synchronous(
+    serverCheck(
       "5.4.gap", "A log can't have gaps, so replay throws if earlier entries are missing.",
-      calling: replayCall, of: State.self
+      calling: "replay(changes)"
     ) { server, check in
       for (last, index) in [(0, 1), (0, 2), (0, 5), (1, 2), (3, 5)] as [(LogIndex, LogIndex)] {
         let changes: [Change] = [
@@ -136,6 +130,4 @@ extension DisksChecks {
     case .failure(let error): "throws “\(error)”"
     }
   }
-
-  private static var replayCall: String { "replay(changes)" }
 }

@@ -7,7 +7,7 @@ extension Change: Describable {
   package var shortDescription: String {
     switch self {
     case .promise(let term, let votedFor):
-      "term \(term), " + (votedFor.map { "votedFor \($0)" } ?? "votedFor none")
+      "term \(term), votedFor \(votedFor.map { "\($0)" } ?? "none")"
     case .entries(let entries, let index): "\(Log(entries).fullDescription) after index \(index)"
     }
   }
@@ -21,20 +21,28 @@ extension PersistentState: Describable {
       + ", log \(log.fullDescription)"
   }
 
+  /// Applies a change according to its specification.
+  mutating func apply(_ change: Change) {
+    switch change {
+    case .promise(let term, let votedFor): (currentTerm, self.votedFor) = (term, votedFor)
+    case .entries(let entries, let index):
+      log.truncate(after: index)
+      log.append(contentsOf: entries)
+    }
+  }
+
   /// Returns whether this state drops or changes a vote that `earlier` cast in the same term.
   func revokesVote(of earlier: PersistentState) -> Bool {
     currentTerm == earlier.currentTerm && ![nil, votedFor].contains(earlier.votedFor)
   }
 
-  /// Returns whether restarting from this state preserves everything that `states[offset]`
-  /// promised.
+  /// Returns whether a restart from this state keeps every promise made in `states[offset]`.
   ///
   /// - Parameter states: The server's states, oldest first.
   func covers(_ offset: Int, of states: [PersistentState]) -> Bool {
     let required = states[offset]
     guard currentTerm >= required.currentTerm, !revokesVote(of: required) else { return false }
-    // Entries that the server later removed conflicted with a newer leader's, so they weren't
-    // committed.
+    // Entries that the server later removed conflicted with a newer leader's, so weren't committed.
     let kept = states[offset...].map { $0.log.lastCommonIndex(with: required.log) }.min() ?? 0
     return log.lastCommonIndex(with: required.log) >= kept
   }
@@ -45,11 +53,10 @@ extension PersistentState? {
   var diskDescription: String { (self?.shortDescription ?? "an unreadable file") + " on disk" }
 }
 
-extension Check {
+extension DisksChecks {
   /// Creates a check that runs `body` synchronously on a new server.
-  static func synchronous<State: DisksChapter>(
+  static func serverCheck(
     _ id: String, _ statement: String, section: String = "chapter 5", calling call: String,
-    of _: State.Type,
     _ body: @escaping @Sendable (isolated State, CheckContext) throws -> Void
   ) -> Check {
     Check(id, statement, section: section, calling: call) { check in
@@ -60,7 +67,7 @@ extension Check {
   }
 }
 
-/// Sample states and changes.
+/// Sample states, changes, and requests.
 enum DiskFixtures {
   static func entry(_ term: Term, _ text: String) -> LogEntry {
     LogEntry(term: term, command: Command(text))
@@ -79,8 +86,43 @@ enum DiskFixtures {
     [entry(3, String(repeating: "long ", count: 14_000))], after: 3)
   static let allChanges = changes + [longChange]
 
+  /// Six random choices of which unsynced writes survive a power failure.
+  static let partialWrites = (1...6).map { DiskContents.SurvivingWrites.partial($0) }
+
   static func state(after changes: some Sequence<Change>) -> PersistentState {
     changes.reduce(into: PersistentState()) { state, change in state.apply(change) }
+  }
+
+  /// Sample requests that grant votes, raise the term, and append, replace, and restore entries.
+  static var requests: [any RaftRequest] {
+    func append(
+      _ term: Term, from leader: ServerID, after index: LogIndex = 0, _ prevLogTerm: Term = 0,
+      entries: [(Term, String)] = []
+    ) -> AppendEntries {
+      AppendEntries(
+        term: term, leaderID: leader, prevLogIndex: index, prevLogTerm: prevLogTerm,
+        entries: entries.map { entry($0.0, $0.1) })
+    }
+    return [
+      RequestVote(term: 2, candidateID: 2),
+      append(2, from: 2, entries: [(1, "a"), (2, "b"), (2, "c")]),
+      append(4, from: 3, after: 1, 1, entries: [(4, "d")]),
+      RequestVote(term: 6, candidateID: 2, lastLogIndex: 9, lastLogTerm: 5),
+      append(7, from: 2, after: 2, 4, entries: [(7, "e")]),
+      // Rejected, because the candidate's log is behind.
+      RequestVote(term: 8, candidateID: 3),
+      // A heartbeat, and then a vote in a term that's already durable.
+      append(9, from: 2),
+      RequestVote(term: 9, candidateID: 3, lastLogIndex: 9, lastLogTerm: 8),
+      append(10, from: 3, after: 1, 1, entries: [(2, "b"), (2, "c"), (10, "f")]),
+      // Rejected, because S1 doesn't have the previous entry.
+      append(11, from: 2, after: 9, 10, entries: [(11, "g")]),
+      // Changes an entry, but not the term or the length of the log.
+      append(11, from: 2, after: 3, 2, entries: [(11, "h")]),
+      // Shortens the log, and then restores the longer one.
+      append(12, from: 3, after: 1, 1, entries: [(12, "i")]),
+      append(13, from: 2, after: 1, 1, entries: [(2, "b"), (2, "c"), (11, "h"), (13, "j")]),
+    ]
   }
 
   /// Valid combinations of a log of up to three entries, a term from 1 to 4, and a vote.
@@ -99,16 +141,4 @@ enum DiskFixtures {
     }
     .filter { $0.log.lastTerm <= $0.currentTerm }
   }()
-}
-
-extension PersistentState {
-  /// Applies a change according to its specification.
-  mutating func apply(_ change: Change) {
-    switch change {
-    case .promise(let term, let votedFor): (currentTerm, self.votedFor) = (term, votedFor)
-    case .entries(let entries, let index):
-      log.truncate(after: index)
-      log.append(contentsOf: entries)
-    }
-  }
 }

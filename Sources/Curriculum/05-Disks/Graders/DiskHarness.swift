@@ -66,38 +66,6 @@ final class DiskHarness<State: DisksChapter>: Sendable {
     }
   }
 
-  /// Sample requests that grant votes, raise the term, and append, replace, and restore entries.
-  static var requests: [any RaftRequest] {
-    func append(
-      _ term: Term, from leader: ServerID, after index: LogIndex = 0, _ prevLogTerm: Term = 0,
-      entries: [(Term, String)] = []
-    ) -> AppendEntries {
-      AppendEntries(
-        term: term, leaderID: leader, prevLogIndex: index, prevLogTerm: prevLogTerm,
-        entries: entries.map { DiskFixtures.entry($0.0, $0.1) })
-    }
-    return [
-      RequestVote(term: 2, candidateID: 2),
-      append(2, from: 2, entries: [(1, "a"), (2, "b"), (2, "c")]),
-      append(4, from: 3, after: 1, 1, entries: [(4, "d")]),
-      RequestVote(term: 6, candidateID: 2, lastLogIndex: 9, lastLogTerm: 5),
-      append(7, from: 2, after: 2, 4, entries: [(7, "e")]),
-      // Rejected, because the candidate's log is behind.
-      RequestVote(term: 8, candidateID: 3),
-      // A heartbeat, and then a vote in a term that's already durable.
-      append(9, from: 2),
-      RequestVote(term: 9, candidateID: 3, lastLogIndex: 9, lastLogTerm: 8),
-      append(10, from: 3, after: 1, 1, entries: [(2, "b"), (2, "c"), (10, "f")]),
-      // Rejected, because S1 doesn't have the previous entry.
-      append(11, from: 2, after: 9, 10, entries: [(11, "g")]),
-      // Changes an entry, but not the term or the length of the log.
-      append(11, from: 2, after: 3, 2, entries: [(11, "h")]),
-      // Shortens the log, and then restores the longer one.
-      append(12, from: 3, after: 1, 1, entries: [(12, "i")]),
-      append(13, from: 2, after: 1, 1, entries: [(2, "b"), (2, "c"), (11, "h"), (13, "j")]),
-    ]
-  }
-
   /// Passes a request directly to its handler, without saving or sending the reply.
   ///
   /// - Returns: The index of the resulting state in `states`.
@@ -105,6 +73,12 @@ final class DiskHarness<State: DisksChapter>: Sendable {
   func deliver(_ request: any RaftRequest) async -> Int {
     _ = await base.deliver(request)
     return await recordState()
+  }
+
+  /// Passes a request to its handler and saves the resulting state.
+  func persist(_ request: any RaftRequest) async throws {
+    await deliver(request)
+    try await server.save()
   }
 
   /// Appends the server's current state to `states` and returns its index.
@@ -135,16 +109,23 @@ final class DiskHarness<State: DisksChapter>: Sendable {
     }
   }
 
-  /// Returns a violation unless the disk covers `states[index]`.
-  func durabilityViolation(
-    at index: Int, _ check: CheckContext, _ summary: @autoclosure () -> String,
-    history: @autoclosure () -> String? = nil
-  ) async -> RuleViolation? {
+  /// Throws a violation unless the disk covers `states[index]`.
+  func expectDurable(
+    _ index: Int, _ check: CheckContext, _ summary: String, history: String? = nil
+  ) async throws {
     let disk = await durableState()
-    if disk?.covers(index, of: states) == true { return nil }
-    return check.violation(
-      summary(), history().map { [Fact("history", $0)] } ?? [],
+    try check.expect(
+      disk?.covers(index, of: states) == true, summary, history.map { [Fact("history", $0)] } ?? [],
       expected: Optional(states[index]).diskDescription, actual: disk.diskDescription)
+  }
+
+  /// Verifies that a new server would recover `state` after a power failure.
+  func expectRecovery(of state: PersistentState, _ history: String, _ check: CheckContext)
+    async throws
+  {
+    try await DisksChecks<State>.recover(
+      from: folder.contents.afterPowerFailure(), expecting: [state], history + "; the power failed",
+      check, in: simulation)
   }
 
   /// Returns a harness whose server has recovered from `contents`.
@@ -156,4 +137,10 @@ final class DiskHarness<State: DisksChapter>: Sendable {
     _ = await harness.recordState()
     return harness
   }
+}
+
+extension ServerHarness {
+  func run(for duration: Duration) async { await run(until: simulation.now + duration) }
+
+  func wait(for duration: Duration) async { await wait(until: simulation.now + duration) }
 }

@@ -84,7 +84,7 @@ extension ClusterHarness {
     cluster.apply(.heal)
     await cluster.run(for: .milliseconds(100))
     cluster.apply(.restart(others[1]))
-    let next = try await self.waitForLeader("after \(others[1]) restarted", excluding: leader)
+    let next = try await waitForLeader("after \(others[1]) restarted", excluding: leader)
     // Committing a command in the new term also commits the entries from earlier terms.
     let read = await cluster.submit(
       KeyValue.Operation.get(key: "x").command, at: next, timeout: .seconds(1))

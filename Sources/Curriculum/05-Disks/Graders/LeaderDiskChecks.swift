@@ -9,24 +9,24 @@ extension DisksChecks {
   @Checks static var leaderDiskChecks: [Check] {
     Checks.defaults(calling: "submit(command)")
 
-    // Catches a leader that counts itself as soon as the entry is in memory.
     Check(
       "5.8.own-disk",
       "A leader counts itself toward a quorum only for entries that are on its disk.",
       section: "§5.3; dissertation, §10.2.1"
     ) { check in
       // Try clusters of one to four servers, with every possible number of responsive peers.
-      for (servers, responsivePeers) in (1...4).flatMap({ count in (0..<count).map { (count, $0) } }
-      ) {
+      let clusters = (1...4).flatMap { count in (0..<count).map { (count, $0) } }
+      for (servers, responsivePeers) in clusters {
         for ledBefore in [false, true] where !ledBefore || servers > 1 {
           try check.runSeeds(1) { simulation in
             let harness = await makeLeader(
               servers: servers, responsivePeers: responsivePeers, in: simulation)
             if ledBefore { try await harness.leadAgainWithFewerEntries() }
+            let history = "S1's disk is slow" + (ledBefore ? "; its log was once longer" : "")
             harness.folder.syncLatency = 20_000...60_000
             for text in ["a", "b"] { simulation.spawn { _ = await harness.submit(text) } }
             for _ in 1...150 {
-              await harness.base.run(until: simulation.now + .milliseconds(1))
+              await harness.base.run(for: .milliseconds(1))
               let report = await harness.server.report
               let index = report.commitIndex
               let disk = await harness.durableState()
@@ -37,12 +37,9 @@ extension DisksChecks {
                 index == 0 || Quorum(of: servers).isReached(by: copies),
                 "S1 committed entry \(index) before it was durable on a quorum.",
                 [
-                  Fact("cluster", "\(servers) in total, \(responsivePeers) responding to S1"),
-                  Fact(
-                    "history",
-                    "S1's disk is slow"
-                      + (ledBefore ? ", and its log was longer when it last led" : "")),
-                  Fact("S1", report.shortDescription), Fact("on disk", disk.diskDescription),
+                  Fact("peers", "\(responsivePeers) of \(servers - 1) respond"),
+                  Fact("history", history), Fact("S1", report.shortDescription),
+                  Fact("on disk", disk.diskDescription),
                 ], expected: "on \(Quorum(of: servers).size) of \(servers) disks",
                 actual: "on \(copies) of \(servers) disks")
             }
@@ -51,11 +48,9 @@ extension DisksChecks {
       }
     }
 
-    // Catches a leader that doesn't try to commit when its own save completes.
     Check(
-      "5.8.commits",
-      "A leader's own save can complete a quorum. The leader then commits the entry and responds "
-        + "to its client.", section: "§5.3"
+      "5.8.commits", "If a leader's own save completes a quorum, it commits and responds.",
+      section: "§5.3"
     ) { check in
       for servers in 1...3 {
         try check.runSeeds(15, onDeadlock: .ignored) { simulation in
@@ -64,10 +59,9 @@ extension DisksChecks {
           let outcomes = TaskResults<Contracts.Outcome>()
           for number in 1...4 {
             simulation.spawn { outcomes[number] = await harness.submit("c\(number)") }
-            await harness.base.run(
-              until: simulation.now + .milliseconds(simulation.randomInt(below: 3)))
+            await harness.base.run(for: .milliseconds(simulation.randomInt(below: 3)))
           }
-          await harness.base.run(until: simulation.now + .milliseconds(400))
+          await harness.base.run(for: .milliseconds(400))
           let done = outcomes.inOrder.filter { if case .applied = $0 { true } else { false } }
           if done.count == 4 { return }
           let report = await harness.server.report
@@ -76,17 +70,15 @@ extension DisksChecks {
           throw check.violation(
             "S1 didn't complete four client commands within 400 ms, although it had a quorum.",
             [Fact("cluster size", "\(servers)"), Fact("S1", report.shortDescription)],
-            expected: "4 committed, 4 responses",
-            actual:
-              "\(committed) committed, \(done.count) \(done.count == 1 ? "response" : "responses")")
+            expected: "committed 4, answered 4",
+            actual: "committed \(committed), answered \(done.count)")
         }
       }
     }
 
-    // Catches committing entries from earlier terms, and forgetting that followers save too.
     Check(
       "5.8.by-copies",
-      "As in chapter 4, only the leader of an entry's own term commits it by counting replicas.",
+      "As in chapter 4, a leader commits by counting replicas only for entries from its own term.",
       section: "§5.4.2", calling: "advanceCommitIndex()"
     ) { check in
       try check.runOnce { simulation in
@@ -95,26 +87,22 @@ extension DisksChecks {
         }
         func expectNoCommit(_ summary: String) async throws {
           try await harness.server.save()
-          await harness.base.run(until: simulation.now + .milliseconds(400))
+          await harness.base.run(for: .milliseconds(400))
           let index = await harness.server.report.commitIndex
           try check.expect(summary, equal: ComparedValue("commitIndex", expected: 0, actual: index))
         }
-        await harness.deliver(DiskHarness<State>.requests[1])
+        await harness.deliver(DiskFixtures.requests[1])
         await harness.base.makeLeader()
         try await expectNoCommit("S1 committed entries from an earlier term by counting replicas.")
-        await harness.deliver(
-          AppendEntries(
-            term: 99, leaderID: 3, entries: (1...3).map { DiskFixtures.entry(99, "\($0)") }))
-        try await expectNoCommit(
-          "S1 stepped down, but then committed the new leader's entries itself.")
+        let entries = (1...3).map { DiskFixtures.entry(99, "\($0)") }
+        await harness.deliver(AppendEntries(term: 99, leaderID: 3, entries: entries))
+        try await expectNoCommit("S1 stepped down, but then committed entries on its own.")
       }
     }
 
-    // Catches a follower that accepts a command, and a client that's left waiting forever.
     Check(
-      "5.8.refuses",
-      "As in chapter 4, only a leader accepts commands, and it responds to waiting clients when it "
-        + "steps down.", section: "§8"
+      "5.8.refuses", "Only a leader accepts commands, and it answers its clients if it steps down.",
+      section: "§8"
     ) { check in
       try check.runOnce(onDeadlock: .violatesRuleBecause("S1 never responded to a client.")) {
         simulation in
@@ -127,7 +115,7 @@ extension DisksChecks {
         }
         await harness.base.makeLeader()
         let client = Task { await harness.submit("x") }
-        await harness.base.run(until: simulation.now + .milliseconds(20))
+        await harness.base.run(for: .milliseconds(20))
         await harness.deliver(AppendEntries(term: 9, leaderID: 2))
         let outcome = await client.value
         try check.expect(
@@ -149,8 +137,7 @@ extension DisksChecks {
     }
   }
 
-  /// Returns a harness in which S1 is leader and the first `responsivePeers` acknowledge
-  /// everything.
+  /// Returns a harness in which S1 is leader and the first `responsivePeers` accept every request.
   private static func makeLeader(
     servers: Int, responsivePeers: Int, in simulation: Simulation
   ) async -> DiskHarness<State> {
@@ -160,11 +147,9 @@ extension DisksChecks {
     }
     await harness.base.makeLeader()
     try? await harness.server.save()
-    await harness.base.run(until: simulation.now + .milliseconds(5))
+    await harness.base.run(for: .milliseconds(5))
     return harness
   }
-
-  // MARK: - 5.11
 
   @Checks static var groupCommitChecks: [Check] {
     Check(
@@ -173,19 +158,19 @@ extension DisksChecks {
     ) { check in
       try check.runOnce { simulation in
         let harness = DiskHarness<State>(simulation)
-        var saves: [Task<RuleViolation?, any Error>] = []
+        var saves: [Task<Void, any Error>] = []
         for term in 1...50 {
           let index = await harness.deliver(RequestVote(term: Term(term), candidateID: 2))
-          saves.append(
-            Task {
-              try await harness.save(index + 1)
-              return await harness.durabilityViolation(
-                at: index, check, "Save \(index + 1) of 50 returned before its state was durable.")
-            })
+          let save = Task {
+            try await harness.save(index + 1)
+            try await harness.expectDurable(
+              index, check, "Save \(index + 1) returned too early.",
+              history: "50 saves were in flight")
+          }
+          saves.append(save)
         }
-        for save in saves { if let violation = try await save.value { throw violation } }
-        // One fsync per save is correct, so report the step as not implemented instead of failing
-        // it.
+        for save in saves { try await save.value }
+        // One fsync per save is correct, so the step is reported as unimplemented, not failed.
         if harness.folder.syncCount > 10 {
           todo("5.11 Group commit", path: "Chapters/05-Disks/State.swift", line: 0)
         }
@@ -201,8 +186,8 @@ extension DiskHarness {
   fileprivate func leadAgainWithFewerEntries() async throws {
     for number in 1...5 { _ = await server.propose(Command("old \(number)")) }
     try await server.save()
-    await deliver(AppendEntries(term: 50, leaderID: 2, entries: [DiskFixtures.entry(50, "new")]))
-    try await server.save()
+    try await persist(
+      AppendEntries(term: 50, leaderID: 2, entries: [DiskFixtures.entry(50, "new")]))
     await base.makeLeader()
   }
 

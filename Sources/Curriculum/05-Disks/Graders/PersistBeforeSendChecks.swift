@@ -7,95 +7,76 @@ internal import Simulator
 /// Step 5.7: a server persists its state before it sends anything that depends on it.
 extension DisksChecks {
   @Checks static var persistBeforeSendChecks: [Check] {
-    Checks.defaults(calling: answerCall)
+    Checks.defaults(calling: "answer(request)")
 
-    // Catches replying before the save completes, including for a duplicate request that has
-    // nothing new to save, and for a heartbeat that arrives while earlier entries are being
-    // written.
     Check(
       "5.7.reply",
-      "A server replies only once the state behind the reply is durable, even to a duplicate.",
-      section: "Figure 2"
+      "A server doesn't reply until the state that its reply depends on is durable, even if the "
+        + "request is a duplicate.", section: "Figure 2"
     ) { check in
       try check.runSeeds(10) { simulation in
         let harness = DiskHarness<State>(simulation)
-        for request in DiskHarness<State>.requests {
+        for request in DiskFixtures.requests {
           let heartbeat = (request as? AppendEntries).map { entries -> any RaftRequest in
             AppendEntries(
               term: entries.term, leaderID: entries.leaderID, prevLogIndex: entries.lastIndex,
               prevLogTerm: entries.entries.last?.term ?? entries.prevLogTerm)
           }
           let tasks = ([request, request] + (heartbeat.map { [$0] } ?? [])).map { message in
-            Task { () -> RuleViolation? in
-              guard let index = try await harness.answer(message) else { return nil }
-              return await harness.durabilityViolation(
-                at: index, check, "S1 replied before its state was durable.",
+            Task {
+              guard let index = try await harness.answer(message) else { return }
+              try await harness.expectDurable(
+                index, check, "S1 replied before its state was durable.",
                 history: "\(request.sender) sent \(AnyMessage(request).shortDescription) twice"
                   + (heartbeat == nil ? "" : ", followed by a heartbeat"))
             }
           }
-          for task in tasks { if let violation = try await task.value { throw violation } }
+          for task in tasks { try await task.value }
         }
       }
     }
 
-    // Catches saving before handling the request, and rebuilding the reply from newer state.
     Check(
-      "5.7.the-answer",
-      "The reply that goes out is the one that the handler returned for this request.",
+      "5.7.the-answer", "A server must send the reply that its handler returned for the request.",
       section: "§5.1, §5.2"
     ) { check in
       try check.runSeeds(10) { simulation in
         let harness = DiskHarness<State>(simulation)
-        let request = RequestVote(term: 2, candidateID: 2)
-        let first = Task { try await harness.server.answer(AnyMessage(request)) }
-        await harness.base.wait(
-          until: simulation.now + .microseconds(simulation.randomInt(below: 400)))
-        let later = Task {
-          try await harness.server.answer(AnyMessage(RequestVote(term: 3, candidateID: 3)))
-        }
+        let first = harness.startAnswering(RequestVote(term: 2, candidateID: 2))
+        await harness.base.wait(for: .microseconds(simulation.randomInt(below: 400)))
+        let later = harness.startAnswering(RequestVote(term: 3, candidateID: 3))
         let reply = try await first.value?.base as? RequestVote.Reply
         _ = try await later.value
         // If the server handles S3's request first, it rejects S2's with the higher term.
-        let validReplies = [
-          RequestVote.Reply(term: 2, voteGranted: true), .init(term: 3, voteGranted: false),
-        ]
-        if let reply, validReplies.contains(reply) { return }
-        throw check.violation(
+        let grant = RequestVote.Reply(term: 2, voteGranted: true)
+        try check.expect(
+          reply == grant || reply == .init(term: 3, voteGranted: false),
           "S1 sent S2 the wrong reply to its RequestVote.",
           [Fact("history", "S2 asked for a vote in term 2; during the save, S3 asked in term 3")],
-          expected: validReplies[0].shortDescription, actual: reply?.shortDescription ?? "no reply")
+          expected: grant.shortDescription, actual: reply?.shortDescription ?? "no reply")
       }
-      // S1 doesn't have entry 3 yet, so it must reject entry 4. Entries 1 to 3 arrive during the
-      // save.
+      // S1 must reject entry 4, because entries 1 to 3 arrive only during the save.
       try check.runSeeds(10) { simulation in
         let harness = DiskHarness<State>(simulation)
         let early = AppendEntries(
           term: 2, leaderID: 2, prevLogIndex: 3, prevLogTerm: 2,
           entries: [DiskFixtures.entry(2, "d")])
-        let first = Task { try await harness.server.answer(AnyMessage(early)) }
-        await harness.base.wait(
-          until: simulation.now + .microseconds(simulation.randomInt(below: 400)))
-        let later = Task {
-          try await harness.server.answer(AnyMessage(DiskHarness<State>.requests[1]))
-        }
+        let first = harness.startAnswering(early)
+        await harness.base.wait(for: .microseconds(simulation.randomInt(below: 400)))
+        let later = harness.startAnswering(DiskFixtures.requests[1])
         let reply = try await first.value?.base as? AppendEntries.Reply
         let disk = await harness.durableState()
         _ = try await later.value
-        if reply?.success != true || disk?.log.lastIndex == 4 { return }
-        throw check.violation(
+        try check.expect(
+          reply?.success != true || disk?.log.lastIndex == 4,
           "S1 acknowledged entry 4, which its handler had rejected and which isn't on its disk.",
-          [
-            Fact("history", "S2 sent entry 4 too early; entries 1 to 3 arrived during the save"),
-            Fact("on disk", disk.diskDescription),
-          ], expected: "success false", actual: "success true")
+          [Fact("history", "S2 sent entry 4 too early; entries 1 to 3 arrived during the save")],
+          expected: "success false", actual: "success true, with \(disk.diskDescription)")
       }
     }
 
-    // Catches a candidate that counts its own vote before it's durable, and a `Door` that blocks
-    // every request.
     Check(
-      "5.7.request", "A server becomes leader only once its term and its own vote are durable.",
+      "5.7.request", "A server becomes leader only after its term and its own vote are durable.",
       section: "§5.2, Figure 2", calling: "electionTimeoutElapsed()"
     ) { check in
       try check.runSeeds(10) { simulation in
@@ -110,14 +91,13 @@ extension DisksChecks {
         harness.folder.syncLatency = 20_000...30_000
         harness.base.fireElectionTimer()
         for _ in 1...300 {
-          await harness.base.run(until: simulation.now + .milliseconds(1))
+          await harness.base.run(for: .milliseconds(1))
           let report = await harness.server.report
           guard report.role == .leader else { continue }
           let disk = await harness.durableState()
           try check.expect(
             disk?.currentTerm == report.currentTerm && disk?.votedFor == 1,
             "S1 won an election before its own vote was durable.",
-            [Fact("S1", report.shortDescription)],
             expected: "term \(report.currentTerm), votedFor S1 on disk",
             actual: disk.diskDescription)
         }
@@ -129,7 +109,6 @@ extension DisksChecks {
       }
     }
 
-    // Catches swallowing the save's error with `try?` and sending anyway.
     Check(
       "5.7.silent", "After a disk failure, a server sends nothing that depends on unsaved state.",
       section: "§5.2"
@@ -139,7 +118,7 @@ extension DisksChecks {
           message.base is RequestVote ? .vote(granted: true) : .unreachable()
         }
         for operation in 1...100 { harness.folder.faults[operation] = .ioError }
-        for request in DiskHarness<State>.requests.prefix(2) {
+        for request in DiskFixtures.requests.prefix(2) {
           let answer = await Result.awaiting {
             try await harness.server.answer(AnyMessage(request))
           }
@@ -157,15 +136,17 @@ extension DisksChecks {
       }
     }
   }
-
-  private static var answerCall: String { "answer(request)" }
 }
 
 extension DiskHarness {
+  fileprivate func startAnswering(_ request: any RaftRequest) -> Task<AnyMessage?, any Error> {
+    Task { try await server.answer(AnyMessage(request)) }
+  }
+
   /// Passes a request to the server the way its host would.
   ///
-  /// - Returns: The index in `states` of the server's state when it replied. Nil if it didn't
-  ///   reply, or if it rejected a heartbeat, because the missing entries may have arrived since.
+  /// - Returns: The index in `states` of the server's state when it replied, or nil if it didn't
+  ///   reply. Also nil if it rejected a heartbeat, since its log may have changed afterward.
   fileprivate func answer(_ request: any RaftRequest) async throws -> Int? {
     guard let reply = try await server.answer(AnyMessage(request)) else { return nil }
     let isHeartbeat = (request as? AppendEntries)?.entries.isEmpty == true

@@ -5,10 +5,10 @@ internal import Raft
 /// Steps 5.1 and 5.2: encoding and decoding records. These checks accept any record format.
 extension DisksChecks {
   @Checks static var encodingChecks: [Check] {
-    Check.synchronous(
+    serverCheck(
       "5.1.all-of-it",
       "A record encodes its entire change, so different changes have different records.",
-      calling: "record(of: change)", of: State.self
+      calling: "record(of: change)"
     ) { server, check in
       let records = DiskFixtures.allChanges.map { server.record(of: $0) }
       for (index, record) in records.enumerated() {
@@ -17,28 +17,29 @@ extension DisksChecks {
           throw check.violation(
             "Two different changes were encoded as the same record.",
             [
-              Fact("first change", DiskFixtures.changes[other].shortDescription),
-              Fact("second change", change.shortDescription),
+              Fact(
+                "changes",
+                "\(DiskFixtures.changes[other].shortDescription); \(change.shortDescription)")
             ], expected: "different records", actual: "identical records")
         }
-        guard record.count < change.bytes.count else { continue }
-        throw check.violation(
-          "The record is too short to contain its change.",
+        try check.expect(
+          record.count >= change.bytes.count, "The record is too short to contain its change.",
           [Fact("change", change.shortDescription)],
           expected: "at least \(change.bytes.count) bytes", actual: "\(record.count) bytes")
       }
     }
 
-    Check.synchronous(
+    serverCheck(
       "5.1.checksum",
       "A record includes a checksum of its contents, so that a reader can detect a flipped bit.",
-      calling: "record(of: change)", of: State.self
+      calling: "record(of: change)"
     ) { server, check in
       let first = server.record(of: .promise(term: 1, votedFor: 2))
       let second = server.record(of: .promise(term: 1, votedFor: 3))
       let differences = zip(first, second).count { $0 != $1 } + abs(first.count - second.count)
       try check.expect(
-        differences > 1, "Changing one byte of a change didn't change any checksum in its record.",
+        differences > 1,
+        "Two changes differ in one byte, but no checksum in their records differs.",
         [Fact("changes", "a vote for S2 and a vote for S3")],
         expected: "records that differ in the vote and in the checksum",
         actual: differences == 0 ? "identical records" : "records that differ in only one byte")
@@ -46,9 +47,9 @@ extension DisksChecks {
   }
 
   @Checks static var decodingChecks: [Check] {
-    Check.synchronous(
+    serverCheck(
       "5.2.reads-back", "Reading a file returns every change that was written, in order.",
-      calling: recordsCall, of: State.self
+      calling: recordsCall
     ) { server, check in
       // A single message can exceed a megabyte. Test that only with the chapter's format, because a
       // correct reader for another format might be too slow for the time limit.
@@ -62,50 +63,38 @@ extension DisksChecks {
         let changes = Array(all.prefix(count))
         let bytes = changes.flatMap { server.record(of: $0) }
         let read = Result { try server.records(in: bytes) }
-        if let read = try? read.get(), read.changes == changes, read.length == bytes.count {
-          continue
-        }
-        throw check.violation(
+        try check.expect(
+          matches(read, changes, length: bytes.count),
           "records(in:) misread a file that contains only complete records.",
           expected: describeRead(count: count, length: bytes.count),
           actual: describeRead(read, written: changes))
       }
     }
 
-    // Catches throwing on a torn write, and including the torn record in the length.
-    Check.synchronous(
+    serverCheck(
       "5.2.torn-end",
       "A power failure can cut off the last record at any byte. A reader ignores that torn write.",
-      calling: recordsCall, of: State.self
+      calling: recordsCall
     ) { server, check in
       let (bytes, starts) = sampleFile(by: server)
       for count in starts.indices {
         let end = count + 1 < starts.count ? starts[count + 1] : bytes.count
         for length in starts[count]..<end {
           let read = Result { try server.records(in: Array(bytes[..<length])) }
-          if let read = try? read.get(), read.changes == Array(DiskFixtures.changes.prefix(count)),
-            read.length == starts[count]
-          {
-            continue
-          }
-          throw check.violation(
+          let (written, size) = (length - starts[count], end - starts[count])
+          try check.expect(
+            matches(read, Array(DiskFixtures.changes.prefix(count)), length: starts[count]),
             "records(in:) mishandled a file that ends in a torn write.",
-            [
-              Fact(
-                "last record", "\(length - starts[count]) of \(end - starts[count]) bytes written")
-            ],
+            [Fact("last record", "\(written) of \(size) bytes written")],
             expected: describeRead(count: count, length: starts[count]),
             actual: describeRead(read, written: DiskFixtures.changes))
         }
       }
     }
 
-    // Catches treating corruption as a torn write, skipping a corrupt record, an unprotected
-    // length, and a checksum that's a plain sum or covers only some of the bytes.
-    Check.synchronous(
-      "5.2.damage",
-      "A complete record with incorrect bytes is corrupt, and reading it throws Damage with the "
-        + "record's offset.", calling: recordsCall, of: State.self
+    serverCheck(
+      "5.2.damage", "Reading a complete but corrupt record throws Damage with its offset.",
+      calling: recordsCall
     ) { server, check in
       let (bytes, starts) = sampleFile(by: server)
       for (start, end) in zip(starts, starts.dropFirst()) {
@@ -141,8 +130,7 @@ extension DisksChecks {
       for _ in 1...30 { corrupted += long }
       let middle = (starts[1] + starts[2]) / 2
       corrupted[middle] ^= 1
-      try expectCorruption(
-        corrupted, "a flipped bit", middle, in: starts[1], by: server, check)
+      try expectCorruption(corrupted, "a flipped bit", middle, in: starts[1], by: server, check)
     }
   }
 
@@ -156,6 +144,12 @@ extension DisksChecks {
 
   private static var recordsCall: String { "records(in: bytes)" }
 
+  private typealias ReadResult = Result<(changes: [Change], length: Int), any Error>
+
+  private static func matches(_ result: ReadResult, _ changes: [Change], length: Int) -> Bool {
+    (try? result.get()).map { $0.changes == changes && $0.length == length } ?? false
+  }
+
   private static func expectCorruption(
     _ corrupted: [UInt8], of changes: [Change] = DiskFixtures.changes, _ fault: String,
     _ offset: Int, in start: Int, by server: isolated State, _ check: CheckContext
@@ -163,9 +157,7 @@ extension DisksChecks {
     let read = Result { try server.records(in: corrupted) }
     if case .failure(let error as Damage) = read, error.offset == start { return }
     // Some formats have padding, where corruption is harmless.
-    if let read = try? read.get(), read.changes == changes, read.length == corrupted.count {
-      return
-    }
+    if matches(read, changes, length: corrupted.count) { return }
     throw check.violation(
       "records(in:) didn't correctly report a corrupt record.",
       [
@@ -180,14 +172,12 @@ extension DisksChecks {
   }
 
   /// Describes a result of `records(in:)`, including the first change that differs from `written`.
-  private static func describeRead(
-    _ read: Result<(changes: [Change], length: Int), any Error>, written: [Change]
-  ) -> String {
+  private static func describeRead(_ read: ReadResult, written: [Change]) -> String {
     switch read {
     case .success(let read):
       let wrong = zip(read.changes, written).first { $0 != $1 }
       return describeRead(count: read.changes.count, length: read.length)
-        + (wrong.map { ", with “\($0.shortDescription)” for “\($1.shortDescription)”" } ?? "")
+        + (wrong.map { ", with “\($0.shortDescription)”, not “\($1.shortDescription)”" } ?? "")
     case .failure(let error as Damage): return "throws Damage(at: \(error.offset), …)"
     case .failure(let error): return "throws \(error)"
     }

@@ -7,15 +7,13 @@ internal import Simulator
 /// Step 5.6: recovering state at startup.
 extension DisksChecks {
   @Checks static var recoveryChecks: [Check] {
-    Checks.defaults(calling: openCall, section: "§5.2")
+    Checks.defaults(calling: "open()", section: "§5.2")
 
-    // Catches throwing when the file doesn't exist yet.
     Check("5.6.new", "A server with no files starts with an empty state.") { check in
       try check.runOnce { simulation in
-        _ = try await recover(
+        try await recover(
           from: DiskContents(), expecting: [PersistentState()], "the data directory is empty",
-          check,
-          in: simulation)
+          check, in: simulation)
       }
     }
 
@@ -23,7 +21,7 @@ extension DisksChecks {
       "5.6.remembers", "A server restarts as a follower, with everything that it had persisted.",
       section: "Figure 2"
     ) { check in
-      for count in 1...DiskHarness<State>.requests.count {
+      for count in 1...DiskFixtures.requests.count {
         try check.runOnce { simulation in
           let harness = try await makeHarness(saving: count, in: simulation)
           let restarted = try await recover(
@@ -40,41 +38,35 @@ extension DisksChecks {
       }
       try check.runOnce { simulation in
         let (harness, state) = try await makeHarnessWithLongLog(in: simulation)
-        _ = try await recover(
+        try await recover(
           from: harness.folder.contents.withSyncedDirectory.afterPowerFailure(), expecting: [state],
-          "S1 saved a long log and a vote for itself; the power failed",
-          check, in: simulation)
+          "S1 saved a long log and a vote for itself; the power failed", check, in: simulation)
       }
     }
 
-    // Catches leaving a torn write in the file, which makes the next record unreadable.
     Check("5.6.torn-end", "A server recovers from a torn write, and its later saves are readable.")
     { check in
       for count in [0, 2] {
         try check.runOnce { simulation in
           let harness = try await makeHarness(saving: count, in: simulation)
           let before = harness.folder.contents.files
-          await harness.deliver(DiskHarness<State>.requests[count])
-          try await harness.server.save()
+          try await harness.persist(DiskFixtures.requests[count])
           let after = harness.folder.contents.files
-          guard let changed = zip(before, after).first(where: { $0.bytes != $1.bytes }),
-            changed.1.bytes.starts(with: changed.0.bytes)
+          guard let (old, new) = zip(before, after).first(where: { $0.bytes != $1.bytes }),
+            new.bytes.starts(with: old.bytes)
           else { return }
-          for length in changed.0.bytes.count...changed.1.bytes.count {
+          for length in old.bytes.count...new.bytes.count {
             var files = Dictionary(uniqueKeysWithValues: after.map { ($0.name, $0.bytes) })
-            files[changed.1.name] = Array(changed.1.bytes[..<length])
+            files[new.name] = Array(new.bytes[..<length])
             let history =
-              "the power failed with \(length - changed.0.bytes.count) of a save's "
-              + "\(changed.1.bytes.count - changed.0.bytes.count) bytes written"
+              "the power failed with \(length - old.bytes.count) of a save's "
+              + "\(new.bytes.count - old.bytes.count) bytes written"
             let next = try await recover(
               from: DiskContents(files), expecting: Array(harness.states[count...]), history, check,
               in: simulation)
-            await next.deliver(DiskHarness<State>.requests[3])
-            try await next.server.save()
-            _ = try await recover(
-              from: next.folder.contents.afterPowerFailure(), expecting: [next.states[1]],
-              history + "; S1 restarted and saved a vote; the power failed again", check,
-              in: simulation)
+            try await next.persist(DiskFixtures.requests[3])
+            try await next.expectRecovery(
+              of: next.states[1], history + "; S1 restarted and saved a vote", check)
             if length % 8 > 0 { continue }
             for operation in 1...4 {
               try await recover(
@@ -85,8 +77,6 @@ extension DisksChecks {
       }
     }
 
-    // Catches starting from the readable part, overwriting the file, and treating a read error as
-    // an empty disk.
     Check(
       "5.6.damage",
       "A server won't start from a corrupt file, and leaves it intact for an operator to repair."
@@ -105,9 +95,7 @@ extension DisksChecks {
           let isUntouched = next.folder.contents.files.allSatisfy { files[$0.name] == $0.bytes }
           try check.expect(
             didThrow && isUntouched,
-            didThrow
-              ? "S1 modified a file that it couldn't recover."
-              : "S1 started from an unusable file.",
+            "S1 \(didThrow ? "modified" : "started from") an unusable file.",
             [Fact("history", history)], expected: "open() throws and leaves the file unchanged",
             actual: didThrow ? "open() throws and modifies the file" : "open() returns")
         }
@@ -124,22 +112,13 @@ extension DisksChecks {
       }
     }
 
-    // Catches a missing directory fsync.
-    Check(
-      "5.6.name",
-      "A new server's log file survives a power failure: its directory entry is durable."
-    ) { check in
+    Check("5.6.name", "The directory entry of a new log file must be durable.") { check in
       try check.runOnce { simulation in
-        let new = try await DiskHarness<State>.opened(on: DiskContents(), in: simulation)
-        await new.deliver(DiskHarness<State>.requests[0])
-        try await new.server.save()
-        _ = try await recover(
-          from: new.folder.contents.afterPowerFailure(), expecting: [new.states[1]],
-          "S1 created its file and saved a vote; the power failed", check, in: simulation)
+        let new = try await makeHarness(saving: 1, in: simulation)
+        try await new.expectRecovery(of: new.states[1], "S1 created its file and saved", check)
       }
     }
 
-    // Catches erasing the file, however briefly.
     Check("5.6.again", "A server loses nothing if the power fails again during recovery.") {
       check in
       for operation in 1...6 {
@@ -148,20 +127,16 @@ extension DisksChecks {
           let next = DiskHarness<State>(simulation, on: harness.folder.contents)
           next.folder.faults[operation] = .powerFailure
           simulation.spawn { try? await next.server.open() }
-          await harness.base.wait(until: simulation.now + .milliseconds(50))
-          let survivingWrites = DiskContents.SurvivingWrites.partial(
-            UInt64(simulation.randomInt(below: 1_000)))
-          _ = try await recover(
-            from: next.folder.contents.afterPowerFailure(leaving: survivingWrites),
+          await harness.base.wait(for: .milliseconds(50))
+          let seed = UInt64(simulation.randomInt(below: 1_000))
+          try await recover(
+            from: next.folder.contents.afterPowerFailure(leaving: .partial(seed)),
             expecting: [harness.states[3]],
-            "the power failed before disk operation \(operation) of open()", check,
-            in: simulation)
+            "the power failed before disk operation \(operation) of open()", check, in: simulation)
         }
       }
     }
 
-    // Catches not fsyncing the recovered file, fsyncing the directory only when creating the file,
-    // and ignoring a disk error.
     Check(
       "5.6.synced",
       "After a process crash, a server may read data that's only in the page cache. That data must "
@@ -173,10 +148,10 @@ extension DisksChecks {
           first.folder.faults[operation] = .powerFailure
           simulation.spawn {
             try? await first.server.open()
-            await first.deliver(DiskHarness<State>.requests[0])
+            await first.deliver(DiskFixtures.requests[0])
             try? await first.server.save()
           }
-          await first.base.wait(until: simulation.now + .milliseconds(60))
+          await first.base.wait(for: .milliseconds(60))
           let crash = "S1's process crashed before disk operation \(operation)"
           for failure in 1...4 {
             try await recover(
@@ -186,11 +161,10 @@ extension DisksChecks {
             from: first.folder.contents, expecting: [PersistentState()] + first.states, crash,
             check, in: simulation)
           for index in 0...1 {
-            if index == 1 { await next.deliver(DiskHarness<State>.requests[3]) }
+            if index == 1 { await next.deliver(DiskFixtures.requests[3]) }
             try await next.server.save()
-            _ = try await recover(
-              from: next.folder.contents.afterPowerFailure(), expecting: [next.states[index]],
-              crash + "; S1 restarted and saved; the power failed", check, in: simulation)
+            try await next.expectRecovery(
+              of: next.states[index], crash + "; S1 restarted and saved", check)
           }
         }
       }
@@ -204,7 +178,7 @@ extension DisksChecks {
         guard let next = try? await DiskHarness<State>.opened(on: disk.contents, in: simulation)
         else { return }
         try await next.server.save()
-        _ = try await recover(
+        try await recover(
           from: next.folder.contents.afterPowerFailure(), expecting: next.states,
           "S1's process crashed during a write; S1 restarted and saved; the power failed", check,
           in: simulation)
@@ -212,17 +186,12 @@ extension DisksChecks {
     }
   }
 
-  private static var openCall: String { "open()" }
-
   /// Returns a harness whose server has handled and saved the first `count` sample requests.
   static func makeHarness(
     saving count: Int, in simulation: Simulation
   ) async throws -> DiskHarness<State> {
     let harness = try await DiskHarness<State>.opened(on: DiskContents(), in: simulation)
-    for request in DiskHarness<State>.requests.prefix(count) {
-      await harness.deliver(request)
-      try await harness.server.save()
-    }
+    for request in DiskFixtures.requests.prefix(count) { try await harness.persist(request) }
     return harness
   }
 
@@ -247,7 +216,8 @@ extension DisksChecks {
 
   /// Starts a server on `contents` and verifies the state that it recovers.
   ///
-  /// The first of `states` was durable. The server may also recover any progress toward the last.
+  /// The first of `states` is durable; the server may also recover any part of the later ones.
+  @discardableResult
   static func recover(
     from contents: DiskContents, expecting states: [PersistentState], _ history: String,
     _ check: CheckContext, in simulation: Simulation
@@ -255,12 +225,11 @@ extension DisksChecks {
     do {
       let harness = try await DiskHarness<State>.opened(on: contents, in: simulation)
       let state = harness.states[0]
-      if states.contains(state) || (states.count > 1 && state.covers(0, of: states)) {
-        return harness
-      }
-      throw check.violation(
+      try check.expect(
+        states.contains(state) || (states.count > 1 && state.covers(0, of: states)),
         "S1 recovered the wrong state.", [Fact("history", history)],
         expected: states.shortDescription, actual: state.shortDescription)
+      return harness
     } catch let violation as RuleViolation { throw violation } catch {
       throw check.violation(
         "S1 failed to recover.", [Fact("history", history)], expected: states.shortDescription,
@@ -278,10 +247,9 @@ extension DisksChecks {
     harness.folder.faults[operation] = .ioError
     do {
       try await harness.server.open()
-      await harness.deliver(DiskHarness<State>.requests[3])
-      try await harness.server.save()
+      try await harness.persist(DiskFixtures.requests[3])
     } catch { return }
-    _ = try await recover(
+    try await recover(
       from: harness.folder.contents.afterPowerFailure(), expecting: harness.states,
       history + "; S1 restarted, ignored an I/O error in disk operation \(operation), and saved a "
         + "vote; the power failed", check, in: simulation)

@@ -7,37 +7,27 @@ internal import Simulator
 /// Step 5.9: atomically replacing the log file.
 extension DisksChecks {
   @Checks static var rewriteChecks: [Check] {
-    Checks.defaults(calling: rewriteCall, section: "§5.2")
+    Checks.defaults(calling: "rewrite()", section: "§5.2")
 
-    // Catches omitting part of the state, and appending later saves to the old file.
     Check(
       "5.9.same-state", "The new file contains the current state, and later saves append to it."
     ) { check in
-      for count in 0...DiskHarness<State>.requests.count {
+      for count in 0...DiskFixtures.requests.count {
         try check.runOnce { simulation in
           let harness = try await makeHarness(saving: count, in: simulation)
           try await harness.server.rewrite()
-          _ = try await recover(
-            from: harness.folder.contents.afterPowerFailure(), expecting: [harness.states[count]],
-            "S1 rewrote its file after \(count) \(count == 1 ? "save" : "saves"); the power failed",
-            check,
-            in: simulation)
-          await harness.deliver(
+          try await harness.expectRecovery(
+            of: harness.states[count], "S1 rewrote its file (earlier saves: \(count))", check)
+          try await harness.persist(
             RequestVote(term: 99, candidateID: 3, lastLogIndex: 99, lastLogTerm: 98))
-          try await harness.server.save()
-          _ = try await recover(
-            from: harness.folder.contents.afterPowerFailure(),
-            expecting: [harness.states[count + 1]],
-            "S1 rewrote its file and saved a vote; the power failed", check, in: simulation)
+          try await harness.expectRecovery(
+            of: harness.states[count + 1], "S1 rewrote its file and saved a vote", check)
         }
       }
       try check.runOnce { simulation in
         let (harness, state) = try await makeHarnessWithLongLog(in: simulation)
         try await harness.server.rewrite()
-        _ = try await recover(
-          from: harness.folder.contents.afterPowerFailure(), expecting: [state],
-          "S1 rewrote a file with a long log and a vote for itself; the power failed", check,
-          in: simulation)
+        try await harness.expectRecovery(of: state, "S1 rewrote a long log and its own vote", check)
       }
     }
 
@@ -46,8 +36,7 @@ extension DisksChecks {
         let harness = try await DiskHarness<State>.opened(on: DiskContents(), in: simulation)
         var singleVoteSize = 0
         for term in 1...40 {
-          await harness.deliver(RequestVote(term: Term(term), candidateID: 2))
-          try await harness.server.save()
+          try await harness.persist(RequestVote(term: Term(term), candidateID: 2))
           if term == 1 { singleVoteSize = harness.byteCount }
         }
         try await harness.server.rewrite()
@@ -59,8 +48,6 @@ extension DisksChecks {
       }
     }
 
-    // Catches a missing file or directory fsync, a leftover temporary file, truncating the old file
-    // before the new one is complete, and ignoring a disk error.
     Check("5.9.power", "A power failure at any moment leaves either the old file or the new one.") {
       check in
       for operation in 1...8 {
@@ -70,43 +57,36 @@ extension DisksChecks {
           var saved = 4
           do {
             try await harness.server.rewrite()
-            saved = await harness.deliver(DiskHarness<State>.requests[4])
+            saved = await harness.deliver(DiskFixtures.requests[4])
             try await harness.server.save()
           } catch { saved = 4 }
-          _ = try await recover(
+          try await recover(
             from: harness.folder.contents.afterPowerFailure(),
             expecting: Array(harness.states[saved...]),
             "disk operation \(operation) failed, counting from the start of rewrite(); "
               + (saved > 4 ? "S1 continued and saved" : "S1 threw") + "; the power failed", check,
             in: simulation)
         }
-        for survivingWrites in [.nothing, .everything]
-          + (1...6).map({ DiskContents.SurvivingWrites.partial($0) })
-        {
+        for survivingWrites in [.nothing, .everything] + DiskFixtures.partialWrites {
           try check.runOnce { simulation in
             let harness = try await makeHarness(saving: 4, in: simulation)
             harness.folder.faults[harness.folder.operationCount + operation] = .powerFailure
             simulation.spawn { try? await harness.server.rewrite() }
-            await harness.base.wait(until: simulation.now + .milliseconds(60))
+            await harness.base.wait(for: .milliseconds(60))
             let history = "the power failed before disk operation \(operation) of rewrite()"
             let next = try await recover(
               from: harness.folder.contents.afterPowerFailure(leaving: survivingWrites),
-              expecting: [harness.states[4]],
-              history, check, in: simulation)
-            await next.deliver(DiskHarness<State>.requests[4])
-            try await next.server.save()
+              expecting: [harness.states[4]], history, check, in: simulation)
+            try await next.persist(DiskFixtures.requests[4])
             try await next.server.rewrite()
-            _ = try await recover(
-              from: next.folder.contents.afterPowerFailure(), expecting: [next.states[1]],
-              history + "; S1 restarted, saved an entry, and rewrote its file again", check,
-              in: simulation)
+            try await next.expectRecovery(
+              of: next.states[1],
+              history + "; S1 restarted, saved an entry, and rewrote its file again", check)
           }
         }
       }
     }
   }
-
-  private static var rewriteCall: String { "rewrite()" }
 }
 
 extension DiskHarness {

@@ -9,21 +9,17 @@ extension DisksChecks {
   @Checks static var saveChecks: [Check] {
     Checks.defaults(calling: "save()", section: "§5.2")
 
-    // Catches a missing fsync, an fsync before the write, and saving only part of the state.
     Check(
       "5.5.on-disk", "When save() returns, everything the server knew at the call is durable.",
       section: "Figure 2"
     ) { check in
       try check.runOnce { simulation in
         let harness = DiskHarness<State>(simulation)
-        for request in DiskHarness<State>.requests {
+        for request in DiskFixtures.requests {
           let index = await harness.deliver(request)
           try await harness.save(index + 1)
-          if let violation = await harness.durabilityViolation(
-            at: index, check, "save() returned, but a power failure would lose state.")
-          {
-            throw violation
-          }
+          try await harness.expectDurable(
+            index, check, "save() returned, but a power failure would lose state.")
         }
         // The guarantee must still hold after many saves.
         for number in 1...300 {
@@ -34,27 +30,19 @@ extension DisksChecks {
               entries: [DiskFixtures.entry(14, "put a \(number)")]))
           try await harness.server.save()
           if number < 290 { continue }
-          if let violation = await harness.durabilityViolation(
-            at: index, check, "After \(number) saves in a row, a power failure would lose state.")
-          {
-            throw violation
-          }
+          try await harness.expectDurable(
+            index, check, "After \(number) saves in a row, a power failure would lose state.")
         }
         // A canceled save may throw, but if it returns, the state must be durable.
         let index = await harness.deliver(AppendEntries(term: 15, leaderID: 2))
         let canceled = Task { try await harness.server.save() }
         canceled.cancel()
-        if case .success = await canceled.result,
-          let violation = await harness.durabilityViolation(
-            at: index, check, "save() returned early when its task was canceled.")
-        {
-          throw violation
-        }
+        guard case .success = await canceled.result else { return }
+        try await harness.expectDurable(
+          index, check, "save() returned early when its task was canceled.")
       }
     }
 
-    // Catches diffing against a state that another save is still writing, and returning early
-    // because there's nothing new to write.
     Check(
       "5.5.at-once",
       "Saves can overlap. Each one returns only when its state is durable, even if it has nothing "
@@ -64,7 +52,7 @@ extension DisksChecks {
         let harness = DiskHarness<State>(simulation)
         let violations = TaskResults<RuleViolation>()
         var tasks: [Task<Void, any Error>] = []
-        for request in DiskHarness<State>.requests {
+        for request in DiskFixtures.requests {
           let index = await harness.deliver(request)
           // The second task has nothing new to write, and neither does each task's second save.
           for number in [2 * index + 1, 2 * index + 2] {
@@ -72,16 +60,14 @@ extension DisksChecks {
               Task {
                 for _ in 1...2 {
                   try await harness.save(number)
-                  if let violation = await harness.durabilityViolation(
-                    at: index, check, "Save \(number) returned before its state was durable.",
-                    history: "several saves were in flight")
-                  {
-                    violations[number] = violation
-                  }
+                  do {
+                    try await harness.expectDurable(
+                      index, check, "Save \(number) returned before its state was durable.",
+                      history: "several saves were in flight")
+                  } catch { violations[number] = error as? RuleViolation }
                 }
               })
-            await harness.base.wait(
-              until: simulation.now + .microseconds(simulation.randomInt(below: 1_500)))
+            await harness.base.wait(for: .microseconds(simulation.randomInt(below: 1_500)))
             if let violation = violations.inOrder.first { throw violation }
           }
         }
@@ -92,23 +78,16 @@ extension DisksChecks {
       }
     }
 
-    // Catches erasing the file before rewriting it.
-    Check(
-      "5.5.under-way",
-      "A power failure during a save doesn't destroy anything that was saved earlier."
-    ) { check in
+    Check("5.5.under-way", "A power failure during a save never destroys earlier saves.") { check in
       for operation in 1...6 {
-        for survivingWrites in [.everything]
-          + (1...6).map({ DiskContents.SurvivingWrites.partial($0) })
-        {
+        for survivingWrites in [.everything] + DiskFixtures.partialWrites {
           try check.runOnce { simulation in
             let harness = DiskHarness<State>(simulation)
-            await harness.deliver(DiskHarness<State>.requests[1])
-            try await harness.server.save()
+            try await harness.persist(DiskFixtures.requests[1])
             harness.folder.faults[harness.folder.operationCount + operation] = .powerFailure
-            await harness.deliver(DiskHarness<State>.requests[2])
+            await harness.deliver(DiskFixtures.requests[2])
             simulation.spawn { try? await harness.server.save() }
-            await harness.base.wait(until: simulation.now + .milliseconds(60))
+            await harness.base.wait(for: .milliseconds(60))
             let state = await harness.durableState(leaving: survivingWrites)
             if let state, state.covers(0, of: harness.states) { return }
             throw check.violation(
@@ -120,8 +99,6 @@ extension DisksChecks {
       }
     }
 
-    // Catches swallowing the error, retrying an fsync whose success proves nothing, and reporting
-    // success from a save that overlapped the failed one.
     Check(
       "5.5.fails",
       "After a disk error, save() throws, and so does every later call. A later fsync may succeed, "
@@ -133,7 +110,7 @@ extension DisksChecks {
           harness.folder.faults[operation] = .ioError
           // Each task saves twice and returns the number of saves that succeeded.
           var callers: [(isLate: Bool, task: Task<Int, Never>)] = []
-          for request in DiskHarness<State>.requests.prefix(4) {
+          for request in DiskFixtures.requests.prefix(4) {
             let index = await harness.deliver(request)
             let task = Task {
               for count in 0..<2 {
@@ -142,30 +119,24 @@ extension DisksChecks {
               return 2
             }
             callers.append((harness.folder.hasFailed, task))
-            await harness.base.wait(
-              until: simulation.now + .microseconds(simulation.randomInt(below: 4_000)))
+            await harness.base.wait(for: .microseconds(simulation.randomInt(below: 4_000)))
           }
           var hasThrown = false
           for (index, caller) in callers.enumerated() {
             let count = await caller.task.value
             hasThrown = hasThrown || count < 2
             if count == 0 { continue }
-            if let violation = await harness.durabilityViolation(
-              at: index, check,
-              "Save \(index + 1) returned instead of throwing after a disk error.",
+            try await harness.expectDurable(
+              index, check, "Save \(index + 1) returned instead of throwing after a disk error.",
               history: "disk operation \(operation) failed "
                 + (caller.isLate ? "before this save started" : "while this save was in flight"))
-            {
-              throw violation
-            }
           }
-          await harness.deliver(DiskHarness<State>.requests[4])
+          await harness.deliver(DiskFixtures.requests[4])
           guard hasThrown, await !Result.awaiting({ try await harness.save(5) }).isFailure
           else { return }
           throw check.violation(
-            "A save succeeded after an earlier one had thrown.",
-            [Fact("history", "disk operation \(operation) failed")], expected: "save() throws",
-            actual: "save() returns")
+            "Disk operation \(operation) failed and a save threw, but a later save succeeded.",
+            expected: "save() throws", actual: "save() returns")
         }
       }
     }

@@ -15,9 +15,7 @@ public enum DisksScenario: String, Hashable, Sendable, CaseIterable {
   case diskFails = "disk-fails"
   /// Random power failures and crashes on an unreliable network.
   case random
-}
 
-extension DisksScenario {
   /// The cluster sizes that the scenario supports.
   public var sizes: ClosedRange<Int> {
     switch self {

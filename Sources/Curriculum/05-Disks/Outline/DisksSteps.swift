@@ -4,23 +4,18 @@ extension Chapter {
   static let disks = Chapter(
     5, "05-Disks", "Disks",
     [
-      Step("5.1", "Encoding a record", ["record"]),
-      Step("5.2", "Torn writes", ["records"]),
-      Step("5.3", "Computing changes", ["changes"]),
-      Step("5.4", "Replaying the log", ["replay"]),
-      Step("5.5", "Persisting state", ["save"]),
-      Step("5.6", "Crash recovery", ["open"]),
+      Step("5.1", "Encoding a record", ["record"]), Step("5.2", "Torn writes", ["records"]),
+      Step("5.3", "Computing changes", ["changes"]), Step("5.4", "Replaying the log", ["replay"]),
+      Step("5.5", "Persisting state", ["save"]), Step("5.6", "Crash recovery", ["open"]),
       Step("5.7", "Persisting before sending", ["answer", "send"]),
       Step("5.8", "The leader's own disk", ["advanceCommitIndex", "submit"]),
-      Step("5.9", "Rewriting the log file", ["rewrite"]),
-      Step("5.10", "The cluster", []),
+      Step("5.9", "Rewriting the log file", ["rewrite"]), Step("5.10", "The cluster", []),
       Step("5.11", "Group commit", ["save"], isOptional: true),
     ],
     inheriting: [
       InheritedFile(file: "Elections.swift", chapter: 3),
       InheritedFile(file: "Replication.swift", chapter: 4),
-    ],
-    features: [.cluster, .ownServer, .keyValueStore, .ownDisk],
+    ], features: [.cluster, .ownServer, .keyValueStore, .ownDisk],
     simulation: .init(
       .clusters(DisksScenario.allCases.map { .init($0.rawValue, servers: $0.sizes) }),
       "your chapter 5 servers and the contents of their disks"),

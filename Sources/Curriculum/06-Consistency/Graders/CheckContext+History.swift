@@ -18,8 +18,8 @@ extension CheckContext {
 }
 
 extension ClientOperation {
-  /// A short description, such as "client 1's put x 1".
-  var summary: String { "client \(client)'s \(operation.command.text)" }
+  /// A short description, such as: client 1's “put x 1”.
+  var summary: String { "client \(client)'s “\(operation.command.text)”" }
 }
 
 extension [ClientOperation] {

@@ -51,8 +51,8 @@ extension ConsistencyChecks: SimulationProvider, ExplorationProvider, BenchmarkP
       if let impossible {
         shown = ConsistencyOracle.prefix(of: history, at: impossible.returned)
         verdict =
-          "Your checker says this history isn't linearizable. The first response that no order "
-          + "explains is the one to \(impossible.summary)."
+          "Your checker says this history isn't linearizable. The first response that no "
+          + "order explains is the one to \(impossible.summary)."
       } else {
         let order = try checker.linearization(of: history) ?? []
         verdict =
@@ -67,8 +67,7 @@ extension ConsistencyChecks: SimulationProvider, ExplorationProvider, BenchmarkP
     let omittedCount = shown.count - maxCount
     return (omittedCount > 0 ? ["… \(omittedCount) earlier operations"] : [])
       + Timeline(shown.suffix(maxCount), impossible: impossible).lines + [""]
-      + TextStyle(width: width, usesColor: false)
-      .wrapped(verdict, indent: 0)
+      + TextStyle(width: width, usesColor: false).wrapped(verdict, indent: 0)
   }
 
   /// Shows a history that a model allows but the next stronger model doesn't.

@@ -26,7 +26,7 @@ extension ConsistencyModel {
       return ["This history is linearizable: every get returns the most recent write."]
     case .sequential:
       let order = ConsistencyOracle.order(of: history) { _, _ in false }?.summary ?? ""
-      let staleRead = ConsistencyOracle.firstImpossible(in: history)?.summary ?? "a get"
+      let staleRead = ConsistencyOracle.firstImpossibleOperation(in: history)?.summary ?? "a get"
       return [
         "This history is sequentially consistent. A single order explains it and preserves each "
           + "client's own order: \(order).",
@@ -53,8 +53,7 @@ extension ConsistencyModel {
 
   /// Returns the first get that reads a version older than one of its causes.
   private func firstCausalViolation(in history: [ClientOperation]) -> ClientOperation? {
-    history.indices.first { !ConsistencyOracle.satisfies(nil, Array(history[...$0])) }.map {
-      history[$0]
-    }
+    let index = history.indices.first { !ConsistencyOracle.satisfies(nil, Array(history[...$0])) }
+    return index.map { history[$0] }
   }
 }

@@ -1,8 +1,7 @@
 package import Contracts
 internal import RaftTesting
 
-/// Computes the expected results for chapter 6, using different algorithms from the reference
-/// solution.
+/// Computes chapter 6's expected results independently of the reference solution's algorithms.
 ///
 /// It relies on the linearizability checker that grades clusters, an unbounded search, and single
 /// passes over the history. Tests compare both the oracle and the solution with brute force.
@@ -14,8 +13,8 @@ package enum ConsistencyOracle {
 
   /// Returns whether the history is linearizable.
   ///
-  /// `LinearizabilityChecker` ignores whether a delete found a value, so each key where one did is
-  /// searched again.
+  /// `LinearizabilityChecker` ignores the result of a delete, so a key with a successful delete
+  /// gets a second search.
   package static func isLinearizable(_ history: [ClientOperation]) -> Bool {
     LinearizabilityChecker.result(for: ClientHistory(history)) == .linearizable
       && Set(history.filter { $0.answer == .deleted(true) }.map(\.key)).allSatisfy { key in
@@ -24,7 +23,7 @@ package enum ConsistencyOracle {
   }
 
   /// Returns the first response after which no valid order exists, regardless of later responses.
-  package static func firstImpossible(in history: [ClientOperation]) -> ClientOperation? {
+  package static func firstImpossibleOperation(in history: [ClientOperation]) -> ClientOperation? {
     var answered = history.filter { $0.answer != nil }.sorted { $0.returned < $1.returned }[...]
     // Binary search works because a nonlinearizable prefix can't become linearizable later.
     var first: ClientOperation?
@@ -63,10 +62,8 @@ package enum ConsistencyOracle {
     ) -> [ClientOperation]? {
       let next = remaining.compactMap(\.first)
       if next.allSatisfy({ $0.answer == nil }) { return [] }
-      guard visited.insert(SearchState(remaining: remaining.map(\.count), store: store)).inserted
-      else {
-        return nil
-      }
+      let state = SearchState(remaining: remaining.map(\.count), store: store)
+      guard visited.insert(state).inserted else { return nil }
       for (client, operations) in remaining.enumerated() {
         guard let first = operations.first, !next.contains(where: { mustPrecede($0, first) }) else {
           continue
@@ -121,8 +118,7 @@ package enum ConsistencyOracle {
     return true
   }
 
-  /// Returns the strongest model satisfied by a history that ends with every client reading every
-  /// key.
+  /// Returns the strongest model of a history that ends with every client reading every key.
   package static func strongestModel(of history: [ClientOperation]) -> ConsistencyModel {
     let (clients, keys) = (Set(history.map(\.client)), Set(history.map(\.key)))
     let hasConverged = history.suffix(clients.count * keys.count).allSatisfy { get in

@@ -7,8 +7,7 @@ internal import Simulator
 /// Shorter histories come first. Clients, keys, and values are named in order of appearance, so no
 /// two histories differ only in names. Timestamps are event numbers: 1, 2, 3, and so on.
 package enum HistoryEnumerator {
-  /// Returns all histories of possibly concurrent operations on one key, each by a different
-  /// client.
+  /// Returns all histories of possibly concurrent operations on one key, with one per client.
   ///
   /// A put may get no response, in which case its client gives up immediately. A get returns no
   /// value or the value of any put in the history, whether or not that's linearizable.
@@ -48,7 +47,7 @@ package enum HistoryEnumerator {
   /// Returns random histories with every kind of operation on one key, shortest first.
   ///
   /// - Parameter stalePercent: The percentage of responses that reflect an earlier state.
-  static func random(
+  static func sampled(
     upTo maxCount: Int, clients: Int, pendingPercent: Int = 0, stalePercent: Int = 0
   ) -> [[ClientOperation]] {
     (1...maxCount).flatMap { count in

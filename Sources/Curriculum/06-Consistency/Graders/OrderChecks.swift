@@ -3,51 +3,34 @@ internal import Grading
 
 /// Steps 6.1 and 6.2: real-time order, and validating a given order.
 extension ConsistencyChecks {
-  // MARK: - 6.1
-
   static var realTimeOrderChecks: [Check] {
-    [
-      (
-        "6.1.over", "One operation precedes another if it returned before the other was called.",
-        isComplete: true
-      ),
-      (
-        "6.1.no-answer",
-        "An operation with no response can take effect at any later time, so it precedes nothing.",
-        isComplete: false
-      ),
-    ].map { id, statement, isComplete in
+    func check(_ id: String, _ statement: String, isComplete: Bool) -> Check {
       oracleCheck(
         id, statement, calling: "isBefore(first, second)",
         summary: {
           "Your checker is wrong about whether \($0[0].summary) precedes \($0[1].summary)."
-        },
-        actual: { $0.isBefore($1[0], $1[1]) },
+        }, actual: { $0.isBefore($1[0], $1[1]) },
         expected: { ConsistencyOracle.isBefore($0[0], $0[1]) }
       ) {
         (HistoryEnumerator.overlapping(upTo: 2)
           + HistoryEnumerator.serial(upTo: 2, isSingleWriter: false)
-          + HistoryEnumerator.random(upTo: 2, clients: 2, pendingPercent: 50))
+          + HistoryEnumerator.sampled(upTo: 2, clients: 2, pendingPercent: 50))
           .filter { $0.count == 2 && $0.isComplete == isComplete }.flatMap { [$0, $0.reversed()] }
       }
     }
+    return [
+      check(
+        "6.1.over", "One operation precedes another if it returned before the other was called.",
+        isComplete: true),
+      check(
+        "6.1.no-answer",
+        "An operation with no response can take effect at any later time, so it precedes nothing.",
+        isComplete: false),
+    ]
   }
 
-  // MARK: - 6.2
-
   static var validOrderChecks: [Check] {
-    [
-      (
-        "6.2.answers",
-        "An order explains a history if applying it to an empty store produces the same responses.",
-        isComplete: true
-      ),
-      (
-        "6.2.no-answer",
-        "An operation with no response still changes the store, and any result is valid for it.",
-        isComplete: false
-      ),
-    ].map { id, statement, isComplete in
+    func check(_ id: String, _ statement: String, isComplete: Bool) -> Check {
       let flaw: @Sendable (History) -> String? = { Self.flaw(in: $0, of: $0) { _, _ in false } }
       return oracleCheck(
         id, statement, calling: "explains(order)",
@@ -55,20 +38,28 @@ extension ConsistencyChecks {
           let name = order.isSerial ? "this order" : "the order \(order.summary)"
           return flaw(order).map { "Your checker accepted \(name), but \($0)." }
             ?? "Your checker rejected \(name), although it explains every response."
-        },
-        actual: { $0.explains($1) }, expected: { flaw($0) == nil }
+        }, actual: { $0.explains($1) }, expected: { flaw($0) == nil }
       ) {
         ([[]] + HistoryEnumerator.serial(upTo: 3, isSingleWriter: false) + mixedHistories)
           .flatMap { [$0, $0.map { $0.isGet ? $0 : $0.unanswered }] }
           .filter { $0.isComplete == isComplete }
       }
     }
+    return [
+      check(
+        "6.2.answers",
+        "An order explains a history if applying it to an empty store produces the same responses.",
+        isComplete: true),
+      check(
+        "6.2.no-answer",
+        "An operation with no response still changes the store, and any result is valid for it.",
+        isComplete: false),
+    ]
   }
 
-  /// Valid histories that include deletes and swaps, plus their reversals with new and original
-  /// times.
+  /// Valid histories with deletes and swaps, plus their reversals with new and original times.
   private static var mixedHistories: [History] {
-    HistoryEnumerator.random(upTo: 3, clients: 1).flatMap { history in
+    HistoryEnumerator.sampled(upTo: 3, clients: 1).flatMap { history in
       [history, [].then(history.reversed()), history.reversed()]
     }
   }

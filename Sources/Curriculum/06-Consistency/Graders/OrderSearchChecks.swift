@@ -70,14 +70,16 @@ extension ConsistencyChecks {
         return "\(other.summary) must come before \(next.summary)"
       }
       let answer = store.apply(next.operation)
-      if next.answer != nil, next.answer != answer {
-        return "\(next.summary) would return \(Trace.describe(answer))"
+      if let observed = next.answer, observed != answer {
+        return "\(next.summary) would return \(quoted(answer)) instead of \(quoted(observed))"
       }
     }
     return remaining.first { $0.answer != nil }.map { "\($0.summary) is missing" }
   }
 
-  // MARK: - 6.3
+  private static func quoted(_ answer: KeyValue.Answer) -> String {
+    if case .value = answer { Trace.describe(answer) } else { "“\(Trace.describe(answer))”" }
+  }
 
   @Checks static var linearizabilityChecks: [Check] {
     searchCheck("6.3.in-turn", "If no operations overlap, real-time order is the only valid order.")
@@ -96,11 +98,12 @@ extension ConsistencyChecks {
 
     searchCheck(
       "6.3.no-answer",
-      "An operation with no response can take effect at any time after its call, or never."
+      "An order must explain every response. "
+        + "An operation with no response can take effect at any time after its call, or never."
     ) {
       HistoryEnumerator.overlapping(upTo: 3).filter { !$0.isComplete }
         + [StressHistories.pendingPuts(2, thenReading: [1, 2])]
-        + HistoryEnumerator.random(upTo: 5, clients: 3, pendingPercent: 40, stalePercent: 10)
+        + HistoryEnumerator.sampled(upTo: 5, clients: 3, pendingPercent: 40, stalePercent: 10)
     }
 
     searchCheck("6.3.memory", "The search never explores the same state twice.", steps: 100_000) {
@@ -108,22 +111,17 @@ extension ConsistencyChecks {
         + [[1], [1, 2, 1]].map { StressHistories.pendingPuts(8, thenReading: $0) }
     }
     searchCheck("6.3.any-operation", "One order covers every key and every kind of operation.") {
-      HistoryEnumerator.random(upTo: 5, clients: 3, stalePercent: 20) + StressHistories.busy
+      HistoryEnumerator.sampled(upTo: 5, clients: 3, stalePercent: 20) + StressHistories.busy
     }
 
     searchCheck(
-      "6.3.gives-up",
-      "A search that runs out of steps has no result, so it throws Undecided.", steps: 2_000,
-      mayGiveUp: true
+      "6.3.gives-up", "A search that runs out of steps has no result, so it throws Undecided.",
+      steps: 2_000, mayGiveUp: true
     ) { [StressHistories.rounds(1, isConsistent: true)] + StressHistories.highlyConcurrent }
   }
 
-  // MARK: - 6.4
-
   @Checks static var firstViolationChecks: [Check] {
-    firstViolationCheck(
-      "6.4.none", "A linearizable history has no impossible response."
-    ) {
+    firstViolationCheck("6.4.none", "A linearizable history has no impossible response.") {
       HistoryEnumerator.overlapping(upTo: 3).filter(ConsistencyOracle.isLinearizable)
     }
 
@@ -145,18 +143,14 @@ extension ConsistencyChecks {
   ) -> Check {
     oracleCheck(
       id, statement, calling: "firstImpossible(in: history)", steps: steps, mayGiveUp: mayGiveUp,
-      summary: { _ in "Your checker is wrong about the first impossible response in this history."
-      },
-      actual: { try $0.firstImpossible(in: $1) }, expected: ConsistencyOracle.firstImpossible,
+      summary: { _ in "Your checker misidentified the first impossible response." },
+      actual: { try $0.firstImpossible(in: $1) },
+      expected: ConsistencyOracle.firstImpossibleOperation,
       // Include the time, because a client can repeat the same operation.
       describing: {
         $0.map { "\($0.summary), returning at time \($0.returned)" } ?? "nil (no violation)"
-      },
-      shrinking: History.removingOperation, on: histories
-    )
+      }, shrinking: History.removingOperation, on: histories)
   }
-
-  // MARK: - 6.5
 
   static var sequentialConsistencyChecks: [Check] {
     @Sendable func histories(_ keys: Int) -> [History] {
@@ -167,11 +161,10 @@ extension ConsistencyChecks {
     return [
       searchCheck(
         "6.5.no-clock",
-        "Sequential consistency keeps each client's own order but not real-time order, so a read "
-          + "can be stale.",
-        by: .sequentialOrder
+        "A sequentially consistent order must explain every response and keep each client's own "
+          + "order, but it can ignore real time.", by: .sequentialOrder
       ) {
-        histories(1) + HistoryEnumerator.random(upTo: 4, clients: 2, stalePercent: 30)
+        histories(1) + HistoryEnumerator.sampled(upTo: 4, clients: 2, stalePercent: 30)
           + [[].then([.put(1, "x", 1)] + (1...20).map { _ in .get(2, "x", 0) })]
       },
       searchCheck(
@@ -179,12 +172,13 @@ extension ConsistencyChecks {
         by: .sequentialOrder
       ) { histories(2) },
       searchCheck(
-        "6.5.no-answer", "An operation with no response can take effect late, or never.",
+        "6.5.no-answer",
+        "An order must explain every response, but an unanswered call may apply late, or never.",
         by: .sequentialOrder
       ) {
         HistoryEnumerator.serial(upTo: 3, isSingleWriter: false).map { history in
           ClientHistory(history.map { $0.isPut && $0.version == 1 ? $0.unanswered : $0 }).normalized
-        } + HistoryEnumerator.random(upTo: 4, clients: 2, pendingPercent: 40, stalePercent: 30)
+        } + HistoryEnumerator.sampled(upTo: 4, clients: 2, pendingPercent: 40, stalePercent: 30)
       },
       searchCheck(
         "6.5.memory", "The search never explores the same state twice.", by: .sequentialOrder,
@@ -197,8 +191,6 @@ extension ConsistencyChecks {
     ]
   }
 
-  // MARK: - 6.9
-
   @Checks static var perKeyChecks: [Check] {
     searchCheck(
       "6.9.together", "The per-key orders merge into one order that respects real time.",
@@ -210,8 +202,7 @@ extension ConsistencyChecks {
     ) { [true, false].map { StressHistories.manyKeys(10, isLinearizable: $0) } }
 
     searchCheck(
-      "6.9.gives-up",
-      "If the search gives up on any key, the whole history is undecided.",
+      "6.9.gives-up", "If the search gives up on any key, the whole history is undecided.",
       by: .linearizationByKey, steps: 2_000, mayGiveUp: true
     ) { StressHistories.highlyConcurrent }
   }

@@ -1,8 +1,7 @@
 package import Contracts
 internal import Simulator
 
-/// A store with one replica for each of three clients, which replicates just well enough to satisfy
-/// a given consistency model.
+/// A store with three replicas that replicates just well enough to satisfy a consistency model.
 ///
 /// Clients 1, 2, and 3 write x, y, and z, respectively. Each reads from its own replica, except
 /// under `.eventual`, where any replica may serve a get.
@@ -21,8 +20,7 @@ package struct SimulatedStore {
     rng = SeededGenerator(seed: seed)
   }
 
-  /// Returns a serial history. It ends with every client reading every key after replication
-  /// settles.
+  /// Returns a serial history that ends with every client reading every key once replicas settle.
   package func history(operations: Int) -> [ClientOperation] {
     var store = self
     var history = (1...operations).map { _ in

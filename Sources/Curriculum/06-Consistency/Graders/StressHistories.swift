@@ -32,8 +32,7 @@ enum StressHistories {
     overlappingPuts(clients).map(\.unanswered).then(values.map { .get(clients + 1, "x", $0) })
   }
 
-  /// Returns a chain of concurrent, successful swaps, each of which replaces the previous one's
-  /// value.
+  /// Returns concurrent, successful swaps, each of which replaces the previous one's value.
   ///
   /// Before any of them returns, another client reads a value that nobody wrote. At that point, any
   /// of the swaps may have taken effect.

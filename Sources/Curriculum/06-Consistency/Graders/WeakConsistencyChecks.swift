@@ -3,28 +3,11 @@ internal import Grading
 
 /// Steps 6.6 to 6.8: session guarantees, causal consistency, and classifying stores.
 extension ConsistencyChecks {
-  // MARK: - 6.6
-
   static var sessionGuaranteeChecks: [Check] {
-    let rules: [(String, String, SessionGuarantee)] = [
-      ("6.6.read-your-writes", "A client sees its own writes.", .readYourWrites),
-      ("6.6.monotonic-reads", "A client's reads of a key never go back in time.", .monotonicReads),
-      (
-        "6.6.monotonic-writes",
-        "A client that has seen a write also sees the writer's earlier writes.",
-        .monotonicWrites
-      ),
-      (
-        "6.6.writes-follow-reads",
-        "A client that has seen a write also sees everything the writer had read before it.",
-        .writesFollowReads
-      ),
-    ]
-    return rules.map { id, statement, guarantee in
+    func check(_ id: String, _ statement: String, _ guarantee: SessionGuarantee) -> Check {
       oracleCheck(
         id, statement, calling: "keeps(.\(guarantee), history)",
-        summary: { _ in "Your checker is wrong about whether this history satisfies .\(guarantee)."
-        },
+        summary: { _ in "Your checker is wrong about whether .\(guarantee) holds here." },
         actual: { $0.keeps(guarantee, $1) },
         expected: { ConsistencyOracle.satisfies(guarantee, $0) },
         shrinking: History.removingAndRenumbering
@@ -34,13 +17,24 @@ extension ConsistencyChecks {
           + HistoryEnumerator.longCausal
       }
     }
+    return [
+      check("6.6.read-your-writes", "A client sees its own writes.", .readYourWrites),
+      check(
+        "6.6.monotonic-reads", "A client's reads of a key never go back in time.", .monotonicReads),
+      check(
+        "6.6.monotonic-writes",
+        "A client that has seen a write also sees the writer's earlier writes.", .monotonicWrites),
+      check(
+        "6.6.writes-follow-reads",
+        "A client that has seen a write also sees everything the writer had read before it.",
+        .writesFollowReads),
+    ]
   }
-
-  // MARK: - 6.7
 
   @Checks static var causalConsistencyChecks: [Check] {
     causalCheck(
-      "6.7.causes", "A client that has seen an effect never reads anything older than its cause."
+      "6.7.causes",
+      "Once a client has seen a write, it must also see every write that causally precedes it."
     ) {
       HistoryEnumerator.singleWriter + HistoryEnumerator.distantDependencies
         + HistoryEnumerator.tenVersions + HistoryEnumerator.longCausal
@@ -71,8 +65,6 @@ extension ConsistencyChecks {
     }
   }
 
-  // MARK: - 6.8
-
   /// A store's histories, and the strongest model that all of them satisfy.
   private typealias StoreCase = (model: ConsistencyModel, histories: [History])
 
@@ -81,9 +73,8 @@ extension ConsistencyChecks {
   }
 
   @Checks static var classificationChecks: [Check] {
-    classificationCheck(
-      "6.8.converges", "A store whose clients never converge satisfies no model."
-    ) {
+    classificationCheck("6.8.converges", "A store whose clients never converge satisfies no model.")
+    {
       HistoryEnumerator.serial(upTo: 3, isSingleWriter: true).flatMap(\.withFinalReads).map {
         storeCase($0)
       }
@@ -102,9 +93,8 @@ extension ConsistencyChecks {
       "6.8.gives-up", "If a search gives up, the store's model is undecided.",
       steps: 3, mayGiveUp: true
     ) { [storeCase(distinguishingHistories[0])] }
-    classificationCheck(
-      "6.8.weakest", "A store's model is only as strong as its weakest history."
-    ) {
+    classificationCheck("6.8.weakest", "A store's model is only as strong as its weakest history.")
+    {
       distinguishingHistories.flatMap {
         [storeCase($0, distinguishingHistories[0]), storeCase(distinguishingHistories[0], $0)]
       }
@@ -156,8 +146,7 @@ extension ConsistencyChecks {
 extension [ClientOperation] {
   /// Copies of the history that end with every client reading every key.
   ///
-  /// In the first copy, all final reads are up to date. In each of the others, exactly one is
-  /// stale.
+  /// In the first copy, all final reads are up to date. In each of the others, one is stale.
   var withFinalReads: [Self] {
     let keys = Set(map(\.key)).sorted()
     let gets = Set(map(\.client)).sorted().flatMap { client in

@@ -34,11 +34,9 @@ struct ClientHarness<State: ClientsChapter>: Sendable {
   /// Waits until `isDone` returns true or the time limit is reached.
   func wait(atMost limit: Duration, until isDone: () -> Bool = { false }) async {
     let end = simulation.now + limit
-    while simulation.now < end, !isDone() { await wait(.milliseconds(5)) }
-  }
-
-  private func wait(_ duration: Duration) async {
-    try? await simulation.clock.sleep(for: duration)
+    while simulation.now < end, !isDone() {
+      try? await simulation.clock.sleep(for: .milliseconds(5))
+    }
   }
 }
 

@@ -16,7 +16,6 @@ struct ClientStressRun<State: ClientsChapter>: Sendable {
   private let results = TaskResults<KeyValue.Answer?>()
   /// The servers' response to each call, if it was applied.
   private let responses = TaskResults<KeyValue.Answer>()
-
   /// The first call that hadn't returned after a minute.
   private var stuckCall: Int?
 
@@ -86,7 +85,7 @@ extension ClientStressRun {
     numberingProblem ?? responseProblem ?? harness.servers.firstAwaitedProblem ?? completionProblem
   }
 
-  /// Catches two operations that share a number, and a retry that uses a new number.
+  /// Two operations that share a sequence number, or a retry that uses a new one.
   private var numberingProblem: Problem? {
     let commands = harness.servers.commands
     for number in 1...Self.callCount {
@@ -96,8 +95,8 @@ extension ClientStressRun {
       guard ids.count > 1 || operations.count > 1 else { continue }
       return Problem(
         summary: ids.count > 1
-          ? "The client sent one operation under \(ids.count) different numbers."
-          : "The client used one number for \(operations.count) different operations.",
+          ? "The client sent one operation under \(ids.count) sequence numbers."
+          : "The client used one sequence number for \(operations.count) different operations.",
         facts: [
           Fact("operations", operations.sorted().commaSeparated),
           Fact("client/number", ids.sorted().commaSeparated),
@@ -108,7 +107,7 @@ extension ClientStressRun {
     return nil
   }
 
-  /// Catches a call that returns something other than the servers' response.
+  /// A call that returned something other than the servers' response.
   private var responseProblem: Problem? {
     for number in 1...Self.callCount where !Self.isCanceled(number) {
       guard let answer = results[number], answer != responses[number] else { continue }
@@ -122,7 +121,7 @@ extension ClientStressRun {
     return nil
   }
 
-  /// Catches calls that wait on a failed registration, and a number that's awaited forever.
+  /// A call that never returned or failed after recovery, or a number that's awaited forever.
   private var completionProblem: Problem? {
     if let number = stuckCall {
       return Problem(

@@ -34,7 +34,8 @@ extension Rule {
     "7.6.answers", "A client promptly gets a response as long as a quorum is running.",
     section: "§8")
   static let atMostOnce = Rule(
-    "7.6.once", "A command is applied only once, however often its client retries.", section: "§8")
+    "7.6.once", "A command is applied only once, no matter how often its client retries.",
+    section: "§8")
   static let linearizability = Rule(
     "7.6.linearizable",
     "Responses are linearizable: they could have come from one store, one operation at a time.",
@@ -54,8 +55,7 @@ extension ClientsScenario: ClusterScenario {
   }
 
   func faultPlan(servers count: Int, seed: UInt64) -> FaultPlan {
-    self == .random
-      ? .seeded(seed, servers: count, until: .milliseconds(1_500)) : .none
+    self == .random ? .seeded(seed, servers: count, until: .milliseconds(1_500)) : .none
   }
 
   func run(in harness: ClusterHarness, _ plan: FaultPlan) async throws -> [String] {

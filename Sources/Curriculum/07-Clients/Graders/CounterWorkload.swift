@@ -89,13 +89,12 @@ struct CounterWorkload: Sendable {
       violation = first
     }
     let possibleValues = confirmed...confirmed + unknown
+    let incrementsFact = Fact("increments", "\(confirmed) confirmed, \(unknown) unknown")
     guard possibleValues.contains(counter) else {
       throw Rule.atMostOnce.violation(
         "Three clients incremented a shared counter, and its final value is wrong."
           + (violation.map { " The first sign of trouble: \($0.summary)" } ?? ""),
-        (violation?.facts ?? []) + [
-          Fact("increments", "\(confirmed) confirmed, \(unknown) unknown")
-        ],
+        (violation?.facts ?? []) + [incrementsFact],
         expected: "counter \(possibleValues.shortDescription)", actual: "counter \(counter)",
         at: violation?.time, isAboutClients: true)
     }

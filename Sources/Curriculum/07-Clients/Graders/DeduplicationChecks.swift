@@ -7,16 +7,13 @@ internal import RaftTesting
 extension ClientsChecks {
   typealias Machine = State.Machine
 
-  // MARK: - 7.1
-
   @Checks static var deduplicationChecks: [Check] {
     let call = "apply(command)"
     machineCheck("7.1.new-number", "Every client gets a unique ID.", calling: "register()") {
       var machine = Machine(most: 10)
       let responses = (1...4).map { _ in machine.apply(.register) }
-      if Set(responses).count == 4 { return }
-      throw $0.violation(
-        "Four clients registered, but they didn't get four different IDs.",
+      try $0.expect(
+        Set(responses).count == 4, "Four clients registered, but some of them got the same ID.",
         expected: "four different IDs", actual: responses.map(\.shortDescription).commaSeparated)
     }
 
@@ -31,9 +28,8 @@ extension ClientsChecks {
       "A client can have several commands in flight, and they can arrive in any order.",
       calling: call, workload: SessionWorkload(maxInFlight: 3))
 
-    machineCheck(
-      "7.1.strangers", "A command from an unknown client isn't applied.", calling: call
-    ) {
+    machineCheck("7.1.strangers", "A command from an unknown client isn't applied.", calling: call)
+    {
       var machine = Machine(most: 10)
       guard case .registered(let client) = machine.apply(.register) else { return }
       let unknownCommand = NumberedCommand(
@@ -41,9 +37,7 @@ extension ClientsChecks {
       let result = machine.apply(unknownCommand)
       let value = machine.apply(
         NumberedCommand(client: client, number: 1, firstAwaited: 1, .get(key: "x")))
-      let facts = [
-        Fact("registered", "client \(client)"), Fact("received", unknownCommand.summary),
-      ]
+      let facts = [Fact("registered", "client \(client)"), Fact("sent", unknownCommand.summary)]
       try $0.expect(
         value == .value(nil), "A command from an unregistered client changed x.", facts,
         expected: "no value", actual: value.shortDescription)
@@ -52,8 +46,6 @@ extension ClientsChecks {
         expected: KeyValue.Answer.expired.shortDescription, actual: result.shortDescription)
     }
   }
-
-  // MARK: - 7.2
 
   @Checks static var responseDiscardChecks: [Check] {
     let call = "forgetAnswers(of: client, before: number)"
@@ -69,8 +61,7 @@ extension ClientsChecks {
       workload: SessionWorkload(maxInFlight: 2, acknowledgesResponses: true),
       hasLateDuplicates: true)
     machineCheck(
-      "7.2.long", "A response is kept until its client has it, however many other requests arrive.",
-      calling: call
+      "7.2.long", "An awaited response is kept, no matter how many requests arrive.", calling: call
     ) { try verifyLog(SessionWorkload.longAwaited, $0, asRequests: true) }
 
     memoryCheck(
@@ -80,19 +71,17 @@ extension ClientsChecks {
       // Commands come in groups of three. At first all of them arrive; later, the first of each
       // group is lost and the client gives up on it.
       for number in 1...count where number % 3 != 1 || number < 10 {
-        _ = machine.apply(
-          .command(
-            NumberedCommand(
-              client: client, number: number, firstAwaited: number - (number - 1) % 3,
-              .put(key: "x", value: "\(number)"))))
+        let command = NumberedCommand(
+          client: client, number: number, firstAwaited: number - (number - 1) % 3,
+          .put(key: "x", value: "\(number)"))
+        _ = machine.apply(.command(command))
       }
     }
   }
 
   /// Creates a check that a machine's size doesn't grow with the number of requests.
   ///
-  /// A correct solution may clean up only periodically, so several hundred extra values are
-  /// allowed.
+  /// It allows several hundred extra values, because a solution may clean up only periodically.
   static func memoryCheck(
     _ id: String, _ statement: String, calling call: String,
     _ workload: @escaping @Sendable (inout Machine, Int) -> Void
@@ -104,8 +93,7 @@ extension ClientsChecks {
         return contents(of: machine).split(separator: ",").count
       }
       try check.expect(
-        sizes[1] < sizes[0] + 1_000,
-        "Your AtMostOnce keeps growing as it handles more requests.",
+        sizes[1] < sizes[0] + 1_000, "Your AtMostOnce keeps growing as it handles more requests.",
         expected: "about \(sizes[0]) stored values after 2,000 requests, the same as after 20",
         actual: "\(sizes[1]) stored values")
     }
@@ -116,12 +104,9 @@ extension ClientsChecks {
     let mirror = Mirror(reflecting: value)
     let parts = mirror.children.map { contents(of: $0.value) }
     if parts.isEmpty { return "\(value)" }
-    return
-      (mirror.displayStyle == .dictionary || mirror.displayStyle == .set ? parts.sorted() : parts)
-      .joined(separator: ",")
+    let isUnordered = mirror.displayStyle == .dictionary || mirror.displayStyle == .set
+    return (isUnordered ? parts.sorted() : parts).joined(separator: ",")
   }
-
-  // MARK: - Logs
 
   /// Creates a check that applies each of the workload's logs and verifies the responses.
   ///
@@ -140,8 +125,7 @@ extension ClientsChecks {
     }
   }
 
-  /// Applies a log and verifies each response. A final get reveals any change that they didn't
-  /// show.
+  /// Applies a log and verifies each response, then uses a get to verify the final state.
   private static func verifyLog(
     _ log: [NumberedCommand], _ check: CheckContext, asRequests: Bool
   ) throws {
@@ -157,9 +141,9 @@ extension ClientsChecks {
         client: .min, number: 1, firstAwaited: 2, command.operation)
       _ = machine.apply(.command(unknownCommand))
     }
-    var (store, responses, firstAwaited) = (
-      KeyValue.Store(), [String: KeyValue.Answer](), [Int: Int]()
-    )
+    var store = KeyValue.Store()
+    var responses: [String: KeyValue.Answer] = [:]
+    var firstAwaited: [Int: Int] = [:]
     let last = NumberedCommand(
       client: 1, number: (log.map(\.number).max() ?? 0) + 1, firstAwaited: 1, .get(key: "x"))
     var facts: [Fact] = []
@@ -217,10 +201,9 @@ extension [NumberedCommand] {
   fileprivate var hasLateDuplicate: Bool {
     var firstAwaited: [Int: Int] = [:]
     return contains { command in
-      let isLate = command.number < firstAwaited[command.client] ?? 1
-      firstAwaited[command.client] = Swift.max(
-        firstAwaited[command.client] ?? 1, command.firstAwaited)
-      return isLate
+      let awaited = firstAwaited[command.client] ?? 1
+      firstAwaited[command.client] = Swift.max(awaited, command.firstAwaited)
+      return command.number < awaited
     }
   }
 }

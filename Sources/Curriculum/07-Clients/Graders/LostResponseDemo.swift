@@ -9,8 +9,7 @@ extension ClientsChecks {
     var options = ClusterOptions()
     options.isTraced = true
     let run = ClusterRun(
-      Array(repeating: ModelNode.self, count: 3), seed: 1, duration: .zero,
-      options: options)
+      Array(repeating: ModelNode.self, count: 3), seed: 1, duration: .zero, options: options)
     let outcome = try run.outcome { cluster in
       let harness = ClusterHarness(cluster, ClientsScenario.properties)
       let leader = try await harness.waitForLeader("after the cluster started")

@@ -21,8 +21,7 @@ struct HostedSessionVariant<State: ClientsChapter>: ModelVariant {
   }
 }
 
-/// A session state machine that also accepts operations with no session, such as those from
-/// `redis-cli`.
+/// A session state machine that also accepts sessionless operations, such as `redis-cli` sends.
 ///
 /// They all run in one internal session, each under a new sequence number, so they aren't
 /// deduplicated.
@@ -46,9 +45,8 @@ struct OptionalSessionStore<Machine: SessionMachine>: StateMachine {
   }
 
   /// Applies an operation in the given session, or returns nil if that session has expired.
-  private mutating func execute(
-    _ operation: KeyValue.Operation, as client: Int
-  ) -> KeyValue.Answer? {
+  private mutating func execute(_ operation: KeyValue.Operation, as client: Int) -> KeyValue.Answer?
+  {
     sequenceNumber += 1
     let command = NumberedCommand(
       client: client, number: sequenceNumber, firstAwaited: sequenceNumber, operation)

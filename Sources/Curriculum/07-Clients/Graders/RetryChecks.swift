@@ -14,22 +14,18 @@ extension ClientsChecks {
     Checks.defaults(calling: "ask(request)", section: section(of: "7.4"))
 
     leaderSearchCheck("7.4.next", "If a server doesn't respond, the client tries another one.") {
-      _, _ in nil
+      _ in nil
     }
     leaderSearchCheck(
-      "7.4.hint", "If a rejection names the leader, the client tries that server next.",
-      maxRequests: 2
-    ) { _, leader in .refused(leader: leader) }
+      "7.4.hint", "If a rejection names the leader, the client tries it next.", maxRequests: 2
+    ) { .refused(leader: $0) }
     leaderSearchCheck(
       "7.4.refused", "If a server doesn't know the leader, the client tries another one."
-    ) { _, _ in .refused(leader: nil) }
-
+    ) { _ in .refused(leader: nil) }
     leaderSearchCheck(
-      "7.4.unknown",
-      "An unknown outcome isn't a failure. The command may be lost, so the client retries."
-    ) { _, _ in .unknown }
+      "7.4.unknown", "After an unknown outcome, the client retries, since the command may be lost."
+    ) { _ in .unknown }
 
-    // Catches bouncing between a server with a stale hint and the server that it names.
     Check(
       "7.4.wrong-hint", "A leader hint can be stale, so the client eventually tries every server."
     ) { check in
@@ -38,6 +34,7 @@ extension ClientsChecks {
         let pairs = others.flatMap { one in others.filter { $0 != one }.map { (one, $0) } }
         for ((stale, crashed), hasRestarted) in pairs.flatMap({ [($0, false), ($0, true)] }) {
           try check.runOnce { simulation in
+            let status = hasRestarted ? "restarted and doesn't know who the leader is" : "crashed"
             let harness = ClientHarness<State>(simulation, servers: count) { received, _ in
               switch received.server {
               case leader: .applied(.done)
@@ -49,14 +46,10 @@ extension ClientsChecks {
             let result = await harness.outcome { await $0.ask(request) }
             try check.expect(
               result == .some(.done),
-              "The client never reached the leader, \(leader), because of a stale hint.",
-              [
-                Fact(
-                  "history",
-                  "\(stale) still names \(crashed), which "
-                    + (hasRestarted ? "has restarted and knows no leader" : "has crashed")),
-                Fact("sent to", harness.servers.contactOrder),
-              ], expected: "done", actual: result.resultDescription)
+              "The client never reached the leader, \(leader), because \(stale) still redirects to "
+                + "\(crashed), which has \(status).",
+              [Fact("sent to", harness.servers.contactOrder)],
+              expected: "done", actual: result.resultDescription)
           }
         }
       }
@@ -64,7 +57,7 @@ extension ClientsChecks {
 
     Check(
       "7.4.asked-before",
-      "The client follows a hint to a server it has already tried, which may have won since."
+      "The client follows a hint even to a server it has tried, which may have become leader."
     ) { check in
       try check.runOnce { simulation in
         let first = SharedVariable<ServerID?>(nil)
@@ -82,20 +75,16 @@ extension ClientsChecks {
       }
     }
 
-    // Catches permanently avoiding servers that once timed out.
     Check(
       "7.4.back-again",
       "The client follows a hint to a server that timed out earlier, which may now be the leader."
-    ) {
-      check in
+    ) { check in
       try forEachServer(inClustersOf: 2...5) { count, leader in
         try check.runOnce { simulation in
           let hasNewLeader = SharedVariable(false)
           let first = peers(of: leader, in: count)[0]
           let harness = ClientHarness<State>(simulation, servers: count) { received, _ in
-            guard hasNewLeader.value else {
-              return received.server == first ? .applied(.done) : nil
-            }
+            if !hasNewLeader.value { return received.server == first ? .applied(.done) : nil }
             return received.server == leader ? .applied(.done) : .refused(leader: leader)
           }
           for _ in 1...2 { _ = await harness.outcome { await $0.ask(request) } }
@@ -105,11 +94,8 @@ extension ClientsChecks {
           let next = harness.servers.received.dropFirst(earlierCount).map(\.server.description)
           try check.expect(
             result == .some(.done) && next.count <= 2,
-            "The client didn't follow a hint to the new leader, \(leader).",
-            [
-              Fact("history", "\(leader) was unreachable while \(first) was leader"),
-              Fact("sent to", next.commaSeparated),
-            ], expected: "done after at most 2 requests",
+            "The client ignored a hint to the new leader, \(leader), which had been unreachable.",
+            [Fact("sent to", next.commaSeparated)], expected: "done after at most 2 requests",
             actual: result.description(afterRequests: next.count))
         }
       }
@@ -131,10 +117,9 @@ extension ClientsChecks {
             let result = await harness.outcome { await $0.ask(request) }
             try check.expect(
               result == .some(.done) && simulation.now < .seconds(10),
-              "The client didn't get the response that was waiting on its last allowed attempt.",
+              "A server would respond to the last allowed attempt, but no result came in time.",
               [Fact("cluster size", "\(servers)"), Fact("attempts", "\(attempts)")],
-              expected: KeyValue.Answer??.some(.done).description(afterRequests: attempts)
-                + ", within 10 s",
+              expected: "done on request \(attempts), within 10 s",
               actual: result.description(afterRequests: harness.servers.received.count)
                 + ", at \(ResultFormatter.describe(simulation.now))")
           }
@@ -142,11 +127,8 @@ extension ClientsChecks {
       }
     }
 
-    Check(
-      "7.4.gives-up",
-      "After its last attempt, the client returns nil because the outcome is unknown."
-    ) {
-      check in
+    Check("7.4.gives-up", "After its last attempt, the client returns nil: the outcome is unknown.")
+    { check in
       let outcomes: [Contracts.Outcome?] = [
         nil, .refused(leader: nil), .refused(leader: 2), .unknown,
       ]
@@ -158,7 +140,7 @@ extension ClientsChecks {
           let result = await harness.outcome { await $0.ask(request) }
           try check.expect(
             result == .some(nil) && harness.servers.received.count <= 6,
-            "No server ever had a result, but the client didn't give up correctly.",
+            "Every attempt failed, but the client didn't return nil within its attempt limit.",
             [Fact("cluster size", "\(servers)"), Fact("attempts", "6")],
             expected: "nil after at most 6 requests",
             actual: result.description(afterRequests: harness.servers.received.count))
@@ -168,8 +150,8 @@ extension ClientsChecks {
 
     Check("7.4.pauses", "After a rejection, the client pauses before it retries.") { check in
       try check.runOnce { simulation in
-        let harness = ClientHarness<State>(simulation, attempts: 10) { _, _ in .refused(leader: nil)
-        }
+        let rejection = Contracts.Outcome.refused(leader: nil)
+        let harness = ClientHarness<State>(simulation, attempts: 10) { _, _ in rejection }
         _ = await harness.outcome { await $0.ask(request) }
         let times = harness.servers.received.map(\.time)
         // Pausing once per round and pausing after every attempt are both fine.
@@ -185,9 +167,7 @@ extension ClientsChecks {
       check in
       try forEachServer(inClustersOf: 3...5) { count, leader in
         try check.runOnce { simulation in
-          let harness = ClientHarness<State>(simulation, servers: count) { received, _ in
-            received.server == leader ? .applied(.done) : nil
-          }
+          let harness = makeHarness(simulation, servers: count, onlyResponder: leader)
           for _ in 1...2 { _ = await harness.outcome { await $0.ask(request) } }
           let earlierCount = harness.servers.received.count
           _ = await harness.outcome { await $0.ask(request) }
@@ -201,14 +181,11 @@ extension ClientsChecks {
       }
     }
 
-    // Catches a single server cursor that all requests advance.
     Check("7.4.together", "Requests can be concurrent, and each of them finds the leader.") {
       check in
       try forEachServer(inClustersOf: 2...5) { count, leader in
         try check.runOnce { simulation in
-          let harness = ClientHarness<State>(simulation, servers: count) { received, _ in
-            received.server == leader ? .applied(.done) : nil
-          }
+          let harness = makeHarness(simulation, servers: count, onlyResponder: leader)
           let results = TaskResults<KeyValue.Answer?>()
           await runConcurrently(count) { number in
             { results[number] = await harness.client.ask(request) }
@@ -247,10 +224,18 @@ extension ClientsChecks {
     }
   }
 
+  private static func makeHarness(
+    _ simulation: Simulation, servers: Int, onlyResponder leader: ServerID
+  ) -> ClientHarness<State> {
+    ClientHarness(simulation, servers: servers) { received, _ in
+      received.server == leader ? .applied(.done) : nil
+    }
+  }
+
   /// Creates a check that makes each server the leader in turn, while the rest use `otherResponse`.
   private static func leaderSearchCheck(
     _ id: String, _ statement: String, maxRequests limit: Int? = nil,
-    _ otherResponse: @escaping @Sendable (ServerID, _ leader: ServerID) -> Contracts.Outcome?
+    _ otherResponse: @escaping @Sendable (_ leader: ServerID) -> Contracts.Outcome?
   ) -> Check {
     Check(id, statement) { check in
       // Also try S4 to S8, so that the client has to take the server IDs from its list.
@@ -260,19 +245,14 @@ extension ClientsChecks {
           try check.runOnce { simulation in
             let harness = ClientHarness<State>(simulation, servers: count, from: first) {
               received, _ in
-              received.server == leader
-                ? .applied(.swapped(false)) : otherResponse(received.server, leader)
+              received.server == leader ? .applied(.swapped(false)) : otherResponse(leader)
             }
             let result = await harness.outcome { await $0.ask(request) }
-            if result == .some(.swapped(false)), harness.servers.received.count <= limit ?? .max {
-              return
-            }
-            throw check.violation(
+            let servers = (0..<count).map { ServerID(first + $0) }
+            try check.expect(
+              result == .some(.swapped(false)) && harness.servers.received.count <= limit ?? .max,
               "The client didn't \(limit == nil ? "find" : "go straight to") leader \(leader).",
-              [
-                Fact("cluster", (0..<count).map { ServerID(first + $0) }.listed),
-                Fact("sent to", harness.servers.contactOrder),
-              ],
+              [Fact("cluster", servers.listed), Fact("sent to", harness.servers.contactOrder)],
               expected: KeyValue.Answer.swapped(false).shortDescription
                 + (limit.map { " after at most \($0) requests" } ?? ""),
               actual: result.description(afterRequests: harness.servers.received.count))

@@ -30,9 +30,8 @@ final class ScriptedServers: ClientNetwork {
   /// A list of the servers that the client contacted, in order.
   var contactOrder: String {
     let names = received.map(\.server.description)
-    return names.isEmpty
-      ? "no server"
-      : names.prefix(12).joined(separator: ", ") + (names.count > 12 ? ", …" : "")
+    if names.isEmpty { return "no server" }
+    return names.prefix(12).joined(separator: ", ") + (names.count > 12 ? ", …" : "")
   }
 
   func send(_ request: ClientRequest, to server: ServerID) async throws -> Contracts.Outcome {

@@ -33,23 +33,19 @@ extension ClientsChecks {
         let result = await harness.outcome { await $0.call(put(1)) }
         try check.expect(
           "The client didn't give up when no server responded to its registration.",
-          [harness.servers.requestsFact],
-          equal: ComparedValue("result", expected: .some(nil), actual: result) {
-            $0.resultDescription
-          },
+          [harness.servers.requestsFact], equal: expectedNil(result),
           ComparedValue("commands sent", expected: 0, actual: harness.servers.commands.count))
       }
     }
 
-    Check(
-      "7.5.same-number", "Each operation gets a new sequence number, and its retries reuse it."
-    ) { check in
+    Check("7.5.same-number", "Each operation gets a new sequence number, and its retries reuse it.")
+    { check in
       try check.runOnce { simulation in
         let harness = makeHarness(simulation, attempts: 3) { _, _ in nil }
         for number in 1...3 { _ = await harness.outcome { await $0.call(put(number)) } }
         let commands = harness.servers.commands
         try check.expect(
-          "Three consecutive operations timed out, and the client didn't give each one number.",
+          "Three operations timed out, and the client didn't use exactly one number for each.",
           [Fact("attempts", "3"), harness.servers.requestsFact],
           equal: ComparedValue(
             "distinct numbers", expected: 3, actual: Set(commands.map(\.id)).count),
@@ -57,7 +53,6 @@ extension ClientsChecks {
       }
     }
 
-    // Catches merging identical concurrent calls into one command.
     Check("7.5.its-own", "Calls can be concurrent, and each one gets its own response.") { check in
       let swap = KeyValue.Operation.compareAndSet(key: "x", expected: nil, value: "1")
       for operation in [.get(key: "x"), swap] {
@@ -79,7 +74,7 @@ extension ClientsChecks {
             [
               harness.servers.requestsFact,
               Fact("results", results.inOrder.map { $0?.shortDescription ?? "nil" }.commaSeparated),
-            ], expected: "distinct responses 5", actual: "distinct responses \(distinctCount)")
+            ], expected: "5 distinct responses", actual: "\(distinctCount) distinct")
         }
       }
     }
@@ -112,10 +107,9 @@ extension ClientsChecks {
             getsResponses || command.operation == put(4) ? .applied(.done) : nil
           }
           for number in 1...4 { _ = await harness.outcome { await $0.call(put(number)) } }
-          guard let last = harness.servers.commands.last, last.firstAwaited < last.number else {
-            return
-          }
-          throw check.violation(
+          guard let last = harness.servers.commands.last else { return }
+          try check.expect(
+            last.firstAwaited >= last.number,
             "The client still awaits an earlier call, although all three "
               + (getsResponses ? "got responses." : "gave up."),
             [Fact("sequence number", "\(last.number)")],
@@ -153,13 +147,11 @@ extension ClientsChecks {
           return earlier.contains { $0.command != nil } ? .applied(.expired) : nil
         }
         let result = await harness.outcome { await $0.call(put(1)) }
-        let commandIDs = Set(harness.servers.commands.map(\.id))
+        let numberCount = Set(harness.servers.commands.map(\.id)).count
         try check.expect(
-          "The client mishandled a retry that came back expired.", [harness.servers.requestsFact],
-          equal: ComparedValue("result", expected: .some(nil), actual: result) {
-            $0.resultDescription
-          },
-          ComparedValue("numbers used", expected: 1, actual: commandIDs.count))
+          "The client mishandled a retry that failed because its session had expired.",
+          [harness.servers.requestsFact], equal: expectedNil(result),
+          ComparedValue("numbers used", expected: 1, actual: numberCount))
         let next = await harness.outcome { await $0.call(put(2)) }
         try check.expect(
           next == .some(.done),
@@ -185,6 +177,10 @@ extension ClientsChecks {
     }
   }
 
+  private static func expectedNil(_ result: KeyValue.Answer??) -> ComparedValue {
+    ComparedValue("result", expected: .some(nil), actual: result) { $0.resultDescription }
+  }
+
   private static func put(_ number: Int) -> KeyValue.Operation {
     .put(key: "k\(number)", value: "\(number)")
   }
@@ -193,14 +189,11 @@ extension ClientsChecks {
   private static func makeHarness(
     _ simulation: Simulation, attempts: Int = 30,
     _ script:
-      @escaping @Sendable (NumberedCommand, _ earlier: [ScriptedServers.ReceivedRequest])
-      -> Contracts.Outcome?
+      @escaping @Sendable (NumberedCommand, [ScriptedServers.ReceivedRequest]) -> Contracts.Outcome?
   ) -> ClientHarness<State> {
     ClientHarness(simulation, attempts: attempts) { received, earlier in
-      switch received.request {
-      case .register: earlier.nextRegistration
-      case .command(let command): script(command, earlier)
-      }
+      guard let command = received.command else { return earlier.nextRegistration }
+      return script(command, earlier)
     }
   }
 }
@@ -220,8 +213,7 @@ extension ScriptedServers {
     let requests = received.map { request in
       request.command.map { "\($0.id) \($0.operation.command.text)" } ?? "register"
     }
-    return Fact(
-      "sent", (requests.count > 8 ? "…, " : "") + Array(requests.suffix(8)).commaSeparated)
+    return Fact("sent", ((requests.count > 8 ? ["…"] : []) + requests.suffix(8)).commaSeparated)
   }
 }
 

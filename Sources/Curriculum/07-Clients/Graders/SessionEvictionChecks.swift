@@ -18,14 +18,11 @@ extension ClientsChecks {
     ) { !$0.hasEvictedAccess }
 
     evictionCheck(
-      "7.3.expired", "An evicted client's commands expire, and it has to register again.",
-      calling: call
+      "7.3.expired", "An evicted client's commands get the response `expired`.", calling: call
     ) { $0.hasEvictedAccess }
 
-    machineCheck(
-      "7.3.same", "Servers that apply the same log reach the same state.",
-      calling: call
-    ) { check in
+    machineCheck("7.3.same", "Servers that apply the same log reach the same state.", calling: call)
+    { check in
       let states = (1...2).map { _ in
         var machine = Machine(most: 3)
         for _ in 1...5 {
@@ -45,9 +42,8 @@ extension ClientsChecks {
         guard case .registered(let client) = machine.apply(.register) else { return }
         for number in 1...2 {
           let put = KeyValue.Operation.put(key: "x", value: "1")
-          _ = machine.apply(
-            .command(
-              NumberedCommand(client: client, number: number, firstAwaited: number, put)))
+          let command = NumberedCommand(client: client, number: number, firstAwaited: number, put)
+          _ = machine.apply(.command(command))
         }
       }
     }
@@ -70,8 +66,7 @@ extension ClientsChecks {
   /// Plays an access pattern and verifies that the right sessions are evicted.
   ///
   /// - Parameters:
-  ///   - isReordered: Whether each client starts with a get and sends its commands in swapped
-  ///     pairs.
+  ///   - isReordered: Whether each client starts with a get and swaps each pair of commands.
   ///   - repeats: Whether each client keeps retrying its first command.
   private static func verifyEviction(
     _ pattern: AccessPattern, isReordered: Bool, repeats: Bool = false, _ check: CheckContext
@@ -85,7 +80,7 @@ extension ClientsChecks {
         let result = machine.apply(.register)
         guard case .registered(let id) = result, !ids.contains(id) else {
           throw check.violation(
-            "A new client didn't get a fresh ID.", facts, expected: "an ID that was never used",
+            "A new client didn't get a fresh ID.", facts, expected: "an ID other than \(ids)",
             actual: result.shortDescription)
         }
         ids.append(id)
@@ -146,7 +141,7 @@ private struct AccessPattern {
     }
   }
 
-  /// Returns whether the client has a session, for each access.
+  /// Returns, for each access, whether its client has a session at that point.
   func liveSessionFlags() -> [Bool] {
     var sessions: [Int] = []
     var clients = 0

@@ -74,9 +74,7 @@ struct SessionWorkload {
     return log
   }
 
-  private func operation(
-    value: String, using rng: inout SeededGenerator
-  ) -> KeyValue.Operation {
+  private func operation(value: String, using rng: inout SeededGenerator) -> KeyValue.Operation {
     switch rng.pick(from: 4) {
     case 0: .put(key: "x", value: value)
     case 1: .get(key: "x")
@@ -92,6 +90,6 @@ extension NumberedCommand {
 
   var isGet: Bool { if case .get = operation { true } else { false } }
 
-  /// A short description, such as "client 1, number 2: get x".
-  var summary: String { "client \(client), number \(number): \(operation.command.text)" }
+  /// A short description, such as "client 1, request 2: get x".
+  var summary: String { "client \(client), request \(number): \(operation.command.text)" }
 }

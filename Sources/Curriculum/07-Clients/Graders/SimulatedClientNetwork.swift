@@ -12,7 +12,6 @@ final class SimulatedClientNetwork: ClientNetwork {
   /// Additional responses to drop, numbered from 1. Only applied commands count.
   private let droppedResponses: Set<Int>
   private let state: Mutex<(rng: SeededGenerator, responseCount: Int)>
-
   /// How long a client waits for a server to respond.
   private static let timeout = Duration.milliseconds(200)
 

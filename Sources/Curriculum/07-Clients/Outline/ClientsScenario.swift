@@ -10,9 +10,7 @@ public enum ClientsScenario: String, Hashable, Sendable, CaseIterable {
   case leaderCrashes = "leader-crashes"
   /// Random crashes, pauses, partitions, and dropped messages, including client responses.
   case random
-}
 
-extension ClientsScenario {
   /// The cluster sizes that the scenario supports.
   public var sizes: ClosedRange<Int> {
     switch self {

@@ -7,11 +7,9 @@ extension Chapter {
       Step("7.1", "Deduplicating commands", ["apply(_: NumberedCommand)", "register"]),
       Step("7.2", "Discarding responses", ["forgetAnswers", "apply(_: NumberedCommand)"]),
       Step("7.3", "Evicting sessions", ["forgetClient", "register", "apply(_: NumberedCommand)"]),
-      Step("7.4", "Retrying", ["ask"]),
-      Step("7.5", "Sequence numbers", ["call"]),
+      Step("7.4", "Retrying", ["ask"]), Step("7.5", "Sequence numbers", ["call"]),
       Step("7.6", "The cluster", []),
-    ],
-    features: [.cluster, .keyValueStore, .sessions],
+    ], features: [.cluster, .keyValueStore, .sessions],
     simulation: .init(
       .clusters(ClientsScenario.allCases.map { .init($0.rawValue, servers: $0.sizes) }),
       "your chapter 7 clients, and servers that apply each command at most once"),

@@ -10,22 +10,18 @@ extension ReadsChecks {
     Checks.defaults(calling: "readAsFollower(key)", section: "dissertation, §6.4")
 
     let call = "receive(ReadIndex(…))"
-    // Catches a follower that returns its own commit index.
     Check("8.6.no-index", "Only a leader returns a read index.", calling: call) { check in
       try forEachNonLeaderRole(check) { harness, role in
         let reply = harness.readIndexProbe
-        await harness.run(until: harness.simulation.now + .milliseconds(5))
+        await harness.run(for: .milliseconds(5))
         try check.expect(
-          reply.result == false,
-          "S1 is \(role), but it didn't promptly reject S3's ReadIndex request.",
-          expected: reply.describe(false), actual: reply.resultDescription)
+          reply, returned: false, "S1 is \(role), but it didn't promptly reject a ReadIndex.")
       }
     }
 
     freshQuorumCheck("8.6.since-the-call", call, by: 3) { $0.readIndexProbe }
     lostLeadershipCheck("8.6.no-longer", call) { $0.staleReadIndexProbe }
 
-    // Catches returning a new leader's commit index, an index with no entry, or S3's match index.
     Check(
       "8.6.index", "The leader returns the same read index that it would use for its own read.",
       calling: call
@@ -38,25 +34,21 @@ extension ReadsChecks {
           for text in ["put a 41", "put a 42"] { _ = await harness.server.propose(Command(text)) }
           await harness.run(until: .milliseconds(time))
           let minimum = max(40, await harness.server.report.commitIndex)
-          let reply = PendingCall(harness, "receive(ReadIndex(…))") {
+          let reply = PendingCall(harness, call) {
             await $0.receive(ReadIndex(term: 2, readerID: 3)).index
           }
           await harness.run(until: .seconds(1))
           let last = await harness.log.lastIndex
           if let index = reply.result ?? nil, (minimum...last).contains(index) { return }
           throw check.violation(
-            "S1 didn't give S3 a valid read index.",
-            [
-              Fact("history", "S1's term began at index 41"),
-              Fact("S1", await harness.server.report.shortDescription),
-            ], expected: "index \((minimum...last).shortDescription)",
+            "S1, whose term began at index 41, didn't give S3 a valid read index.",
+            [Fact("S1", await harness.server.report.shortDescription)],
+            expected: "index \((minimum...last).shortDescription)",
             actual: reply.result.map { "index \($0.shortDescription)" } ?? reply.resultDescription)
         }
       }
     }
 
-    // Catches reading without asking the leader or before catching up, reusing an earlier read's
-    // index, and rejecting every read.
     Check(
       "8.6.present",
       "Once a follower has the entries, its read sees everything committed before the read started."
@@ -64,9 +56,8 @@ extension ReadsChecks {
       try check.runSeeds(15) { simulation in
         // S2's commit index once the writes stop. Some ReadIndex requests may be sent after that.
         let finalCommitIndex = TaskResults<Int>()
-        let harness = ServerHarness<State>(simulation, servers: 3 + simulation.randomInt(below: 3))
-        {
-          message, _ in
+        let servers = 3 + simulation.randomInt(below: 3)
+        let harness = ServerHarness<State>(simulation, servers: servers) { message, _ in
           // A real server rejects a request that carries another server's ID.
           guard message.sender == 1 else { return .unreachable() }
           let index = LogIndex(finalCommitIndex[1] ?? leaderCommitIndex(at: simulation.now))
@@ -74,54 +65,35 @@ extension ReadsChecks {
             ReadIndex.Reply(term: $0.term, index: index)
           }
         }
-        var (sent, reads) = (0, [(least: Int, read: PendingCall<Contracts.Outcome>)]())
+        var sent = 0
+        var reads: [TimedRead] = []
         for step in 1...30 {
           // S1 lags behind the leader until the last step.
-          let last =
-            leaderCommitIndex(at: simulation.now)
-            - (step == 30 ? 0 : simulation.randomInt(below: 6))
+          let lag = step == 30 ? 0 : simulation.randomInt(below: 6)
+          let last = leaderCommitIndex(at: simulation.now) - lag
           if step == 30 { finalCommitIndex[1] = last }
           sent = await harness.follow(from: sent, to: max(last, sent))
           if step < 30 {
             reads.append((leaderCommitIndex(at: simulation.now), harness.readAsFollower()))
-            await harness.run(
-              until: simulation.now + .milliseconds(1 + simulation.randomInt(below: 20)))
+            await harness.run(for: .milliseconds(1 + simulation.randomInt(below: 20)))
           } else {
-            await harness.run(until: simulation.now + .milliseconds(100))
+            await harness.run(for: .milliseconds(100))
           }
         }
-        for (minimum, read) in reads {
-          if case .applied(.value(let value?)) = read.result, Int(value) ?? 0 >= minimum {
-            continue
-          }
-          throw check.violation(
-            "A read on S1, a lagging follower, didn't return a current value.",
-            [
-              Fact(
-                "history", "S2 sets a to 1, 2, 3, …; “put a \(minimum)” committed before the read")
-            ], expected: "a value of at least \(minimum)", actual: read.resultDescription)
-        }
+        try expectCurrent(reads, on: "a lagging follower", check)
       }
     }
 
-    // Catches a follower that commits up to the read index, or accepts any entry at that index.
     Check(
       "8.6.applied",
       "A follower reads only after applying the leader's entry, because its own may conflict."
     ) { check in
-      try check.withServer(
-        State.self, servers: 3,
-        peers: { _, _ in
-          .init(to: ReadIndex.self, after: .milliseconds(5)) { .init(term: $0.term, index: 2) }
-        }
-      ) { harness in
-        func entry(_ term: Term, _ text: String) -> LogEntry {
-          LogEntry(term: term, command: Command(text))
-        }
+      try check.withServer(State.self) { _, _ in
+        .init(to: ReadIndex.self, after: .milliseconds(5)) { .init(term: $0.term, index: 2) }
+      } _: { harness in
+        let entries = ["put a 1", "put a 9"].map { LogEntry(term: 1, command: $0) }
         await harness.deliver(
-          AppendEntries(
-            term: 1, leaderID: 3, entries: [entry(1, "put a 1"), entry(1, "put a 9")],
-            leaderCommit: 1))
+          AppendEntries(term: 1, leaderID: 2, entries: entries, leaderCommit: 1))
         // S1 rejects this request, because its entry at index 2 is from term 1.
         await harness.deliver(
           AppendEntries(term: 2, leaderID: 2, prevLogIndex: 2, prevLogTerm: 2, leaderCommit: 2))
@@ -129,21 +101,16 @@ extension ReadsChecks {
         await harness.run(until: .milliseconds(30))
         await harness.deliver(
           AppendEntries(
-            term: 2, leaderID: 2, prevLogIndex: 1, prevLogTerm: 1, entries: [entry(2, "put a 2")],
-            leaderCommit: 2))
+            term: 2, leaderID: 2, prevLogIndex: 1, prevLogTerm: 1,
+            entries: [LogEntry(term: 2, command: "put a 2")], leaderCommit: 2))
         await harness.run(until: .milliseconds(60))
         try check.expect(
-          read.result == .applied(.value("2")),
+          read, returned: .applied(.value("2")),
           "S1 didn't wait for the leader's entry at index 2 and then return its value.",
-          [
-            Fact("S1 before", "“put a 9” at index 2, where S2 has committed “put a 2”"),
-            Fact("history", "S2's entry arrived 25 ms after the read index"),
-          ], expected: Contracts.Outcome.applied(.value("2")).shortDescription,
-          actual: read.resultDescription)
+          history: "S1 had “put a 9” at index 2; S2's “put a 2” arrived 25 ms after the read index")
       }
     }
 
-    // Catches a follower that keeps requesting a new index until it has fully caught up.
     Check("8.6.busy", "A follower read completes even if the leader is always ahead.") { check in
       try check.runOnce { simulation in
         let harness = ServerHarness<State>(simulation, servers: 3) { _, _ in
@@ -157,7 +124,7 @@ extension ReadsChecks {
         for _ in 1...80 {
           sent = await harness.follow(from: sent, to: sent + 1)
           if sent == 5 { read = harness.readAsFollower() }
-          await harness.run(until: simulation.now + .milliseconds(5))
+          await harness.run(for: .milliseconds(5))
         }
         if case .applied = read?.result { return }
         throw check.violation(
@@ -167,7 +134,6 @@ extension ReadsChecks {
       }
     }
 
-    // Catches a follower that reads without a valid index, or waits forever.
     Check(
       "8.6.ends",
       "A follower read finishes even if the read index, or the entry at that index, never arrives."
@@ -189,8 +155,7 @@ extension ReadsChecks {
             await harness.deliver(
               AppendEntries(
                 term: 5, leaderID: disruption == .reelected ? 2 : 3, prevLogIndex: 3,
-                prevLogTerm: 1,
-                entries: [LogEntry(term: 5, command: "no-op")], leaderCommit: 4))
+                prevLogTerm: 1, entries: [LogEntry(term: 5, command: "no-op")], leaderCommit: 4))
           }
           // An unanswered request times out after 500 ms, and the server may retry it.
           await harness.run(until: .seconds(3))
@@ -208,18 +173,14 @@ extension ReadsChecks {
       }
     }
 
-    // Catches ignoring the terms in these messages, which lets a deposed leader continue.
     Check(
       "8.6.terms", "A server adopts a higher term from a ReadIndex request or reply.",
       section: "§5.1", calling: "receive(ReadIndex(…)), readAsFollower(key)"
     ) { check in
       for isLeader in [true, false] {
-        try check.withServer(
-          State.self, servers: 3,
-          peers: { _, _ in
-            .init(to: ReadIndex.self, after: .milliseconds(5)) { _ in .init(term: 9, index: nil) }
-          }
-        ) { harness in
+        try check.withServer(State.self) { _, _ in
+          .init(to: ReadIndex.self, after: .milliseconds(5)) { _ in .init(term: 9, index: nil) }
+        } _: { harness in
           if isLeader {
             await harness.makeLeader()
             harness.simulation.spawn {
@@ -234,8 +195,7 @@ extension ReadsChecks {
           try check.expect(
             report.currentTerm == 9 && report.role != .leader,
             "S1 didn't step down to term 9 after receiving a ReadIndex "
-              + (isLeader ? "request" : "reply") + " from that term.",
-            expected: "follower, term 9",
+              + (isLeader ? "request" : "reply") + " from that term.", expected: "follower, term 9",
             actual: "\(report.role.rawValue), term \(report.currentTerm)")
         }
       }

@@ -8,17 +8,18 @@ extension Contracts.Outcome: Describable {}
 
 /// Step 8.4: a read appends nothing to the log, and sees everything committed before it started.
 extension ReadsChecks {
+  /// A read, and the highest value whose write had finished when it started.
+  typealias TimedRead = (minimum: Int, read: PendingCall<Contracts.Outcome>)
+
   @Checks static var leaderReadChecks: [Check] {
     Checks.defaults(calling: "read(key)", section: "§8")
 
-    // Catches a follower that reads from its own store, and a server that redirects clients to
-    // itself.
     Check("8.4.refused", "A server that isn't the leader rejects a read, and may name the leader.")
     { check in
       try forEachNonLeaderRole(check) { harness, role in
         let expected = Contracts.Outcome.refused(leader: await harness.server.report.leader)
         let read = harness.read()
-        await harness.run(until: harness.simulation.now + .milliseconds(5))
+        await harness.run(for: .milliseconds(5))
         try check.expect(
           [expected, .refused(leader: nil), .unknown].contains(read.result),
           "S1 is \(role), but it didn't reject a read correctly.",
@@ -26,14 +27,12 @@ extension ReadsChecks {
       }
     }
 
-    // Catches appending the read itself, or any other entry, for each read.
     Check("8.4.no-entry", "A read adds nothing to the log.") { check in
       try runMixedWorkload(check) { harness, reads in
         let log = await harness.log
         try check.expect(
           log.lastIndex.number <= reads.count + 1,
-          "S1's log grew by more than one entry per write.",
-          [Fact("history", "\(reads.count) writes and \(reads.count) reads")],
+          "After \(reads.count) writes and as many reads, S1's log has extra entries.",
           expected: "\(reads.count + 1) entries, including the no-op",
           actual: "\(log.lastIndex) entries")
       }
@@ -42,7 +41,6 @@ extension ReadsChecks {
     staleLeaderChecks
     freshQuorumCheck("8.4.since-the-call", "read(key)") { $0.readProbe }
 
-    // Catches reading before the read index is applied, and rejecting reads early in a term.
     Check("8.4.applied", "A read waits until its read index has been applied.") { check in
       // With the later start, a quorum has already replied, but S1 still knows of no commits.
       for (servers, start) in (1...5).flatMap({ [($0, 0), ($0, 30)] }) {
@@ -52,15 +50,9 @@ extension ReadsChecks {
           let read = harness.read()
           await harness.run(until: .milliseconds(800))
           try check.expect(
-            read.result == .applied(.value("40")),
+            read, returned: .applied(.value("40")),
             "S1 has just won, and its read didn't return the previous leader's last write.",
-            [
-              Fact(
-                "history", "the previous leader set a to 40; S1's peers reject its entries at first"
-              )
-            ],
-            expected: Contracts.Outcome.applied(.value("40")).shortDescription,
-            actual: read.resultDescription)
+            history: "the previous leader set a to 40; S1's peers reject its entries at first")
         }
       }
       for (last, value) in [
@@ -70,40 +62,21 @@ extension ReadsChecks {
           let commands = Array(repeating: "put a 1", count: 9) + [last.command]
           let harness = await makeNewLeader(
             simulation, servers: 3, rejections: 3, commands: commands, committed: 9)
-          let (read, expected) = (harness.read(), Contracts.Outcome.applied(.value(value)))
+          let read = harness.read()
           await harness.run(until: .milliseconds(800))
           try check.expect(
-            read.result == expected,
+            read, returned: .applied(.value(value)),
             "S1 has just won, and its read missed a command that may already be committed.",
-            [Fact("history", "S1 has applied “put a 1” but not yet “\(last.command)”")],
-            expected: expected.shortDescription, actual: read.resultDescription)
+            history: "S1 has applied “put a 1” but not yet “\(last.command)”")
         }
       }
     }
 
-    // Catches reusing an index or a value from an earlier read.
     Check("8.4.present", "A read returns the value from when it started, or a newer one.") {
       check in
-      try runMixedWorkload(check) { _, reads in
-        for (minimum, read) in reads {
-          if case .applied(.value(let value)) = read.result,
-            value.flatMap({ Int($0) }) ?? 0 >= minimum
-          {
-            continue
-          }
-          throw check.violation(
-            "A read didn't return a current value while other clients were writing.",
-            [
-              Fact(
-                "history",
-                "clients set a to 1, 2, 3, …; “put a \(minimum)” finished before the read")
-            ],
-            expected: "a value of at least \(minimum)", actual: read.resultDescription)
-        }
-      }
+      try runMixedWorkload(check) { _, reads in try expectCurrent(reads, on: "the leader", check) }
     }
 
-    // Catches a read that waits forever, or returns a value anyway.
     Check("8.4.ends", "A pending read is rejected when its server steps down.") { check in
       try check.runSeeds(4) { simulation in
         let harness = await makeNewLeader(simulation, servers: 3, rejections: .max)
@@ -123,35 +96,42 @@ extension ReadsChecks {
     starvationCheck("8.4.busy", "read(key)") { $0.readProbe }
   }
 
+  /// Throws a violation unless every read returned at least its minimum value.
+  static func expectCurrent(_ reads: [TimedRead], on role: String, _ check: CheckContext) throws {
+    for (minimum, read) in reads {
+      if case .applied(.value(let value)) = read.result, Int(value ?? "") ?? 0 >= minimum {
+        continue
+      }
+      throw check.violation(
+        "A read on S1, \(role), didn't return a current value.",
+        [Fact("history", "“put a \(minimum)” was committed before the read started")],
+        expected: "a value of at least \(minimum)", actual: read.resultDescription)
+    }
+  }
+
   /// Writes 1, 2, 3, and so on while reading, and passes the reads to `body`.
-  ///
-  /// Each read comes with the highest value whose write had finished when it started.
   private static func runMixedWorkload(
     _ check: CheckContext,
-    _ body:
-      @escaping @Sendable (
-        ServerHarness<State>, [(minimum: Int, read: PendingCall<Contracts.Outcome>)]
-      ) async throws -> Void
+    _ body: @escaping @Sendable (ServerHarness<State>, [TimedRead]) async throws -> Void
   ) throws {
     try check.runSeeds(15) { simulation in
-      let harness = ServerHarness<State>(simulation, servers: 1 + simulation.randomInt(below: 5)) {
-        _, _ in
+      let servers = 1 + simulation.randomInt(below: 5)
+      let harness = ServerHarness<State>(simulation, servers: servers) { _, _ in
         .heartbeat(success: true, after: .milliseconds(5 + simulation.randomInt(below: 40)))
       }
       await harness.makeLeader()
       let isApplied = TaskResults<Bool>()
-      var reads: [(minimum: Int, read: PendingCall<Contracts.Outcome>)] = []
+      var reads: [TimedRead] = []
       for number in 1...25 {
         let command = KeyValue.Operation.put(key: "a", value: "\(number)").command
         simulation.spawn {
           if case .applied = await harness.server.submit(command) { isApplied[number] = true }
         }
         // Waiting here ensures that the commands enter the log in order.
-        await harness.run(
-          until: simulation.now + .milliseconds(1 + simulation.randomInt(below: 20)))
+        await harness.run(for: .milliseconds(1 + simulation.randomInt(below: 20)))
         reads.append(((1...number).last { isApplied[$0] == true } ?? 0, harness.read()))
       }
-      await harness.run(until: simulation.now + .seconds(2))
+      await harness.run(for: .seconds(2))
       try await body(harness, reads)
     }
   }

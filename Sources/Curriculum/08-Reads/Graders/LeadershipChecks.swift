@@ -12,20 +12,14 @@ extension ReadsChecks {
     Checks.defaults(calling: "isStillLeader()", section: "§8")
 
     let heartbeats = HeartbeatChecks<State>(step: "8.3", reply: .heartbeat(success: true))
-    // Catches a server that returns true, or waits, although it isn't the leader.
     Check("8.3.not-leading", "A server that isn't the leader returns false immediately.") { check in
       try forEachNonLeaderRole(check) { harness, role in
         let probe = harness.leadershipProbe
-        await harness.run(until: harness.simulation.now + .milliseconds(5))
-        try check.expect(
-          probe.result == false,
-          "S1 is \(role), but isStillLeader() didn't promptly return false.", expected: "false",
-          actual: probe.resultDescription)
+        await harness.run(for: .milliseconds(5))
+        try check.expect(probe, returned: false, "S1 is \(role), but didn't promptly return false.")
       }
     }
 
-    // Catches a single server that waits for peers, waiting for a silent minority, counting replies
-    // only until the next round starts, and relying on a reply to every request.
     Check("8.3.yes", "If a quorum replies, the leader promptly confirms its leadership.") { check in
       // All times are in milliseconds. The deadline allows waiting for the next regular heartbeat,
       // although the reference solution doesn't.
@@ -45,38 +39,29 @@ extension ReadsChecks {
               let probe = harness.leadershipProbe
               await harness.run(until: .milliseconds(start + deadline))
               try check.expect(
-                probe.result == true,
-                "S1 didn't confirm its leadership within \(deadline) ms.",
-                [
-                  Fact(
-                    "peers",
-                    "\(servers / 2) of \(servers - 1) reply in \(delay) ms"
-                      + (lostUntil > 0 ? ", after losing all messages for \(lostUntil) ms" : ""))
-                ], expected: "true", actual: probe.resultDescription)
+                probe, returned: true, "S1 didn't confirm its leadership within \(deadline) ms.",
+                history: "\(servers / 2) of \(servers - 1) peers reply in \(delay) ms"
+                  + (lostUntil > 0 ? ", after losing all messages for \(lostUntil) ms" : ""))
             }
           }
         }
       }
-      try check.withServer(
-        State.self, servers: 3,
-        peers: { _, _ in .heartbeat(success: true, after: .milliseconds(5)) }
-      ) { harness in
+      try check.withServer(State.self) { _, _ in
+        .heartbeat(success: true, after: .milliseconds(5))
+      } _: { harness in
         await harness.makeLeader()
         for _ in 1...30 {
           await harness.stepDownAndWinAgain()
-          await harness.run(
-            until: harness.simulation.now + .seconds(1), pollInterval: .milliseconds(10))
+          await harness.run(for: .seconds(1), pollInterval: .milliseconds(10))
         }
         let probe = harness.leadershipProbe
-        await harness.run(until: harness.simulation.now + .milliseconds(120))
+        await harness.run(for: .milliseconds(120))
         try check.expect(
-          probe.result == true,
-          "After 30 elections and 30 s as leader, S1 didn't confirm its leadership within 120 ms.",
-          [Fact("peers", "all reply in 5 ms")], expected: "true", actual: probe.resultDescription)
+          probe, returned: true, "S1 didn't confirm its leadership within 120 ms.",
+          history: "S1 won 30 more elections in 30 s; all its peers reply in 5 ms")
       }
     }
 
-    // Catches counting only successful replies, and letting a delayed reply overwrite a newer one.
     Check(
       "8.3.every-answer",
       "A peer that rejects entries still acknowledges the leader, and a delayed reply doesn't "
@@ -96,10 +81,9 @@ extension ReadsChecks {
           let probe = harness.leadershipProbe
           await harness.run(until: .milliseconds(340))
           try check.expect(
-            probe.result == true,
+            probe, returned: true,
             "S1 didn't confirm its leadership within 130 ms, although a quorum replied.",
-            [Fact("cluster size", "\(servers)"), Fact("history", history)], expected: "true",
-            actual: probe.resultDescription)
+            history: "in a cluster of \(servers), \(history)")
         }
       }
       for servers in 2...5 {
@@ -109,16 +93,13 @@ extension ReadsChecks {
         ) { _, _ in .heartbeat(success: false, after: .milliseconds(5)) }
       }
       try expectConfirmation(
-        "S2 and S3 replied to requests sent after the call; older replies from S2 arrived between",
-        servers: 5
+        "S2 and then S3 replied to new requests; S2's older replies arrived in between", servers: 5
       ) { simulation, peer in
         let (time, isLate) = (simulation.now, simulation.now >= .milliseconds(210))
         guard peer <= 3, time < .milliseconds(275) else { return .unreachable() }
-        let arrival: Duration? =
-          if peer == 2 { isLate ? nil : .milliseconds(285) } else {
-            isLate ? .milliseconds(310) : nil
-          }
-        return .heartbeat(success: true, after: arrival.map { $0 - time } ?? .milliseconds(5))
+        if peer == 2, !isLate { return .heartbeat(success: true, after: .milliseconds(285) - time) }
+        if peer != 2, isLate { return .heartbeat(success: true, after: .milliseconds(310) - time) }
+        return .heartbeat(success: true, after: .milliseconds(5))
       }
     }
 
@@ -126,11 +107,9 @@ extension ReadsChecks {
     lostLeadershipCheck("8.3.no-longer", "isStillLeader()") { $0.leadershipProbe }
     starvationCheck("8.3.busy", "isStillLeader()") { $0.leadershipProbe }
 
-    // Catches building the request in a child task, by which time the term may have changed.
     Check(
       "8.3.own-term", "A server sends heartbeats only in terms in which it's the leader.",
-      section: "§5.2",
-      calling: "heartbeatIntervalElapsed()"
+      section: "§5.2", calling: "heartbeatIntervalElapsed()"
     ) { check in
       try check.runSeeds(100) { simulation in
         let harness = ServerHarness<State>(simulation, servers: 3) { _, _ in
@@ -140,9 +119,8 @@ extension ReadsChecks {
         harness.fireHeartbeatTimer()
         simulation.spawn { await harness.deliverTerm5VoteRequest() }
         await harness.wait(until: .milliseconds(5))
-        guard let sent = harness.network.sentRPCs.first(where: { $0.message.term != 1 }) else {
-          return
-        }
+        let sent = harness.network.sentRPCs.first { $0.message.term != 1 }
+        guard let sent else { return }
         throw check.violation(
           "S1 sent a heartbeat in a term that it never won.",
           [Fact("history", "S1's heartbeat for term 1 was due just as S3 started term 5")],

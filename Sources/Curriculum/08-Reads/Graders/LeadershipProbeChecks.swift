@@ -21,16 +21,15 @@ private enum LeadershipLoss: String, CaseIterable {
 
 /// Checks that apply to every call that has to confirm leadership.
 extension ReadsChecks {
-  /// Calls `body` with S1 in each non-leader role. If S1 has peers, its store holds a value from
-  /// S2.
+  /// Calls `body` with S1 in each non-leader role. If S1 has peers, its store holds a value.
   static func forEachNonLeaderRole(
     _ check: CheckContext,
     _ body: @escaping @Sendable (ServerHarness<State>, _ role: String) async throws -> Void
   ) throws {
     for role in NonLeaderRole.allCases {
       try check.runOnce { simulation in
-        let harness = ServerHarness<State>(simulation, servers: role == .unelected ? 1 : 3) {
-          _, _ in
+        let servers = role == .unelected ? 1 : 3
+        let harness = ServerHarness<State>(simulation, servers: servers) { _, _ in
           .heartbeat(success: true)
         }
         let entry = LogEntry(term: 1, command: "put a 1")
@@ -50,9 +49,6 @@ extension ReadsChecks {
 
   /// Creates a check that a call succeeds only after a quorum replies to recent enough requests.
   ///
-  /// It catches counting replies to requests from before the call or from an earlier term, and
-  /// accepting half the servers or a single peer as a quorum.
-  ///
   /// - Parameters:
   ///   - lease: How long before the call a request may have been sent.
   ///   - requester: The peer that makes the call, which counts toward the quorum.
@@ -64,8 +60,8 @@ extension ReadsChecks {
       id,
       lease == nil
         ? "Leadership is confirmed only when a quorum replies to requests sent after the call."
-        : "A lease starts when the requests that a quorum acknowledges are sent, not when the "
-          + "replies arrive.", section: "§8", calling: call
+        : "A lease starts when the leader sends its requests, not when a quorum's replies arrive.",
+      section: "§8", calling: call
     ) { check in
       try check.runSeeds(120) { simulation in
         let servers = 2 + simulation.randomInt(below: 4)
@@ -78,29 +74,22 @@ extension ReadsChecks {
         }
         await harness.makeLeader()
         for _ in 1...5 {
-          await harness.run(until: simulation.now + .milliseconds(simulation.randomInt(below: 200)))
+          await harness.run(for: .milliseconds(simulation.randomInt(below: 200)))
           if simulation.randomInt(below: 3) == 0 { await harness.stepDownAndWinAgain() }
-          let staleCount = harness.network.sentRPCs.count {
-            $0.time <= simulation.now - (lease ?? .zero)
-          }
+          let cutoff = simulation.now - (lease ?? .zero)
+          let staleCount = harness.network.sentRPCs.count { $0.time <= cutoff }
           let probe = startProbe(harness)
-          for _ in 1...60 where probe.result == nil {
-            await harness.run(until: simulation.now + .milliseconds(1))
-          }
+          for _ in 1...60 where probe.result == nil { await harness.run(for: .milliseconds(1)) }
           let acknowledging = Set(
             harness.network.sentRPCs[staleCount...].filter { $0.replyTime != nil }.map(\.peer)
               + harness.peers.filter { $0 == requester })
           let isQuorum = Quorum(of: servers).isReached(by: acknowledging.count + 1)
+          let window = lease.map { "in the \(ResultFormatter.describe($0)) before" } ?? "after"
           try check.expect(
             probe.result != true || isQuorum,
-            "\(call) succeeded before a quorum had acknowledged a recent enough request.",
+            "\(call) succeeded without a recent reply from a quorum of the \(servers) servers.",
             [
-              Fact("cluster", "\(servers) servers, with many messages delayed or lost"),
-              Fact(
-                "history",
-                "\(acknowledging.listed) replied to requests sent "
-                  + (lease.map { "at most \(ResultFormatter.describe($0)) before" } ?? "after")
-                  + " the call"),
+              Fact("history", "\(acknowledging.listed) replied to requests sent \(window) the call")
             ], expected: "still waiting", actual: probe.resultDescription)
         }
       }
@@ -108,15 +97,13 @@ extension ReadsChecks {
   }
 
   /// Creates a check that a call fails if the server steps down while it's waiting.
-  ///
-  /// It catches counting a reply with a higher term, waiting forever, and rechecking only the role.
   static func lostLeadershipCheck(
     _ id: String, _ call: String, _ startProbe: @escaping LeadershipProbe
   ) -> Check {
     Check(
       id,
       "A leader that sees a higher term can't confirm its leadership, even if it has won again, "
-        + "because another server may have led in between.", section: "§8", calling: call
+        + "because another server may have been leader in between.", section: "§8", calling: call
     ) { check in
       for loss in LeadershipLoss.allCases {
         for servers in [2, 3, 5] {
@@ -141,10 +128,8 @@ extension ReadsChecks {
             // An unanswered request times out after 500 ms.
             await harness.run(until: .milliseconds(700))
             try check.expect(
-              probe.result == false,
-              "\(call) didn't report that S1 had lost its leadership.",
-              [Fact("history", "while the call was waiting, \(loss.rawValue)")],
-              expected: probe.describe(false), actual: probe.resultDescription)
+              probe, returned: false, "\(call) didn't report that S1 had lost its leadership.",
+              history: "while the call was waiting, \(loss.rawValue)")
           }
         }
       }
@@ -153,6 +138,12 @@ extension ReadsChecks {
 }
 
 extension ServerHarness where State: ReadsChapter {
+  func run(for duration: Duration, pollInterval: Duration = .milliseconds(1)) async {
+    await run(until: simulation.now + duration, pollInterval: pollInterval)
+  }
+
+  func wait(for duration: Duration) async { await wait(until: simulation.now + duration) }
+
   /// Starts an `isStillLeader()` call.
   var leadershipProbe: PendingCall<Bool> {
     PendingCall(self, "isStillLeader()") { await $0.isStillLeader() }

@@ -14,18 +14,12 @@ extension ReadsChecks {
     // isn't reported as a missing one.
     Check("8.9.no-lead", "A leader loses its lease when it steps down.") { check in
       try check.runOnce { simulation in
-        let harness = ServerHarness<State>(simulation, servers: 3, lease: lease) { _, _ in
-          .heartbeat(success: true, after: .milliseconds(10))
-        }
-        await harness.makeLeader()
-        await harness.run(until: .milliseconds(90))
+        let harness = await makeLeader(in: simulation, lease: lease, replyDelay: 10, until: 90)
         await harness.deliverTerm5VoteRequest()
         let probe = harness.leadershipProbe
         await harness.run(until: .milliseconds(95))
         try check.expect(
-          probe.result == false,
-          "S1 stepped down for term 5, but isStillLeader() didn't promptly return false.",
-          expected: "false", actual: probe.resultDescription)
+          probe, returned: false, "S1 stepped down, but didn't promptly return false.")
       }
     }
 
@@ -36,20 +30,13 @@ extension ReadsChecks {
       "8.9.at-once", "While its lease is valid, a leader returns true without contacting its peers."
     ) { check in
       try check.runOnce { simulation in
-        let harness = ServerHarness<State>(simulation, servers: 3, lease: lease) { _, _ in
-          .heartbeat(success: true, after: .milliseconds(10))
-        }
-        await harness.makeLeader()
-        await harness.run(until: .milliseconds(90))
+        let harness = await makeLeader(in: simulation, lease: lease, replyDelay: 10, until: 90)
         let probe = harness.leadershipProbe
         await harness.run(until: .milliseconds(92))
         if probe.result == nil {
           todo("8.9 Leader leases", path: "Chapters/08-Reads/State.swift", line: 0)
         }
-        try check.expect(
-          probe.result == true,
-          "isStillLeader() returned false, although S1's peers replied only 30 ms ago.",
-          expected: "true", actual: probe.resultDescription)
+        try check.expect(probe, returned: true, "S1 returned false 30 ms after its peers replied.")
       }
     }
 

@@ -27,3 +27,14 @@ struct PendingCall<Answer: Describable & Sendable>: Sendable {
   var result: Answer? { results[1] }
   var resultDescription: String { result.map(describe) ?? "still waiting" }
 }
+
+extension CheckContext {
+  /// Throws a violation unless `call` has returned `answer`.
+  func expect<Answer: Equatable>(
+    _ call: PendingCall<Answer>, returned answer: Answer, _ summary: String, history: String? = nil
+  ) throws {
+    try expect(
+      call.result == answer, summary, history.map { [Fact("history", $0)] } ?? [],
+      expected: call.describe(answer), actual: call.resultDescription)
+  }
+}

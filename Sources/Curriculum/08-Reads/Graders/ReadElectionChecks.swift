@@ -11,7 +11,7 @@ extension ReadsChecks {
     _ startProbe: @escaping @Sendable (ServerHarness<State>) async -> Void
   ) -> Check {
     Check(
-      id, "A read doesn't restart the election timer, or it would never fire while clients read.",
+      id, "A read doesn't restart the election timer, or steady reads would keep it from firing.",
       section: "dissertation, §6.2", calling: call
     ) { check in
       for isLeader in [true, false] {
@@ -25,8 +25,7 @@ extension ReadsChecks {
           try check.expect(
             timer != .restarted && timer != .stopped,
             "A read changed the election timer of an isolated \(isLeader ? "leader" : "follower").",
-            expected: "election timer unchanged", actual: "election timer \(timer.shortDescription)"
-          )
+            expected: "timer unchanged", actual: "timer \(timer.shortDescription)")
         }
       }
     }
@@ -84,8 +83,7 @@ extension ReadsChecks {
 
     Check(
       "8.6.own-term", "A reply carries the current term of the server that sends it.",
-      section: "§5.1",
-      calling: "receive(ReadIndex(…))"
+      section: "§5.1", calling: "receive(ReadIndex(…))"
     ) { check in
       try check.withServer(State.self, saved: PersistentState(currentTerm: 4)) { _, _ in
         .heartbeat(success: true, after: .milliseconds(2))

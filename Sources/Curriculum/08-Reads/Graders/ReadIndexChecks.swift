@@ -117,12 +117,12 @@ extension ReadsChecks {
               simulation, servers, log, includesReadIndex: includesReadIndex)
             for observation in observations {
               guard let problem = findProblem(observation) else { continue }
+              let facts = [
+                Fact("history", observation.situation),
+                Fact("S1", observation.report.shortDescription),
+              ]
               throw check.violation(
-                problem.summary,
-                [
-                  Fact("history", observation.situation),
-                  Fact("S1", observation.report.shortDescription),
-                ], expected: problem.expected, actual: problem.actual)
+                problem.summary, facts, expected: problem.expected, actual: problem.actual)
             }
           }
         }
@@ -155,9 +155,7 @@ extension ReadsChecks {
     for _ in 1...(servers == 1 ? 1 : 2) {
       let before = await harness.log
       // Observe synchronously with the win, because appending the entry in a task is too late.
-      await observe("S1 has just won", before) {
-        $0.win(with: harness.peers)
-      }
+      await observe("S1 has just won", before) { $0.win(with: harness.peers) }
       await harness.commitAll()
       if includesReadIndex {
         await observe("S1's no-op entry is committed", before)

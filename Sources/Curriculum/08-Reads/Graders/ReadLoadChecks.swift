@@ -6,20 +6,19 @@ internal import Simulator
 
 /// Step 8.8 and parts of 8.3 and 8.4: a steady stream of reads.
 extension ReadsChecks {
-  /// Returns a harness in which S1 is leader and its peers reply in 20 ms.
-  private static func makeLeader(in simulation: Simulation) async -> ServerHarness<State> {
-    let harness = ServerHarness<State>(simulation, servers: 3) { _, _ in
-      .heartbeat(success: true, after: .milliseconds(20))
+  /// Returns a harness in which S1 has been leader until `time`. Times are in milliseconds.
+  static func makeLeader(
+    in simulation: Simulation, lease: Duration? = nil, replyDelay: Int = 20, until time: Int = 60
+  ) async -> ServerHarness<State> {
+    let harness = ServerHarness<State>(simulation, servers: 3, lease: lease) { _, _ in
+      .heartbeat(success: true, after: .milliseconds(replyDelay))
     }
     await harness.makeLeader()
-    await harness.run(until: .milliseconds(60))
+    await harness.run(until: .milliseconds(time))
     return harness
   }
 
   /// Creates a check that later calls don't starve an earlier one.
-  ///
-  /// It catches a call that waits for all later calls or writes, and calls that postpone the
-  /// heartbeat.
   static func starvationCheck(
     _ id: String, _ call: String, _ startProbe: @escaping LeadershipProbe
   ) -> Check {
@@ -30,18 +29,15 @@ extension ReadsChecks {
         let first = startProbe(harness)
         for _ in 1...100 {
           _ = startProbe(harness)
-          await harness.run(until: simulation.now + .milliseconds(4))
+          await harness.run(for: .milliseconds(4))
         }
         try check.expect(
-          first.result == true,
-          "The first \(call) call hadn't succeeded after 400 ms.",
-          [Fact("history", "S1's peers reply in 20 ms, and a new read arrives every 4 ms")],
-          expected: first.describe(true), actual: first.resultDescription)
+          first, returned: true, "The first \(call) call hadn't succeeded after 400 ms.",
+          history: "S1's peers reply in 20 ms, and a new read arrives every 4 ms")
       }
     }
   }
 
-  /// Catches running leadership checks one at a time.
   @Checks static var readBatchingChecks: [Check] {
     Check(
       "8.8.one-round", "Concurrent leadership checks share a round of heartbeats.", section: "§8",
@@ -58,9 +54,9 @@ extension ReadsChecks {
         var probes: [PendingCall<Bool>] = []
         for _ in 1...100 {
           probes += [harness.leadershipProbe, harness.leadershipProbe]
-          await harness.run(until: simulation.now + .milliseconds(1))
+          await harness.run(for: .milliseconds(1))
         }
-        await harness.run(until: simulation.now + .milliseconds(120))
+        await harness.run(for: .milliseconds(120))
         let confirmedCount = probes.count { $0.result == true }
         try check.expect(
           confirmedCount == 200,

@@ -6,7 +6,6 @@ internal import RaftTesting
 
 /// The cluster checks for steps 8.4, 8.5, 8.7, and 8.9.
 extension ReadsChecks {
-  /// Catches a leader that reads from its store without confirming its leadership.
   @Checks static var staleLeaderChecks: [Check] {
     check(.noStaleReads, [.oldLeader], servers: 3...5, seeds: 2)
   }
@@ -40,8 +39,7 @@ extension Rule {
     "After stepping down, a leader can time out and start an election like any follower.",
     section: citation)
   static let clients = Rule(
-    "8.7.clients", "Clients get prompt responses, and no read is stale.",
-    section: citation)
+    "8.7.clients", "Clients get prompt responses, and no read is stale.", section: citation)
   static let safety = Rule(
     "8.7.safe", "A committed entry is never lost, and is the same on every server.",
     section: citation)
@@ -88,9 +86,8 @@ extension ClusterHarness {
     let oldLeader = try await write("1")
     cluster.apply(.isolate(oldLeader))
     let newLeader = try await write("2", excluding: oldLeader)
-    guard case .answered(.applied(let answer)) = await perform(.get(key: "x"), at: oldLeader) else {
-      return
-    }
+    let read = await perform(.get(key: "x"), at: oldLeader)
+    guard case .answered(.applied(let answer)) = read else { return }
     throw Rule.noStaleReads.violation(
       "\(oldLeader) served a read while isolated, after \(newLeader) had set x to 2.",
       expected: "refused, or no response", actual: answer.shortDescription, at: cluster.now)
@@ -124,9 +121,8 @@ extension ClusterHarness {
   fileprivate func isolateMinority() async throws {
     let leader = try await write("1")
     let term = cluster.liveness.highestTerm
-    for id in others(than: leader).prefix((servers.count - 1) / 2) {
-      cluster.apply(.isolate(id))
-    }
+    let minority = others(than: leader).prefix((servers.count - 1) / 2)
+    for id in minority { cluster.apply(.isolate(id)) }
     for _ in 1...20 where !cluster.hasFailures {
       await cluster.run(for: .milliseconds(100))
       let report = cluster.state(of: leader)?.report

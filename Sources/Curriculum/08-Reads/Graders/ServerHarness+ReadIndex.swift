@@ -12,10 +12,9 @@ extension ServerHarness where State: ReadsChapter {
     }
   }
 
-  /// Starts a ReadIndex request from S3. The result is whether S1 returns an index that may be
-  /// stale.
+  /// Starts a ReadIndex request from S3. The result is whether S1 returns a possibly stale index.
   ///
-  /// An index from a new term that S1 leads is valid, because S1 may have reconfirmed its
+  /// An index from S1's new term as leader is valid, because S1 may have reconfirmed its
   /// leadership.
   var staleReadIndexProbe: PendingCall<Bool> {
     PendingCall(
@@ -31,18 +30,17 @@ extension ServerHarness where State: ReadsChapter {
   /// Starts an `isStillLeader()` call, during which a possibly much older request from S2 arrives.
   var leadershipProbeWithDelayedRequest: PendingCall<Bool> {
     simulation.spawn {
-      await wait(until: simulation.now + .milliseconds(2))
+      await wait(for: .milliseconds(2))
       _ = await server.receive(ReadIndex(term: server.report.currentTerm, readerID: 2))
     }
-    return PendingCall(self, "isStillLeader()") { await $0.isStillLeader() }
+    return leadershipProbe
   }
 
   func readAsFollower() -> PendingCall<Contracts.Outcome> {
     PendingCall(self, "readAsFollower(\"a\")") { await $0.readAsFollower("a") }
   }
 
-  /// Delivers committed entries after index `first` from S2, the leader of term 1, and returns
-  /// `last`.
+  /// Delivers committed entries after index `first` from S2, the leader of term 1. Returns `last`.
   func follow(from first: Int, to last: Int) async -> Int {
     let entries = (first..<last).map { LogEntry(term: 1, command: Command("put a \($0 + 1)")) }
     await deliver(

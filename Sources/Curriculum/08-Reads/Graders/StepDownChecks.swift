@@ -9,11 +9,7 @@ extension ReadsChecks {
   @Checks static var stepDownChecks: [Check] {
     Checks.defaults(calling: "leaderTimeoutElapsed()", section: "dissertation, §6.2")
 
-    // Catches clearing the vote or dropping entries when stepping down.
-    Check(
-      "8.5.keeps-all",
-      "A leader that steps down becomes a follower, and keeps its log and its vote."
-    ) { check in
+    Check("8.5.keeps-all", "A leader that steps down keeps its log and its vote.") { check in
       try check.runOnce { simulation in
         let saved = (1...4).map { LogEntry(term: 1, command: Command("put a \($0)")) }
         let harness = ServerHarness<State>(
@@ -22,7 +18,7 @@ extension ReadsChecks {
         await harness.makeLeader()
         for _ in 1...4 {
           harness.fireElectionTimer()
-          await harness.wait(until: simulation.now + .milliseconds(5))
+          await harness.wait(for: .milliseconds(5))
           let report = await harness.server.report
           try check.expect(
             report.currentTerm > 2 || report.role != .candidate,
@@ -30,28 +26,24 @@ extension ReadsChecks {
             expected: "follower, term \(report.currentTerm)",
             actual: "candidate, term \(report.currentTerm)")
           try check.expect(
-            report.log.lastIndex >= 4,
-            "S1 lost log entries when it stepped down.",
+            report.log.lastIndex >= 4, "S1 lost log entries when it stepped down.",
             expected: "the original 4 entries and the no-op",
             actual: "log \(report.log.fullDescription)")
           let request = RequestVote(term: 2, candidateID: 3, lastLogIndex: 9, lastLogTerm: 2)
           guard await harness.deliver(request)?.voteGranted == true else { continue }
           throw check.violation(
             "S1 voted twice in term 2: first for itself, then for S3 after stepping down.",
-            [Fact("received", request.shortDescription)], expected: "voteGranted false",
-            actual: "voteGranted true")
+            expected: "voteGranted false", actual: "voteGranted true")
         }
       }
     }
 
     electionTimerCheck("8.5.timer", "isStillLeader()") { _ = $0.leadershipProbe }
 
-    // Catches requiring replies to the most recent rounds.
     Check("8.5.slow-peers", "A leader stays leader if its peers reply slowly.") { check in
-      try check.withServer(
-        State.self, servers: 3,
-        peers: { _, _ in .heartbeat(success: true, after: .milliseconds(170)) }
-      ) { harness in
+      try check.withServer(State.self) { _, _ in
+        .heartbeat(success: true, after: .milliseconds(170))
+      } _: { harness in
         await harness.makeLeader()
         for time in 1...8 {
           await harness.run(until: .milliseconds(time * 250))
@@ -60,13 +52,12 @@ extension ReadsChecks {
           let report = await harness.server.report
           try check.expect(
             report.role == .leader,
-            "S1 stepped down, although its peers reply in 170 ms of a 250 ms election timeout.",
+            "S1 stepped down, although its peers reply in 170 ms and its timeout is 250 ms.",
             expected: "leader", actual: report.role.rawValue)
         }
       }
     }
 
-    // Catches restarting the round numbers after an election, which lets old replies count.
     Check("8.5.late-answers", "Replies from before an election don't count after it.") { check in
       try check.runOnce { simulation in
         let harness = ServerHarness<State>(simulation, servers: 3) { message, _ in
@@ -79,7 +70,7 @@ extension ReadsChecks {
         for _ in 1...3 {
           guard await harness.server.report.role == .leader else { break }
           harness.fireElectionTimer()
-          await harness.run(until: simulation.now + .milliseconds(90))
+          await harness.run(for: .milliseconds(90))
         }
         await harness.makeLeader()
         await harness.run(until: .milliseconds(960))

@@ -13,9 +13,7 @@ public enum ReadsScenario: String, Hashable, Sendable, CaseIterable {
   case random
   /// Random faults, with leader leases enabled.
   case leases
-}
 
-extension ReadsScenario {
   /// The cluster sizes that the scenario supports.
   public var sizes: ClosedRange<Int> {
     switch self {

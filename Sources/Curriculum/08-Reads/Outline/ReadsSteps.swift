@@ -4,8 +4,7 @@ extension Chapter {
   static let reads = Chapter(
     8, "08-Reads", "Reads",
     [
-      Step("8.1", "The no-op entry", ["beginTerm"]),
-      Step("8.2", "The read index", ["readIndex"]),
+      Step("8.1", "The no-op entry", ["beginTerm"]), Step("8.2", "The read index", ["readIndex"]),
       Step(
         "8.3", "Confirming leadership",
         ["isStillLeader", "heartbeatIntervalElapsed", "noteAnswer"]),
@@ -20,8 +19,7 @@ extension Chapter {
     inheriting: [
       InheritedFile(file: "Elections.swift", chapter: 3),
       InheritedFile(file: "Replication.swift", chapter: 4),
-    ],
-    features: [.cluster, .ownServer, .keyValueStore, .readIndex],
+    ], features: [.cluster, .ownServer, .keyValueStore, .readIndex],
     simulation: .init(
       .clusters(ReadsScenario.allCases.map { .init($0.rawValue, servers: $0.sizes) }),
       "your chapter 8 servers, with clients that read from them"),
