@@ -35,8 +35,7 @@ extension CommandContext {
     } catch {
       throw WorkbookError(
         "Can't create the backup \(path), so nothing was changed. The folder may be read-only, or "
-          + "the disk may be full."
-      )
+          + "the disk may be full.")
     }
     return path
   }

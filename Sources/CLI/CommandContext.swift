@@ -26,8 +26,6 @@ package struct CommandContext: Sendable {
   }
 
   /// Returns a context that reads the learner's Swift files from `folder`, without changing them.
-  ///
-  /// - Throws: `WorkbookError` if `folder` isn't a workbook.
   func forLearner(in folder: String) throws -> CommandContext {
     let root = URL(fileURLWithPath: folder).realPath
     guard Self.isRoot(root) else {
@@ -56,9 +54,7 @@ package struct CommandContext: Sendable {
       .map { "\(folder)/\($0)" }
   }
 
-  /// Returns the contents of one of the workbook's text files.
-  ///
-  /// - Throws: `WorkbookError` if the file is missing, unreadable, or not UTF-8.
+  /// Returns the contents of one of the workbook's text files, which must be UTF-8.
   package func read(_ path: String) throws -> String {
     do {
       let text = try String(normalizingContentsOf: url(path))
@@ -71,8 +67,7 @@ package struct CommandContext: Sendable {
           .firstIndex { $0.contains("\u{FFFD}") || $0.contains("\0") }
         throw WorkbookError(
           "\(path) isn't valid UTF-8 (see line \((index ?? 0) + 1)). Choose UTF-8 in your editor "
-            + "and save the file again."
-        )
+            + "and save the file again.")
       }
       guard fileExists(path) else { throw WorkbookError("\(path) is missing.") }
       throw WorkbookError(
@@ -81,8 +76,6 @@ package struct CommandContext: Sendable {
   }
 
   /// Writes a file atomically, so that readers see either the old contents or the new ones.
-  ///
-  /// - Throws: `WorkbookError` if the file can't be written.
   package func write(_ text: String, to path: String) throws {
     do {
       try FileManager.default.createDirectory(
@@ -106,16 +99,14 @@ extension CommandContext {
 
   /// Returns the files that a learner starts with: the skeleton and any inherited files.
   func starterFiles(of chapter: Chapter) throws -> [(path: String, text: String)] {
-    [(chapter.statePath, try solution(of: chapter).skeleton)]
-      + (try chapter.inheritedFiles.map {
-        (chapter.path(of: $0), try read(chapter.solutionPath(of: $0)))
-      })
+    let skeleton = (path: chapter.statePath, text: try solution(of: chapter).skeleton)
+    let inherited = zip(chapter.paths, chapter.solutionPaths).dropFirst()
+    return try [skeleton] + inherited.map { ($0, try read($1)) }
   }
 
   /// Finds the workbook's root by searching upward from `current`, and then from `executable`.
   static func findRoot(from current: URL, executable: URL?) throws -> URL {
-    let starts = [current, executable?.deletingLastPathComponent()].compactMap { $0 }
-    for start in starts {
+    for start in [current, executable?.deletingLastPathComponent()].compactMap(\.self) {
       var folder = start.realPath
       while true {
         if isRoot(folder) { return folder }

@@ -12,8 +12,7 @@ struct EmptySkeleton {
   private let preface: [String]
   /// The `todo` for each function, keyed by its signature.
   private var todos: [String: String] = [:]
-  /// The fallback `todo`, from the first step, and the one for the stream of commits, from step
-  /// 4.7.
+  /// The first step's `todo`, used as a fallback, and the `todo` for the commit stream (step 4.7).
   private let firstTodo, streamTodo: String
 
   /// - Parameter solutions: The chapter's solution, followed by those of the chapters it builds on.

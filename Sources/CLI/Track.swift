@@ -2,7 +2,7 @@ internal import Curriculum
 internal import Grading
 internal import Platform
 
-/// The steps that a learner has chosen to do: all of them, or the shortest route to Raft.
+/// The steps that a learner has chosen to do: the full track or the short track.
 enum Track: String {
   case whole, short
 
@@ -12,10 +12,7 @@ enum Track: String {
 
 extension CommandContext {
   /// The learner's current track.
-  var track: Track {
-    let text = try? read(Track.path)
-    return text.flatMap { Track(rawValue: $0.trimmed) } ?? .whole
-  }
+  var track: Track { (try? read(Track.path)).flatMap { Track(rawValue: $0.trimmed) } ?? .whole }
 
   /// The chapters on the current track. Steps that the track skips are marked as optional.
   var chapters: [Chapter] { track == .short ? Curriculum.shortTrack : Curriculum.chapters }

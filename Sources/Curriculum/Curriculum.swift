@@ -7,9 +7,7 @@ package enum Curriculum {
     .snapshots, .membership,
   ]
 
-  package static func chapter(_ number: Int) -> Chapter? {
-    chapters.first { $0.number == number }
-  }
+  package static func chapter(_ number: Int) -> Chapter? { chapters.first { $0.number == number } }
 
   package static func step(_ number: String) -> (chapter: Chapter, step: Step)? {
     for chapter in chapters {
@@ -25,15 +23,16 @@ package enum Curriculum {
 
 extension [Chapter] {
   /// A phrase such as "chapters 3 and 4".
-  package var listDescription: String {
-    let numbers = map { "\($0.number)" }
-    return "chapters " + numbers.dropLast().joined(separator: ", ") + " and " + (numbers.last ?? "")
-  }
+  package var listDescription: String { "chapters " + map(\.number).joined(conjunction: "and") }
 
   /// A phrase such as "3, 4 or 5".
-  package var choiceDescription: String {
-    let numbers = map { "\($0.number)" }
-    let first = numbers.dropLast().joined(separator: ", ")
-    return (first.isEmpty ? "" : first + " or ") + (numbers.last ?? "")
+  package var choiceDescription: String { map(\.number).joined(conjunction: "or") }
+}
+
+extension Array where Element: CustomStringConvertible {
+  /// Returns the elements as a list in a sentence, such as "3.1, 3.2 and 3.3".
+  package func joined(conjunction: String) -> String {
+    guard let last, count > 1 else { return first?.description ?? "" }
+    return dropLast().map(\.description).joined(separator: ", ") + " \(conjunction) \(last)"
   }
 }

@@ -52,10 +52,6 @@ extension ChapterRunner {
     }
   }
 
-  private static var usage: String {
-    "USAGE: runner [--load <library>] <command> <chapter-or-step> [--<option> <value> ...]"
-  }
-
   /// Returns a request's output, or nil if the chapter doesn't support it.
   private static func run(
     _ request: RunnerRequest, with grader: any ChapterGrader.Type
@@ -89,7 +85,7 @@ extension ChapterRunner {
     guard let step = request.step, let report = options[.report] else { fail(usage, code: 64) }
     let checks = grader.checks(for: step, extraRuns: options.number(.runs, default: 0))
     if checks.isEmpty { fail("This runner has no step \(step).", code: 64) }
-    checks.runAndExit(reportPath: report) { trace in
+    checks.runAndExit(reportPath: report, steps: Curriculum.chapters.flatMap(\.steps)) { trace in
       guard let folder = options[.pictures].map(URL.init(fileURLWithPath:)) else { return nil }
       try? FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
       let file = folder.appendingPathComponent("\(step).html")
@@ -113,6 +109,9 @@ extension ChapterRunner {
     }
   }
 }
+
+private let usage =
+  "USAGE: runner [--load <library>] <command> <chapter-or-step> [--<option> <value> ...]"
 
 /// Prints a message to standard error and exits.
 package func fail(_ message: String, code: Int32) -> Never {

@@ -3,7 +3,7 @@ internal import Foundation
 package import Grading
 internal import Platform
 
-/// A chapter's two `State` types, the learner's and the reference's, and their graders.
+/// A chapter's two `State` types, the learner's and the solution's, and their graders.
 package struct LinkedChapter: Sendable {
   /// Returns the target's `State` type.
   package let state: @Sendable (GradingTarget) -> Any

@@ -12,8 +12,7 @@ package struct Declaration {
   package let title: String
   /// The name with argument labels and types, which distinguishes overloads.
   let signature: String
-  /// Whether it can be moved to an extension, as functions, computed properties, and nested types
-  /// can.
+  /// Whether it can be moved to an extension, like a function, computed property, or nested type.
   package let isMovable: Bool
   /// The one-based line number of its keyword.
   package let line: Int
@@ -99,9 +98,8 @@ extension SourceFile {
       scope != nil && isAlone && end.isClosed && !isStored && tokens[index].text != "typealias"
     return Declaration(
       name: name, owner: scope?.owner, block: scope?.block, isFunction: function != nil,
-      title: function?.labels ?? name, signature: function?.signature ?? name,
-      isMovable: isMovable, line: first + 1, tokens: tokens[index...end.index],
-      lines: start(of: first)...last)
+      title: function?.labels ?? name, signature: function?.signature ?? name, isMovable: isMovable,
+      line: first + 1, tokens: tokens[index...end.index], lines: start(of: first)...last)
   }
 
   /// Returns the last token of the declaration at `index`, and whether it's a closing brace.
@@ -132,9 +130,8 @@ extension SourceFile {
     var first = line
     while first > 0 {
       let above = lines[first - 1].trimmed
-      guard above.hasPrefix("@") || (above.hasPrefix("//") && !above.hasPrefix("// MARK")) else {
-        break
-      }
+      let isComment = above.hasPrefix("//") && !above.hasPrefix("// MARK")
+      guard isComment || above.hasPrefix("@") else { break }
       first -= 1
     }
     return first

@@ -7,8 +7,7 @@ public import Platform
 ///     // END 1.1
 ///
 /// A body that has to run before its step is implemented can specify a placeholder to use instead
-/// of
-/// `todo`, as in `// END 10.11, skeleton: false`.
+/// of `todo`, as in `// END 10.11, skeleton: false`.
 ///
 /// Skeletons are generated from solutions, so the two can't drift apart.
 public struct MarkedSource: Sendable {
@@ -78,8 +77,7 @@ public struct MarkedSource: Sendable {
         if let open {
           throw WorkbookError(
             "line \(index + 1): BEGIN \(heading) is nested inside \(open.heading), which starts on "
-              + "line \(open.line)"
-          )
+              + "line \(open.line)")
         }
         open = (heading, index + 1, indent)
       } else if let end = text.after("// END ") {
@@ -94,8 +92,7 @@ public struct MarkedSource: Sendable {
         guard region.step == number else {
           throw WorkbookError(
             "line \(index + 1): END \(number) doesn't match BEGIN \(region.step) on line "
-              + "\(begin.line)"
-          )
+              + "\(begin.line)")
         }
         regions.append(region)
         open = nil
@@ -119,8 +116,7 @@ public struct MarkedSource: Sendable {
 }
 
 extension Substring {
-  /// Returns what follows `prefix`, without trailing whitespace, or nil if the prefix doesn't
-  /// match.
+  /// Returns what follows `prefix`, without trailing whitespace, or nil if there's no such prefix.
   fileprivate func after(_ prefix: String) -> String? {
     hasPrefix(prefix) ? String(dropFirst(prefix.count).trimmedEnd) : nil
   }

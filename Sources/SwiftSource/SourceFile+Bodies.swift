@@ -13,8 +13,7 @@ extension SourceFile {
 
   /// Finds a function by its base name, its labeled name, or its signature.
   ///
-  /// If nothing matches exactly, a unique base name is enough, in case the learner renamed a
-  /// parameter.
+  /// A unique base name is enough, in case the learner has renamed a parameter.
   private func find(_ name: String) -> Function? {
     if let exact = functions.first(where: { $0.matches(name) }) { return exact }
     let base = name.prefix { $0 != "(" }
@@ -23,9 +22,7 @@ extension SourceFile {
   }
 
   /// Returns whether `name` matches more than one function.
-  public func isAmbiguous(_ name: String) -> Bool {
-    functions.count { $0.matches(name) } > 1
-  }
+  public func isAmbiguous(_ name: String) -> Bool { functions.count { $0.matches(name) } > 1 }
 
   /// Returns the lines between a function's braces, or nil if there is no such function.
   public func body(of name: String) -> [String]? {

@@ -1,7 +1,6 @@
 /// A Swift file, indexed by its functions' positions, calls, and bodies.
 ///
-/// The analysis uses only tokens, so it ignores comments and strings, and works on files that don't
-/// compile.
+/// It uses only tokens, so it ignores comments and strings, and works on code that doesn't compile.
 public struct SourceFile: Sendable {
   /// A function or initializer that has a body.
   package struct Function: Sendable {
@@ -40,9 +39,7 @@ public struct SourceFile: Sendable {
   }
 
   /// Returns the line of the first function that matches a name or signature.
-  public func line(of name: String) -> Int? {
-    functions.first { $0.matches(name) }?.line
-  }
+  public func line(of name: String) -> Int? { functions.first { $0.matches(name) }?.line }
 
   /// Returns the lines with an `await` in the named functions and the functions that they call.
   package func suspensions(from names: [String]) -> [Int] {
@@ -85,13 +82,13 @@ public struct SourceFile: Sendable {
         let body = tokens[close...].firstIndex(where: { signatureTerminators.contains($0.text) }),
         tokens[body].text == "{", let end = closingBracket(for: body, in: tokens)
       else { continue }
+      let baseName = tokens[name].text
+      let parameters = tokens[(open + 1)..<close]
       functions.append(
         Function(
-          name: tokens[name].text,
-          labels: tokens[name].text + "(" + labels(tokens[(open + 1)..<close]) + ")",
-          signature: tokens[name].text + "(" + signature(tokens[(open + 1)..<close]) + ")",
-          line: token.line,
-          start: index, tokens: tokens[body...end]))
+          name: baseName, labels: "\(baseName)(\(labels(parameters)))",
+          signature: "\(baseName)(\(signature(parameters)))", line: token.line, start: index,
+          tokens: tokens[body...end]))
     }
     return functions
   }

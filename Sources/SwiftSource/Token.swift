@@ -63,12 +63,10 @@ struct Lexer {
 
   private var nextNonASCII: (kind: Kind, length: Int) {
     let character = text(from: position, to: min(count, position + 64)).first ?? " "
-    let kind: Kind =
-      character.isNewline
-      ? .newline
-      : character.isWhitespace
-        ? .space : character.isLetter ? .letter : character.isNumber ? .digit : .other
-    return (kind, character.utf8.count)
+    let length = character.utf8.count
+    if character.isNewline { return (.newline, length) }
+    if character.isWhitespace { return (.space, length) }
+    return (character.isLetter ? .letter : character.isNumber ? .digit : .other, length)
   }
 
   private func text(from start: Int, to end: Int) -> String {

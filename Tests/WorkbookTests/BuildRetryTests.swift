@@ -6,7 +6,7 @@ import Testing
 /// A build that fails without the compiler's errors is retried up to three times.
 @Suite(.concurrent) struct BuildRetryTests {
   @Test(arguments: [(0, 1, 1), (2, 3, 1), (9, 4, 0)])
-  func `a build that loses its error is retried`(lost: Int, builds: Int, errors: Int)
+  func `a build that fails without an error message is retried`(lost: Int, builds: Int, errors: Int)
     async throws
   {
     let folder = try TestWorkbook()

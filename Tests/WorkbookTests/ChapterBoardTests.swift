@@ -214,7 +214,7 @@ import Testing
       ])
   }
 
-  @Test func `a passing step's output is shown, or else the command that shows it`() {
+  @Test func `the board shows a passing step's output or explains how to see it`() {
     let stepResult = StepResult(step: tasks.steps[0], status: .passed, printed: ["reading a"])
     func lines(isSingleStep: Bool) -> [String] {
       ChapterBoard(

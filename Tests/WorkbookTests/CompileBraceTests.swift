@@ -6,7 +6,7 @@ import Testing
 
 @testable import CLI
 
-/// A missing or extra brace is reported where it is, instead of the errors that it causes.
+/// Tests that the report points to a missing or extra brace rather than to the errors it causes.
 @Suite(.concurrent) struct CompileBraceTests {
   private func solution(_ path: String) throws -> String {
     try MarkedSource(
@@ -15,7 +15,7 @@ import Testing
   }
 
   @Test(arguments: Curriculum.chapters.map(\.number))
-  func `removing any closing brace is blamed on its function`(_ number: Int) throws {
+  func `a missing closing brace is attributed to the enclosing function`(_ number: Int) throws {
     let chapter = try #require(Curriculum.chapter(number))
     var removed = 0
     for path in chapter.solutionPaths {
@@ -64,7 +64,7 @@ import Testing
       .dropFirst().map { $0.trimmingCharacters(in: .whitespaces) }
   }
 
-  @Test func `a missing brace in 1.1 is located`() async throws {
+  @Test func `the report points to a missing brace in step 1.1`() async throws {
     let lines = try await errorLines(
       "1.1",
       """
@@ -79,7 +79,7 @@ import Testing
     #expect(lines[1] == "public func readAtOnce(")
   }
 
-  @Test func `an extra brace in 1.1 is located`() async throws {
+  @Test func `the report points to an extra brace in step 1.1`() async throws {
     let lines = try await errorLines(
       "1.1",
       """
@@ -98,7 +98,7 @@ import Testing
     #expect(lines[1] == "return contents")
   }
 
-  @Test func `a missing brace in a closure in 1.3 is located`() async throws {
+  @Test func `the report points to a missing brace in a closure in step 1.3`() async throws {
     let lines = try await errorLines(
       "1.3",
       """
@@ -115,7 +115,7 @@ import Testing
         "missing above this line, in `readAll`. The `{` on line 46 is never closed."))
   }
 
-  @Test func `a missing brace before else in 3.2 is located`() async throws {
+  @Test func `the report points to a missing brace before else in step 3.2`() async throws {
     let lines = try await errorLines(
       "3.2",
       """

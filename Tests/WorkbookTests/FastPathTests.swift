@@ -81,8 +81,7 @@ import Testing
     }
   }
 
-  @Test func `a State that the linked runner couldn't see is left to the full build`() async throws
-  {
+  @Test func `an inaccessible State falls back to the full build`() async throws {
     try await withBuiltWorkbook { folder, context in
       let text = try folder.read(tasks.statePath).replacing("public actor", with: "actor")
       try folder.write(text, to: tasks.statePath)

@@ -19,7 +19,7 @@ import Testing
 
     A loop.
 
-    ### Nearly the code
+    ### Almost the code
 
     ```swift
     // ## not a heading
@@ -50,7 +50,7 @@ import Testing
     """
   private static let second = "1.1 Sequential awaits: hint 2 of 3, the idea\n  A loop.\n\n"
   private static let third = """
-    1.1 Sequential awaits: hint 3 of 3, nearly the code
+    1.1 Sequential awaits: hint 3 of 3, almost the code
         // ## not a heading
         for name in names {
 

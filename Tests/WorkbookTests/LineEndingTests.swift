@@ -58,7 +58,7 @@ import Tracing
     }
     #expect(windows.output.text == unix.output.text)
     #expect(windows.errors.text == unix.errors.text)
-    #expect(windows.output.text.contains("1.3 Task groups: hint 3 of 3, nearly the code"))
+    #expect(windows.output.text.contains("1.3 Task groups: hint 3 of 3, almost the code"))
     #expect(unix.list("") == windows.list(""))
     for path in unix.list("Chapters") where path.hasSuffix(".swift") {
       let path = "Chapters/\(path)"

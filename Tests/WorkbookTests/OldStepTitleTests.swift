@@ -36,6 +36,17 @@ import Testing
     #expect(!folder.output.text.contains("An old title"))
   }
 
+  @Test(.fastPath) func `a blocked step shows its prerequisite's current title`() async throws {
+    let folder = try outdatedWorkbook()
+    defer { folder.remove() }
+    let context = try folder.withProducts()
+    let elections = CarryFixture.elections
+    _ = try await ChapterBuilder(context).runner(for: elections).get()
+    #expect(await folder.run("check 3.8 --json", in: context) == 1)
+    #expect(folder.output.text.contains("blocked until 3."))
+    #expect(!folder.output.text.contains("An old title"))
+  }
+
   @Test(arguments: [1, 4, 10])
   func `diff gives the same output as for a current skeleton`(_ chapter: Int) async throws {
     let (old, current) = (try outdatedWorkbook(), try TestWorkbook())

@@ -42,25 +42,26 @@ package struct Arguments: Hashable {
   /// Whether to run the learner's code or the reference solution.
   package var gradingTarget: GradingTarget { has("--solution") ? .solution : .learner }
 
-  /// Returns the integer value of `option`, or nil if the option is absent.
-  package func integer(_ option: String, in range: ClosedRange<Int>) throws -> Int? {
+  /// Returns the parsed value of `option`, or nil if the option is absent.
+  ///
+  /// - Parameter expected: What the error should ask for if `parse` returns nil.
+  func value<Value>(_ option: String, _ expected: String, parse: (String) -> Value?) throws
+    -> Value?
+  {
     guard let text = values[option] else { return nil }
-    guard let number = Int(text), range.contains(number) else {
-      let bounds =
-        range.upperBound == .max
-        ? "of at least \(range.lowerBound)" : "from \(range.lowerBound) to \(range.upperBound)"
-      throw UsageError("\(option) must be an integer \(bounds), not '\(text)'.")
-    }
-    return number
+    if let value = parse(text) { return value }
+    throw UsageError("\(option) must be \(expected), not '\(text)'.")
   }
 
-  /// Returns the value of `--seed`, or nil if the option is absent.
+  package func integer(_ option: String, in range: ClosedRange<Int>) throws -> Int? {
+    let (min, max) = (range.lowerBound, range.upperBound)
+    let expected =
+      max == .max ? "an integer of at least \(min)" : "an integer from \(min) to \(max)"
+    return try value(option, expected) { Int($0).flatMap { range.contains($0) ? $0 : nil } }
+  }
+
   package func seed() throws -> UInt64? {
-    guard let text = values["--seed"] else { return nil }
-    guard let seed = UInt64(text) else {
-      throw UsageError("--seed must be a nonnegative integer, not '\(text)'.")
-    }
-    return seed
+    try value("--seed", "a nonnegative integer") { UInt64($0) }
   }
 
   /// Returns the chapter or step named by the first positional argument.
@@ -78,13 +79,9 @@ package struct Arguments: Hashable {
       throw UsageError("'\(command)' needs a chapter, such as 1.")
     }
     let selection = try ChapterSelection(argument)
-    guard selection.step == nil else {
-      throw UsageError(
-        "'\(command)' takes a chapter, not a step. Use \(selection.chapter.number) instead of "
-          + "\(argument)."
-      )
-    }
-    return selection.chapter
+    if selection.step == nil { return selection.chapter }
+    let advice = "Use \(selection.chapter.number) instead of \(argument)."
+    throw UsageError("'\(command)' takes a chapter, not a step. \(advice)")
   }
 
   /// Returns the chapter named by `--chapter`, which must be one of `chapters`.
@@ -104,8 +101,6 @@ package struct ChapterSelection: Hashable {
   var number: String { step?.number ?? "\(chapter.number)" }
 
   /// Parses a chapter number such as "1" or a step number such as "1.3".
-  ///
-  /// - Throws: `UsageError` if there is no such chapter or step.
   init(_ argument: String, among chapters: [Chapter] = Curriculum.chapters) throws {
     let parts = argument.split(separator: ".", omittingEmptySubsequences: false)
     let numbers = parts.compactMap { Int($0) }
@@ -118,13 +113,11 @@ package struct ChapterSelection: Hashable {
       throw UsageError("There is no chapter \(numbers[0]). Chapters: \(known).")
     }
     self.chapter = chapter
-    guard numbers.count == 2 else {
-      step = nil
-      return
-    }
-    let number = "\(numbers[0]).\(numbers[1])"
+    let number = numbers.map(String.init).joined(separator: ".")
     step = chapter.steps.first { $0.number == number }
-    if step == nil, let first = chapter.steps.first, let last = chapter.steps.last {
+    if numbers.count == 2, step == nil, let first = chapter.steps.first,
+      let last = chapter.steps.last
+    {
       throw UsageError(
         "There is no step \(number). Chapter \(chapter.number) has steps \(first.number) to "
           + "\(last.number).")

@@ -30,9 +30,7 @@ package struct CommandDispatcher {
     exit(code)
   }
 
-  /// Runs the subcommand named by the first word, or shows the learner's progress if there is none.
-  ///
-  /// - Returns: The exit code.
+  /// Runs the subcommand named by the first word, or the default one, and returns the exit code.
   package func run(
     _ words: [String], in makeContext: @Sendable () throws -> CommandContext
   ) async -> Int32 {
@@ -47,8 +45,7 @@ package struct CommandDispatcher {
       let context = try makeContext()
       do {
         let learner = arguments.values[Subcommand.HelpEntry.learnerFolder.name]
-        return try await command.run(
-          arguments, learner.map(context.forLearner) ?? context)
+        return try await command.run(arguments, learner.map(context.forLearner) ?? context)
       } catch is ToolsRequired {
         try CurrentProcess.exec(try await Grader(context).tools(), words)
       }

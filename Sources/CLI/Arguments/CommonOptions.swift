@@ -15,11 +15,8 @@ extension Subcommand.HelpEntry {
 
   /// Returns the `--chapter` option of a subcommand that can run servers from any of `chapters`.
   static func chapter(of chapters: [Chapter], note: String = "") -> Self {
-    Self(
-      "--chapter <n>",
-      "The chapter to run: \(chapters.choiceDescription).\(note) (default: "
-        + "\(Chapter.defaultNumber))"
-    )
+    let choices = "The chapter to run: \(chapters.choiceDescription).\(note)"
+    return Self("--chapter <n>", "\(choices) (default: \(Chapter.defaultNumber))")
   }
 
   static let usageError = Self("2", "The command line is invalid.")
@@ -39,6 +36,6 @@ extension [Subcommand.HelpEntry] {
 }
 
 extension Chapter {
-  /// The chapter to use when none is given, which is the last one of the first weekend.
+  /// The default chapter, which is the last one of the first weekend.
   package static let defaultNumber = 4
 }

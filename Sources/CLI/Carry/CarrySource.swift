@@ -84,8 +84,7 @@ extension SourceFile {
     return depth == 0
   }
 
-  /// Restores the solution's version of each function that `carry` copied and that hasn't been
-  /// edited since.
+  /// Restores the solution's version of each carried function that hasn't been edited since.
   ///
   /// - Returns: The carried steps in order, and the restored lines. Any remaining difference from
   ///   the solution is an edit that was made in this file.

@@ -2,25 +2,17 @@ internal import Curriculum
 internal import Grading
 internal import Platform
 
-/// Describes the result of `carry`: which functions were copied, which weren't, and what to do
-/// next.
+/// Describes which functions `carry` copied, which it skipped, and what to do next.
 struct CarrySummary {
-  private let carrier: FunctionCarrier
-  private let chapter: Chapter
-  private let style: TextStyle
+  let carrier: FunctionCarrier
+  let chapter: Chapter
+  let style: TextStyle
 
-  init(_ carrier: FunctionCarrier, chapter: Chapter, style: TextStyle) {
-    self.carrier = carrier
-    self.chapter = chapter
-    self.style = style
-  }
-
-  var hasOwnFunctions: Bool { carrier.functions.contains { $0.reason == nil } }
+  var hasCarriedFunctions: Bool { carrier.functions.contains { $0.reason == nil } }
 
   /// The error message for when no function could be carried.
   var nothingCarried: String {
-    (["Nothing could be carried, so nothing was changed."] + skippedLines)
-      .joined(separator: "\n")
+    (["Nothing could be carried, so nothing was changed."] + skippedLines).joined(separator: "\n")
   }
 
   /// - Parameters:
@@ -28,7 +20,7 @@ struct CarrySummary {
   ///   - backups: The backup paths of the other files that were rewritten.
   func lines(adapting step: StepID?, restored: [String], backups: [String]) -> [String] {
     var lines = restored.flatMap { style.wrapped("Restored \($0).", indent: 0) }
-    if hasOwnFunctions { lines += ["Carried into Chapters/\(chapter.folder):"] + carriedLines }
+    if hasCarriedFunctions { lines += ["Carried into Chapters/\(chapter.folder):"] + carriedLines }
     if !skippedLines.isEmpty { lines += ["Still using the solution's code:"] + skippedLines }
     if !backups.isEmpty {
       lines += ["Backups:"] + backups.map { "  \($0)" }
@@ -43,19 +35,19 @@ struct CarrySummary {
     let rows = carried.map(\.file).unique.map { file in
       "\(file): \(titles(of: carried.filter { $0.file == file }))"
     }
-    let helpers =
-      carrier.helpers.isEmpty ? [] : ["helpers: \(carrier.helpers.unique.joinedWithAnd)"]
+    let names = carrier.helpers.unique.joined(conjunction: "and")
+    let helpers = names.isEmpty ? [] : ["helpers: \(names)"]
     return (rows + helpers).flatMap { style.wrapped($0, indent: 2, hanging: 4) }
   }
 
   /// One paragraph for each reason, with the functions that it applies to.
   private var skippedLines: [String] {
     let skipped = carrier.functions.compactMap { function in
-      function.reason.map { (function: function, why: describe($0, for: function)) }
+      function.reason.map { (function: function, reason: describe($0, for: function)) }
     }
-    return skipped.map(\.why).unique.flatMap { why in
-      let titles = titles(of: skipped.filter { $0.why == why }.map(\.function))
-      return style.wrapped("\(titles): \(why)", indent: 2, hanging: 4)
+    return skipped.map(\.reason).unique.flatMap { reason in
+      let titles = titles(of: skipped.filter { $0.reason == reason }.map(\.function))
+      return style.wrapped("\(titles): \(reason)", indent: 2, hanging: 4)
     }
   }
 
@@ -68,7 +60,7 @@ struct CarrySummary {
           == carrier.functions.count { $0.step == function.step }
         return isWholeStep && function.reason != .changed
           ? "\(function.step)" : "\(function.step) \(function.name)"
-      }.unique.joinedWithAnd
+      }.unique.joined(conjunction: "and")
   }
 
   private func describe(
@@ -82,23 +74,19 @@ struct CarrySummary {
     case .changed:
       return "\(destination) changes these. You can adapt your own versions with --adapt."
     case .bypasses(let name):
-      return
-        "your version doesn't call `\(name)`, which \(destination) extends. Add the call and carry "
-        + "again."
+      return "your version doesn't call `\(name)`, which \(destination) extends. Add the call and "
+        + "carry again."
     case .needs(let name, let line, let text):
-      return
-        "it needs `\(name)`, which \(chapter.statePath) doesn't declare. Copy this declaration "
-        + "there and carry again: `\(text)` (\(sourcePath):\(line))."
+      return "it needs `\(name)`, which \(chapter.statePath) doesn't declare. Copy this "
+        + "declaration there and carry again: `\(text)` (\(sourcePath):\(line))."
     case .nameConflict(let name, let line):
-      return
-        "it needs your `\(name)` (\(sourcePath):\(line)), but \(destination) uses that name for "
-        + "something else. Rename yours and carry again."
+      return "it needs your `\(name)` (\(sourcePath):\(line)), but \(destination) uses that name "
+        + "for something else. Rename yours and carry again."
     case .uses(let name):
       return "your version uses `\(name)`, which is different in \(destination)."
     case .redesigned(let type):
-      return
-        "your `\(type)` has different stored properties than the skeleton, and snapshots depend on "
-        + "them."
+      return "your `\(type)` has different stored properties than the skeleton, and snapshots "
+        + "depend on them."
     case .incomplete(let type): return "the functions of `\(type)` can only be carried together."
     }
   }
@@ -110,21 +98,12 @@ struct CarrySummary {
       return style.advice(
         "Now make the change described in the comment above your function. Then:", then: commands)
     }
-    let reasons = carrier.functions.compactMap(\.reason)
-    if reasons.contains(where: { $0 != .changed }) {
+    if carrier.functions.contains(where: { $0.reason != nil && $0.reason != .changed }) {
       commands.append(("carry \(number)", "run this again when you have more to carry"))
     }
     if let step = carrier.functions.first(where: { $0.reason == .changed })?.step {
       commands.append(("carry \(number) --adapt \(step)", "optional: adapt your own \(step)"))
     }
     return style.advice("Next:", then: commands)
-  }
-}
-
-extension [String] {
-  /// The strings as a list in a sentence, such as "3.1, 3.2 and 3.3".
-  var joinedWithAnd: String {
-    guard let last, count > 1 else { return first ?? "" }
-    return dropLast().joined(separator: ", ") + " and \(last)"
   }
 }

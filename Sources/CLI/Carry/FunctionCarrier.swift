@@ -47,9 +47,9 @@ public struct FunctionCarrier: Sendable {
   private let solved: [String: SourceFile]
   private let adaptedStep: StepID?
   /// The keys of all the solution's declarations, and of just those in its `State.swift`.
-  private let reserved, rewritten: Set<String>
+  private let solutionKeys, solutionStateKeys: Set<String>
   /// The keys of the declarations in the learner's `State.swift` for the later chapter.
-  private let state: Set<String>
+  private let learnerStateKeys: Set<String>
   /// The helpers in the files processed so far.
   private var placedHelpers: [(helper: Declaration, isPrivate: Bool)] = []
 
@@ -65,8 +65,9 @@ public struct FunctionCarrier: Sendable {
     (files, self.sources, self.adaptedStep) = (current, sources, adaptedStep)
     self.solved = solved.mapValues(SourceFile.init)
     let keys = self.solved.mapValues { Set($0.declarations.map(\.key)) }
-    (reserved, rewritten) = (Set(keys.values.joined()), keys["State.swift"] ?? [])
-    state = Set(SourceFile(current["State.swift"] ?? "").declarations.map(\.key))
+    solutionKeys = Set(keys.values.joined())
+    solutionStateKeys = keys["State.swift"] ?? []
+    learnerStateKeys = Set(SourceFile(current["State.swift"] ?? "").declarations.map(\.key))
     // Changed.swift comes last, so that shared helpers end up in a file that's regenerated.
     let inherited = chapter.inheritedFiles
     for file in inherited.filter(\.origins.isEmpty) + inherited.filter({ !$0.origins.isEmpty }) {
@@ -122,9 +123,7 @@ public struct FunctionCarrier: Sendable {
     let blockedTypes = Set(results.filter { $0.outcome.reason != nil }.compactMap(\.target.owner))
     for index in results.indices where results[index].outcome.reason == nil {
       guard let type = results[index].target.owner, type != "State", blockedTypes.contains(type)
-      else {
-        continue
-      }
+      else { continue }
       (results[index].outcome.reason, results[index].move) = (.incomplete(type), nil)
     }
     functions += results.map(\.outcome)
@@ -134,7 +133,7 @@ public struct FunctionCarrier: Sendable {
   }
 
   private mutating func recordHelpers(_ file: SourceFile) {
-    placedHelpers += file.declarations.filter { !reserved.contains($0.key) }
+    placedHelpers += file.declarations.filter { !solutionKeys.contains($0.key) }
       .map { ($0, file.lines[$0.line - 1].contains("private ")) }
   }
 
@@ -148,14 +147,14 @@ public struct FunctionCarrier: Sendable {
     }
     let visible = source.additions.filter { [nil, function.owner, "State"].contains($0.owner) }
     let hooks = source.skeleton.filter {
-      $0.isMovable && !$0.isUnimplemented && rewritten.contains($0.key)
+      $0.isMovable && !$0.isUnimplemented && solutionStateKeys.contains($0.key)
     }
-    var missed = adaptedStep == nil ? hooks.used(in: original.tokens) : []
+    var uncalledHooks = adaptedStep == nil ? hooks.used(in: original.tokens) : []
     var (helpers, pending) = ([Declaration](), [function])
     while let next = pending.popLast() {
       if let name = inherited.missingNames.first(where: next.code.contains) { throw .uses(name) }
-      let called = missed.used(in: next.tokens).map(\.key)
-      missed.removeAll { called.contains($0.key) }
+      let called = uncalledHooks.used(in: next.tokens).map(\.key)
+      uncalledHooks.removeAll { called.contains($0.key) }
       for helper in visible.used(in: next.tokens)
       where !helpers.contains(where: { $0.key == helper.key }) {
         guard helper.owner == function.owner || helper.owner == nil || function.owner == "Door",
@@ -165,7 +164,7 @@ public struct FunctionCarrier: Sendable {
         pending.append(helper)
       }
     }
-    if let hook = missed.first { throw .bypasses(hook.title) }
+    if let hook = uncalledHooks.first { throw .bypasses(hook.title) }
     return helpers
   }
 
@@ -173,10 +172,10 @@ public struct FunctionCarrier: Sendable {
   private func needsCopy(_ helper: Declaration, from source: CarrySource) throws(SkipReason) -> Bool
   {
     let text = source.file.lines[helper.line - 1].trimmed
-    if helper.isMovable, reserved.contains(helper.key) {
+    if helper.isMovable, solutionKeys.contains(helper.key) {
       throw .nameConflict(helper.title, line: helper.line)
     }
-    if state.contains(helper.key) { return false }
+    if learnerStateKeys.contains(helper.key) { return false }
     guard helper.isMovable else { throw .needs(helper.title, line: helper.line, text: text) }
     guard let existing = placedHelpers.first(where: { $0.helper.key == helper.key }),
       !existing.isPrivate || !text.contains("private ")

@@ -25,18 +25,15 @@ extension Subcommand {
     notes: [
       "The learners' folders are never changed. Their code is graded by this workbook's graders, "
         + "not by the ones in their own copies.",
-      "The live view shows chapters 1 to \(Chapter.defaultNumber) by default, and is best "
-        + "projected in a large font. It doesn't explain failures; use `check --of <folder>` for "
-        + "that.",
+      "The live view shows chapters 1 to \(Chapter.defaultNumber) by default, and works best in a "
+        + "large font. To see the details of a failure, use `check --of <folder>`.",
     ],
     maxPositionals: .max
   ) { arguments, context in
     let chosen = try chapters(in: arguments, of: context.chapters)
     let isWatching = arguments.has("--watch")
     guard !arguments.positionals.isEmpty || isWatching || arguments.has("--json") || chosen != nil
-    else {
-      return try await status.run(arguments, context)
-    }
+    else { return try await status.run(arguments, context) }
     let console = context.console
     let requested = arguments.positionals.isEmpty ? [context.root.path] : arguments.positionals
     // Report invalid folders first, because grading the others can take a while.
@@ -53,9 +50,10 @@ extension Subcommand {
         throw UsageError("--watch and --json can't be used together.")
       }
       let chapters = chosen ?? context.chapters.filter { $0.number <= Chapter.defaultNumber }
-      try await Workshop(folders, chapters: chapters, context).watch()
+      try await Workshop(folders: folders, chapters: chapters, context: context).watch()
     }
-    let workshop = Workshop(folders, chapters: chosen ?? context.chapters, context)
+    let workshop = Workshop(
+      folders: folders, chapters: chosen ?? context.chapters, context: context)
     try await workshop.refresh()
     if arguments.has("--json") {
       console.write(try ["learners": workshop.learners.map(LearnerReport.init)].json)
@@ -67,15 +65,12 @@ extension Subcommand {
 
   /// Parses the value of `--chapters`, such as "2" or "1-4".
   private static func chapters(in arguments: Arguments, of all: [Chapter]) throws -> [Chapter]? {
-    guard let text = arguments.values["--chapters"] else { return nil }
-    let bounds = text.split(separator: "-", omittingEmptySubsequences: false).map { Int($0) }
-    let chapters = all.filter { chapter in
-      guard let first = bounds.first ?? nil, let last = bounds.last ?? nil else { return false }
-      return first <= chapter.number && chapter.number <= last
+    try arguments.value("--chapters", "a chapter or a range, such as 1-4") { text in
+      let bounds = text.split(separator: "-", omittingEmptySubsequences: false).map { Int($0) }
+      guard bounds.count <= 2, let first = bounds[0], let last = bounds[bounds.count - 1]
+      else { return nil }
+      let chapters = all.filter { first <= $0.number && $0.number <= last }
+      return chapters.isEmpty ? nil : chapters
     }
-    guard (1...2).contains(bounds.count), !chapters.isEmpty else {
-      throw UsageError("--chapters must be a chapter or a range, such as 1-4, not '\(text)'.")
-    }
-    return chapters
   }
 }

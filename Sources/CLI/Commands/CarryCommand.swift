@@ -32,11 +32,10 @@ extension Subcommand {
   ) { arguments, context in
     let chapter = try arguments.chapter()
     guard !chapter.inheritedFiles.isEmpty else {
-      let others = Curriculum.chapters.filter { $0.predecessor != nil }.map { "\($0.number)" }
+      let others = Curriculum.chapters.filter { $0.predecessor != nil }
       throw UsageError(
-        "Chapter \(chapter.number) doesn't build on earlier code. 'carry' works with chapters "
-          + "\(others.joinedWithAnd)."
-      )
+        "Chapter \(chapter.number) doesn't build on earlier code. 'carry' works with "
+          + "\(others.listDescription).")
     }
     let requested = arguments.values["--adapt"]
     let step = requested.flatMap { StepID($0) }
@@ -44,8 +43,7 @@ extension Subcommand {
     if let requested, !adaptable.contains(where: { $0 == step }) {
       throw UsageError(
         "Chapter \(chapter.number) doesn't change any function from step \(requested)."
-          + (adaptable.isEmpty
-            ? "" : " You can adapt \(adaptable.map(\.description).joinedWithAnd)."))
+          + (adaptable.isEmpty ? "" : " You can adapt \(adaptable.joined(conjunction: "and"))."))
     }
     if arguments.gradingTarget == .solution {
       guard step == nil else { throw UsageError("--adapt and --solution can't be used together.") }
@@ -59,9 +57,8 @@ extension Subcommand {
 
 extension CommandContext {
   /// Reads the learner's earlier chapters, with an error message for each one that can't be read.
-  func carrySources(
-    of chapter: Chapter
-  ) throws -> (sources: [Int: CarrySource], problems: [String]) {
+  func carrySources(of chapter: Chapter) throws -> (sources: [Int: CarrySource], problems: [String])
+  {
     var (sources, problems) = ([Int: CarrySource](), [String]())
     let numbers = Set(chapter.inheritedFiles.flatMap(\.sourceChapters))
     for earlier in Curriculum.chapters where numbers.contains(earlier.number) {
@@ -89,22 +86,20 @@ extension CommandContext {
     }
     let carrier = FunctionCarrier(
       into: chapter, current: current, solved: solved, from: sources, adapting: step)
-    let summary = CarrySummary(carrier, chapter: chapter, style: console.style)
+    let summary = CarrySummary(carrier: carrier, chapter: chapter, style: console.style)
     let changed = chapter.inheritedFiles.filter { carrier.files[$0.file] != current[$0.file] }
     for problem in problems { console.writeError(problem) }
-    guard summary.hasOwnFunctions || !changed.isEmpty else {
+    guard summary.hasCarriedFunctions || !changed.isEmpty else {
       throw WorkbookError(summary.nothingCarried)
     }
     var backups: [String] = []
     for file in changed {
       let path = chapter.path(of: file)
-      backups += try backUp(path, of: chapter).map { [$0] } ?? []
+      if let backup = try backUp(path, of: chapter) { backups.append(backup) }
       try write(carrier.files[file.file] ?? "", to: path)
     }
-    console.write(
-      summary.lines(
-        adapting: step, restored: changed.map(\.file).filter { current[$0] == nil },
-        backups: backups))
+    let restored = changed.map(\.file).filter { current[$0] == nil }
+    console.write(summary.lines(adapting: step, restored: restored, backups: backups))
   }
 
   /// Copies the current solutions of earlier chapters into the solution's inherited files.
@@ -136,8 +131,7 @@ extension CommandContext {
     guard SourceFile(text).hasBalancedBraces else {
       throw WorkbookError(
         "The braces in \(path) are unbalanced, so its functions can't be located. Run "
-          + "`\(Subcommand.invocation("check \(chapter.number)"))` to see the compiler's errors."
-      )
+          + "`\(Subcommand.invocation("check \(chapter.number)"))` to see the compiler's errors.")
     }
     return text
   }

@@ -1,8 +1,7 @@
 extension Subcommand {
   /// The syntax and help of `certify`, which `tools` implements.
   static let certify = Subcommand(
-    name: "certify",
-    summary: "Test that the graders reject known bugs and accept correct code.",
+    name: "certify", summary: "Test that the graders reject known bugs and accept correct code.",
     usage: [
       "<step>", "[<chapter>] [--only <name> | --sample <n> [--seed <seed>] | --record]",
       "[<chapter>] --changed [--sample <n> [--seed <seed>]] [--seconds <n>]",
@@ -15,9 +14,7 @@ extension Subcommand {
         "<step>", "A step to check against its mutants, the chapter's variants, and the solution."),
     ],
     options: [
-      .init(
-        "--only <name>",
-        "Grade only this mutant or variant, or the generated mutant with this ID."),
+      .init("--only <name>", "Grade only the mutant or variant with this name or generated ID."),
       .init("--sample <n>", "Grade a random sample of this many entries."),
       .init("--seed <seed>", "The random seed for the sample. (default: 1)"),
       .init("--changed", "Grade the sample, then each step that changed since the last full run."),
@@ -37,13 +34,12 @@ extension Subcommand {
       .init(
         "0",
         "Every mutant was killed by its rule and every variant was accepted. With --generate, "
-          + "every mutant was killed, doesn't compile, or is listed as equivalent."
-      ),
+          + "every mutant was killed, doesn't compile, or is listed as equivalent."),
       .init("1", "An entry failed, or an error occurred."), .usageError, .interrupted,
     ],
     notes: [
       "Results are cached by content in .build/certify, so an interrupted run resumes where it "
-        + "stopped, and editing a comment line invalidates nothing. To start over, delete "
+        + "stopped, and editing a comment doesn't invalidate the cache. To start over, delete "
         + "that folder.",
       "Your own files are only read, but they have to compile. In the matrix, ✓ is a step that "
         + "passed, ✗ one that failed, and · one that wasn't graded.",

@@ -34,8 +34,7 @@ extension Subcommand {
     let console = context.console
     let board = ChapterBoard(
       chapter: selection.chapter, result: result, style: console.style,
-      isSingleStep: selection.step != nil
-    )
+      isSingleStep: selection.step != nil)
     if arguments.has("--json") {
       console.write(try GradeReport(chapter: selection.chapter, result: result).json)
     } else {
@@ -93,8 +92,7 @@ extension StepResult: Encodable {
   private var message: String? {
     if let violation { return violation.summary }
     guard status == .todo else { return nil }
-    return isBlockedByAnotherStep
-      ? "blocked until \(unimplementedStep ?? "") is implemented" : "not implemented yet"
+    return blockedDescription ?? "not implemented yet"
   }
 }
 

@@ -22,6 +22,7 @@ extension Subcommand {
     let selection = try arguments.selection()
     let chapter = selection.chapter
     let console = context.console
+    let style = console.style
     if let problem = try ChapterProblem.find(in: chapter, of: context) {
       throw WorkbookError(problem.message(for: chapter))
     }
@@ -33,15 +34,14 @@ extension Subcommand {
       console.write(try diff.report(of: selection.step).json)
       return 0
     }
-    console.write(diff.lines(of: selection.step, style: console.style) + [""])
+    console.write(diff.lines(of: selection.step, style: style) + [""])
     if selection.step == nil, let pending = diff.steps.first(where: { $0.state == .unimplemented })
     {
       let advice = "To see the solution to a step that you haven't implemented, ask for that step."
-      console.write(
-        console.style.advice(advice, then: [("diff \(pending.step.number)", "show one step")]))
+      console.write(style.advice(advice, then: [("diff \(pending.step.number)", "show one step")]))
     } else {
       let advice = "Different doesn't mean wrong. To find out whether your code is correct:"
-      console.write(console.style.advice(advice, then: [("check \(selection.number)", "grade it")]))
+      console.write(style.advice(advice, then: [("check \(selection.number)", "grade it")]))
     }
     return 0
   }
@@ -51,8 +51,8 @@ private func inheritedFiles(
   of chapter: Chapter, in context: CommandContext
 ) throws -> [ChapterDiff.InheritedFileDiff] {
   let sources = try context.carrySources(of: chapter).sources
-  return try chapter.inheritedFiles.filter { context.fileExists(chapter.path(of: $0)) }.map {
-    file in
+  let files = chapter.inheritedFiles.filter { context.fileExists(chapter.path(of: $0)) }
+  return try files.map { file in
     let reference = SourceFile(try context.read(chapter.solutionPath(of: file)))
     let (steps, rest) = SourceFile(try context.read(chapter.path(of: file)))
       .undoingCarry(from: file.sourceChapters.compactMap { sources[$0] }, to: reference, file)

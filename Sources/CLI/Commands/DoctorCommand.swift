@@ -34,7 +34,7 @@ extension Subcommand {
     if report.isReady {
       // The self-test needs a compiler and a writable folder.
       do {
-        try await SelfTest(context).run(all: arguments.has("--all"), report: record)
+        try await SelfTest(context: context).run(all: arguments.has("--all"), report: record)
       } catch let error as WorkbookError {
         record(
           Diagnosis("grading", .error, "The self-test couldn't run.", remedy: error.description))
@@ -43,13 +43,11 @@ extension Subcommand {
     let path = ".workbook/doctor.txt"
     let isWritten = (try? context.write(report.text, to: path)) != nil
     console.write()
-    console.writeWrapped(
-      report.isReady ? "This machine is ready." : "This machine isn't ready.", indent: 0)
+    console.writeWrapped("This machine \(report.isReady ? "is" : "isn't") ready.", indent: 0)
     if isWritten, !report.isAllOK {
       console.writeWrapped(
         "This report is saved in \(path), along with the output of any program that failed. Send "
-          + "it along if you ask for help.",
-        indent: 0)
+          + "it along if you ask for help.", indent: 0)
     }
     return report.isReady ? 0 : 1
   }

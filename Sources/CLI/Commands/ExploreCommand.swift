@@ -17,7 +17,7 @@ extension Subcommand {
       .init("7", "A command that's applied twice because its client retried."),
     ],
     options: [
-      .init("--seed <seed>", "The random seed. The same seed always produces the same run."),
+      .init("--seed <seed>", "The random seed, which determines the whole run."),
       .init("--tasks <n>", "The number of concurrent tasks, from 1 to 12. (default: 2)"),
       .init("--threads", "Use real threads. These runs aren't reproducible."),
       .init(
@@ -34,6 +34,7 @@ extension Subcommand {
   ) { arguments, context in
     let selection = try arguments.selection()
     let seed = try arguments.seed()
+    let client = RunnerClient(context)
     switch (selection.chapter.number, selection.step?.number) {
     case (2, nil):
       let tasks = try arguments.integer("--tasks", in: 1...12) ?? 2
@@ -44,23 +45,18 @@ extension Subcommand {
       return 0
     case (2, "2.2"):
       let tasks = try arguments.integer("--tasks", in: 1...12) ?? 2
-      return try await RunnerClient(context).show(
-        RunnerRequest(.explore, selection.chapter, [.seed: seed ?? 7, .tasks: tasks]),
-        of: selection.chapter,
-        target: arguments.gradingTarget, checkCommand: "check 2.2")
+      let request = RunnerRequest(.explore, selection.chapter, [.seed: seed ?? 7, .tasks: tasks])
+      return try await client.show(request, target: arguments.gradingTarget, step: selection.step)
     case (6, nil):
       let model = arguments.values["--model"] ?? "sequential"
       guard models.contains(model) else {
         throw UsageError(
           "Unknown model '\(model)'. Choose from: \(models.joined(separator: ", ")).")
       }
-      return try await RunnerClient(context).show(
-        RunnerRequest(.explore, selection.chapter, [.model: model, .seed: seed ?? 1]),
-        of: selection.chapter,
-        target: .solution)
+      let request = RunnerRequest(.explore, selection.chapter, [.model: model, .seed: seed ?? 1])
+      return try await client.show(request, target: .solution)
     case (7, nil):
-      return try await RunnerClient(context).show(
-        RunnerRequest(.explore, selection.chapter), of: selection.chapter, target: .solution)
+      return try await client.show(RunnerRequest(.explore, selection.chapter), target: .solution)
     default:
       throw UsageError(
         "There's nothing to explore in \(arguments.positionals[0]). Choose 2, 2.2, 6, or 7.")

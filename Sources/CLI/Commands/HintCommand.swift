@@ -31,7 +31,7 @@ extension Subcommand {
 /// Reveals a step's hints one at a time, and remembers how many the learner has seen.
 struct HintProvider {
   static let progressPath = ".workbook/hints.json"
-  private static let titles = ["where to look", "the idea", "nearly the code"]
+  private static let titles = ["where to look", "the idea", "almost the code"]
 
   let chapter: Chapter
   let context: CommandContext
@@ -43,8 +43,7 @@ struct HintProvider {
     guard let step = try step ?? firstUnimplementedStep() else {
       return style.advice(
         "You've started every step of chapter \(chapter.number), so name the step that you need a "
-          + "hint for.",
-        then: [("check \(chapter.number)", "find out which step is failing")])
+          + "hint for.", then: [("check \(chapter.number)", "find out which step is failing")])
     }
     let hints = try hints(for: step)
     guard hints.count == Self.titles.count else {
@@ -53,15 +52,14 @@ struct HintProvider {
     var shown = savedProgress
     let seenCount = shown[step.number, default: 0]
     let levels = level.map { [$0] } ?? (seenCount >= 3 ? [1, 2, 3] : [seenCount + 1])
-    var lines = levels.flatMap { level in
+    let lines = levels.flatMap { level in
       [style.bold("\(step.heading): hint \(level) of 3, \(Self.titles[level - 1])")]
         + style.markdown(hints[level - 1], indent: 2) + [""]
     }
     shown[step.number] = max(seenCount, levels.last ?? 0)
     let isSaved = shown == savedProgress || saveProgress(shown)
-    lines += footer(
-      levels.last ?? 3, of: step, isSaved: isSaved, isLevelExplicit: level != nil)
     return lines
+      + footer(levels.last ?? 3, of: step, isSaved: isSaved, isLevelExplicit: level != nil)
   }
 
   /// Returns the lines of each hint for `step` in the chapter's Hints.md.
@@ -74,7 +72,7 @@ struct HintProvider {
       if !isInFence, line.hasPrefix("### ") {
         if isInStep { hints.append([]) }
       } else if !isInFence, line.hasPrefix("## ") {
-        isInStep = line.dropFirst(3).prefix { $0 != " " } == step.number
+        isInStep = StepID(startOf: line.dropFirst(3)) == step.id
       } else if isInStep, !hints.isEmpty {
         hints[hints.count - 1].append(line)
       }
@@ -91,15 +89,13 @@ struct HintProvider {
       guard level < 3 else { return style.wrapped(warning, indent: 0) }
       return style.advice(warning, then: [(next, "show the next hint")])
     }
-    let commands =
-      level < 3
-      ? [(next, "show the next hint")]
-      : [
-        ("hint \(step.number)", "show all three again"),
-        ("diff \(step.number)", "see the solution"),
-      ]
-    return style.advice(
-      level < 3 ? "Still stuck?" : "That was the last hint.", then: commands)
+    guard level >= 3 else {
+      return style.advice("Still stuck?", then: [(next, "show the next hint")])
+    }
+    let commands = [
+      ("hint \(step.number)", "show all three again"), ("diff \(step.number)", "see the solution"),
+    ]
+    return style.advice("That was the last hint.", then: commands)
   }
 
   /// Returns the first step that still has a `todo`, preferring required steps to optional ones.

@@ -9,9 +9,7 @@ extension Subcommand {
     usage: ["<folder> [--solution]"],
     arguments: [.init("<folder>", "A server's data folder, such as .workbook/cluster/S1.")],
     options: [.solution],
-    examples: [
-      .init("records .workbook/finale/S1", "Show S1's files after `finale --chapter 5`.")
-    ],
+    examples: [.init("records .workbook/finale/S1", "Show S1's files after `finale --chapter 5`.")],
     exitCodes: [
       .init("0", "The files were read to the end."),
       .init("1", "A file is corrupt, or an error occurred."), .usageError,
@@ -29,15 +27,13 @@ extension Subcommand {
     }
     let folder = URL(fileURLWithPath: path)
     guard let chapter = chapter(ofServerIn: folder) else {
+      let command = invocation("cluster --chapter \(Curriculum.chapters(with: .ownDisk)[0].number)")
       throw WorkbookError(
-        "\(path) isn't the data folder of a server that persists its own state. Run "
-          + "`\(Subcommand.invocation("cluster --chapter \(Curriculum.chapters(with: .ownDisk)[0].number)"))` to "
-          + "create one for each server."
-      )
+        "\(path) isn't the data folder of a server that persists its own state. Run `\(command)` "
+          + "to create one for each server.")
     }
-    return try await RunnerClient(context).show(
-      RunnerRequest(.records, chapter, [.folder: folder.path]), of: chapter,
-      target: arguments.gradingTarget)
+    let request = RunnerRequest(.records, chapter, [.folder: folder.path])
+    return try await RunnerClient(context).show(request, target: arguments.gradingTarget)
   }
 
   /// Reads the chapter from the folder's `.owner` file, which holds a line like "S1 of chapter 5".

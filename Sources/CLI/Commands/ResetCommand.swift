@@ -96,18 +96,16 @@ struct ChapterResetter {
     let solution = try context.solution(of: chapter)
     let text = try context.read(chapter.statePath)
     var source = SourceFile(text)
-    let names = solution.regions.filter { $0.step == step.number }.compactMap(\.function)
-    for name in names where source.body(of: name) == nil {
-      throw WorkbookError(
-        "Can't find the function \(name) in \(chapter.statePath). Run "
-          + "`\(Subcommand.invocation("reset \(chapter.number)"))` to back up your file and "
-          + "restore the whole skeleton."
-      )
-    }
     for region in solution.regions where region.step == step.number {
       guard let name = region.function else { continue }
+      guard let body = source.body(of: name) else {
+        let command = Subcommand.invocation("reset \(chapter.number)")
+        throw WorkbookError(
+          "Can't find the function \(name) in \(chapter.statePath). Run `\(command)` to back up "
+            + "your file and restore the whole skeleton.")
+      }
       // Leave an existing `todo` alone, even if its title is from an earlier edition.
-      if let body = source.body(of: name), body.count == 1, region.isTodo(body[0]) { continue }
+      if body.count == 1, region.isTodo(body[0]) { continue }
       source.replaceBody(of: name, with: [region.todo])
     }
     guard source.text != text else {

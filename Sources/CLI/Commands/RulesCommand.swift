@@ -9,9 +9,7 @@ extension Subcommand {
     exitCodes: .standardExitCodes
   ) { arguments, context in
     let selection = try arguments.selection()
-    return try await RunnerClient(context).show(
-      RunnerRequest(.rules, selection.chapter, step: selection.step), of: selection.chapter,
-      target: .solution,
-      checkCommand: "check \(selection.number)")
+    let request = RunnerRequest(.rules, selection.chapter, step: selection.step)
+    return try await RunnerClient(context).show(request, target: .solution, step: selection.step)
   }
 }

@@ -8,9 +8,7 @@ extension Subcommand {
     arguments: [.init("<chapter>", "3 for your elections, or 4 for your replication.")],
     options: [
       .init("--seconds <n>", "The time limit in seconds, from 1 to 50. (default: 20)"),
-      .init(
-        "--depth <n>",
-        "The maximum number of steps, from 1 to 50. (default: as many as time allows)"),
+      .init("--depth <n>", "The maximum number of steps, from 1 to 50. (default: as time allows)"),
       .solution,
     ],
     examples: [
@@ -34,8 +32,7 @@ extension Subcommand {
     }
     let seconds = try arguments.integer("--seconds", in: 1...50) ?? 20
     let depth = try arguments.integer("--depth", in: 1...50)
-    return try await RunnerClient(context).show(
-      RunnerRequest(.search, chapter, [.seconds: seconds, .depth: depth]), of: chapter,
-      target: arguments.gradingTarget)
+    let request = RunnerRequest(.search, chapter, [.seconds: seconds, .depth: depth])
+    return try await RunnerClient(context).show(request, target: arguments.gradingTarget)
   }
 }

@@ -7,6 +7,8 @@ extension Subcommand {
     "Chapter \(chapter.number): \(chapter.scenarios.map(\.name).joined(separator: ", "))."
   }.joined(separator: " ")
 
+  private static let clusterChapters = Curriculum.chapters(with: .cluster).listDescription
+
   static let simulate = Subcommand(
     name: "simulate", summary: "Watch your code run in virtual time.",
     usage: [
@@ -19,9 +21,7 @@ extension Subcommand {
       chapter.simulation.map { .init("\(chapter.number)", "Show \($0.summary).") }
     },
     options: [
-      .init(
-        "--seed <seed>", "The random seed. The same seed always produces the same run. (default: 1)"
-      ),
+      .init("--seed <seed>", "The random seed, which determines the whole run. (default: 1)"),
       .init("--servers <n>", "The number of servers, from 1 to 5. (default: 3)"),
       .init("--faults <name>", "The fault scenario. \(scenarioList)"),
       .init(
@@ -93,10 +93,15 @@ extension Subcommand {
       return try await client.showParts(of: chapter, target: target)
     }
     let count = try serverCount(servers, for: faults, of: chapter)
+    if arguments.has("--keep"), faults != "random" {
+      throw UsageError("--keep requires --faults random.")
+    }
+    let keepSyntax = "a seed and fault numbers, such as 7:2,5 or 7:none"
+    let loseSyntax = "message numbers, such as 9,12-14"
     let options = SimulationOptions(
       chapter: chapter, target: target, seed: seed ?? 1, serverCount: count, faults: faults,
-      keptFaults: try keptFaults(in: arguments, faults),
-      droppedMessages: try droppedMessages(in: arguments),
+      keptFaults: try arguments.value("--keep", keepSyntax, parse: FaultSelection.init),
+      droppedMessages: try arguments.value("--lose", loseSyntax, parse: DroppedMessages.init),
       manualFaults: try manualFaults(in: arguments, servers: count))
     if let port = try livePort(in: arguments) {
       try await live(options, port, arguments.has("--open"))
@@ -109,13 +114,12 @@ extension Subcommand {
     var request = options.request
     request.options.merge(output)
     if checker != nil { request.options[.history] = history.path }
-    let code = try await client.show(request, of: chapter, target: target)
+    let code = try await client.show(request, target: target)
     guard code == 0 else { return code }
     if let checker {
       context.console.write("")
-      return try await client.show(
-        RunnerRequest(.judge, checker.chapter, [.history: history.path]), of: checker.chapter,
-        target: checker.target)
+      let request = RunnerRequest(.judge, checker.chapter, [.history: history.path])
+      return try await client.show(request, target: checker.target)
     }
     if let page { await context.show(page, opening: arguments.has("--open")) }
     return 0
@@ -123,21 +127,16 @@ extension Subcommand {
 
   /// Rejects cluster options if the chapter has no cluster.
   private static func checkClusterOptions(_ arguments: Arguments, _ chapter: Chapter) throws {
-    guard chapter.scenarios.isEmpty else { return }
     let options = ["--live", "--page", "--by-hand", "--lose"]
-    if let option = options.first(where: arguments.has) {
-      throw UsageError(
-        "\(option) works only with \(Curriculum.chapters(with: .cluster).listDescription).")
+    if chapter.scenarios.isEmpty, let option = options.first(where: arguments.has) {
+      throw UsageError("\(option) works only with \(clusterChapters).")
     }
   }
 
   private static func faults(in arguments: Arguments, of chapter: Chapter) throws -> String {
     guard let name = arguments.values["--faults"] else { return "none" }
     let names = chapter.scenarios.map(\.name)
-    guard !names.isEmpty else {
-      throw UsageError(
-        "--faults works only with \(Curriculum.chapters(with: .cluster).listDescription).")
-    }
+    guard !names.isEmpty else { throw UsageError("--faults works only with \(clusterChapters).") }
     if names.contains(name) { return name }
     throw UsageError(
       "Unknown fault scenario '\(name)'.\(name.suggestion(among: names)) Choose from: "
@@ -158,34 +157,10 @@ extension Subcommand {
     return (checkerChapter, target)
   }
 
-  private static func keptFaults(in arguments: Arguments, _ faults: String) throws
-    -> FaultSelection?
-  {
-    guard let text = arguments.values["--keep"] else { return nil }
-    guard faults == "random" else {
-      throw UsageError("--keep requires --faults random.")
-    }
-    guard let kept = FaultSelection(text) else {
-      throw UsageError(
-        "--keep must be a seed and fault numbers, such as 7:2,5 or 7:none, not '\(text)'.")
-    }
-    return kept
-  }
-
-  private static func droppedMessages(in arguments: Arguments) throws -> DroppedMessages? {
-    guard let text = arguments.values["--lose"] else { return nil }
-    guard let lost = DroppedMessages(text) else {
-      throw UsageError("--lose must be message numbers, such as 9,12-14, not '\(text)'.")
-    }
-    return lost
-  }
-
   private static func manualFaults(in arguments: Arguments, servers: Int) throws -> ManualFaults? {
     guard let text = arguments.values["--by-hand"] else { return nil }
-    guard let faults = ManualFaults(text, servers: servers) else {
-      throw UsageError("Can't parse '\(text)'. \(ManualFaults.usage)")
-    }
-    return faults
+    if let faults = ManualFaults(text, servers: servers) { return faults }
+    throw UsageError("Can't parse '\(text)'. \(ManualFaults.usage)")
   }
 
   /// Returns where to write the HTML page, or nil if none was requested.
@@ -201,9 +176,7 @@ extension Subcommand {
   private static func livePort(in arguments: Arguments) throws -> Int? {
     let port = try arguments.integer("--page", in: 0...65_535)
     guard arguments.has("--live") else {
-      guard port == nil else {
-        throw UsageError("--page requires --live.")
-      }
+      guard port == nil else { throw UsageError("--page requires --live.") }
       return nil
     }
     if let other = ["--html", "--svg", "--trace", "--diagram"].first(where: arguments.has) {
@@ -231,9 +204,7 @@ extension Subcommand {
     ]
     let isHistoryPage = chapter.simulation?.kind == .clients && options.keys == [.html]
     guard options.keys.isEmpty || !chapter.scenarios.isEmpty || isHistoryPage else {
-      throw UsageError(
-        "Diagrams, images, pages, and traces work only with "
-          + "\(Curriculum.chapters(with: .cluster).listDescription).")
+      throw UsageError("Diagrams, images, pages, and traces work only with \(clusterChapters).")
     }
     return options
   }
@@ -247,9 +218,8 @@ extension Subcommand {
     }
     guard let servers else { return max(3, sizes.lowerBound) }
     if sizes.contains(servers) { return servers }
-    let allowed =
-      sizes.count == 1
-      ? "exactly \(sizes.lowerBound)" : "\(sizes.lowerBound) to \(sizes.upperBound)"
+    let minimum = sizes.lowerBound
+    let allowed = sizes.count == 1 ? "exactly \(minimum)" : "\(minimum) to \(sizes.upperBound)"
     throw UsageError("The scenario '\(faults)' needs \(allowed) servers.")
   }
 }

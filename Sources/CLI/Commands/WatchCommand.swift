@@ -33,11 +33,10 @@ extension Subcommand {
 }
 
 extension Console {
-  /// The fewest rows worth truncating the board to.
+  /// The board is never truncated to fewer rows than this.
   private static let minBoardRows = 4
 
-  /// Returns the board, truncated to fit the terminal so that the first failure doesn't scroll
-  /// away.
+  /// Returns the board, truncated to fit the terminal so that the first failure stays visible.
   func lines(watching selection: ChapterSelection, _ result: ChapterResult) -> [String] {
     let board = ChapterBoard(
       chapter: selection.chapter, result: result, style: style, isSingleStep: selection.step != nil,

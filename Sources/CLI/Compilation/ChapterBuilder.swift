@@ -85,9 +85,7 @@ package struct ChapterBuilder: Sendable {
   // MARK: - Skipping `swift build`
 
   /// Builds a product, and records which sources it was built from.
-  private func build(
-    _ product: String, activity: String
-  ) async throws -> Result<URL, BuildLog> {
+  private func build(_ product: String, activity: String) async throws -> Result<URL, BuildLog> {
     // Taken first, so that an edit during the build makes the product stale.
     let stamp = sourceStamp
     let result = try await builder.build(product, activity: activity)
@@ -99,8 +97,7 @@ package struct ChapterBuilder: Sendable {
 
   /// Returns the product, if none of the workbook's own sources has changed since it was built.
   private func upToDateProduct(_ product: String) -> URL? {
-    guard !context.wantsFullBuild,
-      let program = builder.products?.appendingPathComponent(product),
+    guard !context.wantsFullBuild, let program = builder.products?.appendingPathComponent(product),
       FileManager.default.isExecutableFile(atPath: program.path),
       (try? Data(contentsOf: program.appendingPathExtension("sources"))) == sourceStamp
     else { return nil }
@@ -109,8 +106,7 @@ package struct ChapterBuilder: Sendable {
 
   /// A fingerprint of everything that goes into a product, except the learner's files.
   ///
-  /// The `Raft` module is a proxy for the toolchain, since `swift run` rebuilds it after an
-  /// upgrade.
+  /// The `Raft` module represents the toolchain, because `swift run` rebuilds it after an upgrade.
   private var sourceStamp: Data {
     let root = context.root.path
     let raft = (builder.products?.path).map { SubmissionCompiler.stamps(of: "Raft", in: $0) }

@@ -64,8 +64,7 @@ enum ChapterProblem: Error, Hashable, Sendable {
     }
   }
 
-  /// Returns the command that restores the file. State.swift is left alone if it isn't the one
-  /// affected.
+  /// Returns the command that restores the file, without resetting an intact State.swift.
   func remedy(for chapter: Chapter) -> String {
     "\(path(in: chapter) == chapter.statePath ? "reset" : "carry") \(chapter.number)"
   }
@@ -73,9 +72,9 @@ enum ChapterProblem: Error, Hashable, Sendable {
   /// A few words for a chapter's one-line summary.
   var summary: String {
     switch self {
-    case .missing(let path): "\(path.split(separator: "/").last ?? "") is missing"
+    case .missing(let path): "\(path.fileName) is missing"
     case .renamed: "State.swift was renamed"
-    case .empty(let path): "\(path.split(separator: "/").last ?? "") is empty"
+    case .empty(let path): "\(path.fileName) is empty"
     case .doesNotCompile: "doesn't compile"
     }
   }
@@ -95,9 +94,8 @@ enum ChapterProblem: Error, Hashable, Sendable {
     if let explanation = error.explanation { lines += style.wrapped(explanation, indent: 4) }
     let rest = errors.count - 1
     if rest > 0 {
-      lines += style.wrapped(
-        "… and \(rest) more error\(rest == 1 ? "" : "s"), which may be caused by this one.",
-        indent: 4)
+      let errors = rest == 1 ? "1 more error" : "\(rest) more errors"
+      lines += style.wrapped("… and \(errors), which may be caused by this one.", indent: 4)
     }
     return lines
   }

@@ -3,10 +3,10 @@ package import Platform
 internal import Synchronization
 
 extension ChildProcess {
+  package typealias Output = (lines: [String], status: ProcessExit)
+
   /// Runs the process until it exits or times out, and returns its output and exit status.
-  package func output(timeout: Duration? = nil) async throws -> (
-    lines: [String], status: ProcessExit
-  ) {
+  package func output(timeout: Duration? = nil) async throws -> Output {
     let lines = Mutex<[String]>([])
     let status = try await run(timeout: timeout) { line in lines.withLock { $0.append(line) } }
     return (lines.withLock { $0 }, status)
@@ -15,9 +15,8 @@ extension ChildProcess {
 
 extension CommandContext {
   /// Returns a process for a program on the `PATH`. It runs in the workbook's root by default.
-  package func program(
-    _ name: String, _ arguments: [String], in folder: URL? = nil
-  ) -> ChildProcess {
+  package func program(_ name: String, _ arguments: [String], in folder: URL? = nil) -> ChildProcess
+  {
     ChildProcess(
       executable: URL(fileURLWithPath: "/usr/bin/env"), arguments: [name] + arguments,
       environment: environment, directory: folder ?? root)
@@ -25,9 +24,7 @@ extension CommandContext {
 
   /// Prints a page's location, after trying to open it in a browser if `opening` is true.
   package func show(_ page: URL, opening: Bool) async {
-    let path =
-      page.path.hasPrefix(root.path + "/")
-      ? String(page.path.dropFirst(root.path.count + 1)) : page.path
+    let path = page.path.trimmingPrefix(root.path + "/")
     let isOpen = opening && environment["CI"] == nil ? await open(page) : false
     console.write(["", isOpen ? "\(path) is open in your browser." : "Open \(path) in a browser."])
   }

@@ -77,11 +77,8 @@ package struct Grader: Sendable {
       }
       let result =
         if let cached = cachedResult(chapter) { cached } else { try await grade(chapter) }
-      if case .graded(let stepResults) = result {
-        isDone = isDone && stepResults.allSatisfy(\.isComplete)
-      } else {
-        isDone = false
-      }
+      if case .problem = result { isDone = false }
+      if !result.stepResults.allSatisfy(\.isComplete) { isDone = false }
       try report(chapter, result)
     }
   }
@@ -103,9 +100,7 @@ package struct Grader: Sendable {
     _ submission: Submission, target: GradingTarget
   ) async throws -> Result<ChapterProgram, ChapterProblem> {
     let chapter = submission.chapter
-    if let problem = try ChapterProblem.find(in: chapter, of: context) {
-      return .failure(problem)
-    }
+    if let problem = try ChapterProblem.find(in: chapter, of: context) { return .failure(problem) }
     // Every runner has the reference solution linked in.
     if target == .solution, let runner = builder.upToDateRunner(for: chapter) {
       return .success(ChapterProgram(executable: runner))
@@ -120,25 +115,21 @@ package struct Grader: Sendable {
   }
 
   private func solutionSources(of chapter: Chapter) throws -> [String: String] {
-    Dictionary(
-      uniqueKeysWithValues: try chapter.solutionPaths.map { ($0, try context.read($0)) })
+    Dictionary(uniqueKeysWithValues: try chapter.solutionPaths.map { ($0, try context.read($0)) })
   }
 
   private func results(
     from runner: StepRunner, for chapter: Chapter, step: Step?, target: GradingTarget
   ) async throws -> [StepResult] {
-    let progress = ProgressIndicator("grading chapter \(chapter.number) …", on: context.console)
+    let activity = "grading chapter \(chapter.number) …"
+    let progress = ProgressIndicator(activity, on: context.console)
     defer { progress.end() }
     if let step { return [try await runner.grade(step, of: chapter, target: target)] }
-    let done = Mutex(0)
+    let finished = Atomic(0)
     return try await runner.grade(chapter, target: target) { stepResult in
       onResult(chapter, stepResult)
-      let count = done.withLock { done in
-        done += 1
-        return done
-      }
-      progress.update(
-        "grading chapter \(chapter.number) … \(count) of \(chapter.steps.count) steps")
+      let count = finished.add(1, ordering: .relaxed).newValue
+      progress.update("\(activity) \(count) of \(chapter.steps.count) steps")
     }
   }
 
@@ -153,12 +144,10 @@ package struct Grader: Sendable {
 }
 
 extension CommandContext {
-  /// Returns a `todo` result for every step if the chapter's files are unchanged, and otherwise
-  /// nil.
+  /// Returns a `todo` result for every step, or nil if the learner has edited the chapter.
   fileprivate func resultsIfUntouched(_ chapter: Chapter) throws -> [StepResult]? {
-    guard try starterFiles(of: chapter).allSatisfy({ (try? read($0.path)) == $0.text }) else {
-      return nil
-    }
+    let isUntouched = try starterFiles(of: chapter).allSatisfy { (try? read($0.path)) == $0.text }
+    guard isUntouched else { return nil }
     return chapter.steps.map { StepResult(step: $0, status: .todo, unimplementedStep: $0.heading) }
   }
 }

@@ -100,8 +100,7 @@ package struct PackageBuilder: Sendable {
     guard !manager.isWritableFile(atPath: folder) else { return }
     throw WorkbookError(
       "Grading needs to build in \(folder), which isn't writable. Copy the workbook to a folder "
-        + "that you own, and run the command there."
-    )
+        + "that you own, and run the command there.")
   }
 
   /// Returns a `swift build` process that uses the first `swift` on the `PATH`.

@@ -1,3 +1,4 @@
+internal import Curriculum
 package import Foundation
 package import Grading
 internal import Platform
@@ -10,21 +11,19 @@ package struct RunnerClient: Sendable {
 
   /// Runs the runner with a request, shows its output, and returns an exit code.
   ///
-  /// - Parameter checkCommand: The command to suggest if the code crashes. By default, it checks
-  ///   the whole chapter.
-  func show(
-    _ request: RunnerRequest, of chapter: Chapter, target: GradingTarget,
-    checkCommand: String? = nil
-  ) async throws -> Int32 {
+  /// If the code crashes, the output suggests grading `step`, or else the whole chapter.
+  func show(_ request: RunnerRequest, target: GradingTarget, step: Step? = nil) async throws
+    -> Int32
+  {
+    guard let chapter = Curriculum.chapter(request.chapter) else { fatalError("unknown chapter") }
     let runner = try await Grader(context).runner(for: chapter, target: target).get()
     let output = try await run(request, using: runner, target: target)
-    display(output, checkCommand: checkCommand ?? "check \(chapter.number)")
+    let check = step?.number ?? "\(request.chapter)"
+    context.console.write(format(output, suggesting: check, style: context.console.style))
     return output.status == .exited(0) ? 0 : 1
   }
 
   /// Simulates a cluster, and returns the run's narration and the contents of its trace file.
-  ///
-  /// - Throws: `WorkbookError` if the run doesn't finish.
   package func record(
     _ request: RunnerRequest, of chapter: Chapter, target: GradingTarget
   ) async throws -> (narration: [String], trace: Data) {
@@ -36,10 +35,7 @@ package struct RunnerClient: Sendable {
     request.options[.trace] = file.path
     let output = try await run(request, using: runner, target: target)
     guard output.status == .exited(0), let trace = try? Data(contentsOf: file) else {
-      let lines = Self.format(
-        output.lines, status: output.status, checkCommand: "check \(chapter.number)",
-        root: context.root,
-        style: .plain)
+      let lines = format(output, suggesting: "\(chapter.number)", style: .plain)
       throw WorkbookError(lines.joined(separator: "\n"))
     }
     return (output.lines, trace)
@@ -49,8 +45,7 @@ package struct RunnerClient: Sendable {
   /// doesn't hide the others.
   func showParts(of chapter: Chapter, target: GradingTarget) async throws -> Int32 {
     let runner = try await Grader(context).runner(for: chapter, target: target).get()
-    let request = RunnerRequest(.simulate, chapter)
-    let list = try await run(request, using: runner, target: target)
+    let list = try await run(RunnerRequest(.simulate, chapter), using: runner, target: target)
     guard list.status == .exited(0) else {
       throw WorkbookError("The runner failed to start:\n" + list.lines.joined(separator: "\n"))
     }
@@ -61,23 +56,15 @@ package struct RunnerClient: Sendable {
       // Several parts may stop at the same `todo`, so report it only once.
       if output.status != .exited(0), output.lines == lastError { continue }
       lastError = output.status == .exited(0) ? [] : output.lines
-      display(output, checkCommand: "check \(chapter.number)")
-      context.console.write()
+      let console = context.console
+      console.write(format(output, suggesting: "\(chapter.number)", style: console.style) + [""])
     }
     return 0
   }
 
-  private func display(_ output: (lines: [String], status: ProcessExit), checkCommand: String) {
-    let console = context.console
-    console.write(
-      Self.format(
-        output.lines, status: output.status, checkCommand: checkCommand, root: context.root,
-        style: console.style))
-  }
-
   private func run(
     _ request: RunnerRequest, using runner: ChapterProgram, target: GradingTarget
-  ) async throws -> (lines: [String], status: ProcessExit) {
+  ) async throws -> ChildProcess.Output {
     let console = context.console
     var environment = context.environment
     environment["SWIFT_DETERMINISTIC_HASHING"] = "1"
@@ -93,20 +80,23 @@ package struct RunnerClient: Sendable {
   /// Returns the runner's output, with an explanation if it didn't finish.
   ///
   /// The runner explains exit codes 1 (a failure) and 74 (an unwritable file) itself.
-  static func format(
-    _ lines: [String], status: ProcessExit, checkCommand: String, root: URL, style: TextStyle
+  ///
+  /// - Parameter selection: The chapter or step to suggest grading after a crash.
+  private func format(
+    _ output: ChildProcess.Output, suggesting selection: String, style: TextStyle
   ) -> [String] {
+    let (lines, status) = output
     switch status {
     case .exited(0), .exited(1), .exited(74): return lines
     case .exited(3):
       // `todo` prints its source position on the last line before it exits.
-      let position = (lines.last ?? "").shorteningPaths(below: root)
+      let position = (lines.last ?? "").shorteningPaths(below: context.root)
       return lines.dropLast() + style.wrapped(position, indent: 0)
     case .exited, .signaled, .timedOut:
       let reason = status == .timedOut ? "timed out" : "crashed"
+      let command = ("check \(selection)", "find out why and where")
       return lines.prefix { !$0.contains("Fatal error") && !$0.hasPrefix("***") }
-        + style.advice(
-          "Your code \(reason) in this run.", then: [(checkCommand, "find out why and where")])
+        + style.advice("Your code \(reason) in this run.", then: [command])
     }
   }
 }

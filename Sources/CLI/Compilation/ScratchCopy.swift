@@ -24,9 +24,7 @@ struct ScratchCopy: Sendable {
     }
   }
 
-  /// Claims a copy until this process ends.
-  ///
-  /// - Throws: `WorkbookError` if all copies are in use.
+  /// Claims a copy until this process exits, or throws if all copies are in use.
   init(claimingIn root: URL) throws {
     let folders = (1...Self.maxCount).map { number in
       root.appendingPathComponent(".build/copy" + (number == 1 ? "" : "-\(number)"))

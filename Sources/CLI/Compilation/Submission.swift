@@ -81,7 +81,8 @@ extension CommandContext {
     for submission in submissions { try submission.write(below: folder) }
     var substituted = self
     substituted.console = console ?? self.console
-    (substituted.learnerRoot, substituted.outputRoot) = (folder, folder)
+    substituted.learnerRoot = folder
+    substituted.outputRoot = folder
     return try await body(substituted)
   }
 }

@@ -46,8 +46,7 @@ package struct SubmissionCompiler: Sendable {
     let program = ChapterProgram(executable: runner, plugin: library)
     let manager = FileManager.default
     if manager.fileExists(atPath: library.path) {
-      try? manager.setAttributes(
-        [.modificationDate: context.clock.now], ofItemAtPath: folder.path)
+      try? manager.setAttributes([.modificationDate: context.clock.now], ofItemAtPath: folder.path)
       return .success(program)
     }
     evictLeastRecentlyUsed()

@@ -50,8 +50,7 @@ struct BraceMismatch {
     _ count: Int, in function: DeclarationHeader?, of type: DeclarationHeader?, tokens: [Token],
     end: Int
   ) -> String {
-    guard let function, let type,
-      let outer = tokens[type.start...].first(where: { $0.text == "{" })
+    guard let function, let type, let outer = tokens[type.start...].first(where: { $0.text == "{" })
     else { return "A `}` is missing above this line." }
     guard count == 1 else {
       return "\(count) closing braces are missing above this line, starting in `\(function.name)`."
@@ -124,9 +123,7 @@ struct BraceMismatch {
     guard next.text != "}", next.column > indent else {
       let line = tokens[ends[1]].line
       let location = tokens[ends[0]].column > indent ? " in `\(function.name)`" : ""
-      return (
-        line, "\(problem)\(location). The `}` on line \(line) ends `\(type)`."
-      )
+      return (line, "\(problem)\(location). The `}` on line \(line) ends `\(type)`.")
     }
     return (
       next.line,
@@ -148,6 +145,7 @@ private struct DeclarationHeader {
   var name: String { words[0] == "init" ? "init" : words[1] }
 
   private static let keywords: Set = ["func", "init", "actor", "struct", "extension"]
+
   static func all(in tokens: [Token]) -> [DeclarationHeader] {
     var depth = 0
     var found: [DeclarationHeader] = []

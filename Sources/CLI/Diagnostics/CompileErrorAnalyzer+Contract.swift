@@ -8,16 +8,15 @@ internal import Platform
 extension CompileErrorAnalyzer {
   /// The errors for functions that exist but have the wrong signature.
   var mismatchedRequirements: [CompileError] {
-    sortedByPosition(
-      conformanceErrors.flatMap { error in
-        requirements(of: error).flatMap { requirement in
-          candidates(for: requirement, in: error).map {
-            CompileError(
-              position: $0.position,
-              message: Self.message(for: $0.message, requirement: requirement))
-          }
+    let errors = conformanceErrors.flatMap { error in
+      requirements(of: error).flatMap { requirement in
+        candidates(for: requirement, in: error).map { note in
+          let message = Self.message(for: note.message, requirement: requirement)
+          return CompileError(position: note.position, message: message)
         }
-      })
+      }
+    }
+    return sortedByPosition(errors)
   }
 
   /// The errors for missing declarations.
@@ -77,8 +76,7 @@ extension CompileErrorAnalyzer {
 
   private static func message(for note: String, requirement: String) -> String {
     if note.contains("is 'async', but protocol requirement is not") {
-      return
-        "\(requirement) can't be `async`. It's a handler, so it must run from start to finish "
+      return "\(requirement) can't be `async`. It's a handler, so it must run from start to finish "
         + "without suspending."
     }
     if note.contains("throws, but protocol does not allow it") {

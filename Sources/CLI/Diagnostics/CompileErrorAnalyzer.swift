@@ -26,9 +26,8 @@ struct CompileErrorAnalyzer {
       .filter { $0.file.hasPrefix("Chapters/\(chapter.folder)/") && !isConformanceError($0) }
       .sorted { ($0.file, $0.line) < ($1.file, $1.line) }
     let redeclarations = diagnostics.compactMap(redeclarationError)
-    let (syntax, others) = (
-      diagnostics.filter(isSyntaxError), diagnostics.filter { !isSyntaxError($0) }
-    )
+    let syntax = diagnostics.filter(isSyntaxError)
+    let others = diagnostics.filter { !isSyntaxError($0) }
     func explained(_ errors: [Diagnostic]) -> [CompileError] {
       // If a line has several errors, prefer one that has an explanation.
       let all = errors.map { self.explained($0, among: diagnostics) }
@@ -40,8 +39,7 @@ struct CompileErrorAnalyzer {
     var seen: Set<SourcePosition> = []
     let found =
       redeclarations + braceErrors(diagnostics) + explained(syntax) + mismatchedRequirements
-      + explained(others)
-      + missingRequirements
+      + explained(others) + missingRequirements
     // Keep one compiler error per line. A call without `try await` produces two, for example.
     return found.filter { error in
       error.excerpt == nil && error.explanation == nil || seen.insert(error.position).inserted
@@ -60,10 +58,8 @@ struct CompileErrorAnalyzer {
 
   /// Returns the source line at a position, or an empty string if it can't be read.
   func line(at position: SourcePosition) -> String {
-    let lines = (try? context.read(position.file))?
-      .split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
-    guard let lines, lines.indices.contains(position.line - 1) else { return "" }
-    return String(lines[position.line - 1])
+    let lines = (try? SourceFile(context.read(position.file)).lines) ?? []
+    return lines.indices.contains(position.line - 1) ? lines[position.line - 1] : ""
   }
 
   // MARK: - Syntax errors
@@ -79,8 +75,7 @@ struct CompileErrorAnalyzer {
   /// Returns an error for the first of the chapter's files that has a missing or extra brace.
   private func braceErrors(_ errors: [Diagnostic]) -> [CompileError] {
     for (path, solution) in zip(chapter.paths, chapter.solutionPaths) {
-      guard log.errors.contains(where: { $0.file == path }),
-        let text = try? context.read(path),
+      guard log.errors.contains(where: { $0.file == path }), let text = try? context.read(path),
         let reference = try? context.read(solution),
         let braces = BraceMismatch(in: text, comparedTo: reference)
       else { continue }
@@ -95,12 +90,8 @@ struct CompileErrorAnalyzer {
       let position = SourcePosition(file: path, line: braces.line)
       let line = line(at: position)
       let indent = line.prefix(while: \.isWhitespace).utf8.count
-      return [
-        CompileError(
-          position: position, message: braces.message,
-          excerpt: SourceExcerpt(line, column: indent + 1)
-        )
-      ]
+      let excerpt = SourceExcerpt(line, column: indent + 1)
+      return [CompileError(position: position, message: braces.message, excerpt: excerpt)]
     }
     return []
   }
@@ -121,13 +112,10 @@ struct CompileErrorAnalyzer {
       let copy = positions.first(where: { !chapter.paths.contains($0.file) }),
       let first = positions.first(where: { chapter.paths.contains($0.file) })
     else { return nil }
-    let files = [copy, first].map { $0.file.split(separator: "/").last.map(String.init) ?? "" }
-    return CompileError(
-      position: copy,
-      message:
-        "`\(name)` is declared both here and in \(files[1]). Swift compiles every .swift file in "
-        + "this folder, so if \(files[0]) is a copy, move it somewhere else."
-    )
+    let message =
+      "`\(name)` is declared both here and in \(first.file.fileName). Swift compiles every .swift "
+      + "file in this folder, so if \(copy.file.fileName) is a copy, move it somewhere else."
+    return CompileError(position: copy, message: message)
   }
 }
 

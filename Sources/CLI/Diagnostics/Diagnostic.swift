@@ -76,9 +76,8 @@ package struct BuildLog: Error, Hashable {
   /// Parses a diagnostic's first line, dropping any trailing diagnostic group or whitespace.
   private static func parseHeadline(_ line: String, rootPrefix prefix: String) -> Diagnostic? {
     let pattern = /([^|]+?):(\d+):(\d+): (error|warning|note): (.*?)(?: \[#[-\w:]+\])?\s*/
-    guard let match = line.wholeMatch(of: pattern),
-      let line = Int(match.2), let column = Int(match.3),
-      let kind = Diagnostic.Kind(rawValue: String(match.4)),
+    guard let match = line.wholeMatch(of: pattern), let line = Int(match.2),
+      let column = Int(match.3), let kind = Diagnostic.Kind(rawValue: String(match.4)),
       // A note can refer to the standard library, which has no file path.
       kind == .note || match.1.hasPrefix("/") || match.1.hasPrefix("Chapters/")
     else { return nil }

@@ -32,8 +32,7 @@ extension DiagnosticExplainer {
       return allowed
     }
     if words.isDisjoint(with: Self.sequenceMethods) { return unknown }
-    return
-      "This call can throw. Write `\(keywords)` both here and before the call that takes the "
+    return "This call can throw. Write `\(keywords)` both here and before the call that takes the "
       + "closure."
   }
 
@@ -60,8 +59,7 @@ extension DiagnosticExplainer {
       return "Errors can't propagate from here. Replace `try` with `try?` to get nil on failure."
     }
     if mentions("error is not handled because the enclosing function is not declared 'throws'") {
-      return
-        "This function isn't declared to throw. If it's one of your own helpers, add `throws` "
+      return "This function isn't declared to throw. If it's one of your own helpers, add `throws` "
         + "before the `->`."
     }
     if mentions("invalid conversion from throwing function of type") {
@@ -77,9 +75,8 @@ extension DiagnosticExplainer {
     if mentions("no exact matches in call to initializer"), lineContains("Task"),
       lineContains("timer")
     {
-      return
-        "The task stored in `timer` isn't allowed to throw. Handle the error inside the task, for "
-        + "example with `try?`."
+      return "The task stored in `timer` isn't allowed to throw. Handle the error inside the task, "
+        + "for example with `try?`."
     }
     return nil
   }
@@ -95,9 +92,8 @@ extension DiagnosticExplainer {
     }
     if mentions("expecting synchronous function type") {
       if lineContains("threads") {
-        return
-          "Code inside `threads.run` can't suspend. If the call only blocks, remove `await`. If "
-          + "it's `async`, it doesn't need `threads.run`."
+        return "Code inside `threads.run` can't suspend. If the call only blocks, remove `await`. "
+          + "If it's `async`, it doesn't need `threads.run`."
       }
       return isInSequenceMethod
         ? loop : "This closure can't suspend. Start a task inside it: `Task { … }`."
@@ -131,25 +127,21 @@ extension DiagnosticExplainer {
 
   var isolationAdvice: String? {
     if mentions("in closure requires explicit use of 'self'") {
-      return
-        "This closure captures the actor, and Swift requires you to make that explicit. Write "
+      return "This closure captures the actor, and Swift requires you to make that explicit. Write "
         + "`self.` before the name."
     }
     if mentions("reference to captured var") {
-      return
-        "`\(quoted.first ?? "It")` is a `var`, so a concurrent task can't capture it. Copy it to a "
-        + "`let` first."
+      return "`\(quoted.first ?? "It")` is a `var`, so a concurrent task can't capture it. Copy it "
+        + "to a `let` first."
     }
     if mentions("passing closure as a 'sending' parameter") {
-      return
-        "This closure runs concurrently with your function and captures one of its variables. If "
-        + "the variable never changes, make it a `let`. Otherwise, return the result from the "
+      return "This closure runs concurrently with your function and captures one of its variables. "
+        + "If the variable never changes, make it a `let`. Otherwise, return the result from the "
         + "closure."
     }
     if mentions("risks causing data races") || mentions("mutation of captured var") {
-      return
-        "Two tasks could access this variable at once, which is a data race. Return the result "
-        + "from the closure, and update the variable in the enclosing function."
+      return "Two tasks could access this variable at once, which is a data race. Return the "
+        + "result from the closure, and update the variable in the enclosing function."
     }
     if mentions("in a synchronous nonisolated context") {
       return "This closure runs outside the actor. Start a task inside it: `Task { await self.… }`."

@@ -3,36 +3,37 @@ internal import SwiftSource
 
 /// Explanations for unknown names and for syntax borrowed from other languages.
 extension DiagnosticExplainer {
-  /// Advice for keywords and built-ins from Python, Go, JavaScript, Java, Kotlin, and Rust.
+  /// The Swift equivalents of keywords from Python, Go, JavaScript, Java, Kotlin, and Rust.
+  private static let keywordEquivalents = [
+    "None": "nil", "null": "nil", "undefined": "nil", "True": "true", "False": "false",
+    "this": "self", "it": "$0", "const": "let", "val": "let", "final": "let", "raise": "throw",
+    "except": "catch", "elif": "else if", "match": "switch", "def": "func", "function": "func",
+    "fn": "func", "fun": "func",
+  ]
+
+  /// Advice for those keywords, and for other keywords and built-ins from the same languages.
   private static let foreignKeywords: [String: String] = [
     "and": "Swift uses `&&` instead of `and`.", "or": "Swift uses `||` instead of `or`.",
-    "not": "Swift uses `!` instead of `not`.",
-    "None": "The Swift equivalent is `nil`.", "null": "The Swift equivalent is `nil`.",
-    "undefined": "The Swift equivalent is `nil`.",
-    "True": "The Swift equivalent is `true`.", "False": "The Swift equivalent is `false`.",
-    "this": "The Swift equivalent is `self`.", "const": "The Swift equivalent is `let`.",
-    "val": "The Swift equivalent is `let`.", "final": "The Swift equivalent is `let`.",
-    "mut": "Swift uses `var` instead of `let mut`.",
+    "not": "Swift uses `!` instead of `not`.", "mut": "Swift uses `var` instead of `let mut`.",
     "new": "Swift has no `new`. Call the initializer directly: `Name()`.",
-    "raise": "The Swift equivalent is `throw`.", "except": "The Swift equivalent is `catch`.",
-    "elif": "The Swift equivalent is `else if`.", "match": "The Swift equivalent is `switch`.",
-    "def": "The Swift equivalent is `func`.", "function": "The Swift equivalent is `func`.",
-    "fn": "The Swift equivalent is `func`.", "fun": "The Swift equivalent is `func`.",
     "del": "To remove a key from a dictionary, write `values[key] = nil`.",
     "len": "Use `count` to get a collection's length: `names.count`.",
     "range": "Write a range as `0..<count`, or as `1...count` to include the upper bound.",
-    "enumerate": "Write `names.enumerated()`.",
-    "lambda": "Swift's closure syntax is `{ x in … }`.",
+    "enumerate": "Write `names.enumerated()`.", "lambda": "Swift's closure syntax is `{ x in … }`.",
     "float": "Write `Double(…)`.", "str": "Write `String(…)`.", "int": "Write `Int(…)`.",
     "Math": "`min(a, b)` and `max(a, b)` are global functions in Swift.",
     "console": "Write `print(…)`.", "fmt": "Write `print(…)`.", "println": "Write `print(…)`.",
     "System": "Write `print(…)`.",
     "yield": "Send a value to the stream with `continuation.yield(…)`.",
     "go": "To run code concurrently, add a child task to a task group: `group.addTask { … }`.",
-    "it": "The Swift equivalent is `$0`.", "sum": "To sum an array, write `numbers.reduce(0, +)`.",
+    "sum": "To sum an array, write `numbers.reduce(0, +)`.",
     "gather": "To await several calls concurrently, use `async let` or a task group.",
     "Promise": "To await several calls concurrently, use `async let` or a task group.",
-  ]
+  ].merging(keywordEquivalents.mapValues { "The Swift equivalent is `\($0)`." }) { $1 }
+
+  /// Whether the parser expected a different token, or found two statements on one line.
+  private var isUnexpectedToken: Bool { message.hasPrefix("expected ") }
+  private var isRunOnStatement: Bool { message.hasPrefix("consecutive statements") }
 
   /// The enum cases that a learner might write without a leading dot.
   private static let enumCases: Set = [
@@ -43,7 +44,7 @@ extension DiagnosticExplainer {
   var keywordAdvice: String? {
     let isUnknownName = mentions("cannot find", "in scope")
     let isSyntax =
-      message.hasPrefix("expected ") || message.hasPrefix("consecutive statements")
+      isUnexpectedToken || isRunOnStatement
       || message.hasPrefix("found an unexpected second identifier")
     guard isUnknownName || isSyntax else { return nil }
     // In a syntax error, the nearby names aren't necessarily the cause.
@@ -97,31 +98,28 @@ extension DiagnosticExplainer {
     if mentions("found 'async' in expression") {
       return "To start a call without waiting for it, write `async let one = …`."
     }
-    if message.hasPrefix("expected "), nextToken == "let" { return Self.patternMatchingAdvice }
-    if message.hasPrefix("expected "), nextToken == "else" {
-      return "A `}` is missing before `else`."
-    }
+    if isUnexpectedToken, nextToken == "let" { return Self.patternMatchingAdvice }
+    if isUnexpectedToken, nextToken == "else" { return "A `}` is missing before `else`." }
     if mentions("unterminated '/*' comment"),
       let start = notes.first(where: { $0.message.contains("comment started here") })
     {
       return "The comment starts on line \(start.line). Close it with `*/`."
     }
-    if message.hasPrefix("consecutive statements"), nextToken == ",", lineContains("return") {
-      return
-        "Swift functions throw errors instead of returning them. Use `try` to propagate an error "
-        + "to the caller."
+    if isRunOnStatement, nextToken == ",", lineContains("return") {
+      return "Swift functions throw errors instead of returning them. Use `try` to propagate an "
+        + "error to the caller."
     }
-    if message.hasPrefix("consecutive statements"), line.trimmed.hasPrefix("#") {
+    if isRunOnStatement, line.trimmed.hasPrefix("#") {
       return "Comments start with `//` in Swift."
     }
-    if message.hasPrefix("consecutive statements"), [")", "]"].contains(nextToken) {
+    if isRunOnStatement, [")", "]"].contains(nextToken) {
       return "There's an extra `\(nextToken)`."
     }
     if mentions("can only be used in a non-local scope") {
       return
         "This declaration is nested inside another function. Move it out, or keep only its body."
     }
-    if message.hasPrefix("expected "), nextToken == "in" {
+    if isUnexpectedToken, nextToken == "in" {
       return "Write `names.contains(name)`, or `values[key] != nil` to test for a dictionary key."
     }
     if mentions("C-style for statement") || mentions("expected 'in' after for-each pattern")
@@ -131,11 +129,7 @@ extension DiagnosticExplainer {
         + "names.enumerated() { … }`."
     }
     let isComprehension = line.firstMatch(of: /[^\s{};]\s+for \w+ in\b/) != nil
-    if isComprehension,
-      message.hasPrefix("expected ")
-        || message.hasPrefix(
-          "consecutive statements")
-    {
+    if isComprehension, isUnexpectedToken || isRunOnStatement {
       return
         "Swift has no list comprehensions. Start with an empty array and append to it in a loop."
     }
@@ -146,16 +140,15 @@ extension DiagnosticExplainer {
       return "Write `do { … } catch { … }`, with `try` before each call that can throw."
     }
     let ahead = tokens[index...].prefix(2).map(\.text)
-    if message.hasPrefix("consecutive statements"), ahead == [":", "="] {
+    if isRunOnStatement, ahead == [":", "="] {
       return "Swift has no `:=`. Write `let name = …` or `var name = …`."
     }
     if mentions("for-in loop requires 'Int'") {
       return "You can't iterate over a number. Use a range: `0..<count`."
     }
     if mentions("for-in loop requires", "TaskGroup<") {
-      return mentions("ThrowingTaskGroup<")
-        ? "A task group is an async sequence. Use `for try await`."
-        : "A task group is an async sequence. Use `for await`."
+      let keywords = mentions("ThrowingTaskGroup<") ? "for try await" : "for await"
+      return "A task group is an async sequence. Use `\(keywords)`."
     }
     return nil
   }
@@ -166,20 +159,20 @@ extension DiagnosticExplainer {
   /// The Swift equivalents of other languages' collection members.
   private static let foreignMembers: [String: String] = [
     "length": "count", "size": "count", "len": "count", "push": "append(…)", "clear": "removeAll()",
-    "shift": "removeFirst()", "includes": "contains(…)",
-    "has": "contains(…)", "indexOf": "firstIndex(of: …)", "index": "firstIndex(of: …)",
-    "toString": "description", "some": "contains { … }", "every": "allSatisfy { … }",
+    "shift": "removeFirst()", "includes": "contains(…)", "has": "contains(…)",
+    "indexOf": "firstIndex(of: …)", "index": "firstIndex(of: …)", "toString": "description",
+    "some": "contains { … }", "every": "allSatisfy { … }",
   ]
 
   var memberAdvice: String? {
     if mentions("has no member"), let type = quoted.first, let name = quoted.last {
       let isSet = type.hasPrefix("Set<")
       if type.hasPrefix("["), type.contains(" : ") { return dictionaryAdvice(name) }
-      if ["add", "append", "push"].contains(name), isSet || type.hasPrefix("[") {
+      let isCollection = isSet || type.hasPrefix("[")
+      if isCollection, ["add", "append", "push"].contains(name) {
         return "Write `\(isSet ? "insert" : "append")(…)`."
       }
       if name == "pop" { return "Write `removeFirst()` or `removeLast()`." }
-      let isCollection = isSet || type.hasPrefix("[")
       if isCollection, let other = Self.foreignMembers[name] { return "Write `\(other)`." }
       if name.first?.isUppercase == true { return "Enum cases start with a lowercase letter." }
     }

@@ -3,9 +3,9 @@ internal import Platform
 /// Explanations for type mismatches.
 extension DiagnosticExplainer {
   var optionalAdvice: String? {
-    let isOptional =
-      mentions("value of optional type", "unwrapped") || mentions("optional type", "as a boolean")
-    guard isOptional, !mentions("as a boolean") else { return nil }
+    guard mentions("value of optional type", "unwrapped"), !mentions("as a boolean") else {
+      return nil
+    }
     if mentions("unwrapped to refer to member") {
       return "This value is optional, so it may be nil. Use `?.` to access it only when it exists, "
         + "or unwrap it with `if let` or `guard let`."
@@ -28,9 +28,8 @@ extension DiagnosticExplainer {
     let types = quoted.map { $0.hasSuffix("?") ? String($0.dropLast()) : $0 }
     let raftType = types.first { ["LogIndex", "Term"].contains($0) }
     if raftType == "LogIndex", mentions("'Strideable'") {
-      return
-        "You can't iterate over a range of log indexes. Use a `while` loop with `index = "
-        + "index.next`."
+      return "You can't iterate over a range of log indexes. Use a `while` loop with "
+        + "`index = index.next`."
     }
     if let raftType, mentions("conform to") || types.contains(where: Self.numericTypes.contains) {
       return raftType == "Term"
@@ -38,23 +37,21 @@ extension DiagnosticExplainer {
         : "`LogIndex` is its own type, not an integer. Use `index.next` or `index.previous`, or "
           + "convert with `LogIndex(…)` and `index.number`."
     }
+    let noConversion = "Swift doesn't convert between numeric types implicitly."
     let isNumber = types.dropLast().contains { ["Int", "UInt32"].contains($0) }
     if chapter == 5, isNumber, let expected = types.last {
       let isBytes = ["UInt8", "[UInt8]", "Array<UInt8>"].contains(expected)
       if mentions("binary operator"), isBytes || types.contains("UInt32") {
-        return
-          "Swift doesn't convert between numeric types implicitly. Use `Int(…)` to convert, or "
-          + "`UInt32(…).bytes` to encode a number for a file."
+        return "\(noConversion) Use `Int(…)` to convert, or `UInt32(…).bytes` to encode a number "
+          + "for a file."
       }
       if isBytes { return "A file stores bytes. Use `UInt32(…).bytes` to encode a number." }
     }
     let mixed = types.filter(Self.numericTypes.contains)
     guard let expected = mixed.last, Set(mixed).count > 1 else { return nil }
     return mentions("binary operator")
-      ? "Swift doesn't convert between numeric types implicitly. Wrap the other operand in "
-        + "`\(mixed[0])(…)`."
-      : "Swift doesn't convert between numeric types implicitly. Wrap this value in "
-        + "`\(expected)(…)`."
+      ? "\(noConversion) Wrap the other operand in `\(mixed[0])(…)`."
+      : "\(noConversion) Wrap this value in `\(expected)(…)`."
   }
 
   /// Advice for a failed conversion between two types that the message names.
@@ -113,9 +110,7 @@ extension DiagnosticExplainer {
     if from.hasPrefix("[("), to == "[String]" {
       return "This is an array of tuples. Use `.map { $0.1 }` to get the second element of each."
     }
-    if to.hasPrefix("Set<") {
-      return "This is a set. Use `insert(…)` to add an element and `count` to get its size."
-    }
+    if to.hasPrefix("Set<") { return Self.setAdvice }
     return to.hasPrefix("ClosedRange<") ? "Write a closed range with three dots: `1...9`." : nil
   }
 
@@ -147,6 +142,8 @@ extension DiagnosticExplainer {
     return involvesDictionaryElement ? Self.dictionaryElementAdvice : nil
   }
 
+  private static let setAdvice =
+    "This is a set. Use `insert(…)` to add an element and `count` to get its size."
   private static let dictionaryElementAdvice =
     "Each element of a dictionary is a tuple with a `key` and a `value`."
 
@@ -155,9 +152,7 @@ extension DiagnosticExplainer {
 
   private var comparisonAdvice: String? {
     if involvesDictionaryElement { return Self.dictionaryElementAdvice }
-    if mentions("cannot be applied", "'Set<", "'Int'") {
-      return "This is a set. Use `insert(…)` to add an element and `count` to get its size."
-    }
+    if mentions("cannot be applied", "'Set<", "'Int'") { return Self.setAdvice }
     if mentions("any Account"),
       mentions("cannot be applied to two") || mentions("an instance of a class")
     {
@@ -181,7 +176,7 @@ extension DiagnosticExplainer {
 
   /// Advice for mutating a constant.
   var mutationAdvice: String? {
-    guard mentions("is a 'let' constant") || mentions("is immutable"), quoted.count > 0 else {
+    guard mentions("is a 'let' constant") || mentions("is immutable"), !quoted.isEmpty else {
       return nil
     }
     let name = quoted.first { !["let", "self"].contains($0) } ?? ""

@@ -76,8 +76,10 @@ struct DiagnosticExplainer {
   }
 
   /// The tokens before the error on the same line.
-  var precedingTokens: [String] {
-    tokens[..<index].reversed().prefix { $0.line == lineNumber }.map(\.text).reversed()
+  var precedingTokens: [String] { tokens(before: index, onLine: lineNumber) }
+
+  private func tokens(before index: Int, onLine line: Int) -> [String] {
+    tokens[..<index].reversed().prefix { $0.line == line }.map(\.text).reversed()
   }
 
   /// For each enclosing closure, innermost first, the tokens that precede its `{` on that line.
@@ -87,15 +89,11 @@ struct DiagnosticExplainer {
       if tokens[token].text == "{" { open.append(token) }
       if tokens[token].text == "}" { _ = open.popLast() }
     }
-    return open.reversed()
-      .map { brace in
-        tokens[..<brace].reversed().prefix { $0.line == tokens[brace].line }.map(\.text).reversed()
-      }
-      .filter { words in
-        // A closure follows a call or an operator. Any other block follows a keyword or the end of
-        // a multiline signature.
-        !words.contains { Self.blockKeywords.contains($0) } && words.first != ")" && !words.isEmpty
-      }
+    return open.reversed().map { tokens(before: $0, onLine: tokens[$0].line) }.filter { words in
+      // A closure follows a call or an operator. Any other block follows a keyword or the end of
+      // a multiline signature.
+      !words.contains { Self.blockKeywords.contains($0) } && words.first != ")" && !words.isEmpty
+    }
   }
 
   private static let blockKeywords: Set = [
@@ -105,8 +103,7 @@ struct DiagnosticExplainer {
 
   /// Returns where a type from `Raft` or `Contracts` is declared.
   ///
-  /// - Parameter type: The type as the compiler spells it, such as `any Account` or
-  ///   `KeyValue.Answer?`.
+  /// - Parameter type: The compiler's spelling, such as `any Account` or `KeyValue.Answer?`.
   func declaration(of type: String) -> SourcePosition? {
     let name = type.replacing("any ", with: "").prefix { $0.isLetter || $0 == "." }
     guard name.first?.isUppercase == true else { return nil }

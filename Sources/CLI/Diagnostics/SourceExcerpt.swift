@@ -35,10 +35,8 @@ struct SourceExcerpt: Hashable, Sendable {
     }
     let before = start > 0 ? "…" : ""
     let after = end < characters.count ? "…" : ""
-    return [
-      before + String(characters[start..<end]) + after,
-      Self.caret(at: offset - start + before.count),
-    ]
+    let excerpt = before + String(characters[start..<end]) + after
+    return [excerpt, Self.caret(at: offset - start + before.count)]
   }
 
   private static func caret(at offset: Int) -> String {

@@ -1,3 +1,4 @@
+internal import Foundation
 internal import Grading
 internal import SwiftSource
 
@@ -56,8 +57,7 @@ struct ChapterDiff {
     }
     let rest = solution.replacing { [Self.placeholder($0)] }
     elsewhere = LineDiff(
-      ignoringCommentsFrom: learnerRest.lines,
-      to: rest.split(separator: "\n", omittingEmptySubsequences: false).map(String.init))
+      ignoringCommentsFrom: learnerRest.lines, to: rest.components(separatedBy: "\n"))
   }
 
   /// Returns the line that replaces a step's body when the rest of the file is compared.
@@ -71,11 +71,9 @@ struct ChapterDiff {
     var lines: [String] = []
     let shown = steps.filter { selected == nil || $0.step == selected }
     if shown.contains(where: { $0.state == .differs }) || (selected == nil && hasOtherEdits) {
-      lines += style.wrapped(
-        "\(style.failure("-")) \(chapter.statePath)   \(style.success("+")) "
-          + "\(chapter.solutionPath)",
-        indent: 0)
-      lines.append("")
+      let (minus, plus) = (style.failure("-"), style.success("+"))
+      let legend = "\(minus) \(chapter.statePath)   \(plus) \(chapter.solutionPath)"
+      lines += style.wrapped(legend, indent: 0) + [""]
     }
     for step in shown { lines += self.lines(of: step, isAlone: selected != nil, style: style) }
     guard selected == nil else { return lines }

@@ -60,8 +60,7 @@ package struct LineDiff: Hashable {
   }
 
   private static func trimmingBlankLines(_ lines: [String]) -> [String] {
-    var lines = lines[...]
-    while lines.first?.trimmed.isEmpty == true { lines.removeFirst() }
+    var lines = lines.drop(while: \.trimmed.isEmpty)
     while lines.last?.trimmed.isEmpty == true { lines.removeLast() }
     return Array(lines)
   }

@@ -4,12 +4,9 @@ internal import Grading
 internal import Platform
 internal import SwiftSource
 
-/// Grades known correct and incorrect code to test the toolchain, without touching the learner's
-/// files.
+/// Tests the toolchain by grading correct and buggy code, without touching the learner's files.
 struct SelfTest {
-  private let context: CommandContext
-
-  init(_ context: CommandContext) { self.context = context }
+  let context: CommandContext
 
   func run(all: Bool, report: (Diagnosis) -> Void) async throws {
     guard let first = Curriculum.chapters.first else { return }
@@ -20,26 +17,18 @@ struct SelfTest {
     report(try await checkFinale())
   }
 
-  /// Returns the chapter's starter files, optionally with `state` as the contents of `State.swift`.
-  private func submission(of chapter: Chapter, state: String? = nil) throws -> Submission {
-    var texts = Dictionary(uniqueKeysWithValues: try context.starterFiles(of: chapter))
-    if let state { texts[chapter.statePath] = state }
-    return Submission(texts, of: chapter)
-  }
-
   // MARK: - Correct code
 
   private func checkSolution(of chapter: Chapter) async throws -> Diagnosis {
     let topic = "chapter \(chapter.number)"
     switch try await grade(chapter, target: .solution) {
-    case .failure(let error): return Self.buildFailure(topic, error)
+    case .failure(let error): return Self.buildFailure(topic, error.description)
     case .success(.problem(let problem)):
-      return Self.buildFailure(topic, WorkbookError(problem.message(for: chapter)))
+      return Self.buildFailure(topic, problem.message(for: chapter))
     case .success(.graded(let results)):
       let failures = results.filter { $0.status != .passed }
       guard let first = failures.first else {
-        return Diagnosis(
-          topic, .ok, "The solution passes all \(results.count) steps.")
+        return Diagnosis(topic, .ok, "The solution passes all \(results.count) steps.")
       }
       return Diagnosis(
         topic, .error,
@@ -51,21 +40,21 @@ struct SelfTest {
   }
 
   private static func details(of result: StepResult) -> [String] {
-    ["\(result.step.heading): \(result.status.rawValue), \(describePosition(result))"]
+    let position = result.position?.description ?? "unknown position"
+    return ["\(result.step.heading): \(result.status.rawValue), \(position)"]
       + [result.violation?.summary].compactMap { $0 } + result.printed
   }
 
-  private static func describePosition(_ result: StepResult) -> String {
-    result.position.map { "\($0)" } ?? "unknown position"
-  }
-
+  /// Grades the chapter's starter files, optionally with `state` as the contents of `State.swift`.
   private func grade(
     _ chapter: Chapter, step: Step? = nil, target: GradingTarget = .learner, state: String? = nil
   ) async throws -> Result<ChapterResult, WorkbookError> {
     do {
-      return try await context.substituting([submission(of: chapter, state: state)]) {
-        .success(
-          try await Grader($0, drawsDiagrams: false).grade(chapter, step: step, target: target))
+      var sources = Dictionary(uniqueKeysWithValues: try context.starterFiles(of: chapter))
+      if let state { sources[chapter.statePath] = state }
+      return try await context.substituting([Submission(sources, of: chapter)]) { context in
+        let grader = Grader(context, drawsDiagrams: false)
+        return .success(try await grader.grade(chapter, step: step, target: target))
       }
     } catch let error as WorkbookError {
       return .failure(error)
@@ -74,8 +63,8 @@ struct SelfTest {
     }
   }
 
-  private static func buildFailure(_ topic: String, _ error: WorkbookError) -> Diagnosis {
-    let lines = error.description.split(separator: "\n").map(String.init)
+  private static func buildFailure(_ topic: String, _ message: String) -> Diagnosis {
+    let lines = message.split(separator: "\n").map(String.init)
     return Diagnosis(
       topic, .error, lines.first ?? "", remedy: "See the report for the build output.",
       details: Array(lines.dropFirst()))
@@ -85,17 +74,13 @@ struct SelfTest {
 
   /// Checks that common bugs are reported correctly, since detecting them is platform-specific.
   private func checkErrorReporting(in chapter: Chapter, report: (Diagnosis) -> Void) async throws {
-    let path = chapter.statePath
     let skeleton = try context.solution(of: chapter).skeleton
     let steps = chapter.steps.prefix(2)
     // Both snippets compile in any function, whatever it returns. The loop needs a body to have a
     // line number.
-    let bugs = [
-      (topic: "crash", code: "_ = [Int]()[0]; fatalError()", status: StepResult.Status.crashed),
-      (
-        topic: "infinite loop", code: "var x = 1; while x != 0 { x |= 1 }; fatalError()",
-        status: .timeout
-      ),
+    let bugs: [(topic: String, code: String, status: StepResult.Status)] = [
+      ("crash", "_ = [Int]()[0]; fatalError()", .crashed),
+      ("infinite loop", "var x = 1; while x != 0 { x |= 1 }; fatalError()", .timeout),
     ]
     var text = skeleton
     for (step, bug) in zip(steps, bugs) {
@@ -105,13 +90,14 @@ struct SelfTest {
     report(solution)
     guard solution.status == .ok else { return }
     for (step, bug) in zip(steps, bugs) {
-      let position = SourcePosition(file: path, line: Self.line(of: bug.code, in: text))
+      let position = SourcePosition(
+        file: chapter.statePath, line: Self.line(of: bug.code, in: text))
       switch try await grade(chapter, step: step, state: text) {
       case .success(.graded(let results)):
         report(Self.diagnose(bug.topic, results[0], expecting: bug.status, at: position))
       case .success(.problem(let problem)):
-        report(Self.buildFailure(bug.topic, WorkbookError(problem.message(for: chapter))))
-      case .failure(let error): report(Self.buildFailure(bug.topic, error))
+        report(Self.buildFailure(bug.topic, problem.message(for: chapter)))
+      case .failure(let error): report(Self.buildFailure(bug.topic, error.description))
       }
     }
     report(try await checkCompileError(in: chapter, skeleton))
@@ -122,8 +108,7 @@ struct SelfTest {
   }
 
   static func diagnose(
-    _ topic: String, _ result: StepResult, expecting: StepResult.Status,
-    at position: SourcePosition
+    _ topic: String, _ result: StepResult, expecting: StepResult.Status, at position: SourcePosition
   ) -> Diagnosis {
     guard result.status == expecting else {
       return Diagnosis(
@@ -132,18 +117,23 @@ struct SelfTest {
     }
     // A loop can be interrupted at an instruction with no line number. The report then points to
     // its function.
-    if expecting == .timeout,
-      result.position == SourcePosition(file: position.file, line: position.line - 1)
-    {
+    let functionStart = SourcePosition(file: position.file, line: position.line - 1)
+    if expecting == .timeout, result.position == functionStart {
       return Diagnosis(topic, .ok, "Reported in the right function.")
     }
     guard result.position == position else {
-      return Diagnosis(
-        topic, .warning, "Reported, but on the wrong line.",
-        remedy: "You can still use the workbook. Please send the report.",
-        details: ["expected: \(position)"] + details(of: result))
+      return wrongLine(topic, expected: position, details: details(of: result))
     }
     return Diagnosis(topic, .ok, "Reported on the right line.")
+  }
+
+  private static func wrongLine(_ topic: String, expected: SourcePosition, details: [String])
+    -> Diagnosis
+  {
+    Diagnosis(
+      topic, .warning, "Reported, but on the wrong line.",
+      remedy: "You can still use the workbook. Please send the report.",
+      details: ["expected: \(expected)"] + details)
   }
 
   private func checkCompileError(in chapter: Chapter, _ skeleton: String) async throws -> Diagnosis
@@ -156,20 +146,15 @@ struct SelfTest {
     case .success(.problem(.doesNotCompile(let errors))) where errors.first?.position == position:
       return Diagnosis(topic, .ok, "Reported on the right line.")
     case .success(.problem(let problem)):
-      return Diagnosis(
-        topic, .warning, "Reported, but on the wrong line.",
-        remedy: "You can still use the workbook. Please send the report.",
-        details: ["expected: \(position)", problem.message(for: chapter)])
+      return Self.wrongLine(topic, expected: position, details: [problem.message(for: chapter)])
     case .success(.graded):
       return Diagnosis(topic, .error, "Not detected.", remedy: "Please send the report.")
-    case .failure(let error): return Self.buildFailure(topic, error)
+    case .failure(let error): return Self.buildFailure(topic, error.description)
     }
   }
-}
 
-// MARK: - Checks for `--all`
+  // MARK: - Checks for `--all`
 
-extension SelfTest {
   private func checkSwiftTest(of chapter: Chapter) async throws -> Diagnosis {
     let copy = try ScratchCopy.shared(of: context.root)
     try copy.install(Submission(chapter.solvedSources(in: context), of: chapter))
@@ -186,7 +171,7 @@ extension SelfTest {
   private func checkFinale() async throws -> Diagnosis {
     let tools: URL
     do { tools = try await Grader(context).tools() } catch let error as WorkbookError {
-      return Self.buildFailure("finale", error)
+      return Self.buildFailure("finale", error.description)
     }
     return try await checkProgram(
       "finale", tools, ["finale", "--solution"], context.environment, in: context.root,

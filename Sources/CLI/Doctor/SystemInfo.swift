@@ -13,7 +13,6 @@ struct SystemInfo: Sendable {
   /// The active developer directory on macOS, or nil if there is none.
   var developerFolder: String?
   var git: String?
-  /// The free space on the workbook's disk.
   var freeDiskBytes: Int?
   var root: URL
   var home: URL
@@ -31,14 +30,12 @@ struct SystemInfo: Sendable {
     let manager = FileManager.default
     let root = context.root
     let build = context.url(".build").path
-    let manifest = (try? context.read("Package.swift")) ?? ""
+    let manifest = try? context.read("Package.swift")
+    let toolsVersion = manifest?.firstMatch(of: /swift-tools-version: ?([\d.]+)/)?.1
     let disk = try? manager.attributesOfFileSystem(forPath: root.path)
     return SystemInfo(
-      machine: .current, isMac: Self.isMac,
-      swift: await output(of: "swift", "--version", context),
-      requiredSwiftVersion: manifest.firstMatch(of: /swift-tools-version: ?([\d.]+)/).map {
-        String($0.1)
-      } ?? "",
+      machine: .current, isMac: Self.isMac, swift: await output(of: "swift", "--version", context),
+      requiredSwiftVersion: String(toolsVersion ?? ""),
       developerFolder: Self.isMac ? await output(of: "xcode-select", "-p", context) : nil,
       git: await output(of: "git", "--version", context),
       freeDiskBytes: (disk?[.systemFreeSize] as? NSNumber)?.intValue, root: root,
@@ -77,9 +74,7 @@ struct SystemInfo: Sendable {
 // MARK: - Diagnoses
 
 extension SystemInfo {
-  var diagnoses: [Diagnosis] {
-    [system, compiler, versionControl, disk, folder, network]
-  }
+  var diagnoses: [Diagnosis] { [system, compiler, versionControl, disk, folder, network] }
 
   private var system: Diagnosis {
     guard machine.memory < 3 << 30 else { return Diagnosis("machine", .ok, "\(machine)") }
@@ -87,8 +82,7 @@ extension SystemInfo {
       "machine", .warning, "\(machine)",
       remedy:
         "The compiler may run out of memory. If a build is killed, close other programs and try "
-        + "again."
-    )
+        + "again.")
   }
 
   private var compiler: Diagnosis {
@@ -109,9 +103,7 @@ extension SystemInfo {
         remedy: install)
     }
     let origin = developerFolder.map { ", with the tools in \($0)" } ?? ""
-    guard isMac, developerFolder == nil else {
-      return Diagnosis("Swift", .ok, version + origin)
-    }
+    guard isMac, developerFolder == nil else { return Diagnosis("Swift", .ok, version + origin) }
     return Diagnosis(
       "Swift", .error, "\(version), but the macOS command line tools are missing.",
       remedy: "Run `xcode-select --install`.")
@@ -150,10 +142,8 @@ extension SystemInfo {
     guard isInCloud else { return Diagnosis("folder", .ok, root.path) }
     return Diagnosis(
       "folder", .warning, "\(root.path) may be synced with iCloud.",
-      remedy:
-        "macOS may refuse to sign programs built there. If a build fails with “detritus not "
-        + "allowed”, move the folder out of Desktop and Documents."
-    )
+      remedy: "macOS may refuse to sign programs built there. If a build fails with “detritus not "
+        + "allowed”, move the folder out of Desktop and Documents.")
   }
 
   private var network: Diagnosis {
@@ -164,7 +154,6 @@ extension SystemInfo {
       "network", .warning, "Can't connect to 127.0.0.1. \(networkProblem)",
       remedy:
         "`check` still works, but `cluster` and `finale` won't. See whether a firewall or sandbox "
-        + "is blocking local connections."
-    )
+        + "is blocking local connections.")
   }
 }

@@ -26,11 +26,10 @@ extension Subcommand {
     }
     console.write(chapters.lines(style: console.style))
     if context.track == .short {
-      console.write(
-        [""]
-          + console.style.advice(
-            "You're on the short track, which needs only some of the steps in chapters 1 and 2.",
-            then: [("--whole", "switch back to the full track")]))
+      let note =
+        "You're on the short track, which needs only some of the steps in chapters 1 and 2."
+      let command = ("--whole", "switch back to the full track")
+      console.write([""] + console.style.advice(note, then: [command]))
     }
     return 0
   }
@@ -80,18 +79,16 @@ struct ChapterBoard {
 
   /// The heading and the steps' rows. Only the first failure is shown in full.
   var lines: [String] {
-    let lines: [String]
     switch result {
     case .problem(let problem):
-      lines = [heading(progress: nil)] + problem.lines(for: chapter, style: style)
-    case .graded(let stepResults):
-      lines =
-        [heading(progress: isSingleStep ? nil : progress(of: stepResults))]
-        + (isCompact
-          ? compactRows(stepResults) : stepResults.flatMap { rows(for: $0, among: stepResults) })
-        + outputNotice(stepResults)
+      let lines = [heading(progress: nil)] + problem.lines(for: chapter, style: style)
+      return lines.flatMap(style.fitted)
+    case .graded(let results):
+      let heading = heading(progress: isSingleStep ? nil : progress(of: results))
+      let rows =
+        isCompact ? compactRows(results) : results.flatMap { self.rows(for: $0, among: results) }
+      return ([heading] + rows + outputNotice(results)).flatMap(style.fitted)
     }
-    return lines.flatMap(style.fitted)
   }
 
   private func rows(for stepResult: StepResult, among stepResults: [StepResult]) -> [String] {
@@ -117,16 +114,13 @@ struct ChapterBoard {
         continue
       }
       let numbers = "\(first.step.number) to \(last.step.number)"
-      rows.append(
-        first.status == .passed
-          ? "  \(style.success("✓")) \(numbers)"
-          : "  \(style.dim("○")) \(numbers): not implemented yet"
-      )
+      let todoRow = "  \(style.dim("○")) \(numbers): not implemented yet"
+      rows.append(first.status == .passed ? "  \(style.success("✓")) \(numbers)" : todoRow)
     }
     return rows
   }
 
-  /// Points to the output of a passing step, which a whole chapter's board leaves out.
+  /// Returns a note on how to see a passing step's output, which the chapter's board omits.
   private func outputNotice(_ stepResults: [StepResult]) -> [String] {
     guard !isSingleStep,
       let step = stepResults.first(where: { $0.status == .passed && !$0.printed.isEmpty })?.step
@@ -154,24 +148,20 @@ struct ChapterBoard {
 
   /// Returns a short row for a step that's blocked by another step on this board.
   private func blockedRow(_ stepResult: StepResult, among stepResults: [StepResult]) -> String? {
-    guard stepResult.isBlockedByAnotherStep,
-      let other = stepResults.first(where: { $0.step.number == stepResult.unimplementedNumber })?
-        .step
+    guard stepResult.isBlockedByAnotherStep, let blocker = stepResult.unimplementedStepID,
+      stepResults.contains(where: { $0.step.id == blocker })
     else { return nil }
     let number = stepResult.step.number.padded(to: 4)
-    return "  \(style.dim("○")) \(number) \(stepResult.step.title): blocked by \(other.number)"
+    return "  \(style.dim("○")) \(number) \(stepResult.step.title): blocked by \(blocker)"
   }
 
   /// Returns a failure on one line: the step, as much of the summary as fits, and the position.
   private func briefRow(_ stepResult: StepResult) -> String {
-    let position = stepResult.position.map { position in
-      " (\(position.file.split(separator: "/").last ?? ""):\(position.line))"
-    }
-    let used = ResultFormatter.headline(for: stepResult).count + 2 + (position ?? "").count
+    let position = stepResult.position.map { " (\($0.file.fileName):\($0.line))" } ?? ""
+    let used = ResultFormatter.headline(for: stepResult).count + 2 + position.count
     let summary = stepResult.violation.flatMap { truncated($0.summary, to: style.width - used) }
-    return ResultFormatter.headline(for: stepResult, style: style)
-      + (summary.map { ": \($0)" } ?? "")
-      + (position ?? "")
+    let headline = ResultFormatter.headline(for: stepResult, style: style)
+    return headline + (summary.map { ": \($0)" } ?? "") + position
   }
 
   /// Truncates `text` at a word boundary, or returns nil if not even one word fits.
@@ -196,13 +186,10 @@ struct ChapterBoard {
       let path = ChapterProblem.doesNotCompile(errors).path(in: chapter)
       return style.advice("Next: make \(path) compile.", then: [])
     case .problem(.renamed(let path)):
-      let name = path.split(separator: "/").last ?? ""
-      return style.advice("Next: rename \(name) to State.swift.", then: [])
+      return style.advice("Next: rename \(path.fileName) to State.swift.", then: [])
     case .problem(let problem):
-      let isState = problem.path(in: chapter) == chapter.statePath
-      return style.advice(
-        "Next:",
-        then: [(problem.remedy(for: chapter), "restore \(isState ? "the skeleton" : "the file")")])
+      let file = problem.path(in: chapter) == chapter.statePath ? "the skeleton" : "the file"
+      return style.advice("Next:", then: [(problem.remedy(for: chapter), "restore \(file)")])
     case .graded(let stepResults):
       let unfinished = stepResults.first { isSingleStep ? $0.status != .passed : !$0.isComplete }
       return unfinished.map(advice(for:)) ?? chapterDoneAdvice
@@ -213,7 +200,7 @@ struct ChapterBoard {
     let step = stepResult.step
     // The step may be blocked by an earlier one. After `reset --empty`, that step can even belong
     // to an earlier chapter.
-    let number = stepResult.unimplementedNumber ?? step.number
+    let number = (stepResult.unimplementedStepID ?? step.id).description
     let known = Curriculum.step(number)
     let owner = known?.chapter ?? chapter
     let stepToCheck = owner.number == chapter.number ? number : step.number
@@ -257,15 +244,5 @@ struct ChapterBoard {
     let purpose = next.functions.isEmpty ? "it needs no new code" : "once you've implemented it"
     return style.advice(
       "Passed. The next step is \(next.heading).", then: [("check \(next.number)", purpose), whole])
-  }
-}
-
-extension StepResult {
-  /// The number in `unimplementedStep`.
-  ///
-  /// Steps are matched by number, because a learner's `todo` may have a title from an earlier
-  /// edition.
-  fileprivate var unimplementedNumber: String? {
-    unimplementedStep.map { String($0.prefix { $0 != " " }) }
   }
 }

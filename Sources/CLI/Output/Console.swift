@@ -101,7 +101,7 @@ package final class Console: Sendable {
     output("\u{1B}[H" + lines.map { $0 + "\u{1B}[K\n" }.joined() + "\u{1B}[J")
   }
 
-  /// Updates the status line. Without one, prints `text` on its own line if it's a milestone.
+  /// Updates the status line. If there is none, prints milestones on lines of their own.
   package func showProgress(_ text: String, isMilestone: Bool) {
     guard hasStatusLine else {
       if isMilestone { errors(text + "\n") }
@@ -166,7 +166,7 @@ extension Console {
   package func prompt() { if isInteractive { output("> ") } }
 }
 
-/// Reports a running activity on the status line or, without one, after it has taken a second.
+/// Shows an activity on the status line or, if there is none, prints it after one second.
 package struct ProgressIndicator: Sendable {
   private let console: Console
   private let delayedMessage: Task<Void, any Error>

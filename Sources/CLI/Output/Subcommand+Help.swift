@@ -30,8 +30,7 @@ extension Subcommand {
       usage: usage.map { name.isEmpty ? $0 : "\(name) \($0)" })
     page.addSection("ARGUMENTS", arguments)
     page.addSection("OPTIONS", options + [Self.helpOption])
-    page.addSection(
-      "EXAMPLES", examples.map { HelpEntry(Self.invocation($0.term), $0.description) })
+    page.addSection("EXAMPLES", examples.map { .init(Self.invocation($0.term), $0.description) })
     page.addSection("EXIT CODES", exitCodes)
     return page.lines
   }

@@ -31,10 +31,8 @@ extension TextStyle {
   private func learnerOption(for command: String) -> String {
     guard let learner else { return "" }
     let command = Subcommand.all.first { $0.name == command.prefix { $0 != " " } }
-    let acceptsOption = command?.options.contains {
-      $0.name == Subcommand.HelpEntry.learnerFolder.name
-    }
-    return acceptsOption == true ? " \(Subcommand.HelpEntry.learnerFolder.name) \(learner)" : ""
+    let option = Subcommand.HelpEntry.learnerFolder.name
+    return command?.options.map(\.name).contains(option) == true ? " \(option) \(learner)" : ""
   }
 
   /// Returns a sentence followed by suggested commands and their purposes.

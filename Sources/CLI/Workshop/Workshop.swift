@@ -16,9 +16,8 @@ final class Workshop: Sendable {
   /// The latest results, keyed by folder and then by chapter number.
   private let graded = Mutex<[String: [Int: GradedChapter]]>([:])
 
-  /// - Parameter folders: The path to each learner's copy of the workbook, as the mentor entered
-  ///   it.
-  init(_ folders: [String], chapters: [Chapter], _ context: CommandContext) {
+  /// - Parameter folders: The path to each learner's workbook, as the mentor entered it.
+  init(folders: [String], chapters: [Chapter], context: CommandContext) {
     self.folders = folders
     self.chapters = chapters
     self.context = context
@@ -28,11 +27,10 @@ final class Workshop: Sendable {
   var learners: [LearnerProgress] {
     graded.withLock { graded in
       folders.map { folder in
-        LearnerProgress(
-          name: folder,
-          results: chapters.compactMap { chapter in
-            graded[folder]?[chapter.number].map { (chapter, $0.result) }
-          })
+        let results = chapters.compactMap { chapter in
+          graded[folder]?[chapter.number].map { (chapter, $0.result) }
+        }
+        return LearnerProgress(name: folder, results: results)
       }
     }
   }
@@ -57,7 +55,7 @@ final class Workshop: Sendable {
     let progress = ProgressIndicator("grading \(folder) …", on: context.console)
     defer { progress.end() }
     let byChapter = Dictionary(uniqueKeysWithValues: submissions.map { ($0.chapter, $0) })
-    // The learner may save meanwhile, so grade the snapshot and not their folder.
+    // The learner may save during grading, so grade a snapshot of their folder.
     try await context.substituting(submissions) { snapshot in
       let grader = Grader(snapshot, drawsDiagrams: false) { chapter, stepResult in
         self.record(stepResult, in: chapter, of: folder)
@@ -90,19 +88,15 @@ final class Workshop: Sendable {
         .first { $0.submission == submission }?.result
     }
   }
-}
 
-// MARK: - Projector view
-
-extension Workshop {
   /// Shows the projector view, and keeps it up to date until the process is stopped.
   func watch() async throws -> Never {
     let console = context.console
     let shown = Mutex<[String]>([])
     let show: @Sendable () -> Void = {
       shown.withLock { shown in
-        let lines = WorkshopBoard(learners: self.learners, style: console.style).projectorView(
-          of: self.chapters)
+        let board = WorkshopBoard(learners: self.learners, style: console.style)
+        let lines = board.projectorView(of: self.chapters)
         guard lines != shown else { return }
         shown = lines
         console.redraw(with: lines)

@@ -52,10 +52,8 @@ struct WorkshopBoard {
         let rule = stepResult.violation.map { " \($0.rule.id)" } ?? ""
         let position = stepResult.position.map { ", \($0)" } ?? ""
         let summary = stepResult.violation.map { " \($0.summary)" } ?? ""
-        return problemLines(
-          "\(stepResult.status.rawValue)\(rule)\(position).\(summary)",
-          "diff \(stepResult.step.number)",
-          learner)
+        let message = "\(stepResult.status.rawValue)\(rule)\(position).\(summary)"
+        return problemLines(message, "diff \(stepResult.step.number)", learner)
       }
     }
     let next = learner.results.flatMap(\.result.stepResults).first { !$0.isComplete }?.step
@@ -65,13 +63,11 @@ struct WorkshopBoard {
   private func problemLines(_ summary: String, _ command: String, _ learner: LearnerProgress)
     -> [String]
   {
-    style.wrapped("\(style.failure("✗")) \(summary)", indent: 2, hanging: 4)
-      + style.wrapped(
-        style.dim(Subcommand.invocation("\(command) --of \(learner.name)")), indent: 4, hanging: 6)
+    let invocation = Subcommand.invocation("\(command) --of \(learner.name)")
+    return style.wrapped("\(style.failure("✗")) \(summary)", indent: 2, hanging: 4)
+      + style.wrapped(style.dim(invocation), indent: 4, hanging: 6)
   }
-}
 
-extension WorkshopBoard {
   /// Returns a row for each learner with a mark for each step, and no details of their failures.
   func projectorView(of chapters: [Chapter]) -> [String] {
     let names: [String] = Self.shortNames(learners.map(\.name))

@@ -32,6 +32,10 @@ public struct Chapter: Hashable, Sendable {
   /// The number of the chapter that this one builds on, if any.
   public var predecessor: Int? { inheritedFiles.last?.chapter }
   public var requiredSteps: [Step] { steps.filter { !$0.isOptional } }
+  /// The chapter's cluster scenarios; empty if it has no Raft cluster.
+  public var scenarios: [FaultScenario] {
+    if case .clusters(let scenarios) = simulation?.kind { scenarios } else { [] }
+  }
 
   public enum Feature: Sendable {
     /// The servers can run as processes.
@@ -43,7 +47,7 @@ public struct Chapter: Hashable, Sendable {
     case ownDisk
   }
 
-  /// The arguments of a `workbook` command, and what it shows.
+  /// A `workbook` command to suggest, and its purpose.
   public struct Suggestion: Hashable, Sendable {
     public let command: String
     public let purpose: String
@@ -57,8 +61,7 @@ public struct Chapter: Hashable, Sendable {
   public init(
     _ number: Int, _ folder: String, _ title: String, _ steps: [Step],
     inheriting inheritedFiles: [InheritedFile] = [], features: Set<Feature> = [],
-    simulation: ChapterSimulation? = nil,
-    suggestions: [Suggestion] = []
+    simulation: ChapterSimulation? = nil, suggestions: [Suggestion] = []
   ) {
     self.number = number
     self.folder = folder
@@ -77,13 +80,11 @@ public struct Chapter: Hashable, Sendable {
   }
 
   /// Returns the path of the learner's copy of an inherited file.
-  public func path(of inheritedFiles: InheritedFile) -> String {
-    "Chapters/\(folder)/\(inheritedFiles.file)"
-  }
+  public func path(of inherited: InheritedFile) -> String { "Chapters/\(folder)/\(inherited.file)" }
 
   /// Returns the path of the original that the learner's copy is made from.
-  public func solutionPath(of inheritedFiles: InheritedFile) -> String {
-    "Solutions/\(folder)/\(inheritedFiles.file)"
+  public func solutionPath(of inherited: InheritedFile) -> String {
+    "Solutions/\(folder)/\(inherited.file)"
   }
 }
 
@@ -140,8 +141,8 @@ public struct Step: Hashable, Sendable {
   public let title: String
   /// The functions that the learner writes, by base name, with labels, or with labels and types.
   ///
-  /// Failure messages point to the first. The list may go on to functions that this step extends,
-  /// and to functions that exist only in other designs. It's empty for a cluster step.
+  /// Failure messages point to the first. The list can also include earlier functions that this
+  /// step extends, and functions that exist only in other designs. It's empty for a cluster step.
   public let functions: [String]
   /// Whether the chapter can be completed without this step.
   public package(set) var isOptional: Bool
@@ -198,12 +199,5 @@ public struct ChapterSimulation: Hashable, Sendable {
   public init(_ kind: Kind, _ summary: String) {
     self.kind = kind
     self.summary = summary
-  }
-}
-
-extension Chapter {
-  /// The chapter's cluster scenarios; empty if it has no Raft cluster.
-  public var scenarios: [FaultScenario] {
-    if case .clusters(let scenarios) = simulation?.kind { scenarios } else { [] }
   }
 }

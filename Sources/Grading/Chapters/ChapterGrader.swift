@@ -28,8 +28,7 @@ package protocol HistoryChecker: ChapterGrader {
 }
 
 package protocol ModelCheckProvider: ChapterGrader {
-  /// Model-checks small clusters, given a monotonic clock in nanoseconds. Returns false on a
-  /// violation.
+  /// Model-checks small clusters, and returns whether they're safe. `clock` returns nanoseconds.
   static func modelCheck(
     _ options: RunOptions, clock: @escaping @Sendable () -> Int64, report: (String) -> Void
   ) throws -> Bool

@@ -8,7 +8,7 @@ public struct StepID: Hashable, Comparable, Sendable, LosslessStringConvertible 
     guard description == text else { return nil }
   }
 
-  /// Parses the step at the start of a heading or rule ID, such as "1.3 Task groups" or "1.3.order".
+  /// Parses the step that begins a heading or rule ID, such as "1.3 Task groups" or "1.3.order".
   public init?(startOf text: some StringProtocol) {
     let numbers = text.prefix { $0 != " " }.split(separator: ".").map { Int($0) }
     guard numbers.count >= 2, let chapter = numbers[0], let position = numbers[1] else {

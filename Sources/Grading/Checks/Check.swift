@@ -40,8 +40,8 @@ public struct Check: Sendable {
 
   /// Returns a check that prints `note` instead of failing the step.
   ///
-  /// Use it for behavior that a released chapter didn't ask for, so that answers to that edition
-  /// keep passing. Give it the ID of a rule that's checked earlier in the same step.
+  /// Use it for behavior that a released chapter didn't require, so that code written for that
+  /// edition keeps passing. Give it the ID of a rule that's checked earlier in the same step.
   package func advising(_ note: String) -> Check {
     Check(rule, calling: call) {
       do {
@@ -82,14 +82,12 @@ public struct Check: Sendable {
   func calling(_ call: String, section: String) -> Check {
     var check = self
     if check.call.isEmpty { check.call = call }
-    if rule.section.isEmpty {
-      check.rule = Rule(rule.id, rule.statement, section: section)
-    }
+    if rule.section.isEmpty { check.rule = Rule(rule.id, rule.statement, section: section) }
     return check
   }
 }
 
-/// Something that a passing answer could do better.
+/// A suggestion for improving code that already passes.
 struct Advice: Error {
   let note: String
 }

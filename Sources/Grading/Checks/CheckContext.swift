@@ -19,11 +19,6 @@ package struct CheckContext: Sendable {
   package let rule: Rule
   package let call: String
 
-  package init(rule: Rule, call: String) {
-    self.rule = rule
-    self.call = call
-  }
-
   /// Returns a violation of the rule being checked.
   package func violation(
     _ summary: String, _ facts: [Fact] = [], expected: String, actual: String
@@ -54,14 +49,14 @@ package struct CheckContext: Sendable {
 
   /// Runs `body` under every schedule, or under random ones if there are too many.
   ///
-  /// The reference needs at most 1,680 schedules, but code that suspends more often can need
+  /// The solution needs at most 1,680 schedules, but code that suspends more often can need
   /// millions. A depth-first search that can't finish varies only the end of the run, so it's
   /// abandoned early in favor of seeds, which vary all of it.
   package func runEverySchedule(
     onDeadlock: DeadlockPolicy = .violatesRule,
     _ body: @escaping @Sendable (Simulation) async throws -> Void
   ) throws {
-    // A watchdog is a thread. One run of it is enough to catch a loop; thousands would be slow.
+    // Each watchdog needs a thread, which is slow. Watching one run is enough to catch a loop.
     try runOnce(onDeadlock: onDeadlock, body)
     var limits = SimulationLimits.grading
     limits.jobTimeout = nil
@@ -128,11 +123,8 @@ package struct CheckContext: Sendable {
 
   /// Returns the run's trace for an HTML page, or nil if it has no servers.
   private func recording(of simulation: Simulation, endingIn violation: RuleViolation) -> Trace? {
-    guard let server = simulation.events.first?.server,
-      let step = StepID(startOf: rule.id)
-    else {
-      return nil
-    }
+    guard let server = simulation.events.first?.server, let step = StepID(startOf: rule.id)
+    else { return nil }
     // A server that isn't a peer still needs a lane if it was sent a message.
     let last = simulation.events.compactMap(\.server).max() ?? server
     var trace = Trace(

@@ -1,8 +1,7 @@
 internal import Platform
 package import SwiftSource
 
-/// The calls that chapters may not make, because they break deterministic replay or actor
-/// isolation.
+/// A call that chapters may not make, because it breaks deterministic replay or actor isolation.
 package struct ForbiddenCalls: Sendable {
   let pattern: [String]
   let rule: Rule
@@ -55,20 +54,17 @@ package struct ForbiddenCalls: Sendable {
   }
 
   static let time = Rule(
-    "handed-in.time",
-    "Sleep and measure time only with the injected clock.",
+    "handed-in.time", "Sleep and measure time only with the injected clock.",
     section: "chapter 1, injected dependencies")
   static let randomness = Rule(
     "handed-in.chance",
     "Don't use the system's randomness, because it makes runs impossible to reproduce.",
     section: "chapter 1, injected dependencies")
   static let threads = Rule(
-    "handed-in.threads",
-    "Pass blocking work to threads.run instead of starting your own threads.",
+    "handed-in.threads", "Pass blocking work to threads.run instead of starting your own threads.",
     section: "chapter 1, injected dependencies")
 
-  /// Returns `rule` reworded for the step's chapter, since each chapter injects different
-  /// dependencies.
+  /// Returns `rule` reworded to match the dependencies that the step's chapter injects.
   static func rule(_ rule: Rule, in step: StepID) -> Rule {
     let statement: String? =
       switch (rule, step.chapter) {
@@ -105,48 +101,30 @@ package struct ForbiddenCalls: Sendable {
     "A server must not exit its process. Return, or throw an error that explains the problem.",
     section: "chapter 1, injected dependencies")
 
-  private static let all: [ForbiddenCalls] =
+  private static let all =
     entries(
-      time,
-      [
-        ["Task", ".", "sleep"], ["Task", "<", "Never", ",", "Never", ">", ".", "sleep"],
-        ["usleep"], ["nanosleep"], ["sleep", "("], ["Thread", ".", "sleep"],
-        ["Date", "("], ["Date", ".", "now"], ["ContinuousClock"], ["SuspendingClock"],
-        [".", "continuous"], [".", "suspending"],
-        ["DispatchTime"], ["DispatchWallTime"], ["clock_gettime"], ["gettimeofday"],
-        ["CFAbsoluteTimeGetCurrent"], ["ProcessInfo", ".", "processInfo", ".", "systemUptime"],
-      ])
+      time, "Task.sleep", "Task<Never, Never>.sleep", "usleep", "nanosleep", "sleep(",
+      "Thread.sleep", "Date(", "Date.now", "ContinuousClock", "SuspendingClock", ".continuous",
+      ".suspending", "DispatchTime", "DispatchWallTime", "clock_gettime", "gettimeofday",
+      "CFAbsoluteTimeGetCurrent", "ProcessInfo.processInfo.systemUptime")
     + entries(
-      randomness,
-      [
-        [".", "random", "("], ["SystemRandomNumberGenerator"], ["UUID", "("],
-        [".", "shuffled", "(", ")"], [".", "shuffle", "(", ")"],
-        [".", "randomElement", "(", ")"], ["arc4random"], ["drand48"], ["rand", "("],
-        // Hash values differ between processes, so they can't serve as a file's checksum, for
-        // example.
-        [".", "hashValue"], ["Hasher", "("],
-      ])
+      randomness, ".random(", "SystemRandomNumberGenerator", "UUID(", ".shuffled()", ".shuffle()",
+      ".randomElement()", "arc4random", "drand48", "rand(")
+    // Hash values differ between processes, so they can't be used as checksums, for example.
+    + entries(randomness, ".hashValue", "Hasher(")
     + entries(
-      threads,
-      [
-        ["DispatchQueue"], ["DispatchSemaphore"], ["DispatchGroup"], ["DispatchWorkItem"],
-        ["OperationQueue"], ["Thread", "("], ["Thread", "{"], ["Thread", ".", "detachNewThread"],
-        ["pthread_create"], ["NSCondition"], ["NSLock"],
-      ])
+      threads, "DispatchQueue", "DispatchSemaphore", "DispatchGroup", "DispatchWorkItem",
+      "OperationQueue", "Thread(", "Thread {", "Thread.detachNewThread", "pthread_create",
+      "NSCondition", "NSLock")
     + entries(
-      isolation,
-      [
-        ["@unchecked", "Sendable"], ["nonisolated", "(", "unsafe", ")"], ["unsafeBitCast"],
-        ["assumeIsolated"],
-      ])
-    + entries(
-      termination, [["exit", "("], ["_exit", "("], ["abort", "("], ["quick_exit", "("]])
+      isolation, "@unchecked Sendable", "nonisolated(unsafe)", "unsafeBitCast", "assumeIsolated")
+    + entries(termination, "exit(", "_exit(", "abort(", "quick_exit(")
 
   /// The patterns, indexed by their first token for fast lookup.
   private static let byFirstToken = Dictionary(grouping: all) { $0.pattern[0] }
 
-  private static func entries(_ rule: Rule, _ patterns: [[String]]) -> [ForbiddenCalls] {
-    patterns.map { ForbiddenCalls(pattern: $0, rule: rule) }
+  private static func entries(_ rule: Rule, _ spellings: String...) -> [ForbiddenCalls] {
+    spellings.map { ForbiddenCalls(pattern: SourceFile($0).tokens.map(\.text), rule: rule) }
   }
 }
 
@@ -157,18 +135,15 @@ extension SourceFile {
     let declared = Set(functions.map(\.name))
     let bodies = functions.map { $0.tokens.startIndex..<$0.tokens.endIndex }
     let outside = tokens.indices.filter { index in !bodies.contains { $0.contains(index) } }
-    let found =
-      reachable(from: step.functions)
-      .flatMap { function in
-        let signature = tokens[function.start..<function.tokens.startIndex]
-        // Hash values are harmless within one process, but another process may read these bytes.
-        let makesBytes = signature.contains { $0.text == "UInt8" }
-        return ForbiddenCalls.calls(in: function.tokens, declared: declared)
-          .filter { makesBytes || !$0.isHash }
-      }
-      + ForbiddenCalls.calls(in: outside.map { tokens[$0] }, declared: declared).filter {
-        !$0.isHash
-      }
+    var found = reachable(from: step.functions).flatMap { function in
+      let signature = tokens[function.start..<function.tokens.startIndex]
+      // Hash values are harmless within one process, but another process may read these bytes.
+      let makesBytes = signature.contains { $0.text == "UInt8" }
+      return ForbiddenCalls.calls(in: function.tokens, declared: declared)
+        .filter { makesBytes || !$0.isHash }
+    }
+    found += ForbiddenCalls.calls(in: outside.map { tokens[$0] }, declared: declared)
+      .filter { !$0.isHash }
     return found.unique.sorted { $0.line < $1.line }
   }
 }

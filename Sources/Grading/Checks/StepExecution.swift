@@ -8,8 +8,11 @@ public import Tracing
 extension [Check] {
   /// Runs the checks until one fails, appends the outcome to the report, and exits.
   ///
-  /// - Parameter writePage: Writes the HTML page of a failed run, and returns its path.
-  public func runAndExit(reportPath: String, writePage: (Trace) -> String?) -> Never {
+  /// - Parameters:
+  ///   - steps: The current steps. Their titles replace any outdated ones in a learner's `todo`.
+  ///   - writePage: Writes the HTML page of a failed run, and returns its path.
+  public func runAndExit(reportPath: String, steps: [Step], writePage: (Trace) -> String?) -> Never
+  {
     precondition(!isEmpty, "a step without checks would accept any code")
     if !FileManager.default.fileExists(atPath: reportPath) {
       _ = FileManager.default.createFile(atPath: reportPath, contents: nil)
@@ -20,7 +23,8 @@ extension [Check] {
     }
     @Sendable func report(_ line: ReportLine) { line.write(to: file) }
     Todo.onReached { heading, path, line in
-      report(.unimplemented(heading: heading, path: path, line: line))
+      let step = steps.first { $0.id == StepID(startOf: heading) }
+      report(.unimplemented(heading: step?.heading ?? heading, path: path, line: line))
       _exit(0)
     }
     for check in self {

@@ -12,8 +12,7 @@ public struct DroppedMessages: Hashable, Sendable, CustomStringConvertible {
     for item in text.split(separator: ",", omittingEmptySubsequences: false) {
       let bounds = item.split(separator: "-", omittingEmptySubsequences: false).map { Int($0) }
       guard (1...2).contains(bounds.count), let first = bounds[0],
-        let last = bounds[bounds.count - 1],
-        1 <= first, first <= last, last <= Self.maxNumber
+        let last = bounds[bounds.count - 1], 1 <= first, first <= last, last <= Self.maxNumber
       else { return nil }
       numbers.formUnion(first...last)
     }

@@ -59,8 +59,7 @@ public struct ManualFaults: Hashable, Sendable, CustomStringConvertible {
     let parts = word.split(separator: ".", omittingEmptySubsequences: false)
     let digits = parts.count == 2 ? String(parts[1]) : ""
     guard (1...2).contains(parts.count), parts.last?.isEmpty == false, digits.count <= 6,
-      let whole = Int64(parts[0]),
-      (0...1_000_000).contains(whole),
+      let whole = Int64(parts[0]), (0...1_000_000).contains(whole),
       let nanoseconds = UInt32(digits + String(repeating: "0", count: 6 - digits.count))
     else { return nil }
     return .milliseconds(whole) + .nanoseconds(Int64(nanoseconds))
@@ -86,9 +85,8 @@ public struct ManualFaults: Hashable, Sendable, CustomStringConvertible {
       return parseServers([words[0]], count)?.map { .slow($0, by: .milliseconds(delay)) }
     case "heal": return words.isEmpty ? [.heal] : nil
     case "put":
-      guard words.count > 1 else { return nil }
       let value = words.dropFirst().joined(separator: " ")
-      return [.put(key: words[0], value: value)]
+      return words.count > 1 ? [.put(key: words[0], value: value)] : nil
     default: return nil
     }
   }

@@ -7,19 +7,17 @@ internal import Tracing
 public enum ResultFormatter {
   /// Describes a step that isn't implemented, or that depends on one that isn't.
   private static func unimplementedNote(_ result: StepResult) -> String {
-    if result.isBlockedByAnotherStep, let prerequisite = result.unimplementedStep {
-      return "blocked until \(prerequisite) is implemented"
-    }
-    return result.step.isOptional ? "optional, not implemented yet" : "not implemented yet"
+    result.blockedDescription ?? (result.step.isOptional ? "optional, " : "")
+      + "not implemented yet"
   }
 
   /// Describes what a passing step tested, or what can't be tested yet.
   private static func coverageNote(of result: StepResult) -> String? {
     guard result.status == .passed else { return nil }
-    guard let later = result.unimplementedStep else {
+    guard let later = result.unimplementedStepID?.description ?? result.unimplementedStep else {
       return result.coverage.isEmpty ? nil : result.coverage.joined(separator: ", ")
     }
-    return "so far (the remaining checks need \(later.prefix { $0 != " " }))"
+    return "so far (the remaining checks need \(later))"
   }
 
   /// Formats a duration, such as "0 s", "250 ms" or "1.5 s".
@@ -113,10 +111,10 @@ public enum ResultFormatter {
 
   /// Returns the facts and the expected and actual values, in aligned columns.
   private static func facts(of violation: RuleViolation, style: TextStyle) -> [String] {
-    let facts =
-      violation.facts
-      + (violation.mismatch.map { [Fact("expected", $0.expected), Fact("actual", $0.actual)] }
-        ?? [])
+    var facts = violation.facts
+    if let mismatch = violation.mismatch {
+      facts += [Fact("expected", mismatch.expected), Fact("actual", mismatch.actual)]
+    }
     let width = facts.map(\.label.count).max() ?? 0
     return facts.flatMap { fact in
       let label = fact.label.padded(to: width)
@@ -132,10 +130,11 @@ public enum ResultFormatter {
   /// Returns the source position, the hint command and the ways to replay the failure.
   private static func nextSteps(after result: StepResult) -> [String] {
     let position = result.position.map { "\($0)    " } ?? ""
-    return ["         \(position)swift run workbook hint \(result.step.number)"]
-      + (result.violation?.replayCommand.map { ["         Replay: \($0)"] } ?? [])
-      + (result.violation?.pagePath.map {
-        ["         To step through the run, open \($0) in a browser."]
-      } ?? [])
+    let replay = result.violation?.replayCommand.map { "Replay: \($0)" }
+    let page = result.violation?.pagePath.map {
+      "To step through the run, open \($0) in a browser."
+    }
+    let hint = "\(position)swift run workbook hint \(result.step.number)"
+    return [hint, replay, page].compactMap(\.self).map { "         " + $0 }
   }
 }

@@ -90,9 +90,8 @@ public struct RuleViolation: Error, Hashable, Codable, Sendable {
     case rule, summary, facts, mismatch, functions, trace, diagram, pagePath, replayCommand
   }
 
-  public init(
-    _ rule: Rule, _ summary: String, facts: [Fact] = [], expected: String, actual: String
-  ) {
+  public init(_ rule: Rule, _ summary: String, facts: [Fact] = [], expected: String, actual: String)
+  {
     self.rule = rule
     self.summary = summary
     self.facts = facts

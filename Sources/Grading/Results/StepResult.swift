@@ -12,9 +12,7 @@ public struct SourcePosition: Hashable, Codable, Sendable, CustomStringConvertib
 }
 
 /// Whose code is graded.
-public enum GradingTarget: String, Hashable, Codable, Sendable {
-  case learner, solution
-}
+public enum GradingTarget: String, Hashable, Codable, Sendable { case learner, solution }
 
 /// The outcome of grading one step.
 public struct StepResult: Hashable, Sendable {
@@ -60,9 +58,14 @@ public struct StepResult: Hashable, Sendable {
   /// Whether the step passed, or is optional and hasn't been started.
   public var isComplete: Bool { status == .passed || (step.isOptional && status == .todo) }
 
+  package var unimplementedStepID: StepID? { unimplementedStep.flatMap { StepID(startOf: $0) } }
+
   /// Whether another step has to be implemented before this one can be graded.
-  public var isBlockedByAnotherStep: Bool {
-    guard status == .todo, let unimplementedStep else { return false }
-    return StepID(startOf: unimplementedStep) != step.id
+  public var isBlockedByAnotherStep: Bool { blockedDescription != nil }
+
+  /// A phrase that names the step that has to be implemented first, if there is one.
+  package var blockedDescription: String? {
+    guard status == .todo, let unimplementedStep, unimplementedStepID != step.id else { return nil }
+    return "blocked until \(unimplementedStep) is implemented"
   }
 }

@@ -35,8 +35,7 @@ public struct TextStyle: Hashable, Sendable {
         margin = hanging ?? indent
         line = String(word)
       } else {
-        line +=
-          line.isEmpty && lines.isEmpty && word.isEmpty ? "" : (line.isEmpty ? "" : " ") + word
+        line += (line.isEmpty ? "" : " ") + word
       }
     }
     return lines + [String(repeating: " ", count: margin) + line]

@@ -107,9 +107,7 @@ public struct TraceTable: Sendable {
   private static func lanes(of events: [TaskEvent]) -> [String] {
     let lanes = events.map(\.lane).unique
     func name(_ lane: String) -> String { String(lane.reversed().drop(while: \.isNumber)) }
-    func number(_ lane: String) -> Int {
-      Int(lane.reversed().prefix(while: \.isNumber).reversed().map(String.init).joined()) ?? 0
-    }
+    func number(_ lane: String) -> Int { Int(lane.dropFirst(name(lane).count)) ?? 0 }
     let names = lanes.map(name)
     return lanes.sorted { left, right in
       let ranks = (names.firstIndex(of: name(left)) ?? 0, names.firstIndex(of: name(right)) ?? 0)

@@ -24,8 +24,7 @@ public struct CrashLog: Sendable {
       ?? Self.positionInErrorMessage(in: text, among: paths)
     // A trap in `Raft` or `Contracts` is blamed on its caller.
     let first = Self.firstPosition(
-      in: text,
-      of: /(?:Chapters|Solutions|Sources\/(?!Raft\/|Contracts\/))[^\n:]*\.swift/)
+      in: text, of: /(?:Chapters|Solutions|Sources\/(?!Raft\/|Contracts\/))[^\n:]*\.swift/)
     graderPosition = first.flatMap { $0.file.hasPrefix("Sources/") ? $0 : nil }
     hangReason = Self.hangReason(in: text)
     reason = Self.reason(in: text, signal: signal)
@@ -49,17 +48,13 @@ public struct CrashLog: Sendable {
     if text.contains("failed to allocate") || text.contains(ProcessGuard.memoryLimitMessage) {
       return outOfMemory
     }
-    if let match = text.firstMatch(
-      of: /CONTINUATION MISUSE: (.*) tried to resume its continuation more than once/)
-    {
+    let misuse = /CONTINUATION MISUSE: (.*) tried to resume its continuation more than once/
+    if let match = text.firstMatch(of: misuse) {
       return "the continuation created in \(match.1) was resumed twice"
     }
-    if let match = text.firstMatch(
-      of: /(?:Fatal error|Precondition failed|Assertion failed): ([^\n]*)/)
-    {
-      return phrase(String(match.1))
-    }
-    if let match = text.firstMatch(of: /Swift runtime failure: ([^*\n]*?)(?: \*| at |\n)/) {
+    let trap = /(?:Fatal error|Precondition failed|Assertion failed): ([^\n]*)/
+    let runtimeFailure = /Swift runtime failure: ([^*\n]*?)(?: \*| at |\n)/
+    if let match = text.firstMatch(of: trap) ?? text.firstMatch(of: runtimeFailure) {
       return phrase(String(match.1))
     }
     if signal == SIGSEGV || signal == SIGBUS { return "the stack overflowed (infinite recursion?)" }
@@ -113,19 +108,12 @@ public struct CrashLog: Sendable {
   private static func printed(in text: String) -> [String] {
     let runtimePrefixes = [
       "*** ", "swift-runtime: ", "Thread ", "Fatal error", "watchdog: ", "Backtrace took", "💣",
-      "SWIFT TASK",
-      "_Concurrency/", "Swift/", "Crash: ", "Illegal instruction",
+      "SWIFT TASK", "_Concurrency/", "Swift/", "Crash: ", "Illegal instruction",
     ]
-    var lines: [String] = []
-    for line in text.split(separator: "\n", omittingEmptySubsequences: true) {
-      if line.firstMatch(of: /(?:Fatal error|\.swift:\d+: (?:Precondition|Assertion) failed):/)
-        != nil
-        || runtimePrefixes.contains(where: { line.hasPrefix($0) })
-      {
-        break
-      }
-      lines.append(String(line.prefix(200)))
+    let trap = /(?:Fatal error|\.swift:\d+: (?:Precondition|Assertion) failed):/
+    let lines = text.split(separator: "\n").prefix { line in
+      !line.contains(trap) && !runtimePrefixes.contains { line.hasPrefix($0) }
     }
-    return lines.suffix(12)
+    return lines.suffix(12).map { String($0.prefix(200)) }
   }
 }

@@ -26,14 +26,11 @@ struct FinishedProcess {
     let reported = reportedResult(
       for: step, stepPosition: stepPosition, paths: [file] + otherFiles.map(\.path), source: source)
     guard reported.status != .todo else { return reported }
-    let forbidden =
-      source.violations(in: step).map { (file, $0) }
-      + otherFiles.flatMap { other in
-        ForbiddenCalls.calls(
-          in: other.source.tokens, declared: Set(other.source.functions.map(\.name))
-        )
-        .map { (other.path, $0) }
-      }
+    var forbidden = source.violations(in: step).map { (file, $0) }
+    for (path, other) in otherFiles {
+      let declared = Set(other.functions.map(\.name))
+      forbidden += ForbiddenCalls.calls(in: other.tokens, declared: declared).map { (path, $0) }
+    }
     if let (path, call) = forbidden.first {
       let violation = ForbiddenCalls.rule(call.rule, in: step.id).violation(
         "Line \(call.line) uses \(call.spelling), which isn't allowed in this workbook.",
@@ -79,20 +76,16 @@ struct FinishedProcess {
           peakMemory: memory)
       case .unimplemented(let heading, _, _) where isPreparing: missingStep = heading
       case .unimplemented(let heading, let path, let line):
-        return StepResult(
-          step: step, status: .todo,
-          position: line > 0
-            ? SourcePosition(file: Self.relativePath(path), line: line) : stepPosition,
-          unimplementedStep: heading)
+        let position =
+          line > 0 ? SourcePosition(file: Self.relativePath(path), line: line) : stepPosition
+        return StepResult(step: step, status: .todo, position: position, unimplementedStep: heading)
       case .failed where line != lastFailure: break
       case .failed(let violation):
         let functions = violation.functions.isEmpty ? [checking?.call ?? ""] : violation.functions
+        let line = source.line(of: step, calling: functions)
         return StepResult(
           step: step, status: .failed, violation: violation,
-          position: source.line(of: step, calling: functions).map {
-            SourcePosition(file: file, line: $0)
-          },
-          printed: printed)
+          position: line.map { SourcePosition(file: file, line: $0) }, printed: printed)
       case .deadlocked(let violation):
         return StepResult(
           step: step, status: .timeout, violation: violation, position: awaitPosition,
@@ -108,8 +101,7 @@ struct FinishedProcess {
     }
     return crashResult(
       for: step, stepPosition: stepPosition, awaitPosition: awaitPosition, paths: paths,
-      rule: checking.rule,
-      call: checking.call)
+      rule: checking.rule, call: checking.call)
   }
 
   private func crashResult(
@@ -127,9 +119,7 @@ struct FinishedProcess {
         printed: log.printed)
     }
     func hang(_ reason: String) -> StepResult { result(.timeout, "never returned: \(reason)") }
-    if isOutputTruncated {
-      return hang("it printed more than \(StepRunner.outputLimit >> 20) MB")
-    }
+    if isOutputTruncated { return hang("it printed more than \(StepRunner.outputLimit >> 20) MB") }
     if let reason = log.hangReason { return hang(reason) }
     switch exitStatus {
     case .timedOut:

@@ -1,4 +1,4 @@
-/// A request to a chapter's runner, which travels as its command-line arguments.
+/// A request to a chapter's runner, passed as command-line arguments.
 package struct RunnerRequest: Sendable {
   package enum Command: String, Sendable {
     case check, rules, explore, simulate, search, records

@@ -19,14 +19,12 @@ public struct StepRunner: Sendable {
   /// The wall-clock limit for one step.
   public static let timeout = Duration.seconds(60)
 
-  /// The limit with one more second for each extra run.
+  /// The time limit, plus one second for each extra run.
   private var timeout: Duration { Self.timeout + .seconds(extraRuns) }
 
-  /// The most bytes that a child may print. Anything beyond that is lost, even a crash report.
+  /// The maximum size of a child's output. Anything beyond it is lost, even a crash report.
   public static let outputLimit = 16 << 20
 
-  /// Creates a step runner.
-  ///
   /// - Parameters:
   ///   - writesPages: Whether to write an HTML page when the learner's code fails.
   ///   - extraRuns: How many additional clusters a cluster step runs.
@@ -42,9 +40,7 @@ public struct StepRunner: Sendable {
     self.files = files.mapValues(SourceFile.init)
   }
 
-  /// Grades one step.
-  ///
-  /// - Throws: An error if the runner can't be started or doesn't have this chapter.
+  /// Grades one step, or throws if the runner can't be started or doesn't have this chapter.
   public func grade(_ step: Step, of chapter: Chapter, target: GradingTarget) async throws
     -> StepResult
   {
@@ -82,34 +78,33 @@ public struct StepRunner: Sendable {
   private func preparePageFolder(for step: Step, _ target: GradingTarget) -> URL? {
     guard writesPages, target == .learner else { return nil }
     let folder = root.appendingPathComponent(Self.pagesDirectory)
-    try? FileManager.default.removeItem(
-      at: folder.appendingPathComponent("\(step.number).html"))
+    try? FileManager.default.removeItem(at: folder.appendingPathComponent("\(step.number).html"))
     return folder
   }
 
-  /// Grades every step of a chapter, one per core, and reports each result as it arrives.
+  /// Grades a chapter's steps in parallel, one per core, and reports each result as it arrives.
   public func grade(
     _ chapter: Chapter, target: GradingTarget,
     progress: @escaping @Sendable (StepResult) -> Void = { _ in }
   ) async throws -> [StepResult] {
-    try await withThrowingTaskGroup(of: (Int, StepResult).self) { group in
-      var results: [Int: StepResult] = [:]
-      // Cluster steps take longest, so they start first and don't hold up the end.
-      let steps = Array(chapter.steps.enumerated())
-      let ordered = steps.filter(\.1.functions.isEmpty) + steps.filter { !$1.functions.isEmpty }
+    try await withThrowingTaskGroup(of: StepResult.self) { group in
+      var results: [Step: StepResult] = [:]
+      // Cluster steps take the longest, so they start first.
+      let steps = chapter.steps
+      let ordered = steps.filter(\.functions.isEmpty) + steps.filter { !$0.functions.isEmpty }
       let cores = ProcessInfo.processInfo.activeProcessorCount
-      for (started, (index, step)) in ordered.enumerated() {
-        if started >= cores, let (finishedIndex, result) = try await group.next() {
-          results[finishedIndex] = result
+      for (startedCount, step) in ordered.enumerated() {
+        if startedCount >= cores, let result = try await group.next() {
+          results[result.step] = result
           progress(result)
         }
-        group.addTask { (index, try await grade(step, of: chapter, target: target)) }
+        group.addTask { try await grade(step, of: chapter, target: target) }
       }
-      for try await (index, result) in group {
-        results[index] = result
+      for try await result in group {
+        results[result.step] = result
         progress(result)
       }
-      return chapter.steps.indices.compactMap { results[$0] }
+      return steps.compactMap { results[$0] }
     }
   }
 
@@ -148,7 +143,5 @@ public struct StepRunner: Sendable {
 /// The runner exited before starting its first check.
 public struct RunnerError: Error, CustomStringConvertible {
   public let output: String
-  public var description: String {
-    output.isEmpty ? "the grader didn't start" : output
-  }
+  public var description: String { output.isEmpty ? "the grader didn't start" : output }
 }
