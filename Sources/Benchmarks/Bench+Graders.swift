@@ -5,7 +5,6 @@ internal import Grading
 internal import Platform
 internal import Simulator
 
-/// Measures the explorer and the grading processes.
 extension Bench {
   func graders() async throws -> [Metric] {
     [try explorerThroughput(), try await gradingMemory(), try await linearizabilityCheck()]
@@ -18,11 +17,9 @@ extension Bench {
       let time = try ContinuousClock().measure {
         jobs = try SchedulerBenchmark.jobs(calls: 300_000)
       }
-      return Double(jobs) / time.inSeconds
+      return Double(jobs) / time.inSeconds / 1_000_000
     }
-    return Metric(
-      "explorer throughput",
-      .init(number: rates.sorted()[2] / 1_000_000, unit: "M jobs/s", digits: 2))
+    return Metric("explorer throughput", .init(number: rates.median, unit: "M jobs/s", digits: 2))
   }
 
   /// Finds the step whose grading process uses the most memory on the reference solution.
@@ -49,11 +46,10 @@ extension Bench {
   /// Times chapter 6's linearizability checker in an unoptimized build.
   private func linearizabilityCheck() async throws -> Metric {
     let (_, lines) = try await timeRunner(chapter: 6, [.operations: 1000])
-    guard let milliseconds = lines.last.flatMap({ Double($0) }) else {
+    guard let time = lines.last.flatMap({ Double($0) }) else {
       throw WorkbookError("The runner didn't report how long the linearizability check took.")
     }
     return Metric(
-      "linearizability check, 1,000 operations by 10 clients",
-      .init(number: milliseconds, unit: "ms"))
+      "linearizability check, 1,000 operations by 10 clients", .init(number: time, unit: "ms"))
   }
 }

@@ -24,10 +24,9 @@ extension Bench {
       // Servers are polled at a fixed interval. Sleeping shifts each write relative to the polls.
       try await Task.sleep(for: .milliseconds(37))
     }
-    times.sort()
     return Metric(
-      "delay until the live page shows a write", .milliseconds(times[17], label: "p90"),
-      .milliseconds(times[10], label: "median"))
+      "delay until the live page shows a write", .milliseconds(times.sorted()[17], label: "p90"),
+      .milliseconds(times.median, label: "median"))
   }
 
   /// Opens a connection to the page's event stream.
@@ -42,7 +41,6 @@ extension Bench {
     return connection
   }
 
-  /// Reads the stream until it contains `marker`.
   private func read(_ connection: LoopbackConnection, until marker: String) throws {
     var text = ""
     let deadline = MonotonicClock.nanoseconds + 10_000_000_000

@@ -50,12 +50,10 @@ extension Bench {
 
   var hasRedisBenchmark: Bool { findProgram("redis-benchmark") != nil }
 
-  /// Runs a workload against the server at `port`.
   func benchmark(_ workload: Workload, port: Int) async throws -> RedisBenchmarkResult {
     let lines = try await run("redis-benchmark", ["-p", "\(port)", "--csv"] + workload.arguments)
     guard let result = RedisBenchmarkResult(lines) else {
-      throw WorkbookError(
-        "redis-benchmark didn't report a result:\n" + lines.joined(separator: "\n"))
+      throw WorkbookError("redis-benchmark reported no result:\n" + lines.joined(separator: "\n"))
     }
     return result
   }
@@ -71,8 +69,7 @@ extension Bench {
       let leader = try await write("start", to: cluster)
       do {
         return try await benchmark(workload, port: cluster.clientPorts[leader - 1])
-      } catch let error as WorkbookError {
-        guard attempts < 3 else { throw error }
+      } catch is WorkbookError where attempts < 3 {
         attempts += 1
       }
     }
@@ -91,9 +88,8 @@ extension Bench {
       (Curriculum.chapters(with: .snapshots)[0], "writes, 3 servers with snapshots"),
     ] {
       let rate = try await throughput(workload, of: chapter)
-      metrics.append(
-        redis.map { Metric(name, .rate(rate), .ratio(rate / $0, to: "Redis", digits: 2)) }
-          ?? Metric(name, .rate(rate)))
+      let ratio = redis.map { Metric.Value.ratio(rate / $0, to: "Redis", digits: 2) }
+      metrics.append(ratio.map { Metric(name, .rate(rate), $0) } ?? Metric(name, .rate(rate)))
     }
     return metrics
   }
@@ -105,11 +101,10 @@ extension Bench {
     let workload = Workload(test: "get", clients: 1_000, count: 100_000)
     let log = try await throughput(workload, of: Self.replication)
     let readIndex = try await throughput(workload, of: Curriculum.chapters(with: .readIndex)[0])
+    let ratio = Metric.Value.ratio(readIndex / log, to: "log reads", digits: 2)
     return [
       Metric("reads through the log, 3 servers", .rate(log)),
-      Metric(
-        "reads with ReadIndex, 3 servers", .rate(readIndex),
-        .ratio(readIndex / log, to: "log reads", digits: 2)),
+      Metric("reads with ReadIndex, 3 servers", .rate(readIndex), ratio),
     ]
   }
 
@@ -128,7 +123,7 @@ extension Bench {
       throw WorkbookError("Can't find a free port.")
     }
     return try await withTemporaryFolder { folder in
-      // However this process exits, `cat` sees its input close and the shell then kills Redis.
+      // Even if this process crashes, `cat` sees its input close, and the shell kills Redis.
       let child = ChildProcess(
         executable: URL(fileURLWithPath: "/bin/sh"),
         arguments: [

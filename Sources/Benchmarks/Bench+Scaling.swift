@@ -51,8 +51,7 @@ extension Bench {
 
   /// Replicates commands in the simulator and returns the time per command and the peak memory.
   private func replicate(_ commands: Int, on servers: Int) async throws -> Cost {
-    let (time, lines) = try await timeRunner(
-      chapter: 4, [.commands: commands, .servers: servers])
+    let (time, lines) = try await timeRunner(chapter: 4, [.commands: commands, .servers: servers])
     guard let memory = lines.last.flatMap({ Int($0) }) else {
       throw WorkbookError("The runner didn't report its memory use.")
     }

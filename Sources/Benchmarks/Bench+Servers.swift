@@ -5,7 +5,6 @@ internal import Foundation
 internal import Grading
 internal import Platform
 
-/// Measures the throughput and recovery time of real server processes.
 extension Bench {
   /// Measures reference clusters that share this machine with their clients.
   func realServers() async throws -> [Metric] {
@@ -40,31 +39,29 @@ extension Bench {
 
   /// Measures 256-byte writes, where each client waits until its write is durable on a quorum.
   private func writes(to cluster: LocalCluster, by clients: Int) async throws -> [Metric] {
-    let before = diskUsage(of: cluster)
+    let before = fsyncTotals(of: cluster)
     // More clients finish more writes in the same time.
     let workload = Workload(clients: clients, valueSize: 256, count: min(60_000, 3_000 * clients))
     let writes = try await benchmark(workload, on: cluster)
-    let after = diskUsage(of: cluster)
+    let after = fsyncTotals(of: cluster)
     let fsyncs = max(1, after.fsyncs - before.fsyncs)
-    let time = (after.milliseconds - before.milliseconds) / Double(fsyncs)
-    let label = clients == 1 ? "client" : "clients"
+    let fsyncTime = (after.milliseconds - before.milliseconds) / Double(fsyncs)
+    let load = "\(cluster.plan.servers) servers, \(clients) \(clients == 1 ? "client" : "clients")"
+    let batchSize = Double(workload.count) / Double(fsyncs)
     return [
-      Metric(
-        "writes, \(cluster.plan.servers) servers, \(clients) \(label)", .rate(writes.perSecond)),
+      Metric("writes, \(load)", .rate(writes.perSecond)),
       Metric(
         "  latency", .milliseconds(writes.medianLatency, label: "median"),
         .milliseconds(writes.p99Latency, label: "p99")),
       Metric(
         "  the leader's disk", .init(number: Double(fsyncs), unit: "fsyncs"),
-        .milliseconds(time, label: "each"),
-        .init(
-          number: Double(workload.count) / Double(fsyncs), unit: "writes", label: "batch", digits: 1
-        )),
+        .milliseconds(fsyncTime, label: "each"),
+        .init(number: batchSize, unit: "writes", label: "batch", digits: 1)),
     ]
   }
 
   /// Returns the number and total duration of the leader's fsyncs so far.
-  private func diskUsage(of cluster: LocalCluster) -> (fsyncs: Int, milliseconds: Double) {
+  private func fsyncTotals(of cluster: LocalCluster) -> (fsyncs: Int, milliseconds: Double) {
     let leader = cluster.statuses.filter(\.isLeader).max { $0.term < $1.term }
     guard let storage = leader?.storage else { return (0, 0) }
     return (storage.fsyncs, storage.fsyncMilliseconds["mean", default: 0] * Double(storage.fsyncs))
@@ -98,7 +95,7 @@ extension Bench {
       times.append(ContinuousClock.now - start)
       try await cluster.restart(leader)
     }
-    return Metric("failover after the leader is killed, median", .seconds(times.sorted()[2]))
+    return Metric("failover after the leader is killed, median", .seconds(times.median))
   }
 
   /// Measures how long a restarted server takes to apply the log left by the earlier benchmarks.
@@ -107,23 +104,19 @@ extension Bench {
     guard let server = cluster.running.first(where: { $0 != leader }) else {
       throw WorkbookError("Only one server is left.")
     }
-    let last = cluster.statuses.compactMap(\.lastIndex).max() ?? 0
+    let lastIndex = cluster.statuses.compactMap(\.lastIndex).max() ?? 0
     try await cluster.kill(server)
     let start = ContinuousClock.now
     try await cluster.restart(server)
-    while cluster.status(of: server)?.lastApplied ?? 0 < last,
-      ContinuousClock.now - start < .seconds(30)
-    {
+    while cluster.status(of: server)?.lastApplied ?? 0 < lastIndex, .now - start < .seconds(30) {
       try await Task.sleep(for: .milliseconds(5))
     }
     let time = ContinuousClock.now - start
-    guard time < .seconds(30) else {
-      throw WorkbookError("S\(server) didn't catch up within 30 s.")
-    }
+    if time >= .seconds(30) { throw WorkbookError("S\(server) didn't catch up within 30 s.") }
     let memory = cluster.statuses.compactMap(\.memory).max() ?? 0
     guard memory > 0 else { throw WorkbookError("No server reported its memory use.") }
     return [
-      Metric("restart and apply \(last) entries", .seconds(time)),
+      Metric("restart and apply \(lastIndex) entries", .seconds(time)),
       Metric("memory of a server with that log", .megabytes(memory), target: .under(150)),
     ]
   }

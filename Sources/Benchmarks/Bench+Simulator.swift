@@ -1,7 +1,7 @@
 internal import Grading
 
-/// Measures how fast the simulator runs clusters of the reference solutions.
 extension Bench {
+  /// Measures how fast the simulator runs clusters of the reference solutions.
   func simulatorSpeed() async throws -> [Metric] {
     var metrics: [Metric] = []
     for servers in [3, 5, 7] {
@@ -9,11 +9,11 @@ extension Bench {
         chapter: 3, [.runs: 1, .seconds: 400, .servers: servers])
       metrics.append(Metric("\(servers) servers, invariants checked", speed(of: 400, in: time)))
     }
-    let (busy, _) = try await timeRunner(chapter: 4, [.runs: 20, .seconds: 20])
-    let (seeds, _) = try await timeRunner(chapter: 3, [.runs: 1000, .seconds: 10])
+    let (timeWithFaults, _) = try await timeRunner(chapter: 4, [.runs: 20, .seconds: 20])
+    let (timeForSeeds, _) = try await timeRunner(chapter: 3, [.runs: 1000, .seconds: 10])
     return metrics + [
-      Metric("5 servers with clients and faults", speed(of: 400, in: busy)),
-      Metric("1,000 seeds of 10 virtual seconds each", .seconds(seeds)),
+      Metric("5 servers with clients and faults", speed(of: 400, in: timeWithFaults)),
+      Metric("1,000 seeds of 10 virtual seconds each", .seconds(timeForSeeds)),
       try await tracingOverhead(),
     ]
   }
@@ -27,8 +27,7 @@ extension Bench {
     var best = [Double.infinity, .infinity]
     for _ in 1...3 {
       for (index, trace) in [nil, "all"].enumerated() {
-        let (time, _) = try await timeRunner(
-          chapter: 3, [.runs: 60, .seconds: 10, .trace: trace])
+        let (time, _) = try await timeRunner(chapter: 3, [.runs: 60, .seconds: 10, .trace: trace])
         best[index] = min(best[index], time.inSeconds)
       }
     }

@@ -10,25 +10,27 @@ internal import Synchronization
 extension Bench {
   func snapshots() async throws -> [Metric] { try await longRunningServer() + [snapshotStall()] }
 
+  private var snapshotChapter: Chapter { Curriculum.chapters(with: .snapshots)[0] }
+
   /// Overwrites a small set of keys many times, then measures disk usage and restart time.
   private func longRunningServer() async throws -> [Metric] {
-    try await withCluster(of: 3, Curriculum.chapters(with: .snapshots)[0]) { cluster in
+    try await withCluster(of: 3, snapshotChapter) { cluster in
       let workload = Workload(clients: 100, pipelineDepth: 16, count: 200_000, keys: 1_000)
-      let writes = try await benchmark(workload, on: cluster).perSecond
+      let writeRate = try await benchmark(workload, on: cluster).perSecond
       guard let server = cluster.statuses.first(where: { !$0.isLeader }),
         let snapshot = server.snapshot
       else { throw WorkbookError("No server has taken a snapshot.") }
       try await cluster.kill(server.server)
-      let disk = try size(of: cluster.plan.folder.appendingPathComponent("S\(server.server)"))
+      let diskBytes = try size(of: cluster.plan.folder.appendingPathComponent("S\(server.server)"))
       let start = ContinuousClock.now
       try await cluster.restart(server.server)
       let time = ContinuousClock.now - start
       return [
-        Metric("200,000 writes to 1,000 keys", .rate(writes)),
+        Metric("200,000 writes to 1,000 keys", .rate(writeRate)),
         Metric(
           "a server's disk usage after those writes",
-          .ratio(Double(disk) / Double(snapshot.bytes), to: "the snapshot"),
-          .init(number: Double(disk) / 1_000, unit: "kB"), target: .atMost(3)),
+          .ratio(Double(diskBytes) / Double(snapshot.bytes), to: "the snapshot"),
+          .init(number: Double(diskBytes) / 1_000, unit: "kB"), target: .atMost(3)),
         Metric("restart until it accepts requests", .seconds(time)),
       ]
     }
@@ -36,19 +38,13 @@ extension Bench {
 
   /// Returns the total size of a folder's files in bytes.
   private func size(of folder: URL) throws -> Int {
-    let files = try FileManager.default.contentsOfDirectory(
-      at: folder, includingPropertiesForKeys: [.fileSizeKey])
-    return try files.reduce(0) {
-      $0 + (try $1.resourceValues(forKeys: [.fileSizeKey]).fileSize ?? 0)
-    }
+    try FileManager.default.contentsOfDirectory(at: folder, includingPropertiesForKeys: nil)
+      .reduce(0) { $0 + (try $1.resourceValues(forKeys: [.fileSizeKey]).fileSize ?? 0) }
   }
 
   /// Measures the slowest write while two servers take 10 MB snapshots and send one to a third.
   private func snapshotStall() async throws -> Metric {
-    try await withCluster(
-      of: 3, Curriculum.chapters(with: .snapshots)[0], holdsBackLastServer: true
-    ) {
-      cluster in
+    try await withCluster(of: 3, snapshotChapter, holdsBackLastServer: true) { cluster in
       let fill = Workload(
         clients: 10, pipelineDepth: 16, valueSize: 1_000, count: 60_000, keys: 10_000)
       _ = try await benchmark(fill, on: cluster)
@@ -71,9 +67,8 @@ extension Bench {
       try await cluster.restart(3)
       while cluster.status(of: 3)?.snapshot == nil { try await Task.sleep(for: .milliseconds(20)) }
       try await threads.finish()
-      return Metric(
-        "slowest write while 10 MB snapshots are saved and sent",
-        .milliseconds(longest.withLock { $0 }))
+      let stall = Metric.Value.milliseconds(longest.withLock { $0 })
+      return Metric("slowest write while 10 MB snapshots are saved and sent", stall)
     }
   }
 }

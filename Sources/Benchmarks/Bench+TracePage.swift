@@ -11,10 +11,8 @@ extension Bench {
       _ = try await timeRunner(chapter: 4, [.events: 50000, .html: page.path])
       let html = try String(contentsOf: page, encoding: .utf8)
       let size = Metric("page with 50,000 events", .megabytes(html.utf8.count), target: .under(10))
-      guard let browser = findProgram("chromium", "chromium-browser", "google-chrome")
-      else {
-        context.console.writeError(
-          "Chromium isn't installed, so the page's load time is skipped.")
+      guard let browser = findProgram("chromium", "chromium-browser", "google-chrome") else {
+        context.console.writeError("Chromium isn't installed, so the page's load time is skipped.")
         return [size]
       }
       // `performance.now()` counts from the page request, and this script runs after all others.
@@ -25,23 +23,16 @@ extension Bench {
         """
       try html.replacingOccurrences(of: "</body>", with: script)
         .write(to: page, atomically: true, encoding: .utf8)
-      let lines = try await run(
-        browser,
-        [
-          "--headless", "--no-sandbox", "--disable-gpu", "--no-first-run",
-          "--window-size=1200,900", "--user-data-dir=\(folder.path)/profile", "--dump-dom",
-          page.absoluteString,
-        ])
-      guard
-        let time = lines.lazy.compactMap({ $0.wholeMatch(of: /opened: ([0-9.]+)/) }).first,
-        let milliseconds = Double(time.1)
-      else { throw WorkbookError("The browser didn't report the page's load time.") }
-      return [
-        size,
-        Metric(
-          "time to load and render it in a browser",
-          .init(number: milliseconds / 1_000, unit: "s", digits: 2)),
+      let options = [
+        "--headless", "--no-sandbox", "--disable-gpu", "--no-first-run", "--window-size=1200,900",
+        "--user-data-dir=\(folder.path)/profile", "--dump-dom",
       ]
+      let lines = try await run(browser, options + [page.absoluteString])
+      guard let match = lines.lazy.compactMap({ $0.wholeMatch(of: /opened: ([0-9.]+)/) }).first,
+        let milliseconds = Double(match.1)
+      else { throw WorkbookError("The browser didn't report the page's load time.") }
+      let time = Duration.milliseconds(milliseconds)
+      return [size, Metric("time to load and render it in a browser", .seconds(time))]
     }
   }
 }

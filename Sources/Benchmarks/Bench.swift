@@ -17,10 +17,9 @@ final class Bench: Sendable {
   /// Returns the chapter's runner, building it on first use.
   func runner(of chapter: Chapter) async throws -> URL {
     if let runner = runners.withLock({ $0[chapter.number] }) { return runner }
-    let runner = try await Grader(context).runner(for: chapter, target: .solution).get()
-      .executable
-    runners.withLock { $0[chapter.number] = runner }
-    return runner
+    let program = try await Grader(context).runner(for: chapter, target: .solution).get()
+    runners.withLock { $0[chapter.number] = program.executable }
+    return program.executable
   }
 
   /// Chapter 4, whose reference solution most measurements use.
@@ -44,10 +43,8 @@ final class Bench: Sendable {
         "redis-benchmark isn't installed, so the rows that need it are skipped.")
       return parts
     }
-    parts.append(
-      .init(
-        title: "throughput with `redis-benchmark -c 1000 -d 3 -n 100000`",
-        figures: try await writeThroughput() + readThroughput()))
+    let title = "throughput with `redis-benchmark -c 1000 -d 3 -n 100000`"
+    parts.append(.init(title: title, figures: try await writeThroughput() + readThroughput()))
     if includingSnapshots {
       parts.append(.init(title: "snapshots", figures: try await snapshots()))
     }
@@ -81,12 +78,11 @@ final class Bench: Sendable {
   func run(
     _ program: String, _ arguments: [String], in folder: URL? = nil
   ) async throws -> [String] {
-    let command = ([URL(fileURLWithPath: program).lastPathComponent] + arguments).joined(
-      separator: " ")
+    let name = URL(fileURLWithPath: program).lastPathComponent
+    let command = ([name] + arguments).joined(separator: " ")
     let progress = ProgressIndicator("\(command) …", on: context.console)
     defer { progress.end() }
-    let child = makeProcess(program, arguments, in: folder)
-    let (lines, status) = try await child.output()
+    let (lines, status) = try await makeProcess(program, arguments, in: folder).output()
     guard status == .exited(0) else {
       throw WorkbookError(
         "`\(command)` failed:\n" + Self.relevantLines(lines).joined(separator: "\n"))
@@ -102,8 +98,7 @@ final class Bench: Sendable {
     return child
   }
 
-  /// Returns up to 20 lines that explain a failure: errors and failed tests, or else the last
-  /// lines.
+  /// Returns up to 20 lines that explain a failure: errors and failed tests, or else the last ones.
   static func relevantLines(_ lines: [String]) -> [String] {
     let errors = lines.filter { $0.contains("error:") || $0.contains("✘") }
     return errors.isEmpty ? lines.suffix(20) : Array(errors.prefix(20))
@@ -120,9 +115,7 @@ final class Bench: Sendable {
 }
 
 package enum BenchCommand {
-  package static func run(
-    _ arguments: Arguments, _ context: CommandContext
-  ) async throws -> Int32 {
+  package static func run(_ arguments: Arguments, _ context: CommandContext) async throws -> Int32 {
     let selection = ["--cluster", "--feedback", "--all"].filter(arguments.has)
     guard selection.count <= 1 else {
       throw UsageError("Choose only one of --cluster, --feedback and --all.")
@@ -140,12 +133,8 @@ package enum BenchCommand {
     let report = BenchReport(
       machine: .current, toolchain: try await bench.toolchain(), build: BenchReport.currentBuild,
       parts: parts)
-    let console = context.console
-    if arguments.has("--json") {
-      console.write(try report.json)
-    } else {
-      console.write(report.lines(style: console.style))
-    }
+    context.console.write(
+      arguments.has("--json") ? [try report.json] : report.lines(style: context.console.style))
     if arguments.has("--record") {
       let old = try RecordedTable.figures.lines(in: context)
       try RecordedTable.figures.write(report.markdown(keeping: old), in: context)

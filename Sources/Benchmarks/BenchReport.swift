@@ -27,9 +27,7 @@ struct BenchReport: Encodable {
 
   private var header: String { "\(machine). \(toolchain), \(build) build." }
 
-  /// Checks that no metric missed its target.
-  ///
-  /// - Throws: `WorkbookError` that lists the missed targets.
+  /// Throws a `WorkbookError` that lists the missed targets, if there are any.
   func requireTargets() throws(WorkbookError) {
     let misses = parts.flatMap(\.figures).compactMap { metric -> String? in
       guard metric.isMet == false, let target = metric.wanted else { return nil }
@@ -65,11 +63,8 @@ struct BenchReport: Encodable {
     let columns = RecordedTable.row(["metric", "measured", "target"])
     var blocks = old.starts(with: heading) && old.contains(columns) ? Self.blocks(of: old) : []
     for part in parts {
-      let rows =
-        [RecordedTable.row(["**\(part.title)**", "", ""])]
-        + part.figures.map {
-          RecordedTable.row([$0.name, $0.formattedValues, Self.targetCell($0)])
-        }
+      let cells = part.figures.map { [$0.name, $0.formattedValues, Self.targetCell($0)] }
+      let rows = ([["**\(part.title)**", "", ""]] + cells).map(RecordedTable.row)
       if let index = blocks.firstIndex(where: { $0[0] == rows[0] }) {
         blocks[index] = rows
       } else {
@@ -82,11 +77,8 @@ struct BenchReport: Encodable {
   /// Splits a recorded table into its parts, each starting with its title row.
   private static func blocks(of table: [String]) -> [[String]] {
     table.reduce(into: []) { blocks, line in
-      if line.hasPrefix("| **") {
-        blocks.append([line])
-      } else if !blocks.isEmpty {
-        blocks[blocks.count - 1].append(line)
-      }
+      if line.hasPrefix("| **") { blocks.append([]) }
+      if !blocks.isEmpty { blocks[blocks.count - 1].append(line) }
     }
   }
 

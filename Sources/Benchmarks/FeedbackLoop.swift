@@ -38,11 +38,11 @@ struct FeedbackLoop {
     // The first compilation may have to fill the module cache.
     _ = try await timeBaseline()
     let baseline = try await median(of: 5, timeBaseline)
-    let first = try await timeFirstResult()
+    let coldStart = try await timeFirstResult()
     let (tasks, replication) = (Curriculum.chapters[0], Bench.replication)
     return [
       Metric("baseline: `\(Self.baselineCommand)`", .seconds(baseline)),
-      Metric("clone to first result", .ratio(first / baseline, digits: 0), .seconds(first)),
+      Metric("clone to first result", .ratio(coldStart / baseline, digits: 0), .seconds(coldStart)),
       try await compare("`swift run workbook check 1.1`", rounds: 5, target: 6) {
         try edit(step: "1.1", of: tasks)
         return try await timeWorkbook("check", "1.1")
@@ -79,7 +79,7 @@ struct FeedbackLoop {
       return try await measure()
     }
     return Metric(
-      "edit to result: \(command)", .ratio(time / Self.median(baselines)), .seconds(time),
+      "edit to result: \(command)", .ratio(time / baselines.median), .seconds(time),
       target: .atMost(target))
   }
 
@@ -89,7 +89,7 @@ struct FeedbackLoop {
     defer { progress.end() }
     try edit(step: step, of: chapter)
     let (output, continuation) = AsyncStream<String>.makeStream()
-    // Not through `swift run`: while that child ran, the baseline never returned on Linux.
+    // Run the executable directly: on Linux, the baseline hangs while a `swift run` is active.
     let child = bench.makeProcess(workbook.path, ["watch", step], in: clone)
     let watcher = Task {
       defer { continuation.finish() }
@@ -150,9 +150,8 @@ struct FeedbackLoop {
 
   /// Saves the reference solution as the learner's file, with a new statement in `step`.
   private func edit(step: String, of chapter: Chapter) throws {
-    let solution = try read(clone.appendingPathComponent(chapter.solutionPath))
-    try write(
-      Self.editing(step: step, in: solution), to: clone.appendingPathComponent(chapter.statePath))
+    let edited = try Self.editing(step: step, in: read(clone.appending(path: chapter.solutionPath)))
+    try write(edited, to: clone.appending(path: chapter.statePath))
   }
 
   /// Returns the solution without its markers and with a unique statement at the start of `step`.
@@ -206,8 +205,6 @@ struct FeedbackLoop {
   {
     var times: [Duration] = []
     for _ in 0..<count { times.append(try await measure()) }
-    return Self.median(times)
+    return times.median
   }
-
-  private static func median(_ times: [Duration]) -> Duration { times.sorted()[times.count / 2] }
 }

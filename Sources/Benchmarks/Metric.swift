@@ -11,9 +11,8 @@ struct Metric: Encodable {
     var digits = 0
 
     private enum CodingKeys: String, CodingKey {
-      case label
+      case label, unit
       case number = "value"
-      case unit
     }
   }
 
@@ -77,4 +76,8 @@ extension Metric.Value: CustomStringConvertible {
 
 extension Duration {
   var inSeconds: Double { self / .seconds(1) }
+}
+
+extension Array where Element: Comparable {
+  var median: Element { sorted()[count / 2] }
 }

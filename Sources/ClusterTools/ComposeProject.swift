@@ -74,10 +74,7 @@ struct ComposeProject {
   var composeFile: String {
     var lines = [
       "# Written by `swift run workbook compose`: \(servers) servers for chapter "
-        + "\(chapter.number).",
-      "name: raft",
-      "",
-      "services:",
+        + "\(chapter.number).", "name: raft", "", "services:",
     ]
     for server in allServers { lines += service(server) }
     lines += ["", "networks:", "  raft:", "", "volumes:"]
@@ -89,27 +86,23 @@ struct ComposeProject {
     let founders = ["--founders", (1...servers).map(String.init).joined(separator: ",")]
     let command =
       [
-        "node", "\(chapter.number)", "--subject", target.rawValue, "--id", "\(server)", "--data",
-        "/data",
-        "--peers", peers, "--client", "0.0.0.0:\(Self.clientPort)",
-        // A server must listen on its container's network. The ports are published on loopback
-        // only.
+        "node", "\(chapter.number)", "--subject", target.rawValue, "--id", "\(server)",
+        "--data", "/data", "--peers", peers, "--client", "0.0.0.0:\(Self.clientPort)",
+        // A server must listen on its container's network. Ports are published only on loopback.
         "--open",
         // Lets `docker logs` show the elections.
         "--tell",
       ] + (allServers.count > servers ? founders : [])
-    let build =
-      server == 1
-      ? [
-        "    build:", "      context: \(Self.quoted(buildContext))",
-        "      dockerfile: \(Self.quoted(path + "/Dockerfile"))",
-      ] : []
+    let build = [
+      "    build:", "      context: \(Self.quoted(buildContext))",
+      "      dockerfile: \(Self.quoted(path + "/Dockerfile"))",
+    ]
     return [
       "  node\(server):",
       "    image: raft-workbook",
       // The image is built locally. Never pull someone else's image with the same name.
       "    pull_policy: never",
-    ] + build + [
+    ] + (server == 1 ? build : []) + [
       "    container_name: node\(server)",
       "    hostname: node\(server)",
       "    command: [\(command.map(Self.quoted).joined(separator: ", "))]",
@@ -142,8 +135,7 @@ struct ComposeProject {
     return [
       "", "To replace node1 with node\(spare), repeat each `servers` command until it returns OK:",
       "  docker compose -f \(file) up -d node\(spare)", change(to: 1...spare),
-      change(to: 2...spare),
-      "  docker compose -f \(file) stop node1", "",
+      change(to: 2...spare), "  docker compose -f \(file) stop node1", "",
     ]
   }
 
@@ -159,17 +151,14 @@ struct ComposeProject {
         try Data(text.utf8).write(to: folder.appendingPathComponent(name), options: .atomic)
       }
     } catch {
-      throw WorkbookError(
-        "Can't write to \(path). The folder may be read-only, or the disk may be full.")
+      throw WorkbookError.cannotWrite(to: folder)
     }
     return files.map { "\(path)/\($0.0)" }
   }
 }
 
 extension ClusterCommands {
-  static func compose(
-    _ arguments: Arguments, _ context: CommandContext
-  ) async throws -> Int32 {
+  static func compose(_ arguments: Arguments, _ context: CommandContext) async throws -> Int32 {
     guard let argument = arguments.positionals.first else {
       throw UsageError("'compose' needs the number of servers, such as 5.")
     }
@@ -180,8 +169,7 @@ extension ClusterCommands {
     let folder = try composeFolder(arguments.values["--output"], root: context.root)
     let compose = ComposeProject(
       servers: servers, chapter: chapter, target: arguments.gradingTarget, folder: folder,
-      root: context.root
-    )
+      root: context.root)
     let paths = try compose.write()
     let console = context.console
     console.write(paths.map { "wrote \($0)" })
@@ -206,8 +194,8 @@ extension ClusterCommands {
     guard let path else { return root.appendingPathComponent(".workbook/compose") }
     let folder = URL(fileURLWithPath: path).standardizedFileURL.realPath
     let isInside = folder.path == root.path || folder.path.hasPrefix(root.path + "/")
-    let first = folder.path.dropFirst(root.path.count + 1).prefix { $0 != "/" }
-    guard !isInside || first.hasPrefix(".") else {
+    let topFolder = folder.path.dropFirst(root.path.count + 1).prefix { $0 != "/" }
+    guard !isInside || topFolder.hasPrefix(".") else {
       throw WorkbookError(
         "\(path) is among the workbook's own files. Choose a folder outside the workbook, or one "
           + "under .workbook.")

@@ -42,19 +42,19 @@ struct Certificate: Sendable {
     passedByStep = Dictionary(
       uniqueKeysWithValues: results.filter { $0.status == .passed || !$0.isComplete }
         .map { ($0.step.number, $0.status == .passed) })
-    let first = results.first { !$0.isComplete }
-    messageFlaw = first?.messageFlaw
-    let rule = first?.violation?.rule.id ?? first?.status.rawValue ?? ""
-    switch (first, mutant.brokenRule) {
+    let failure = results.first { !$0.isComplete }
+    messageFlaw = failure?.messageFlaw
+    let rule = failure?.violation?.rule.id ?? failure?.status.rawValue ?? ""
+    switch (failure, mutant.brokenRule) {
     case (nil, nil): status = .accepted
     case (nil, _?): status = .survived
-    case (let first?, nil):
+    case (let failure?, nil):
       status = .rejected(
-        step: first.step.number, rule: rule, message: first.violation?.summary ?? "")
-    case (let first?, let brokenRule?):
+        step: failure.step.number, rule: rule, message: failure.violation?.summary ?? "")
+    case (let failure?, let brokenRule?):
       status =
-        first.step == mutant.step && rule == brokenRule
-        ? .killed : .misattributed(step: first.step.number, rule: rule)
+        failure.step == mutant.step && rule == brokenRule
+        ? .killed : .misattributed(step: failure.step.number, rule: rule)
     }
   }
 
@@ -121,13 +121,11 @@ extension [Certificate] {
     }
     return row(title, chapter.steps.map(\.number)).map(style.dim)
       + flatMap { certificate in
-        row(
-          certificate.mutant.name,
-          chapter.steps.map { step in
-            certificate.passedByStep[step.number].map {
-              $0 ? style.success("✓") : style.failure("✗")
-            } ?? "·"
-          })
+        let marks = chapter.steps.map { step in
+          let didPass = certificate.passedByStep[step.number]
+          return didPass.map { $0 ? style.success("✓") : style.failure("✗") } ?? "·"
+        }
+        return row(certificate.mutant.name, marks)
       } + [""]
   }
 
@@ -137,12 +135,10 @@ extension [Certificate] {
     let variants = filter(\.mutant.isVariant)
     let killed = statuses.count { $0 == .killed }
     let accepted = variants.count { $0.status == .accepted }
+    let misattributed = statuses.count { if case .misattributed = $0 { true } else { false } }
     let parts: [(Int, String)] = [
       (statuses.count { $0 == .survived }, "survived"),
-      (
-        statuses.count { if case .misattributed = $0 { true } else { false } },
-        "failed the wrong step or rule"
-      ),
+      (misattributed, "failed the wrong step or rule"),
       (statuses.count { if case .doesNotCompile = $0 { true } else { false } }, "didn't compile"),
       (statuses.count { if case .rejected = $0 { true } else { false } }, "wrongly rejected"),
       (count { $0.messageFlaw != nil }, "had an unclear failure message"),

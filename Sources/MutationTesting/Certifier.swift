@@ -39,9 +39,9 @@ final class Certifier {
   var isOutOfTime: Bool { deadline.map { $0 <= .now } ?? false }
 
   /// Grades catalog entries and runs their experiments, omitting any that miss the deadline.
-  func certify(_ items: [(mutant: Mutant, entry: GradingJob)]) async throws -> [Certificate] {
+  func certify(_ items: [Catalog.Item]) async throws -> [Certificate] {
     var certificates: [Certificate] = []
-    for (item, grade) in zip(items, try await grade(items.map(\.entry))) {
+    for (item, grade) in zip(items, try await grade(items.map(\.job))) {
       guard let grade else { continue }
       var certificate = Certificate(of: item.mutant, graded: grade)
       // Some experiments start real servers, so they run one at a time on an idle machine.
@@ -50,7 +50,7 @@ final class Certifier {
         let runner = try experiments ?? ExperimentRunner(toolchain: toolchain, in: context)
         experiments = runner
         certificate.experimentFailure = try await runner.firstFailure(
-          of: item.mutant.experiments, with: item.entry)
+          of: item.mutant.experiments, with: item.job)
       }
       certificates.append(certificate)
     }
@@ -70,8 +70,7 @@ final class Certifier {
     for (chapter, indices) in byChapter.sorted(by: { $0.key.number < $1.key.number }) {
       guard !isOutOfTime else { break }
       if chapters[chapter] == nil {
-        chapters[chapter] = try await ChapterCertifier(
-          chapter, toolchain: toolchain, in: context)
+        chapters[chapter] = try await ChapterCertifier(chapter, toolchain: toolchain, in: context)
       }
       guard let certifier = chapters[chapter] else { continue }
       try await grade(indices.map { jobs[$0] }, with: certifier) { offset, grade in
@@ -91,9 +90,8 @@ final class Certifier {
   ) async throws {
     let stubs = certifier.sharedStubs(of: jobs)
     // The few jobs with extra cluster runs take minutes, so they mustn't start last.
-    var waiting =
-      (jobs.indices.filter { jobs[$0].extraRuns > 0 }
-      + jobs.indices.filter { jobs[$0].extraRuns == 0 })[...]
+    let slowJobs = jobs.indices.filter { jobs[$0].extraRuns > 0 }
+    var waiting = (slowJobs + jobs.indices.filter { jobs[$0].extraRuns == 0 })[...]
     // A nil result means that the time is up.
     try await withThrowingTaskGroup(of: (index: Int, grade: Grade)?.self) { group in
       defer { group.cancelAll() }

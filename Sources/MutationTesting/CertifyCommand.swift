@@ -6,9 +6,7 @@ internal import Simulator
 
 /// The `certify` command, which tests the graders against known bugs and correct solutions.
 package enum CertifyCommand {
-  package static func run(
-    _ arguments: Arguments, _ context: CommandContext
-  ) async throws -> Int32 {
+  package static func run(_ arguments: Arguments, _ context: CommandContext) async throws -> Int32 {
     let selection = arguments.positionals.isEmpty ? nil : try arguments.selection()
     let chapters = selection.map { [$0.chapter] } ?? Curriculum.chapters
     try arguments.rejectConflictingCertifyOptions(isOneStep: selection?.step != nil)
@@ -18,8 +16,7 @@ package enum CertifyCommand {
     let (only, sample) = (arguments.values["--only"], try arguments.sample())
     let timeLimit = try arguments.integer("--seconds", in: 1...86_400).map(Duration.seconds)
     if arguments.has("--changed") {
-      return try await certifyChanges(
-        in: chapters, sample: sample, timeLimit: timeLimit, context)
+      return try await certifyChanges(in: chapters, sample: sample, timeLimit: timeLimit, context)
     }
     let items =
       if let step = selection?.step {
@@ -40,14 +37,14 @@ package enum CertifyCommand {
     }
     console.writeWrapped(certificates.summary, indent: 0)
     if arguments.has("--record"), sample != nil {
-      console.writeError("A sample isn't recorded.")
+      console.writeError("The results weren't recorded: --record is ignored with --sample.")
     } else if arguments.has("--record") {
       try MutationReport.update(in: context) { report in
         report.record(certificates, of: chapters)
         if let revision, certificates.allSatisfy(\.isSuccess) { report.lastFullRun = revision }
       }
     }
-    return conclude(certificates.map(\.isSuccess), on: console)
+    return printTotals(certificates.map(\.isSuccess), to: console)
   }
 
   /// Certifies a sample, then the steps that have changed since the last full run.
@@ -60,9 +57,7 @@ package enum CertifyCommand {
     let certifier = try await Certifier(context, timeLimit: timeLimit)
     var certificates: [Certificate] = []
     /// Returns whether there was time for all entries.
-    func certify(_ title: String, _ items: [(mutant: Mutant, entry: GradingJob)]) async throws
-      -> Bool
-    {
+    func certify(_ title: String, _ items: [Catalog.Item]) async throws -> Bool {
       let results = try await certifier.certify(items)
       certificates += results
       console.writeWrapped("\(title): \(results.summary)", indent: 0)
@@ -70,8 +65,7 @@ package enum CertifyCommand {
       return results.count == items.count
     }
     if let sample {
-      _ = try await certify(
-        "Sample", Catalog.entries(of: chapters, sample: sample, in: context))
+      _ = try await certify("Sample", Catalog.entries(of: chapters, sample: sample, in: context))
     }
     var unfinished = steps[...]
     while let (chapter, step) = unfinished.first, !certifier.isOutOfTime,
@@ -86,7 +80,7 @@ package enum CertifyCommand {
     guard !certificates.isEmpty || !certifier.isOutOfTime else {
       throw WorkbookError("Time ran out before anything was certified.")
     }
-    return conclude(certificates.map(\.isSuccess), on: console)
+    return printTotals(certificates.map(\.isSuccess), to: console)
   }
 
   /// Returns the changed steps, directly changed ones first.
@@ -98,9 +92,8 @@ package enum CertifyCommand {
     var rng = SeededGenerator(seed: seed)
     let all = chapters.flatMap { chapter in chapter.steps.map { (chapter: chapter, step: $0) } }
       .shuffled(using: &rng)
-    guard
-      let commit = try MutationReport(RecordedTable.certificates.lines(in: context))
-        .lastFullRun?.commit,
+    let report = try MutationReport(RecordedTable.certificates.lines(in: context))
+    guard let commit = report.lastFullRun?.commit,
       let changes = try await Repository(context: context).changes(since: commit)
     else {
       context.console.writeWrapped(
@@ -118,10 +111,10 @@ package enum CertifyCommand {
       + all.filter { changed.indirect.contains($0.step) }
   }
 
-  /// Prints the closing line, and returns the exit code.
-  static func conclude(_ successes: [Bool], on console: Console) -> Int32 {
-    let failed = successes.count { !$0 }
-    console.write("\(successes.count - failed) passed, \(failed) failed")
+  /// Prints how many entries passed and failed, and returns the exit code.
+  static func printTotals(_ results: [Bool], to console: Console) -> Int32 {
+    let failed = results.count { !$0 }
+    console.write("\(results.count - failed) passed, \(failed) failed")
     return failed == 0 ? 0 : 1
   }
 }
@@ -148,9 +141,7 @@ extension Arguments {
       guard seed == nil else { throw UsageError("--seed requires --sample.") }
       return nil
     }
-    guard values["--only"] == nil else {
-      throw UsageError("--only can't be used with --sample.")
-    }
+    if has("--only") { throw UsageError("--only can't be used with --sample.") }
     return EntrySample(count: count, seed: seed ?? 1)
   }
 
@@ -167,8 +158,6 @@ extension Arguments {
     if has("--seconds"), !has("--changed") { throw UsageError("--seconds requires --changed.") }
     guard !has("--generate") else { return }
     if has("--list") { throw UsageError("--list requires --generate.") }
-    if has("--record"), has("--only") {
-      throw UsageError("--record can't be used with --only.")
-    }
+    if has("--only") { try reject(["--record"], with: "--only") }
   }
 }

@@ -9,8 +9,7 @@ struct ChangedSteps {
   /// A file's text before and after. The text is empty if the file doesn't exist.
   struct Change {
     let path: String
-    let old: String
-    let new: String
+    let old, new: String
   }
 
   /// Steps that a change can be attributed to.
@@ -23,9 +22,8 @@ struct ChangedSteps {
     let changes = changes.filter { $0.old.withoutCommentLines != $0.new.withoutCommentLines }
     for (chapter, roots) in graderRoots {
       for change in changes {
-        guard let steps = Self.steps(of: chapter, affectedBy: change, graderRoots: roots) else {
-          continue
-        }
+        guard let steps = Self.steps(of: chapter, affectedBy: change, graderRoots: roots)
+        else { continue }
         if steps.isEmpty { indirect.formUnion(chapter.steps) } else { direct.formUnion(steps) }
       }
     }
@@ -38,8 +36,7 @@ struct ChangedSteps {
   ) -> [Step]? {
     let path = change.path
     if path == Catalog.path(of: chapter) {
-      let (old, new) = (entries(in: change.old), entries(in: change.new))
-      let added = new.subtracting(old)
+      let added = entries(in: change.new).subtracting(entries(in: change.old))
       return added.isEmpty
         ? nil : chapter.steps.filter { step in added.contains { $0.step == step } }
     }
@@ -107,10 +104,8 @@ struct Repository {
     else { return nil }
     var changes: [ChangedSteps.Change] = []
     for path in tracked + untracked {
-      let old = try await git(["show", "\(commit):\(path)"]) ?? []
-      changes.append(
-        .init(
-          path: path, old: old.joined(separator: "\n"), new: (try? context.read(path)) ?? ""))
+      let old = try await git(["show", "\(commit):\(path)"])?.joined(separator: "\n")
+      changes.append(.init(path: path, old: old ?? "", new: (try? context.read(path)) ?? ""))
     }
     return changes
   }

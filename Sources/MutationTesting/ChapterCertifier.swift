@@ -30,9 +30,7 @@ final class ChapterCertifier: Sendable {
   /// Whether a stub passes a step, by cache key, so that entries share one run.
   private let stubRuns = Mutex<[String: Task<Bool, any Error>]>([:])
 
-  /// Builds the chapter's runner.
-  ///
-  /// - Parameter toolchain: The compiler's version.
+  /// Builds the chapter's runner. `toolchain` is the compiler's version.
   init(_ chapter: Chapter, toolchain: String, in context: CommandContext) async throws {
     self.context = context
     let sources = GraderSources(context: context)
@@ -47,20 +45,20 @@ final class ChapterCertifier: Sendable {
       try? FileManager.default.removeItem(at: copy)
       try FileManager.default.copyItem(at: runner, to: copy)
     }
-    let graders = try await digest
+    let graderDigest = try await digest
     guard sources.stamps(of: roots) == stamps else {
       throw WorkbookError("The graders changed while they were being built. Run the command again.")
     }
     cache = try ResultCache(
       in: context.url("\(Certifier.folder)/\(chapter.folder)"),
-      version: ContentHash.digest(of: [toolchain, graders]))
+      version: ContentHash.digest(of: [toolchain, graderDigest]))
     let solved = try chapter.solvedSources(in: context)
     reference = solved.mapValues(SourceFile.init)
-    let fast = SubmissionCompiler(
+    let fastPath = SubmissionCompiler(
       runner: runner, copy: copy, cache: ("certify", 800), in: context)
-    if case .success = try await fast?.compile(Submission(solved, of: chapter)) {
+    if case .success = try await fastPath?.compile(Submission(solved, of: chapter)) {
       // One more than the cores, because a mutant that blocks leaves its core idle for seconds.
-      (compiler, maxConcurrency) = (fast, ProcessInfo.processInfo.activeProcessorCount + 1)
+      (compiler, maxConcurrency) = (fastPath, ProcessInfo.processInfo.activeProcessorCount + 1)
     } else {
       (compiler, maxConcurrency) = (nil, 1)
       context.console.writeError("Each entry needs a full build here, so this will be slow.")

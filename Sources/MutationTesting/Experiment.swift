@@ -82,18 +82,16 @@ struct ExperimentRunner {
       guard passed[key] == nil else { continue }
       context.console.showProgress("running `\(experiment.command)` …", isMilestone: false)
       let (exitCode, output) = try await run(experiment, with: job)
-      if let mismatch = experiment.mismatch(exitCode: exitCode, output: output, quotedLines: quoted)
-      {
-        return mismatch
-      }
+      let mismatch = experiment.mismatch(exitCode: exitCode, output: output, quotedLines: quoted)
+      if let mismatch { return mismatch }
       try passed.store(true, for: key)
     }
     return nil
   }
 
   private func run(_ experiment: Experiment, with job: GradingJob) async throws -> (Int32, String) {
-    let output = OutputBuffer()
-    let console = Console.capturing(output.append)
+    let output = Mutex("")
+    let console = Console.capturing { text in output.withLock { $0 += text } }
     let submission = Submission(job.files, of: job.chapter)
     let exitCode = try await context.substituting([submission], on: console) { learner in
       var arguments = experiment.command.split(separator: " ").map(String.init)
@@ -105,14 +103,6 @@ struct ExperimentRunner {
       return await CommandDispatcher(commands: ClusterCommands.all, console: console)
         .run(arguments) { learner }
     }
-    return (exitCode, output.text)
+    return (exitCode, output.withLock { $0 })
   }
-}
-
-private final class OutputBuffer: Sendable {
-  private let storage = Mutex("")
-
-  var text: String { storage.withLock { $0 } }
-
-  @Sendable func append(_ text: String) { storage.withLock { $0 += text } }
 }

@@ -5,16 +5,15 @@ internal import Grading
 internal import Platform
 
 extension String {
-  /// The Swift source without blank lines and `//` lines, so that editing those changes no hash.
+  /// The source without blank lines and `//` lines, so that editing them doesn't change its hash.
   ///
   /// Everything else counts as code, including a comment at the end of a line.
   var withoutCommentLines: String {
     var isInMultilineString = false
     let hasMultilineString = contains("\"\"\"")
     return components(separatedBy: "\n").filter { line in
-      let wasInMultilineString = isInMultilineString
       let code = line.utf8.drop { $0 == UInt8(ascii: " ") }
-      if !wasInMultilineString, code.isEmpty || code.starts(with: "//".utf8) { return false }
+      if !isInMultilineString, code.isEmpty || code.starts(with: "//".utf8) { return false }
       if hasMultilineString, line.components(separatedBy: "\"\"\"").count.isMultiple(of: 2) {
         isInMultilineString.toggle()
       }
@@ -24,7 +23,7 @@ extension String {
 }
 
 extension [String: String] {
-  /// A hash of these Swift files, by path, that ignores comment lines.
+  /// A hash of the files' paths and contents, ignoring comment lines.
   var codeDigest: String {
     ContentHash.digest(of: sorted { $0.key < $1.key }.flatMap { [$0, $1.withoutCommentLines] })
   }
@@ -34,7 +33,7 @@ extension [String: String] {
 struct GraderSources {
   let context: CommandContext
 
-  /// The modules that every runner grades with.
+  /// The modules that every runner uses for grading.
   private static let sharedModules = [
     "Contracts", "Grading", "Platform", "Raft", "RunnerCore", "Simulator", "SwiftSource", "Tracing",
   ]
@@ -42,7 +41,7 @@ struct GraderSources {
   /// Returns the folders and files that a chapter's graders are built from.
   func roots(of chapter: Chapter) throws -> [String] {
     let folder = "Sources/Curriculum/\(chapter.folder)"
-    let code = try paths(below: folder).map(context.read).joined()
+    let code = try swiftFiles(under: folder).map(context.read).joined()
     let imported = Curriculum.chapters.filter {
       $0 != chapter && code.contains("import Curriculum\($0.folder.prefix(2))\n")
     }
@@ -54,16 +53,16 @@ struct GraderSources {
 
   /// Returns a hash of the code in the given folders and files.
   func digest(of roots: [String]) throws -> String {
-    let files = try roots.flatMap(paths(below:)).map { ($0, try context.read($0)) }
+    let files = try roots.flatMap(swiftFiles(under:)).map { ($0, try context.read($0)) }
     return Dictionary(files) { first, _ in first }.codeDigest
   }
 
   /// Returns values that change whenever one of the given folders and files is written.
   func stamps(of roots: [String]) -> [String?] {
-    roots.flatMap(paths(below:)).map { FileStamp.of(context.url($0).path) }
+    roots.flatMap(swiftFiles(under:)).map { FileStamp.of(context.url($0).path) }
   }
 
-  private func paths(below root: String) -> [String] {
+  private func swiftFiles(under root: String) -> [String] {
     let location = context.url(root).path
     guard !root.hasSuffix(".swift") else { return FileStamp.of(location) == nil ? [] : [root] }
     let names = (try? FileManager.default.subpathsOfDirectory(atPath: location)) ?? []

@@ -40,9 +40,8 @@ struct MutationReport: Hashable {
         lastFullRun = Revision(commit: String(match.1), hasUncommittedChanges: !match.2.isEmpty)
       }
       let cells = line.split(separator: "|").map(\.trimmed)
-      guard cells.count == Self.columnTitles.count, Curriculum.step(cells[0]) != nil else {
-        continue
-      }
+      guard cells.count == Self.columnTitles.count, Curriculum.step(cells[0]) != nil
+      else { continue }
       if let count = Int(cells[2]), count > 0 { undetected[cells[0]] = count }
       let numbers = [cells[1], cells[3]].flatMap { $0.components(separatedBy: " of ") }
         .compactMap { Int($0) }
@@ -68,32 +67,25 @@ struct MutationReport: Hashable {
     func cells(_ catalog: CatalogCounts?, _ undetected: Int?, _ generated: GeneratedCounts?)
       -> [String]
     {
-      let first = [
+      let catalogCells = [
         catalog.map { "\($0.killed) of \($0.mutants)" } ?? "not run", "\(undetected ?? 0)",
         catalog.map { "\($0.accepted) of \($0.variants)" } ?? "not run",
       ]
-      let second = generated.map { [$0.total, $0.killed, $0.stillborn, $0.equivalent] }
-      return first + (second?.map { "\($0)" } ?? Array(repeating: "not run", count: 4))
+      let counts = generated.map { [$0.total, $0.killed, $0.stillborn, $0.equivalent] }
+      return catalogCells + (counts?.map { "\($0)" } ?? Array(repeating: "not run", count: 4))
     }
-    let rows = Curriculum.chapters.flatMap { chapter -> [String] in
+    let rows = Curriculum.chapters.flatMap { chapter -> [[String]] in
       let numbers = chapter.steps.map(\.number)
       let sums = cells(
         sum(numbers.map { catalog[$0] }, of: [\.killed, \.mutants, \.accepted, \.variants]),
         numbers.reduce(0) { $0 + (undetected[$1] ?? 0) },
         sum(numbers.map { generated[$0] }, of: [\.total, \.killed, \.stillborn, \.equivalent]))
-      return [
-        RecordedTable.row((["\(chapter.number) \(chapter.title)"] + sums).map { "**\($0)**" })
-      ]
-        + numbers.map {
-          RecordedTable.row([$0] + cells(catalog[$0], undetected[$0], generated[$0]))
-        }
+      let chapterRow = (["\(chapter.number) \(chapter.title)"] + sums).map { "**\($0)**" }
+      return [chapterRow] + numbers.map { [$0] + cells(catalog[$0], undetected[$0], generated[$0]) }
     }
-    return [
-      RecordedTable.row(Self.columnTitles),
-      RecordedTable.row(["---"] + Array(repeating: "---:", count: Self.columnTitles.count - 1)),
-    ]
-      + rows
-      + (lastFullRun.map { ["", $0.summary] } ?? [])
+    let alignments = ["---"] + Array(repeating: "---:", count: Self.columnTitles.count - 1)
+    let table = ([Self.columnTitles, alignments] + rows).map(RecordedTable.row)
+    return table + (lastFullRun.map { ["", $0.summary] } ?? [])
   }
 
   /// Adds up the given fields, or returns nil if any part is missing.
@@ -156,9 +148,7 @@ extension MutationReport {
   }
 
   /// Reads the report from Solutions/FIGURES.md, applies `change`, and writes it back.
-  static func update(
-    in context: CommandContext, _ change: (inout MutationReport) -> Void
-  ) throws {
+  static func update(in context: CommandContext, _ change: (inout MutationReport) -> Void) throws {
     var report = MutationReport(try RecordedTable.certificates.lines(in: context))
     change(&report)
     report.undetected = undetected(in: context)

@@ -18,9 +18,7 @@ package struct RecordedTable {
   /// Formats a row of a Markdown table.
   package static func row(_ cells: [String]) -> String { "| \(cells.joined(separator: " | ")) |" }
 
-  /// Returns the table's current lines.
-  ///
-  /// - Throws: `WorkbookError` if the markers are missing.
+  /// Returns the table's current lines. Throws a `WorkbookError` if its markers are missing.
   package func lines(in context: CommandContext) throws -> [String] {
     let (lines, range) = try locate(in: context)
     return lines[range].filter { !$0.isEmpty }
@@ -32,8 +30,7 @@ package struct RecordedTable {
     let old = lines
     lines.replaceSubrange(range, with: [""] + new + [""])
     guard lines != old else {
-      context.console.writeError("\(Self.path) is already up to date.")
-      return
+      return context.console.writeError("\(Self.path) is already up to date.")
     }
     try context.write(lines.joined(separator: "\n"), to: Self.path)
     context.console.writeError("Updated \(Self.path).")

@@ -15,9 +15,7 @@ extension SourceFile {
       guard !known.contains(wholeLines(of: function)), let open = function.tokens.first,
         let close = function.tokens.last
       else { continue }
-      guard ForbiddenCalls.calls(in: function.tokens, declared: declared).isEmpty else {
-        return nil
-      }
+      if !ForbiddenCalls.calls(in: function.tokens, declared: declared).isEmpty { return nil }
       result += lines[next..<open.line - 1]
       result.append(
         lines[open.line - 1].prefix(open.column) + "{ todo(\"stub\") }"

@@ -133,25 +133,20 @@ extension Trace {
         ($0.word, $0.sentence) = (rule, sentence)
       })
   }
-}
 
-extension Trace {
   /// Describes a server's new role. For a leader, `votes` are the servers that elected it.
   public static func describeRoleChange(
     _ id: ServerID, _ role: Role, _ term: Term, _ before: Role, _ votes: [ServerID]
   ) -> String {
     switch role {
-    case .candidate:
-      return "\(id) starts an election in term \(term)"
+    case .candidate: return "\(id) starts an election in term \(term)"
     case .leader:
       // The workbook's clusters have at most nine servers. Beyond that, a count is enough.
       var voters = votes.prefix(9).map(\.description).joined(separator: ", ")
       if votes.count > 9 { voters += " and \(votes.count - 9) more" }
       return "\(id) wins term \(term)" + (votes.isEmpty ? "" : " with votes from \(voters)")
     case .follower:
-      return before == .leader
-        ? "\(id) steps down in term \(term)"
-        : "\(id) becomes a follower in term \(term)"
+      return "\(id) \(before == .leader ? "steps down" : "becomes a follower") in term \(term)"
     }
   }
 

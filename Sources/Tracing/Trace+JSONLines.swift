@@ -22,9 +22,7 @@ extension Trace {
   /// The trace as JSON Lines, starting with the header. The encoding is deterministic.
   public var jsonLines: Data {
     let writer = LineWriter()
-    var data = writer.line(header)
-    for event in events { data.append(writer.line(event)) }
-    return data
+    return events.reduce(into: writer.line(header)) { $0.append(writer.line($1)) }
   }
 
   /// Parses JSON Lines, ignoring an incomplete last line left by a process that was killed.
@@ -37,13 +35,10 @@ extension Trace {
     var lines = data[..<end].split(separator: newline)[...]
     guard let first = lines.popFirst(),
       let header = try? decoder.decode(Header.self, from: Data(first))
-    else {
-      throw WorkbookError("Invalid trace: line 1 isn't a trace header.")
-    }
+    else { throw WorkbookError("Invalid trace: line 1 isn't a trace header.") }
     guard header.version == Self.version else {
       throw WorkbookError(
-        "Invalid trace: line 1 has version \(header.version) (expected \(Self.version))."
-      )
+        "Invalid trace: line 1 has version \(header.version) (expected \(Self.version)).")
     }
     self.header = header
     events = try lines.enumerated().map { index, line in

@@ -35,16 +35,16 @@ extension Trace.Event {
     let after = after ?? before
     var changes: [String] = []
     if let log, log.kept < before.lastIndex {
-      changes.append("discards \(range(log.kept, before.lastIndex))")
+      changes.append("discards \(range(after: log.kept, through: before.lastIndex))")
     }
     if let last = installed { changes.append("installs a snapshot up to \(last)") }
     if let log, !log.appended.isEmpty {
-      changes.append("appends \(range(log.kept, after.lastIndex))")
+      changes.append("appends \(range(after: log.kept, through: after.lastIndex))")
     }
     // Entries in the leader's snapshot were already committed.
     let committed = max(before.commitIndex ?? 0, installed ?? 0)
     if let commit = after.commitIndex, commit > committed {
-      changes.append("commits \(range(committed, commit))")
+      changes.append("commits \(range(after: committed, through: commit))")
     }
     if let base = after.baseIndex, base > max(before.baseIndex ?? 0, installed ?? 0) {
       changes.append("takes a snapshot up to \(base)")
@@ -59,19 +59,13 @@ extension Trace.Message {
     switch base {
     case is RequestVote:
       return ["RequestVote, term \(term)", "RequestVote \(term)", "vote? \(term)"]
-    case let reply as RequestVote.Reply:
-      return reply.voteGranted
-        ? ["vote granted, term \(term)", "granted \(term)", "yes \(term)"]
-        : ["vote denied, term \(term)", "denied \(term)", "no \(term)"]
-    case let reply as PreVote.Reply:
-      return reply.voteGranted
-        ? ["pre-vote granted, term \(term)", "granted \(term)", "yes \(term)"]
-        : ["pre-vote denied, term \(term)", "denied \(term)", "no \(term)"]
+    case let reply as RequestVote.Reply: return voteLabels("vote", isGranted: reply.voteGranted)
+    case let reply as PreVote.Reply: return voteLabels("pre-vote", isGranted: reply.voteGranted)
     case is AppendEntries where isHeartbeat:
       return ["heartbeat, term \(term)", "heartbeat \(term)", "beat \(term)"]
     case let request as AppendEntries:
-      let first = request.prevLogIndex
-      let entries = range(first, LogIndex(first.number + (count ?? 0)))
+      let previous = request.prevLogIndex
+      let entries = range(after: previous, through: LogIndex(previous.number + (count ?? 0)))
       return [
         "AppendEntries \(entries), term \(term)", "Append \(entries), term \(term)",
         "entries \(entries)", "\(entries)",
@@ -88,9 +82,15 @@ extension Trace.Message {
     default: return ["\(kind), term \(term)", "\(kind) \(term)", "\(term)"]
     }
   }
+
+  private func voteLabels(_ vote: String, isGranted: Bool) -> [String] {
+    isGranted
+      ? ["\(vote) granted, term \(term)", "granted \(term)", "yes \(term)"]
+      : ["\(vote) denied, term \(term)", "denied \(term)", "no \(term)"]
+  }
 }
 
-/// Formats the indexes after `first`, through `last`.
-private func range(_ first: LogIndex, _ last: LogIndex) -> String {
-  first.next >= last ? "\(last)" : "\(first.next)–\(last)"
+/// Formats a range of log indexes, such as "4" or "4–6".
+private func range(after previous: LogIndex, through last: LogIndex) -> String {
+  previous.next >= last ? "\(last)" : "\(previous.next)–\(last)"
 }

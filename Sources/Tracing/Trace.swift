@@ -47,9 +47,7 @@ public struct Trace: Hashable, Sendable {
     self.header = header
     self.events = events
   }
-}
 
-extension Trace {
   /// A single event. Its kind determines which optional properties are set.
   public struct Event: Hashable, Codable, Sendable {
     public var time: Int64
@@ -80,8 +78,7 @@ extension Trace {
     /// `after` is nil if nothing changed. For `saved`, it's the state on disk.
     public var before: State?
     public var after: State?
-    /// The change to the log. For `saved`, the change on disk, if the server manages its own
-    /// storage.
+    /// The change to the log. For `saved`, the change on disk, if the server manages its storage.
     public var log: Log.Change?
     /// The last index of the leader's snapshot, if the server installed one in this event.
     public var installed: LogIndex?
@@ -94,6 +91,14 @@ extension Trace {
     public var word: String?
     /// A human-readable description.
     public var sentence: String?
+
+    private enum CodingKeys: String, CodingKey {
+      case time, kind, server, peer, number, message, timer, due, delay, before, after, log
+      case votes, command, index, sentence
+      case answers = "answers"
+      case installed = "installed"
+      case word = "word"
+    }
 
     // Inlinable, because clusters record millions of events.
     @inlinable public init(
@@ -115,12 +120,12 @@ extension Trace {
     /// The link from `server` to `peer` is cut, all links are restored, or latency or loss changes
     /// as `sentence` describes, either for the whole network or for messages from `server`.
     case cut, healed, conditions
-    /// A message's progress. For `lost`, `word` is the reason.
+    /// A message's progress. For `lost`, `detail` is the reason.
     case sent, delivered, duplicated, lost
     /// A request timed out.
     case unreachable
     case timerSet, timerStopped, timerFired, timerElapsed
-    /// The host called the handler named by `word`, and `message` is its reply.
+    /// The host called the handler named by `detail`, and `message` is its reply.
     case called
     /// The server's own tasks changed its state.
     case changed
@@ -132,9 +137,9 @@ extension Trace {
     case consumerBlocked, consumerUnblocked
     /// The server misused its host, as `sentence` describes.
     case misuse
-    /// The invariant named by `word` was violated. `number` is the message that caused it, if any.
+    /// The invariant named by `detail` was violated. `number` is the message at fault, if any.
     case broken
-    /// The run failed the graded rule whose ID is `word`.
+    /// The run failed the graded rule whose ID is `detail`.
     case failed
     /// The server's events are no longer recorded, for the reason in `sentence`.
     case untold
@@ -200,9 +205,7 @@ extension Trace {
   public static func abbreviated(_ command: Command) -> String {
     command.text.utf8.count <= 60 ? command.text : String(command.text.prefix(59)) + "…"
   }
-}
 
-extension Trace {
   /// An abbreviated message, with at most ten entries and without a snapshot's contents.
   ///
   /// It's encoded with its kind and the paper's field names.

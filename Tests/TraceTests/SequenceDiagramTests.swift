@@ -50,8 +50,7 @@ import Tracing
       add(165 + 50 * Int64(beat), .delivered, 2, peer: 1, number: 10 + beat)
     }
     add(600, .crashed, 1)
-    return Trace(
-      header: .init(chapter: 3, servers: 3, seed: 1, scenario: "none"), events: events)
+    return Trace(header: .init(chapter: 3, servers: 3, seed: 1, scenario: "none"), events: events)
   }
 
   @Test func `an election is drawn row by row`() {
@@ -123,9 +122,7 @@ import Tracing
     called.installed = 4
     trace.events.append(called)
     var changed = Trace.Event(at: milliseconds(530), .changed, 2)
-    (changed.before, changed.after) = (
-      state(1, .follower, last: 4), state(1, .follower, last: 4)
-    )
+    (changed.before, changed.after) = (state(1, .follower, last: 4), state(1, .follower, last: 4))
     changed.after?.baseIndex = 3
     trace.events.append(changed)
     let lines = SequenceDiagram(trace).lines(width: 120).filter { $0.contains("snapshot") }

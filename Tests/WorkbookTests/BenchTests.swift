@@ -25,9 +25,7 @@ import Testing
           ]),
         .init(
           title: "servers",
-          figures: [
-            Metric("one write", .milliseconds(0.71), .milliseconds(1.25, label: "p99"))
-          ]),
+          figures: [Metric("one write", .milliseconds(0.71), .milliseconds(1.25, label: "p99"))]),
       ])
   }
 
@@ -117,7 +115,7 @@ import Testing
     (["State.swift:3: error: oops", "Watching State.swift.", "  ✓ 1.1  Sequential awaits"], false),
     (["  ✓ 1.1  Sequential awaits"], false),
   ])
-  func `only a complete pass counts as a result of watch`(_ lines: [String], _ counts: Bool) async {
+  func `watch counts only when it reports a pass`(_ lines: [String], _ counts: Bool) async {
     var output = AsyncStream<String> { continuation in
       for line in lines { continuation.yield(line) }
       continuation.finish()
@@ -180,7 +178,7 @@ import Testing
     #expect(machine.cores > 0 && machine.memory > 0)
   }
 
-  @Test func `a failure is reported by its errors, however much was printed after them`() {
+  @Test func `a failure report shows the errors, even if much more output follows`() {
     let noise = (1...50).map { "✔ Test \($0) passed" }
     let failed = "✘ Test example() recorded an issue at Example.swift:7"
     #expect(Bench.relevantLines(["a.swift:1: error: none", failed] + noise).last == failed)

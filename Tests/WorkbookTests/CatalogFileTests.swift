@@ -8,7 +8,7 @@ import Testing
 
 /// Entries that change several of a chapter's files, or replace whole files.
 @Suite(.concurrent) struct CatalogFileTests {
-  /// A sample applies only its own entries, so this is what notices a diff that no longer fits.
+  /// A sampled run skips most entries, so this test catches the diffs that no longer apply.
   @Test(arguments: Curriculum.chapters.map(\.number))
   func `every entry applies to the current solution`(_ number: Int) throws {
     let chapter = try #require(Curriculum.chapter(number))
@@ -37,7 +37,7 @@ import Testing
     try folder.write("## Mutants\n" + entry("once"), to: catalog)
     let chapter = Curriculum.chapters[3]
     let entries = try Catalog.entries(of: [chapter], in: folder.context)
-    let files = entries[0].entry.files
+    let files = entries[0].job.files
     #expect(files[chapter.statePath]?.contains("= []\n  var hasLed = false\n") == true)
     #expect(
       files["Chapters/04-Replication/Elections.swift"]?
@@ -73,13 +73,13 @@ import Testing
         + "learner file for chapter 4")
     try folder.write("// no elections", to: "Tests/Mutants/Different/Nowhere/Elections.swift")
     let entries = try Catalog.entries(of: [chapter], in: folder.context)
-    #expect(entries.map(\.entry.extraRuns) == [1_000, 0, 0])
+    #expect(entries.map(\.job.extraRuns) == [1_000, 0, 0])
     #expect(entries.map(\.mutant.kind) == [.variant, .variant, .reference])
-    let (other, nowhere) = (entries[0].entry.files, entries[1].entry.files)
+    let (other, nowhere) = (entries[0].job.files, entries[1].job.files)
     #expect(other[chapter.statePath] == "actor State {}")
     #expect(other["Chapters/04-Replication/Elections.swift"]?.contains("observe") == true)
     #expect(nowhere["Chapters/04-Replication/Elections.swift"] == "// no elections")
-    #expect(entries[0].entry.steps == chapter.steps)
+    #expect(entries[0].job.steps == chapter.steps)
   }
 
   @Test(arguments: [

@@ -97,10 +97,7 @@ import Testing
       "### a: 1.1.r\n```swift\ny\n```",
       "M.md:2: a: missing ```diff\nM.md:3: expected a ```diff block"
     ),
-    (
-      "### a: 1.1.r\n```diff x\n+ y",
-      "M.md:2: a: missing ```diff\nM.md:3: unclosed code fence"
-    ),
+    ("### a: 1.1.r\n```diff x\n+ y", "M.md:2: a: missing ```diff\nM.md:3: unclosed code fence"),
     (
       "### a: 1.1.r\n```diff x\n- y\n```\n```diff x\n- y\n…\nz\n```",
       "M.md:9: each line of a diff must begin with '-', '+' or a space"
@@ -109,19 +106,13 @@ import Testing
       "### a: 1.1.r\n```diff x\n- y\n```\n```diff\n+ y\n```",
       "M.md:7: add a context line, or name the function to replace its whole body"
     ),
-    (
-      "### a: 1.1.r\n```diff x\n- y\n```\n```diff x\n  y\n```",
-      "M.md:7: this diff changes nothing"
-    ),
+    ("### a: 1.1.r\n```diff x\n- y\n```\n```diff x\n  y\n```", "M.md:7: this diff changes nothing"),
     ("## Others", "M.md:2: unknown section 'Others': expected Mutants, Variants or Experiments"),
     (
       "### a: 1.1.r\n```diff x\n+ y\n```\n## Variants\n### a: 1.1\n```diff x\n+ z\n```",
       "M.md:7: duplicate entry 'a'"
     ),
-    (
-      "## Variants\n### a: 1.1.r\n```diff x\n+ z\n```",
-      "M.md:3: expected '### NAME: STEP'"
-    ),
+    ("## Variants\n### a: 1.1.r\n```diff x\n+ z\n```", "M.md:3: expected '### NAME: STEP'"),
   ])
   func `a syntax error is reported with its file and line`(_ text: String, _ problems: String) {
     let errors = Catalog("## Mutants\n" + text, file: "M.md").errors.map(\.description)
@@ -142,8 +133,7 @@ import Testing
   ) throws {
     let text = "## Mutants\n### a: 1.1.r\n" + change
     let mutant = try #require(Catalog(text, file: "M.md").mutants.first)
-    let solution = SourceFile(
-      "func a() {\n  let twice = 1\n}\nfunc b() {\n    let twice = 1\n}\n")
+    let solution = SourceFile("func a() {\n  let twice = 1\n}\nfunc b() {\n    let twice = 1\n}\n")
     let error = #expect(throws: CatalogError.self) { try mutant.applied(to: solution) }
     #expect(error?.description == "M.md:4: \(problem)")
   }
@@ -176,9 +166,7 @@ import Testing
     let error = #expect(throws: CatalogError.self) {
       try mutant.applied(to: SourceFile(TestWorkbook.solution(of: counter)))
     }
-    #expect(
-      error?.description
-        == "M.md:4: increment is ambiguous: add its argument labels")
+    #expect(error?.description == "M.md:4: increment is ambiguous: add its argument labels")
   }
 
   @Test func `duplicates and copies of the solution are found before anything is built`()
@@ -220,6 +208,6 @@ import Testing
     #expect(
       folder.errors.text
         == "Unknown mutant or variant 'two-function'. Did you mean 'two-functions'?\n"
-        + "  swift run workbook help certify\n")
+        + "  See 'swift run workbook help certify' for more information.\n")
   }
 }

@@ -96,7 +96,6 @@ import Testing
         == "1 of 3 mutants killed by the expected rule, 1 of 1 variants accepted; 1 survived; "
         + "1 didn't compile.")
     let narrow = certificates.matrix(of: tasks, style: TextStyle(width: 60, usesColor: false))
-    #expect(
-      narrow[3...4] == ["  killed", "    ✓    ✗    ·    ·    ·    ·    ·    ·    ·     ·"])
+    #expect(narrow[3...4] == ["  killed", "    ✓    ✗    ·    ·    ·    ·    ·    ·    ·     ·"])
   }
 }

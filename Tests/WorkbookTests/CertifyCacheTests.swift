@@ -29,7 +29,7 @@ import Testing
     }
   }
 
-  @Test func `results survive a torn write, and belong to one version`() throws {
+  @Test func `cached results survive a torn write, and aren't shared between versions`() throws {
     let folder = try TestWorkbook()
     defer { folder.remove() }
     let location = folder.url.appendingPathComponent("cache")

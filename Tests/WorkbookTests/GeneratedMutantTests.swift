@@ -31,10 +31,7 @@ import Testing
     ("drop-guard", "guard a else { return }", [""]),
     ("drop-guard", "guard a else {\n  f()\n  return\n}", [""]),
     ("drop-recheck", "await f()\nguard a else { return }", [""]),
-    (
-      "drop-recheck", "guard await f(), a < b else { return }",
-      ["guard await f() else { return }"]
-    ),
+    ("drop-recheck", "guard await f(), a < b else { return }", ["guard await f() else { return }"]),
     (
       "drop-conjunct", "if a, f(b, c), let d {\n}",
       ["if f(b, c), let d {", "if a, let d {", "if a, f(b, c) {"]
@@ -196,6 +193,8 @@ import Testing
     defer { folder.remove() }
     try folder.write("# Equivalent\n", to: EquivalentMutants.path)
     #expect(await folder.run(line) == 2)
-    #expect(folder.errors.text == message + "\n  swift run workbook help certify\n")
+    #expect(
+      folder.errors.text == message
+        + "\n  See 'swift run workbook help certify' for more information.\n")
   }
 }

@@ -66,10 +66,8 @@ import Testing
     ]
     report.record(
       Array(zip(stepMutants, outcomes).map { (mutant: $0, outcome: $1) }), of: [counter])
-    #expect(
-      report.generated["2.1"] == .init(total: 5, killed: 2, stillborn: 1, equivalent: 1))
-    #expect(
-      report.generated["2.2"] == .init(total: 0, killed: 0, stillborn: 0, equivalent: 0))
+    #expect(report.generated["2.1"] == .init(total: 5, killed: 2, stillborn: 1, equivalent: 1))
+    #expect(report.generated["2.2"] == .init(total: 0, killed: 0, stillborn: 0, equivalent: 0))
     report.record([Certificate](), of: [counter])
     #expect(report.catalog["2.1"] == .init(killed: 0, mutants: 0, accepted: 0, variants: 0))
     #expect(report.catalog["1.1"] == .init(killed: 1, mutants: 1, accepted: 1, variants: 1))

@@ -8,8 +8,7 @@ final class ConnectionPool {
 
   /// Sends a request to the server at `port`, and waits for the response.
   ///
-  /// - Parameter parse: Receives each new chunk of bytes, and returns the response once it's
-  ///   complete.
+  /// - Parameter parse: Receives each chunk of bytes, and returns the response once it's complete.
   /// - Throws: `.refused` if the request definitely didn't arrive, or `.lost` if it may have.
   func send<Response>(
     _ request: [UInt8], port: Int, timeout: Duration, parse: ([UInt8]) throws -> Response?
@@ -35,23 +34,22 @@ final class ConnectionPool {
   func request(
     _ method: String, _ target: String, body: String = "", headers: [String] = [], port: Int,
     timeout: Duration
-  ) -> NodeResponse? {
+  ) -> ServerResponse? {
     var request = "\(method) \(target) HTTP/1.1\r\nHost: 127.0.0.1:\(port)\r\n"
     for header in headers { request += header + "\r\n" }
     request += "Content-Length: \(body.utf8.count)\r\n\r\n" + body
     var bytes: [UInt8] = []
-    let response = try? send(Array(request.utf8), port: port, timeout: timeout) {
-      chunk -> NodeResponse? in
-      bytes += chunk
-      if let response = NodeResponse(bytes) { return response }
+    let response: ServerResponse? = try? send(Array(request.utf8), port: port, timeout: timeout) {
+      bytes += $0
+      if let response = ServerResponse(bytes) { return response }
       guard bytes.count <= Self.maxResponseSize else { throw LoopbackConnection.Failure.lost }
       return nil
     }
-    if response?.keepsAlive != true { close(port) }
+    if response?.isKeepAlive != true { close(port) }
     return response
   }
 
-  func close(_ port: Int) { connections[port] = nil }
+  private func close(_ port: Int) { connections[port] = nil }
 
   private func connection(
     to port: Int, until deadline: Int64
@@ -65,10 +63,10 @@ final class ConnectionPool {
 }
 
 /// The parts of a server's HTTP response that the cluster tools need.
-struct NodeResponse {
+struct ServerResponse {
   /// The status code, or 0 if the status line is malformed.
   let status: Int
-  let keepsAlive: Bool
+  let isKeepAlive: Bool
   let body: Data
 
   /// Parses a response, or returns nil if it's incomplete.
@@ -84,7 +82,7 @@ struct NodeResponse {
     let length = max(0, headers["content-length"].flatMap(Int.init) ?? 0)
     guard bytes.count - end.upperBound >= length else { return nil }
     status = lines[0].split(separator: " ").dropFirst().first.flatMap { Int($0) } ?? 0
-    keepsAlive = headers["connection"]?.lowercased() != "close"
+    isKeepAlive = headers["connection"]?.lowercased() != "close"
     body = Data(bytes[end.upperBound...].prefix(length))
   }
 }

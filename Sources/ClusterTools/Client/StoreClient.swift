@@ -24,9 +24,8 @@ package final class StoreClient {
     var reason: String? {
       switch self {
       case .answered: nil
-      case .retryable(let reason), .rejected(let reason), .unknown(let reason),
-        .mismatched(let reason):
-        reason
+      case .retryable(let text), .rejected(let text), .unknown(let text), .mismatched(let text):
+        text
       }
     }
   }
@@ -66,7 +65,7 @@ package final class StoreClient {
     for _ in 0..<Self.maxHops {
       let (response, leader) = exchange(request, port: port, timeout: timeout)
       guard let leader else {
-        if let known = ports.firstIndex(of: port) { index = known }
+        if let serverIndex = ports.firstIndex(of: port) { index = serverIndex }
         return response
       }
       port = leader
@@ -92,11 +91,10 @@ package final class StoreClient {
         return try reader.next()
       }
       return (request.interpret(value, from: server), Self.redirectPort(in: value))
+    } catch .refused {
+      return (.retryable("\(server) is unreachable."), nil)
     } catch {
-      switch error {
-      case .refused: return (.retryable("\(server) is unreachable."), nil)
-      case .lost: return (.unknown("\(server) didn't respond."), nil)
-      }
+      return (.unknown("\(server) didn't respond."), nil)
     }
   }
 

@@ -38,7 +38,7 @@ enum ClusterCommand: Hashable {
   static let helpLines: [Subcommand.HelpEntry] = [
     .init("kill 3", "kill a server, like `kill -9` (also `kill 3,4` and `kill leader`)"),
     .init("restart 3", "restart a server from its persistent state"),
-    .init("pause 3", "freeze a server, without it noticing that time passes"),
+    .init("pause 3", "freeze a server, which won't notice the time that passes"),
     .init("resume 3", "resume a paused server"),
     .init("cut 1,2 | 3,4,5", "partition the network (`cut leader` isolates the leader)"),
     .init("slow 3 200", "delay a server's messages by 200 ms (0 removes the delay)"),
@@ -86,9 +86,8 @@ enum ClusterCommand: Hashable {
       let commands: [String: Self] = ["heal": .heal, "status": .status, "help": .help, "add": .add]
       self = commands[name] ?? .quit
     default:
-      let hint =
-        name.closestMatch(among: Self.names)
-        .map { " Did you mean `\($0)`?" } ?? " Type `help` for a list of commands."
+      let match = name.closestMatch(among: Self.names)
+      let hint = match.map { " Did you mean `\($0)`?" } ?? " Type `help` for a list of commands."
       throw WorkbookError("Unknown command `\(name)`.\(hint)")
     }
   }
@@ -96,7 +95,7 @@ enum ClusterCommand: Hashable {
   private static func parseTarget(
     _ words: [String], after command: String, _ servers: ClosedRange<Int>
   ) throws -> Target {
-    words == ["leader"] ? .leader : try Self.parseServers(words, after: command, servers)
+    words == ["leader"] ? .leader : try parseServers(words, after: command, servers)
   }
 
   /// Parses a list such as "3", "3,4" or "3 4".
@@ -108,14 +107,13 @@ enum ClusterCommand: Hashable {
       throw WorkbookError(
         "`\(command)` needs a server, such as `\(command) \(servers.upperBound)`.")
     }
-    var numbers: [Int] = []
-    for name in names {
+    let numbers = try names.map { name in
       let digits = name.drop { $0 == "S" || $0 == "s" }
       guard let number = Int(digits), servers.contains(number) else {
         throw WorkbookError(
           "Unknown server '\(name)'. Servers are numbered from 1 to \(servers.upperBound).")
       }
-      numbers.append(number)
+      return number
     }
     return .servers(numbers.unique)
   }
@@ -148,8 +146,7 @@ enum ClusterCommand: Hashable {
   }
 
   private static func parseOperation(_ name: String, _ line: String) throws -> KeyValue.Operation {
-    let parts = line.split(
-      maxSplits: name == "put" ? 2 : 1, whereSeparator: \.isWhitespace)
+    let parts = line.split(maxSplits: name == "put" ? 2 : 1, whereSeparator: \.isWhitespace)
     func text(_ index: Int) -> String { parts[index].trimmedEnd }
     switch (name, parts.count) {
     case ("put", 3): return .put(key: text(1), value: text(2))

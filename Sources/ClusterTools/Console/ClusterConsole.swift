@@ -35,8 +35,7 @@ struct ClusterScript {
   }
 
   func failure(_ error: any Error, at index: Int) -> WorkbookError {
-    let line = lines[index].trimmed
-    return WorkbookError("\(name), line \(index + 1), `\(line)`: \(error)")
+    WorkbookError("\(name), line \(index + 1), `\(lines[index].trimmed)`: \(error)")
   }
 }
 
@@ -44,15 +43,9 @@ struct ClusterScript {
 struct ClusterConsole: Sendable {
   let console: Console
   let isJSON: Bool
-  private let session: ClusterSession
+  let session: ClusterSession
 
   private var cluster: LocalCluster { session.cluster }
-
-  init(cluster: LocalCluster, console: Console, isJSON: Bool) {
-    self.console = console
-    self.isJSON = isJSON
-    session = ClusterSession(cluster: cluster, style: console.style)
-  }
 
   /// Shows the servers on the live page and at the top of the terminal while `body` runs.
   ///
@@ -93,18 +86,18 @@ struct ClusterConsole: Sendable {
   /// - Returns: 1 if a command failed and the console isn't interactive, and otherwise 0.
   func runInteractively() async throws -> Int32 {
     if !isJSON { console.writeWrapped(welcome, indent: 0) }
-    var code: Int32 = 0
+    var exitCode: Int32 = 0
     console.prompt()
     for await line in Self.inputLines() {
       do {
-        guard try await execute(line, echo: false) else { return code }
+        guard try await execute(line, echo: false) else { return exitCode }
       } catch let error as WorkbookError {
-        if !console.isInteractive { code = 1 }
+        if !console.isInteractive { exitCode = 1 }
         if !isJSON { console.writeError(error.description) }
       }
       console.prompt()
     }
-    return code
+    return exitCode
   }
 
   /// Runs a line and prints its result. Returns false for `quit`.
@@ -133,14 +126,12 @@ struct ClusterConsole: Sendable {
     guard isJSON else { return console.write(lines.map { $0.hasPrefix("  ") ? $0 : "  " + $0 }) }
     let result = JSON.object([
       ("command", .string(line.trimmed)), ("ok", .bool(isOK)),
-      ("said", .array(lines.map(JSON.string))),
-      ("servers", .array(cluster.views.map(\.json))),
+      ("said", .array(lines.map(JSON.string))), ("servers", .array(cluster.views.map(\.json))),
     ])
     console.write(result.description)
   }
 
-  /// Returns the lines of standard input, which are read on their own thread because reading
-  /// blocks.
+  /// Returns the lines of standard input. Reading blocks, so it happens on a separate thread.
   private static func inputLines() -> AsyncStream<String> {
     AsyncStream { continuation in
       Thread {
@@ -152,9 +143,7 @@ struct ClusterConsole: Sendable {
 }
 
 extension ClusterCommands {
-  static func cluster(
-    _ arguments: Arguments, _ context: CommandContext
-  ) async throws -> Int32 {
+  static func cluster(_ arguments: Arguments, _ context: CommandContext) async throws -> Int32 {
     let plan = try LocalCluster.Plan(
       for: "cluster", arguments, chapters: Curriculum.chapters(with: .cluster), in: context)
     let console = context.console
@@ -165,10 +154,10 @@ extension ClusterCommands {
     let wantsPage = script == nil && !isJSON && !arguments.has("--no-page")
     let port = try arguments.integer("--page", in: 0...65_535) ?? (wantsPage ? 0 : nil)
     let cluster = try await LocalCluster(plan, in: context, keepingData: arguments.has("--keep")) {
-      exit in
-      if !isJSON { console.writeError(exit.message) }
+      if !isJSON { console.writeError($0.message) }
     }
-    let clusterConsole = ClusterConsole(cluster: cluster, console: console, isJSON: isJSON)
+    let session = ClusterSession(cluster: cluster, style: console.style)
+    let clusterConsole = ClusterConsole(console: console, isJSON: isJSON, session: session)
     return try await recorder.run(cluster, isQuiet: isJSON) {
       try await clusterConsole.withLiveView(port: port, inPanel: script == nil) {
         if let script { return try await clusterConsole.run(script) }

@@ -60,23 +60,22 @@ package struct ClusterSession: Sendable {
     case .pause(let target): return try await forEachServer(target, "Paused", cluster.pause)
     case .resume(let target): return try await forEachServer(target, "Resumed", cluster.resume)
     case .partition(let groups): return try await partition(groups)
-    case .slow(let target, let milliseconds):
-      let verb = milliseconds == 0 ? "No longer delayed" : "Delayed by \(milliseconds) ms"
-      return try await forEachServer(target, verb) { try cluster.slow($0, by: milliseconds) }
+    case .slow(let target, let delay):
+      let confirmation = delay == 0 ? "No longer delayed" : "Delayed by \(delay) ms"
+      return try await forEachServer(target, confirmation) { try cluster.slow($0, by: delay) }
     case .elect(let target):
       return try await forEachServer(target, "Election timer fired", cluster.elect)
     case .heal:
       try cluster.heal()
       return ["The network has healed."]
-    case .add:
-      let server = try await cluster.add()
-      return ["S\(server) has caught up and is joining the cluster."]
+    case .add: return ["S\(try await cluster.add()) has caught up and is joining the cluster."]
     case .remove(let target):
       return try await forEachServer(target, "Removed and shut down", cluster.remove)
     case .store(let operation): return [try await run(operation)]
-    case .log(let target):
-      return try await numbers(of: target).flatMap { try log(of: $0) }
-    case .status: return cluster.views.table(style: style) + configurationLines
+    case .log(let target): return try await numbers(of: target).flatMap { try log(of: $0) }
+    case .status:
+      let configuration = cluster.leader?.servers.map { ["  Configuration: \(names($0))."] }
+      return cluster.views.table(style: style) + (configuration ?? [])
     case .waitForLeader:
       let leader = try await leader()
       return ["S\(leader.server) leads term \(leader.term)."]
@@ -87,17 +86,11 @@ package struct ClusterSession: Sendable {
 
   /// Applies a change to each server in turn, and returns a confirmation.
   private func forEachServer(
-    _ target: ClusterCommand.Target, _ verb: String, _ change: (Int) async throws -> Void
+    _ target: ClusterCommand.Target, _ confirmation: String, _ change: (Int) async throws -> Void
   ) async throws -> [String] {
     let servers = try await numbers(of: target)
     for server in servers { try await change(server) }
-    return ["\(verb): \(names(servers))."]
-  }
-
-  /// The leader's configuration, in chapters with membership changes.
-  private var configurationLines: [String] {
-    guard let servers = cluster.leader?.servers else { return [] }
-    return ["  Configuration: \(names(servers))."]
+    return ["\(confirmation): \(names(servers))."]
   }
 
   private var help: [String] {
@@ -119,13 +112,13 @@ package struct ClusterSession: Sendable {
     }
   }
 
-  private func leader() async throws -> NodeStatus {
+  private func leader() async throws -> ServerStatus {
     if let leader = try await cluster.waitForLeader(timeout: Self.leaderTimeout) { return leader }
     let total = cluster.members.count
-    let missing = total - cluster.running.count
+    let downCount = total - cluster.running.count
     let reason =
-      if 2 * missing >= total {
-        "\(missing) of \(total) servers are down, and a leader needs votes from a quorum (§5.2)."
+      if 2 * downCount >= total {
+        "\(downCount) of \(total) servers are down, and a leader needs votes from a quorum (§5.2)."
       } else if !cluster.networkFaults.withLock({ $0.blockedPeers.isEmpty }) {
         "The network is partitioned, and a leader must reach a quorum (§5.2). Try `heal`."
       } else {
@@ -135,15 +128,14 @@ package struct ClusterSession: Sendable {
   }
 
   private func partition(_ groups: [ClusterCommand.Target]) async throws -> [String] {
-    var numbers: [[Int]] = []
-    for group in groups { numbers.append(try await self.numbers(of: group)) }
-    let named = numbers.flatMap { $0 }
-    guard Set(named).count == named.count else {
+    var sides: [[Int]] = []
+    for group in groups { sides.append(try await numbers(of: group)) }
+    guard Set(sides.joined()).count == sides.joined().count else {
       throw WorkbookError("The leader can't be on more than one side of a partition.")
     }
-    try cluster.partition(numbers)
-    let sides = numbers.map(names) + (numbers.count == 1 ? ["all others"] : [])
-    return ["Partitioned: \(sides.joined(separator: " | "))."]
+    try cluster.partition(sides)
+    let labels = sides.map(names) + (sides.count == 1 ? ["all others"] : [])
+    return ["Partitioned: \(labels.joined(separator: " | "))."]
   }
 
   private func run(_ operation: KeyValue.Operation) async throws -> String {
@@ -151,9 +143,8 @@ package struct ClusterSession: Sendable {
     switch await send(operation, startingAt: index) {
     case .answered(.value(let value)): return value?.escapingControlCharacters ?? "(no value)"
     case .answered(.deleted(false)): return "There was nothing to delete."
-    case .answered(let answer):
-      return answer == .done || answer == .deleted(true)
-        ? "Acknowledged." : "\(answer)"
+    case .answered(.done), .answered(.deleted(true)): return "Acknowledged."
+    case .answered(let answer): return "\(answer)"
     case .retryable(let reason):
       throw WorkbookError("No server accepted the command, so it had no effect. \(reason)")
     case .rejected(let reason), .mismatched(let reason): throw WorkbookError(reason)
@@ -182,7 +173,7 @@ package struct ClusterSession: Sendable {
       throw WorkbookError("Servers in chapter \(cluster.plan.chapter.number) don't have a log.")
     }
     let snapshotLine = status.snapshot.map {
-      ["  S\(server) has a snapshot of \($0.bytes) bytes, up to index \($0.lastIncludedIndex)."]
+      ["  S\(server) has a \($0.bytes)-byte snapshot through index \($0.lastIncludedIndex)."]
     }
     guard !entries.isEmpty else { return snapshotLine ?? ["  S\(server) has no entries."] }
     let commit = status.commitIndex ?? 0

@@ -1,17 +1,11 @@
 internal import CLI
-internal import Curriculum
 internal import Grading
 internal import Platform
 internal import Synchronization
 
 extension ClusterCommands {
-  static func finale(
-    _ arguments: Arguments, _ context: CommandContext
-  ) async throws -> Int32 {
-    var plan = try LocalCluster.Plan(
-      for: "finale", arguments, chapters: Curriculum.chapters(with: .keyValueStore), minServers: 3,
-      in: context)
-    plan.simulatesPowerFailure = plan.chapter.features.contains(.ownDisk)
+  static func finale(_ arguments: Arguments, _ context: CommandContext) async throws -> Int32 {
+    var plan = try LocalCluster.Plan(forTest: "finale", arguments, in: context)
     plan.holdsBackLastServer = plan.chapter.features.contains(.snapshots) && plan.spares == 0
     let console = context.console
     let recorder = try LocalClusterRecorder(arguments, in: context)
@@ -26,11 +20,9 @@ extension ClusterCommands {
       return 1
     }
     let outcome = plan.spares > 0 ? "replaced" : "killed and restarted"
-    console.write(
-      [""]
-        + console.style.advice(
-          "Done: \(plan.servers) servers were \(outcome), and no data was lost.",
-          then: [(plan.clusterCommandLine, "run the same servers and inject your own faults")]))
+    let summary = "Done: \(plan.servers) servers were \(outcome), and no data was lost."
+    let next = (plan.clusterCommandLine, "run the same servers and inject your own faults")
+    console.write([""] + console.style.advice(summary, then: [next]))
     return 0
   }
 }
@@ -44,20 +36,18 @@ extension LocalCluster {
     let option = plan.target == .solution ? " --solution" : ""
     let grade = ("check \(plan.chapter.number)\(option)", "grade each step to locate the bug")
     let explore = (plan.clusterCommandLine, "explore the same servers interactively")
-    if let exit, exit.isUnimplemented {
-      return [""]
-        + style.advice(
-          "Chapter \(plan.chapter.number) isn't finished yet. \(exit.message)", then: [grade])
-    }
     if let exit {
+      let unfinished = "Chapter \(plan.chapter.number) isn't finished yet. \(exit.message)"
+      if exit.isUnimplemented { return [""] + style.advice(unfinished, then: [grade]) }
       return ["", "    \(style.failure("✗")) " + exit.message] + style.advice("", then: [grade])
     }
     guard let failure = error as? RuleViolation else {
       return [""] + style.advice("\(error)", then: [grade, explore])
     }
-    let facts =
-      failure.facts
-      + (failure.mismatch.map { [Fact("expected", $0.expected), Fact("actual", $0.actual)] } ?? [])
+    var facts = failure.facts
+    if let mismatch = failure.mismatch {
+      facts += [Fact("expected", mismatch.expected), Fact("actual", mismatch.actual)]
+    }
     let width = facts.map(\.label.count).max() ?? 0
     return style.wrapped(failure.summary, after: "    \(style.failure("✗"))", column: 6)
       + style.wrapped("\(failure.rule.statement.dropLast()) (\(failure.rule.section)).", indent: 6)

@@ -9,21 +9,18 @@ extension Finale {
   /// buggy one does so immediately.
   private static let isolatedWriteTimeout = Duration.seconds(1)
 
-  /// Isolates the leader, writes to it, and kills it before healing the partition.
-  ///
-  /// - Throws: `RuleViolation` if the leader acknowledges the write, which no other server can
-  ///   have.
+  /// Isolates the leader, checks that it doesn't acknowledge a write, and kills it before healing.
   mutating func killIsolatedLeader() async throws {
     try await restartAll()
     reportPass("All \(cluster.plan.servers) servers are running again.")
-    let old = try await leader()
-    try cluster.partition([[old.server]])
-    reportPass("S\(old.server), the leader in term \(old.term), is now isolated.")
-    try writeToIsolatedLeader(old.server)
-    try await cluster.kill(old.server)
+    let oldLeader = try await leader()
+    try cluster.partition([[oldLeader.server]])
+    reportPass("S\(oldLeader.server), the leader in term \(oldLeader.term), is now isolated.")
+    try writeToIsolatedLeader(oldLeader.server)
+    try await cluster.kill(oldLeader.server)
     try cluster.heal()
-    let new = try await successor(of: old)
-    reportPass("S\(old.server) is down, and S\(new.server) leads term \(new.term).")
+    let next = try await successor(of: oldLeader)
+    reportPass("S\(oldLeader.server) is down, and S\(next.server) leads term \(next.term).")
   }
 
   private mutating func writeToIsolatedLeader(_ server: Int) throws {
@@ -35,8 +32,7 @@ extension Finale {
       .put(key: key, value: value), port: cluster.clientPorts[server - 1],
       timeout: Self.isolatedWriteTimeout)
     guard case .answered = response else {
-      reportPass("S\(server) didn't acknowledge a write that it couldn't replicate.")
-      return
+      return reportPass("S\(server) didn't acknowledge a write that it couldn't replicate.")
     }
     throw cluster.violation(
       "S\(server) acknowledged a write while it was isolated. No other server has the entry, so "
@@ -44,11 +40,7 @@ extension Finale {
       "Step 4.9: `submit` returns only after the command is committed and applied.", "§5.3",
       expected: "no acknowledgment", actual: "write acknowledged")
   }
-}
 
-// MARK: - Power failures
-
-extension Finale {
   /// Simulates a power failure on every server at once, which loses all unsynced writes.
   ///
   /// This happens three times, because some bugs need more than one failure. Records appended after
@@ -62,8 +54,7 @@ extension Finale {
         let response = client.run(.put(key: key, value: value), timeout: .seconds(1))
         if case .answered = response { isAcknowledged = true }
       }
-      // No disk has the write, so only a buggy server acknowledges it. If one does, hold it to
-      // that.
+      // No disk has the write, so only a buggy server acknowledges it. The reads will expose that.
       if isAcknowledged { acknowledged[key] = value }
       try await restartAll()
       let leader = try await leader()
@@ -73,22 +64,16 @@ extension Finale {
           lost.summary,
           "Steps 5.5 and 5.7: a server saves its state and calls fsync before it responds, so an "
             + "acknowledged write survives a power failure.", "Figure 2",
-          cluster.powerFailureLosses, expected: lost.expected, actual: lost.actual)
+          powerFailureLosses, expected: lost.expected, actual: lost.actual)
       }
       reportPass(noLossMessage)
     }
   }
-}
 
-extension LocalCluster {
   /// The data that each server reported losing in the last power failure.
-  fileprivate var powerFailureLosses: [Fact] {
-    processes.withLock { processes in
-      zip(1..., processes).flatMap { server, process in
-        process.lines.filter { $0.hasPrefix("A power failure lost ") }.map {
-          Fact("S\(server)", $0)
-        }
-      }
+  private var powerFailureLosses: [Fact] {
+    zip(1..., cluster.processes.withLock { $0.map(\.lines) }).flatMap { server, lines in
+      lines.filter { $0.hasPrefix("A power failure lost ") }.map { Fact("S\(server)", $0) }
     }
   }
 }

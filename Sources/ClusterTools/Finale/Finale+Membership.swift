@@ -7,26 +7,25 @@ internal import RaftTesting
 /// Chapter 10's finale, which replaces every server while clients increment a counter.
 extension Finale {
   mutating func replaceAll() async throws {
-    let founders = Array(cluster.servers)
-    beginSection("All \(founders.count) servers agree and compact their logs")
-    let first = try await leader(isFirst: true)
-    reportPass("S\(first.server) leads term \(first.term).")
+    let originals = Array(cluster.servers)
+    beginSection("All \(originals.count) servers agree and compact their logs")
+    try await reportLeader(isFirst: true)
     try writeUntilCompacted()
 
     beginSection("The servers are replaced one by one while clients increment a counter")
-    let counter = SoakCounter(
-      ports: cluster.clientPorts(ofFirst: 2 * founders.count), readsWithoutSession: true)
+    let ports = Array(cluster.allClientPorts.prefix(2 * originals.count))
+    let counter = SoakCounter(ports: ports, readsWithoutSession: true)
     counter.start()
     defer { counter.stop() }
-    for _ in founders {
+    for _ in originals {
       do {
-        reportPass(try await replaceOne(of: founders, counter))
+        reportPass(try await replaceOne(of: originals, counter))
       } catch let error as WorkbookError {
         throw cluster.membershipViolation(error)
       }
     }
 
-    beginSection("All \(founders.count) original servers are gone")
+    beginSection("All \(originals.count) original servers are gone")
     reportPass(try await counter.verify(cluster))
     client = StoreClient(ports: cluster.clientPorts)
     let before = try await leader()
@@ -35,7 +34,8 @@ extension Finale {
     reportPass(
       last.lastIndex == before.lastIndex
         ? "These reads added nothing to the log." : "Reads go through the log until step 10.11.")
-    guard last.servers?.sorted() == cluster.members, Set(cluster.members).isDisjoint(with: founders)
+    guard last.servers?.sorted() == cluster.members,
+      Set(cluster.members).isDisjoint(with: originals)
     else {
       throw cluster.violation(
         "The configuration on S\(last.server), the leader, doesn't match the running servers.",
@@ -49,14 +49,14 @@ extension Finale {
   private mutating func writeUntilCompacted() throws {
     let progress = ProgressIndicator("writing …", on: console)
     defer { progress.end() }
-    let first = writeCount
-    var count: Int { writeCount - first }
-    while cluster.statuses.contains(where: { $0.snapshot == nil }) {
+    let initialCount = writeCount
+    var count: Int { writeCount - initialCount }
+    while let status = cluster.statuses.first(where: { $0.snapshot == nil }) {
       guard count < Self.maxWrites else {
         throw cluster.violation(
-          "After \(count) writes to \(Self.keyCount) keys, a server still hadn't taken a snapshot.",
+          "S\(status.server) took no snapshot during \(count) writes to \(Self.keyCount) keys.",
           "Log compaction keeps a log from growing forever.", "§7",
-          expected: "a snapshot on every server", actual: "a server with no snapshot")
+          expected: "at least one snapshot", actual: "no snapshot")
       }
       try writeBatch()
     }
@@ -64,27 +64,27 @@ extension Finale {
   }
 
   /// Replaces one of the original servers, preferring the leader, while another server is down.
-  private func replaceOne(of founders: [Int], _ counter: SoakCounter) async throws -> String {
+  private func replaceOne(of originals: [Int], _ counter: SoakCounter) async throws -> String {
     let progress = ProgressIndicator("replacing …", on: console)
     defer { progress.end() }
     var summary = ""
     let pause = try await counter.longestPause(within: Self.timeout) {
-      let new = try await cluster.add()
+      let newServer = try await cluster.add()
       let leader = try await leader().server
-      let old = founders.contains(leader) ? leader : cluster.members.first ?? leader
-      let other = cluster.running.last { ![old, new, leader].contains($0) }
-      if let other { try await cluster.kill(other) }
-      try await cluster.remove(old)
-      if let other { try await cluster.restart(other) }
+      let oldServer = originals.contains(leader) ? leader : cluster.members.first ?? leader
+      let bystander = cluster.running.last { ![oldServer, newServer, leader].contains($0) }
+      if let bystander { try await cluster.kill(bystander) }
+      try await cluster.remove(oldServer)
+      if let bystander { try await cluster.restart(bystander) }
       summary =
-        "S\(new) replaced S\(old)\(old == leader ? ", the leader" : ""). "
-        + (other.map { "S\($0) was killed during the change, then restarted. " } ?? "")
+        "S\(newServer) replaced S\(oldServer)\(oldServer == leader ? ", the leader" : ""). "
+        + (bystander.map { "S\($0) was killed during the change, then restarted. " } ?? "")
     }
     guard let pause else {
       throw cluster.violation(
-        summary + "No client has been able to increment the counter since.",
+        summary + "Since then, no client has been able to increment the counter.",
         "A quorum of the current configuration is enough to make progress.", "dissertation, §4.1",
-        expected: "an increment within \(ResultFormatter.describe(Self.timeout))", actual: "none")
+        expected: "an increment within \(Self.timeoutDescription)", actual: "no increment")
     }
     return summary + "The longest pause for clients was \(Int(pause / .milliseconds(1))) ms."
   }

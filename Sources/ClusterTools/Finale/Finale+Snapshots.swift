@@ -10,7 +10,7 @@ extension Finale {
   /// Starts the last server once all the others have compacted their logs.
   mutating func startLastServer() async throws {
     let last = cluster.plan.servers
-    beginSection("S\(last) stays down while the others take writes and are killed in turn")
+    beginSection("S\(last) stays down while the others accept writes and crash in turn")
     try await compactLogsWithCrashes()
     let logs = cluster.statuses.map { ($0.snapshot?.lastIncludedIndex ?? 0, $0.lastIndex ?? 0) }
     let (compacted, total) = (logs.map(\.0).min() ?? 0, logs.map(\.1).max() ?? 0)
@@ -30,11 +30,12 @@ extension Finale {
   private mutating func compactLogsWithCrashes() async throws {
     let progress = ProgressIndicator("writing …", on: console)
     defer { progress.end() }
-    let (servers, first) = (cluster.running, writeCount)
+    let (servers, initialCount) = (cluster.running, writeCount)
+    var writes: Int { writeCount - initialCount }
     // The snapshot indexes observed on each server.
     var snapshotIndexes: [Int: Set<Int>] = [:]
     var kills = 0
-    while writeCount - first < Self.maxWrites,
+    while writes < Self.maxWrites,
       servers.contains(where: { snapshotIndexes[$0, default: []].count < Self.targetCompactions })
     {
       let server = servers[kills % servers.count]
@@ -44,29 +45,28 @@ extension Finale {
       try await cluster.restart(server)
       try writeBatch()
       for status in cluster.statuses {
-        if let snapshot = status.snapshot {
-          snapshotIndexes[status.server, default: []].insert(snapshot.lastIncludedIndex)
-        }
+        guard let snapshot = status.snapshot else { continue }
+        snapshotIndexes[status.server, default: []].insert(snapshot.lastIncludedIndex)
       }
     }
     if let server = servers.first(where: { snapshotIndexes[$0] == nil }) {
       throw cluster.violation(
-        "S\(server) took no snapshot during \(writeCount - first) writes to \(Self.keyCount) keys, "
+        "S\(server) took no snapshot during \(writes) writes to \(Self.keyCount) keys, "
           + "so its log grows forever.",
         "Steps 9.3 and 9.5: `save` takes a snapshot whenever `isSnapshotDue` says one is needed.",
         "§7", expected: "at least one snapshot", actual: "no snapshot")
     }
     let fewest = snapshotIndexes.values.map(\.count).min() ?? 0
     reportPass(
-      "\(writeCount - first) writes to \(Self.keyCount) keys were acknowledged despite \(kills) "
-        + "crashes. Every log was compacted at least \(fewest) times.")
+      "\(writes) writes to \(Self.keyCount) keys were acknowledged despite \(kills) crashes. "
+        + "Every log was compacted at least \(fewest) times.")
   }
 
   mutating func writeBatch() throws {
     for _ in 1...50 { try writeOnce(keyCount: Self.keyCount) }
   }
 
-  private func waitForSnapshot(on server: Int) async throws -> NodeStatus.Snapshot {
+  private func waitForSnapshot(on server: Int) async throws -> ServerStatus.Snapshot {
     let progress = ProgressIndicator("waiting for S\(server) …", on: console)
     defer { progress.end() }
     let deadline = ContinuousClock.now + Self.timeout
@@ -77,7 +77,7 @@ extension Finale {
     }
     throw cluster.violation(
       "S\(server) needs entries that every other server has compacted, but it received no snapshot "
-        + "within \(ResultFormatter.describe(Self.timeout)).",
+        + "within \(Self.timeoutDescription).",
       "A leader sends its snapshot to a follower that needs entries the leader has compacted.",
       "§7", expected: "a snapshot on S\(server)", actual: "no snapshot")
   }
@@ -98,12 +98,12 @@ extension Finale {
 
   private func makeLeader(_ server: Int) async throws {
     let deadline = ContinuousClock.now + Self.timeout
-    while try await leader().server != server {
+    while case let current = try await leader().server, current != server {
       guard ContinuousClock.now < deadline else {
         throw cluster.violation(
           "S\(server) started election after election with all servers running, but never won.",
           "A server whose log is as up to date as the others' gets their votes.", "§5.4.1",
-          expected: "S\(server) elected", actual: "another server is the leader")
+          expected: "S\(server) is the leader", actual: "S\(current) is the leader")
       }
       // This fails if the server has just won, because a leader has no election timer.
       try? cluster.elect(server)

@@ -16,7 +16,7 @@ extension Finale {
       let response = client.run(operation, timeout: deadline - .now)
       if case .mismatched(let reason) = response {
         throw cluster.violation(
-          "A client sent \"\(operation.command.text)\". \(reason)",
+          "A client sent `\(operation.command.text)`. \(reason)",
           "Step 4.9: once a command is applied, its client gets the state machine's result.", "§8",
           expected: "the result of this command", actual: "a result for another kind of command")
       }
@@ -83,8 +83,8 @@ extension Finale {
 
   /// Checks that a cluster without a quorum neither elects a leader nor commits anything.
   mutating func verifyNoProgress() async throws {
-    let progress = ProgressIndicator(
-      "watching for \(ResultFormatter.describe(Self.observationTime)) …", on: console)
+    let time = ResultFormatter.describe(Self.observationTime)
+    let progress = ProgressIndicator("watching for \(time) …", on: console)
     defer { progress.end() }
     let before = cluster.statuses
     let end = ContinuousClock.now + Self.observationTime
@@ -97,23 +97,29 @@ extension Finale {
         throw cluster.violation(
           "A write was acknowledged with only \(runningDescription).",
           "Committing an entry takes a majority of all servers, not just of those running.",
-          "§5.3",
-          expected: "no acknowledgment", actual: "write acknowledged")
+          "§5.3", expected: "no acknowledgment", actual: "write acknowledged")
       }
       client.moveToNextServer()
-      for status in cluster.statuses {
-        try check(status, against: before)
-      }
+      for status in cluster.statuses { try check(status, against: before) }
       try await Task.sleep(for: .milliseconds(100))
     }
-    try reportNoProgress(before, attempts)
+    let after = cluster.statuses
+    reportPass("None of \(attempts) writes in \(time) was acknowledged, and nothing was committed.")
+    guard let old = before.map(\.term).max(), let new = after.map(\.term).max() else { return }
+    guard new > old else {
+      throw cluster.violation(
+        "No server started an election during \(time) without a leader.",
+        "If a candidate's election timer fires, it starts a new election in a higher term.", "§5.2",
+        expected: "a term above \(old)", actual: "term \(new)")
+    }
+    reportPass("Elections keep failing: the term rose from \(old) to \(new) without a leader.")
   }
 
   private var runningDescription: String {
     "\(cluster.running.count) of \(cluster.plan.servers) servers running"
   }
 
-  private func check(_ status: NodeStatus, against before: [NodeStatus]) throws {
+  private func check(_ status: ServerStatus, against before: [ServerStatus]) throws {
     if status.isLeader {
       throw cluster.violation(
         "S\(status.server) became the leader in term \(status.term) with only "
@@ -130,42 +136,23 @@ extension Finale {
     }
   }
 
-  private func reportNoProgress(_ before: [NodeStatus], _ attempts: Int) throws {
-    let after = cluster.statuses
-    let time = ResultFormatter.describe(Self.observationTime)
-    reportPass("None of \(attempts) writes in \(time) was acknowledged, and nothing was committed.")
-    guard let earlier = before.map(\.term).max(), let current = after.map(\.term).max() else {
-      return
-    }
-    guard current > earlier else {
-      throw cluster.violation(
-        "No server started an election during \(time) without a leader.",
-        "If a candidate's election timer fires, it starts a new election in a higher term.", "§5.2",
-        expected: "a term above \(earlier)", actual: "term \(current)")
-    }
-    reportPass(
-      "Elections keep failing: the term rose from \(earlier) to \(current) without a leader.")
-  }
-
   /// Checks that all the logs converge.
   func compareLogs() async throws {
     let progress = ProgressIndicator("comparing the logs …", on: console)
     defer { progress.end() }
     let deadline = ContinuousClock.now + Self.timeout
-    var logs: [[NodeStatus.Entry]] = []
+    var logs: [[ServerStatus.Entry]] = []
     repeat {
       try cluster.checkForUnexpectedExit()
-      logs = cluster.servers.compactMap { NodeStatus.fetchLog(port: cluster.clientPorts[$0 - 1]) }
+      logs = cluster.servers.compactMap { ServerStatus.fetchLog(port: cluster.clientPorts[$0 - 1]) }
       if logs.count == cluster.plan.servers, Set(logs).count == 1 {
-        reportPass(
-          "All \(cluster.plan.servers) servers have the same log of \(logs[0].count) entries.")
-        return
+        return reportPass(
+          "All \(logs.count) servers have the same log of \(logs[0].count) entries.")
       }
       try await Task.sleep(for: .milliseconds(100))
     } while ContinuousClock.now < deadline
     throw cluster.violation(
-      "The logs didn't converge within \(ResultFormatter.describe(Self.timeout)), although all "
-        + "servers are running.",
+      "The logs didn't converge within \(Self.timeoutDescription), with all servers running.",
       "The leader sends each follower its missing entries until their logs match.", "§5.3",
       expected: "\(cluster.plan.servers) identical logs",
       actual: "\(logs.count) readable logs, \(Set(logs).count) distinct")

@@ -16,6 +16,7 @@ struct Finale {
 
   /// How long to wait for the cluster. This allows for many split votes in a row.
   static let timeout = Duration.seconds(15)
+  static let timeoutDescription = ResultFormatter.describe(timeout)
   /// How long to watch a cluster that has no quorum.
   static var observationTime: Duration { LocalCluster.electionTimeout.upperBound * 10 }
   /// The number of keys to overwrite while waiting for compaction. Few keys keep snapshots small.
@@ -32,16 +33,13 @@ struct Finale {
   private var servers: Int { cluster.plan.servers }
   var quorum: Int { servers / 2 + 1 }
 
-  /// Runs every section.
-  ///
-  /// - Throws: `RuleViolation` for the first guarantee that doesn't hold.
+  /// Runs every section, and throws a `RuleViolation` for the first guarantee that doesn't hold.
   mutating func run() async throws {
     if cluster.plan.holdsBackLastServer { try await startLastServer() }
     beginSection("All \(servers) servers agree")
-    let first = try await leader(isFirst: true)
-    reportPass("S\(first.server) leads term \(first.term).")
+    let firstLeader = try await reportLeader(isFirst: true)
     try write(20)
-    try await verifyStableTerm(of: first)
+    try await verifyStableTerm(of: firstLeader)
     try verifyWrites()
 
     if cluster.plan.simulatesPowerFailure {
@@ -66,8 +64,7 @@ struct Finale {
 
     beginSection("All servers are back")
     try await restartAll()
-    let last = try await leader()
-    reportPass("S\(last.server) leads term \(last.term).")
+    try await reportLeader()
     try verifyWrites()
     try write(20)
     if cluster.plan.holdsBackLastServer {
@@ -89,26 +86,33 @@ struct Finale {
 
   // MARK: - Leaders
 
-  func leader(isFirst: Bool = false) async throws -> NodeStatus {
+  func leader(isFirst: Bool = false) async throws -> ServerStatus {
     let progress = ProgressIndicator("waiting for a leader …", on: console)
     defer { progress.end() }
     if let leader = try await cluster.expectLeader(timeout: Self.timeout) { return leader }
     throw cluster.violation(
-      "No \(isFirst ? "" : "new ")leader was elected within "
-        + "\(ResultFormatter.describe(Self.timeout)), although a quorum is running.",
+      "No \(isFirst ? "" : "new ")leader was elected within \(Self.timeoutDescription), although a "
+        + "quorum is running.",
       "A follower starts an election when its election timer fires, and a candidate that gets "
         + "votes from a quorum becomes the leader.", "§5.2",
       expected: "a leader", actual: "no leader")
+  }
+
+  @discardableResult
+  func reportLeader(isFirst: Bool = false) async throws -> ServerStatus {
+    let leader = try await leader(isFirst: isFirst)
+    reportPass("S\(leader.server) leads term \(leader.term).")
+    return leader
   }
 
   /// Checks that a healthy leader's heartbeats keep its followers from starting elections.
   ///
   /// A busy machine can starve a server for longer than an election timeout, so this tries three
   /// times. Servers that ignore heartbeats fail every time.
-  private func verifyStableTerm(of leader: NodeStatus) async throws {
+  private func verifyStableTerm(of leader: ServerStatus) async throws {
     let time = LocalCluster.electionTimeout.upperBound * 5
-    let progress = ProgressIndicator(
-      "watching for \(ResultFormatter.describe(time)) …", on: console)
+    let length = ResultFormatter.describe(time)
+    let progress = ProgressIndicator("watching for \(length) …", on: console)
     defer { progress.end() }
     var terms = [leader.term]
     for _ in 1...3 {
@@ -116,9 +120,7 @@ struct Finale {
       try await Task.sleep(for: time)
       let new = try await self.leader()
       if new.term == old.term {
-        reportPass(
-          "Heartbeats kept the term at \(new.term) for \(ResultFormatter.describe(time)).")
-        return
+        return reportPass("Heartbeats kept the term at \(new.term) for \(length).")
       }
       terms.append(new.term)
     }
@@ -139,7 +141,7 @@ struct Finale {
   }
 
   /// Waits for a new leader to replace one that was killed.
-  func successor(of old: NodeStatus) async throws -> NodeStatus {
+  func successor(of old: ServerStatus) async throws -> ServerStatus {
     let new = try await leader()
     guard new.term > old.term else {
       throw cluster.violation(
@@ -165,8 +167,7 @@ struct Finale {
     let current = try await leader()
     let others = running.filter { $0 != current.server }
     let count = running.count - (servers - quorum)
-    let killed = [current.server] + others.prefix(max(0, count - 1))
-    try await cluster.kill(killed)
+    try await cluster.kill([current.server] + others.prefix(max(0, count - 1)))
     let names = cluster.servers.filter { !cluster.running.contains($0) }.map { "S\($0)" }
     reportPass("\(names.joined(separator: ", ")) are down, including the leader.")
   }
@@ -178,20 +179,17 @@ extension LocalCluster {
     _ summary: String, _ rule: String, _ section: String, _ facts: [Fact] = [], expected: String,
     actual: String
   ) -> RuleViolation {
-    Rule("promise", rule, section: section)
-      .violation(summary, facts + serverFacts, expected: expected, actual: actual)
-  }
-
-  private var serverFacts: [Fact] {
-    views.map { view in
+    let serverFacts = views.map { view in
       let status = view.status
       let numbers = [
         ("term", status?.term), ("commitIndex", status?.commitIndex),
         ("lastIndex", status?.lastIndex),
       ].compactMap { name, number in number.map { "\(name) \($0)" } }
       let configuration = status?.servers.map { ["servers" + $0.map { " \($0)" }.joined()] } ?? []
-      return Fact(
-        "S\(view.server)", ([view.state] + numbers + configuration).joined(separator: ", "))
+      let state = ([view.state] + numbers + configuration).joined(separator: ", ")
+      return Fact("S\(view.server)", state)
     }
+    return Rule("promise", rule, section: section)
+      .violation(summary, facts + serverFacts, expected: expected, actual: actual)
   }
 }

@@ -12,11 +12,11 @@ extension LivePage {
   private static let maxShownKeys = 8
 
   /// Shows the servers, and the messages they've sent since the last update.
-  func show(_ servers: [ServerView], _ messages: [NodeStatus.Message]) {
-    let furthest = servers.max { $0.status?.commitIndex ?? 0 < $1.status?.commitIndex ?? 0 }
+  func show(_ servers: [ServerView], _ messages: [ServerStatus.Message]) {
+    let mostCommitted = servers.max { $0.status?.commitIndex ?? 0 < $1.status?.commitIndex ?? 0 }
     let state = JSON.object([
       ("messages", .array(messages.map(Self.json))), ("servers", .array(servers.map(Self.json))),
-      ("store", .array(furthest?.status.map(Self.store) ?? [])),
+      ("store", .array(mostCommitted?.status.map(Self.store) ?? [])),
     ])
     show(state.description)
   }
@@ -41,12 +41,12 @@ extension LivePage {
       ("cut", .array(view.blockedPeers.sorted().map(JSON.number))),
       ("leader", status?.leader.map(JSON.number)), ("log", .array(log)),
       ("slow", .number(view.delay)),
-      ("snapshot", status?.snapshot.map { .number($0.lastIncludedIndex) }), ("timer", timer),
-      ("view", view.json), ("votedFor", status?.votedFor.map(JSON.number)),
+      ("snapshot", status?.snapshot.map { .number($0.lastIncludedIndex) }),
+      ("timer", timer), ("view", view.json), ("votedFor", status?.votedFor.map(JSON.number)),
     ])
   }
 
-  private static func json(of message: NodeStatus.Message) -> JSON {
+  private static func json(of message: ServerStatus.Message) -> JSON {
     object([
       ("from", .number(message.from)), ("id", .number(message.id)), ("kind", .string(message.kind)),
       // On a real network, there's no way to know how far a message has traveled.
@@ -59,18 +59,15 @@ extension LivePage {
   /// Returns the values written by a server's recent committed entries, newest first.
   ///
   /// A key with a later compare-and-set is omitted, because its value depends on older entries.
-  private static func store(of status: NodeStatus) -> [JSON] {
+  private static func store(of status: ServerStatus) -> [JSON] {
     var items: [JSON] = []
     var seenKeys: Set<String> = []
     for entry in (status.log ?? []).reversed() where entry.index <= status.commitIndex ?? 0 {
       switch KeyValue.Operation(Raft.Command(entry.command)) {
       case .put(let key, let value):
         guard seenKeys.insert(key).inserted, items.count < maxShownKeys else { continue }
-        items.append(
-          object([
-            ("index", .number(entry.index)), ("key", abbreviated(key)),
-            ("value", abbreviated(value)),
-          ]))
+        let pair = [("key", abbreviated(key)), ("value", abbreviated(value))]
+        items.append(.object([("index", .number(entry.index))] + pair))
       case .delete(let key), .compareAndSet(let key, _, _): seenKeys.insert(key)
       case .get, nil: break
       }

@@ -10,8 +10,7 @@ extension LivePage {
     _ mode: Mode, port: Int, command: @escaping CommandHandler
   ) throws -> LivePage {
     do {
-      return try LivePage(
-        mode, port: port, rng: SystemRandomNumberGenerator(), command: command)
+      return try LivePage(mode, port: port, rng: SystemRandomNumberGenerator(), command: command)
     } catch let error where error.isAddressInUse {
       throw WorkbookError(
         "Port \(port) is already in use. Pass a different port to `--page`, or omit the option.")

@@ -47,8 +47,7 @@ package actor LiveSimulation {
     let runner = RunnerClient(context)
     do {
       let (narration, trace) = try await queue.run {
-        try await runner.record(
-          options.request, of: options.chapter, target: options.target)
+        try await runner.record(options.request, of: options.chapter, target: options.target)
       }
       runCount += 1
       page?.publish(trace: trace)
@@ -72,28 +71,25 @@ package actor LiveSimulation {
   /// Runs a command sent by the page.
   private func execute(_ line: String) async -> LivePage.CommandResult {
     let parts = line.split(separator: " ", maxSplits: 1).map(String.init)
-    let rest = parts.count == 2 ? parts[1] : ""
+    let argument = parts.count == 2 ? parts[1] : ""
+    func reject(_ reason: String) -> LivePage.CommandResult { .init(succeeded: false, [reason]) }
     switch parts.first {
     case "seed":
-      guard let seed = UInt64(rest) else {
-        return LivePage.CommandResult(
-          succeeded: false, ["A seed must be a nonnegative integer, as in `seed 7`."])
+      guard let seed = UInt64(argument) else {
+        return reject("A seed must be a nonnegative integer, as in `seed 7`.")
       }
       (options.seed, options.manualFaults) = (seed, nil)
       return await rerun("Running with seed \(seed).")
-    case "hand" where rest.isEmpty:
+    case "hand" where argument.isEmpty:
       options.manualFaults = nil
       return await rerun("Cleared the manual faults.")
     case "hand":
-      guard let faults = ManualFaults(rest, servers: options.serverCount) else {
-        return LivePage.CommandResult(
-          succeeded: false, ["Invalid faults '\(rest)'. \(ManualFaults.usage)"])
+      guard let faults = ManualFaults(argument, servers: options.serverCount) else {
+        return reject("Invalid faults '\(argument)'. \(ManualFaults.usage)")
       }
       options.manualFaults = faults
       return await rerun("The run now takes a different course after that point.")
-    default:
-      return LivePage.CommandResult(
-        succeeded: false, ["Unknown command '\(line)'. Use `seed 7` or `hand`."])
+    default: return reject("Unknown command '\(line)'. Use `seed 7` or `hand`.")
     }
   }
 }

@@ -8,10 +8,10 @@ package final class ClusterMonitor: Sendable {
   private struct Observations {
     var servers: [ServerView] = []
     /// The most recent messages sent since the last update.
-    var messages: [NodeStatus.Message] = []
+    var messages: [ServerStatus.Message] = []
     var hasChanges = false
-    /// The time of the last update in nanoseconds.
-    var shownAt = Int64.min
+    /// In nanoseconds.
+    var lastUpdateTime = Int64.min
   }
 
   private static let maxMessages = 64
@@ -32,7 +32,7 @@ package final class ClusterMonitor: Sendable {
     self.show = show
   }
 
-  /// The seconds between polls and between updates, which is shorter while the page is open.
+  /// The polling and update interval, in seconds. It's shorter while the page is open.
   private var pollInterval: TimeInterval { page?.hasViewers == true ? 0.03 : 0.15 }
 
   /// Starts polling any servers that aren't being polled yet.
@@ -72,7 +72,7 @@ package final class ClusterMonitor: Sendable {
   }
 
   /// Records a poll's result. Updates are throttled, so a later poll may be the one to publish it.
-  private func record(_ view: ServerView, _ messages: [NodeStatus.Message]) {
+  private func record(_ view: ServerView, _ messages: [ServerStatus.Message]) {
     let now = MonotonicClock.nanoseconds
     let interval = Int64(pollInterval * 1e9)
     observations.withLock { observed in
@@ -81,14 +81,11 @@ package final class ClusterMonitor: Sendable {
         observed.messages = (observed.messages + messages).suffix(Self.maxMessages)
         observed.hasChanges = true
       }
-      guard observed.hasChanges, now >= observed.shownAt &+ interval,
-        !isStopped.load(ordering: .relaxed)
-      else {
-        return
-      }
+      let isDue = observed.hasChanges && now >= observed.lastUpdateTime &+ interval
+      guard isDue, !isStopped.load(ordering: .relaxed) else { return }
       page?.show(observed.servers, observed.messages)
       show(observed.servers)
-      (observed.hasChanges, observed.shownAt, observed.messages) = (false, now, [])
+      (observed.hasChanges, observed.lastUpdateTime, observed.messages) = (false, now, [])
     }
   }
 }
@@ -100,10 +97,8 @@ extension LocalCluster {
   func view(
     of server: Int, using connections: ConnectionPool = ConnectionPool(), since cursor: Int? = nil
   ) -> ServerView {
-    let (blocked, delay) = networkFaults.withLock {
-      ($0.blockedPeers[server] ?? [], $0.delays[server] ?? 0)
-    }
-    func makeView(_ state: String, _ status: NodeStatus? = nil) -> ServerView {
+    let (blocked, delay) = networkFaults(of: server)
+    func makeView(_ state: String, _ status: ServerStatus? = nil) -> ServerView {
       ServerView(server: server, state: state, status: status, blockedPeers: blocked, delay: delay)
     }
     switch state(of: server) {
@@ -113,27 +108,24 @@ extension LocalCluster {
     case .starting: return makeView("starting")
     case .running:
       let query = "?entries=\(LivePage.maxFetchedEntries)" + (cursor.map { "&since=\($0)" } ?? "")
-      if let status = NodeStatus.fetch(
-        port: clientPorts[server - 1], using: connections, query: query)
-      {
-        return makeView(status.role, status)
-      }
+      let port = clientPorts[server - 1]
+      let status = ServerStatus.fetch(port: port, using: connections, query: query)
+      if let status { return makeView(status.role, status) }
       // It may have been killed during the request.
       return state(of: server) == .running
         ? makeView("silent") : view(of: server, using: connections, since: cursor)
     }
   }
 
-  package func status(of server: Int) -> NodeStatus? {
-    guard state(of: server) == .running else { return nil }
-    return NodeStatus.fetch(port: clientPorts[server - 1])
+  package func status(of server: Int) -> ServerStatus? {
+    state(of: server) == .running ? ServerStatus.fetch(port: clientPorts[server - 1]) : nil
   }
 
   /// The statuses of all servers that are running and responding.
-  package var statuses: [NodeStatus] { running.compactMap { status(of: $0) } }
+  package var statuses: [ServerStatus] { running.compactMap { status(of: $0) } }
 
   /// The leader that's recognized and reachable by a quorum, counting itself.
-  var leader: NodeStatus? {
+  var leader: ServerStatus? {
     let statuses = statuses
     let blocked = networkFaults.withLock { $0.blockedPeers }
     return statuses.filter(\.isLeader).first { candidate in
@@ -147,9 +139,8 @@ extension LocalCluster {
     }
   }
 
-  /// Waits for a leader. Returns nil on timeout, or as soon as too few servers run to form a
-  /// quorum.
-  func waitForLeader(timeout: Duration) async throws -> NodeStatus? {
+  /// Waits for a leader. Returns nil on timeout, or as soon as a quorum is no longer running.
+  func waitForLeader(timeout: Duration) async throws -> ServerStatus? {
     let deadline = ContinuousClock.now + timeout
     repeat {
       if let leader { return leader }
@@ -162,7 +153,7 @@ extension LocalCluster {
   /// Waits for a leader while no faults are being injected.
   ///
   /// - Throws: `WorkbookError` as soon as a server exits unexpectedly.
-  func expectLeader(timeout: Duration) async throws -> NodeStatus? {
+  func expectLeader(timeout: Duration) async throws -> ServerStatus? {
     let deadline = ContinuousClock.now + timeout
     repeat {
       try checkForUnexpectedExit()

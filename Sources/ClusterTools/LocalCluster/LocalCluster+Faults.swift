@@ -3,17 +3,12 @@ internal import Platform
 internal import Synchronization
 internal import Tracing
 
-/// Fault injection.
 extension LocalCluster {
   package func kill(_ server: Int) async throws { try await kill([server]) }
 
   /// Sends SIGKILL to the servers at nearly the same moment, and waits for them to exit.
   func kill(_ servers: [Int]) async throws {
-    for server in servers {
-      guard [.running, .paused].contains(state(of: server)) else {
-        throw WorkbookError("S\(server) isn't running. Use `restart \(server)` to start it.")
-      }
-    }
+    for server in servers where state(of: server) != .paused { try requireRunning(server) }
     for server in servers {
       let child = processes.withLock { processes in
         processes[server - 1].state = .killed
@@ -27,8 +22,7 @@ extension LocalCluster {
   /// Simulates a power failure during an fsync, so that nothing `write` sends reaches a disk.
   func failPower(_ servers: [Int], while write: () -> Void) async throws {
     for server in servers {
-      try requireSuccess(
-        injectFault("sync", "", at: server), "Can't stall the disk of S\(server)")
+      try requireSuccess(injectFault("sync", "", at: server), "Can't stall the disk of S\(server)")
     }
     write()
     try await kill(servers)
@@ -41,8 +35,7 @@ extension LocalCluster {
   /// Restarts a server from its persistent state.
   package func restart(_ server: Int) async throws {
     guard !isRemoved(server) else {
-      throw WorkbookError(
-        "S\(server) was removed. Use `add` to start a server with a new ID.")
+      throw WorkbookError("S\(server) was removed. Use `add` to start a server with a new ID.")
     }
     switch state(of: server) {
     case .killed, .exited: break
@@ -53,10 +46,9 @@ extension LocalCluster {
     launch(server)
     try await waitUntilReady(server)
     // A new process starts without network faults, and may still be replaying a long log.
-    let hasFaults = networkFaults.withLock {
-      $0.blockedPeers[server] != nil || $0.delays[server] != nil
-    }
-    if hasFaults { try applyNetworkFaults(to: server, timeout: plan.startTimeout) }
+    let (blockedPeers, delay) = networkFaults(of: server)
+    guard !blockedPeers.isEmpty || delay > 0 else { return }
+    try applyNetworkFaults(to: server, timeout: plan.startTimeout)
   }
 
   /// Freezes a server, as heavy swapping or a VM migration would.
@@ -147,14 +139,16 @@ extension LocalCluster {
     }
   }
 
+  func networkFaults(of server: Int) -> (blockedPeers: Set<Int>, delay: Int) {
+    networkFaults.withLock { ($0.blockedPeers[server] ?? [], $0.delays[server] ?? 0) }
+  }
+
   /// Tells a server which peers to ignore and how long to delay its messages.
   ///
   /// A server that's down or paused is told when it returns. Until then, the servers on the other
   /// side of the partition enforce it.
   private func applyNetworkFaults(to server: Int, timeout: Duration = .seconds(5)) throws {
-    let (peers, delay) = networkFaults.withLock {
-      ($0.blockedPeers[server] ?? [], $0.delays[server] ?? 0)
-    }
+    let (peers, delay) = networkFaults(of: server)
     let list = peers.sorted().map(String.init).joined(separator: ",")
     let message = "Can't change the network faults of S\(server)"
     try requireSuccess(
@@ -164,20 +158,19 @@ extension LocalCluster {
 
   private func injectFault(
     _ name: String, _ body: String, at server: Int, timeout: Duration = .seconds(5)
-  ) -> NodeResponse? {
+  ) -> ServerResponse? {
     ConnectionPool().request(
       "POST", "/faults/\(name)", body: body, headers: ["X-Workbook: cut"],
       port: clientPorts[server - 1], timeout: timeout)
   }
 
-  private func requireSuccess(_ response: NodeResponse?, _ message: String) throws {
+  private func requireSuccess(_ response: ServerResponse?, _ message: String) throws {
     guard response?.status != 200 else { return }
-    throw WorkbookError(
-      message + (response.map { ": status \($0.status)." } ?? ": it isn't responding."))
+    let problem = response.map { "status \($0.status)" } ?? "it isn't responding"
+    throw WorkbookError("\(message): \(problem).")
   }
 
-  /// Kills every server and waits for them to exit. Their state is durable, so they don't need a
-  /// graceful shutdown.
+  /// Kills every server and waits for them to exit. Their state is durable, so killing is safe.
   func stop() async {
     trace?.finish()
     let children = processes.withLock { processes in

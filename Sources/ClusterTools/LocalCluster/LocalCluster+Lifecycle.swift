@@ -1,4 +1,5 @@
 internal import CLI
+internal import Curriculum
 internal import Foundation
 internal import Grading
 internal import Platform
@@ -19,6 +20,13 @@ extension LocalCluster.Plan {
       isTraced: arguments.values["--trace"] != nil || arguments.values["--html"] != nil)
   }
 
+  /// Creates a plan for `finale` or `soak`, which need a key-value store and at least 3 servers.
+  init(forTest command: String, _ arguments: Arguments, in context: CommandContext) throws {
+    let chapters = Curriculum.chapters(with: .keyValueStore)
+    try self.init(for: command, arguments, chapters: chapters, minServers: 3, in: context)
+    simulatesPowerFailure = chapter.features.contains(.ownDisk)
+  }
+
   /// The command that runs the same servers interactively.
   var clusterCommandLine: String {
     "cluster" + (chapter.number == Chapter.defaultNumber ? "" : " --chapter \(chapter.number)")
@@ -32,8 +40,7 @@ extension LocalCluster {
     _ plan: Plan, in context: CommandContext, keepingData: Bool = false,
     onExit: @escaping @Sendable (ServerExit) -> Void = { _ in }
   ) async throws {
-    let program = try await Grader(context).runner(for: plan.chapter, target: plan.target)
-      .get()
+    let program = try await Grader(context).runner(for: plan.chapter, target: plan.target).get()
     try self.init(
       plan, runner: program.executable, plugin: program.plugin, keepingData: keepingData,
       onExit: onExit)
@@ -59,8 +66,7 @@ extension LocalCluster {
   private func waitForCrashReport() async {
     let deadline = ContinuousClock.now + .seconds(10)
     while ContinuousClock.now < deadline, unexpectedExits.withLock({ $0.isEmpty }) {
-      let isUnresponsive = running.contains { status(of: $0) == nil }
-      guard isUnresponsive else { return }
+      guard running.contains(where: { status(of: $0) == nil }) else { return }
       try? await Task.sleep(for: .milliseconds(50))
     }
   }

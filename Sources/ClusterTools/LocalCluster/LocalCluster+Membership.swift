@@ -42,7 +42,6 @@ extension LocalCluster {
     return server
   }
 
-  /// Adds a running server to the configuration.
   package func addToConfiguration(_ server: Int) async throws {
     try await changeConfiguration { $0.contains(server) ? $0 : $0 + [server] }
   }
@@ -61,16 +60,17 @@ extension LocalCluster {
     guard members.count > 1 else {
       throw WorkbookError("Can't remove S\(server), the last server.")
     }
-    let old = leader
+    let oldLeader = leader
     try await removeFromConfiguration(server)
     if [.running, .paused].contains(state(of: server)) { try await kill(server) }
-    if let old, old.server == server { try await triggerElection(after: old.term) }
+    guard let oldLeader, oldLeader.server == server else { return }
+    try await triggerElection(after: oldLeader.term)
   }
 
   /// Starts an election right away, since the removed leader is never coming back.
   ///
-  /// Timers fire one at a time to avoid a split vote. The first few only make their servers forget
-  /// the old leader, and nobody can win until a quorum has, so the longest logs go last.
+  /// Timers fire one at a time to avoid a split vote. Nobody can win until a quorum has timed out
+  /// and forgotten the old leader, so the servers with the longest logs go last.
   private func triggerElection(after term: Int) async throws {
     for server in statuses.sorted(by: { $0.lastIndex ?? 0 < $1.lastIndex ?? 0 }).map(\.server) {
       guard statuses.allSatisfy({ $0.term <= term }) else { return }
@@ -99,10 +99,9 @@ extension LocalCluster {
         let desired = transform(current)
         // A configuration that's already in the leader's log commits with the next entry. Reads may
         // bypass the log, so the barrier is a write that changes nothing.
-        let response =
-          desired == current
-          ? client.attempt(Self.barrier, timeout: .seconds(2))
-          : client.attempt(ConfigurationRequest(desired), timeout: .seconds(2))
+        let request: any StoreRequest =
+          desired == current ? Self.barrier : ConfigurationRequest(desired)
+        let response = client.attempt(request, timeout: .seconds(2))
         if case .answered = response { return }
         reason = response.reason ?? reason
         client.moveToNextServer()

@@ -10,7 +10,6 @@ internal import Tracing
 /// The servers never outlive this process. Each watches a pipe that closes when this process exits,
 /// and a paused server gets the SIGHUP that the system sends to an orphaned process group.
 package final class LocalCluster: Sendable {
-  /// The settings for starting a cluster.
   package struct Plan: Sendable {
     package let chapter: Chapter
     package let target: GradingTarget
@@ -18,7 +17,6 @@ package final class LocalCluster: Sendable {
     /// The parent of each server's data folder.
     package let folder: URL
     package let root: URL
-    /// Whether the servers write traces.
     var isTraced = false
     /// Whether a killed server loses its unsynced writes, as in a power failure.
     var simulatesPowerFailure = false
@@ -93,9 +91,6 @@ package final class LocalCluster: Sendable {
   /// The client ports of all servers, including spares that haven't started yet.
   var allClientPorts: [Int] { ports.map(\.client) }
 
-  /// Returns the client ports of the first `count` servers, whether or not they've started.
-  func clientPorts(ofFirst count: Int) -> [Int] { ports.prefix(count).map(\.client) }
-
   /// Prepares the servers without starting them.
   ///
   /// - Parameters:
@@ -135,8 +130,7 @@ package final class LocalCluster: Sendable {
     do {
       try manager.createDirectory(at: plan.folder, withIntermediateDirectories: true)
       guard let lock = try FileLock(plan.folder.appendingPathComponent("lock")) else {
-        throw WorkbookError(
-          "Another cluster is using \(plan.folder.path). Stop it first.")
+        throw WorkbookError("Another cluster is using \(plan.folder.path). Stop it first.")
       }
       let previous = try? String(contentsOf: marker, encoding: .utf8)
       if keepingData, let previous, previous != text {
@@ -151,11 +145,8 @@ package final class LocalCluster: Sendable {
       }
       try Data(text.utf8).write(to: marker)
       return lock
-    } catch let error as WorkbookError {
-      throw error
-    } catch {
-      throw WorkbookError(
-        "Can't write to \(plan.folder.path). It may be read-only, or the disk may be full.")
+    } catch let error where !(error is WorkbookError) {
+      throw WorkbookError.cannotWrite(to: plan.folder)
     }
   }
 
@@ -201,7 +192,7 @@ package final class LocalCluster: Sendable {
     let peers = ports.enumerated().map {
       "\($0 + 1)=127.0.0.1:\($1.peer)/127.0.0.1:\($1.client)"
     }
-    let founders = (1...plan.servers).map { "\($0)" }.joined(separator: ",")
+    let initialMembers = (1...plan.servers).map { "\($0)" }.joined(separator: ",")
     let milliseconds = { (time: Duration) in "\(Int(time / .milliseconds(1)))" }
     return [
       "node", "\(plan.chapter.number)", "--subject", plan.target.rawValue, "--id", "\(server)",
@@ -211,7 +202,7 @@ package final class LocalCluster: Sendable {
       milliseconds(Self.electionTimeout.lowerBound) + "-"
         + milliseconds(Self.electionTimeout.upperBound),
       "--heartbeat", milliseconds(Self.heartbeatInterval), "--faults",
-    ] + (plan.spares > 0 ? ["--founders", founders] : [])
+    ] + (plan.spares > 0 ? ["--founders", initialMembers] : [])
       + (plan.simulatesPowerFailure ? ["--power-cuts"] : []) + (trace?.arguments(for: server) ?? [])
   }
 
@@ -252,14 +243,12 @@ package final class LocalCluster: Sendable {
 
   private func handleOutput(_ line: String, from server: Int) {
     processes.withLock { processes in
-      if line.hasPrefix(#"{"ready""#) {
-        if processes[server - 1].state == .starting {
-          processes[server - 1].state = .running
-        }
-        return
+      let process = processes[server - 1]
+      if !line.hasPrefix(#"{"ready""#) {
+        processes[server - 1].lines = process.lines.suffix(Self.maxOutputLines - 1) + [line]
+      } else if process.state == .starting {
+        processes[server - 1].state = .running
       }
-      processes[server - 1].lines =
-        processes[server - 1].lines.suffix(Self.maxOutputLines - 1) + [line]
     }
   }
 

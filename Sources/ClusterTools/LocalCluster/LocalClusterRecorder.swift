@@ -7,7 +7,7 @@ internal import Tracing
 
 /// Writes a cluster's run to the files named by `--trace` and `--html`.
 struct LocalClusterRecorder {
-  private let trace, page: URL?
+  private let traceFile, pageFile: URL?
   private let context: CommandContext
 
   /// The HTML page shows only this many of the most recent events.
@@ -23,8 +23,8 @@ struct LocalClusterRecorder {
       }
       return file
     }
-    trace = try file("--trace")
-    page = try file("--html")
+    traceFile = try file("--trace")
+    pageFile = try file("--html")
     self.context = context
   }
 
@@ -59,14 +59,15 @@ struct LocalClusterRecorder {
       chapter: cluster.plan.chapter.number, servers: cluster.servers.count, seed: seed,
       scenario: "\(cluster.servers.count) server processes")
     let merged = try clusterTrace.merged(header)
-    if let trace { try merged.jsonLines.write(toPath: trace.path) }
-    if let page { try TracePage(of: merged.tail(Self.maxPageEvents)).html.write(toPath: page.path) }
-    guard !isQuiet else { return }
-    if let trace {
-      context.console.writeWrapped(
-        "Wrote \(merged.events.count) events to \(trace.lastPathComponent).")
+    if let traceFile { try merged.jsonLines.write(toPath: traceFile.path) }
+    if let pageFile {
+      try TracePage(of: merged.tail(Self.maxPageEvents)).html.write(toPath: pageFile.path)
     }
-    if let page { await context.show(page, opening: false) }
+    guard !isQuiet else { return }
+    if let name = traceFile?.lastPathComponent {
+      context.console.writeWrapped("Wrote \(merged.events.count) events to \(name).")
+    }
+    if let pageFile { await context.show(pageFile, opening: false) }
   }
 }
 
@@ -76,5 +77,11 @@ extension Data {
     do { try write(to: URL(fileURLWithPath: path), options: .atomic) } catch {
       throw WorkbookError("Can't write \(path). Its folder may be missing, or the disk full.")
     }
+  }
+}
+
+extension WorkbookError {
+  static func cannotWrite(to folder: URL) -> Self {
+    Self("Can't write to \(folder.path). It may be read-only, or the disk may be full.")
   }
 }

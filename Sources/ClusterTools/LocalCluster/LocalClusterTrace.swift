@@ -20,8 +20,7 @@ final class LocalClusterTrace: Sendable {
       try? FileManager.default.removeItem(at: folder)
       try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
     } catch {
-      throw WorkbookError(
-        "Can't write to \(folder.path). It may be read-only, or the disk may be full.")
+      throw WorkbookError.cannotWrite(to: folder)
     }
   }
 
@@ -42,9 +41,7 @@ final class LocalClusterTrace: Sendable {
   /// Records a fault or a recovery.
   ///
   /// - Parameter delay: The server's new outgoing delay in nanoseconds, if that's what changed.
-  func record(
-    _ kind: Trace.Kind, _ server: Int? = nil, peer: Int? = nil, delay: Int64? = nil
-  ) {
+  func record(_ kind: Trace.Kind, _ server: Int? = nil, peer: Int? = nil, delay: Int64? = nil) {
     state.withLock { state in
       guard !state.isOver else { return }
       var event = Trace.Event(
@@ -59,17 +56,13 @@ final class LocalClusterTrace: Sendable {
   /// Stops recording, so that the final shutdown doesn't appear as a series of crashes.
   func finish() { state.withLock { $0.isOver = true } }
 
-  /// Merges all the recorded events into one trace.
-  ///
-  /// - Throws: `WorkbookError` if a server's file is malformed.
+  /// Merges all the events into one trace. Throws a `WorkbookError` if a file is malformed.
   func merged(_ header: Trace.Header) throws -> Trace {
-    let (faults, files) = state.withLock { ($0.events, $0.files) }
-    var events = faults
+    var (events, files) = state.withLock { ($0.events, $0.files) }
     for file in files {
       // A server that was killed right away may not have written a complete line.
-      guard let data = try? Data(contentsOf: file), data.contains(UInt8(ascii: "\n")) else {
-        continue
-      }
+      guard let data = try? Data(contentsOf: file), data.contains(UInt8(ascii: "\n"))
+      else { continue }
       do {
         events += try Trace(jsonLines: data).events
       } catch {
@@ -92,10 +85,16 @@ private struct MergedMessages {
   /// The link of each message that never arrives and hasn't been marked as lost yet.
   private var undelivered: [Int: Link] = [:]
   private var blockedLinks: Set<Link> = []
-  private var down: Set<ServerID> = []
+  private var downServers: Set<ServerID> = []
 
   private struct Link: Hashable {
     let from, to: ServerID
+
+    init?(of event: Trace.Event) {
+      guard let server = event.server, let peer = event.peer else { return nil }
+      from = server
+      to = peer
+    }
   }
 
   init(_ events: [Trace.Event]) {
@@ -108,28 +107,22 @@ private struct MergedMessages {
   private mutating func add(_ event: Trace.Event, _ arrived: Set<Int>) {
     var event = event
     switch event.kind {
-    case .sent:
-      if let number = event.number { sent.insert(number) }
+    case .sent: if let number = event.number { sent.insert(number) }
     case .delivered:
       addMissingSend(for: event)
       (event.message, event.answers) = (nil, nil)
     case .lost:
       // Skip the loss of a message whose send was never recorded.
       guard let number = event.number, sent.contains(number) else { return }
-    case .cut:
-      if let from = event.server, let to = event.peer {
-        blockedLinks.insert(Link(from: from, to: to))
-      }
+    case .cut: if let link = Link(of: event) { blockedLinks.insert(link) }
     case .healed: blockedLinks = []
-    case .crashed: if let id = event.server { down.insert(id) }
-    case .started: if let id = event.server { down.remove(id) }
+    case .crashed: if let id = event.server { downServers.insert(id) }
+    case .started: if let id = event.server { downServers.remove(id) }
     default: break
     }
     events.append(event)
-    if event.kind == .sent, let number = event.number, !arrived.contains(number),
-      let from = event.server, let to = event.peer
-    {
-      undelivered[number] = Link(from: from, to: to)
+    if event.kind == .sent, let number = event.number, !arrived.contains(number) {
+      undelivered[number] = Link(of: event)
     }
     if [.sent, .cut, .crashed].contains(event.kind) { addLosses(at: event.time) }
   }
@@ -139,8 +132,7 @@ private struct MergedMessages {
     guard let number = event.number, let sender = event.peer, let message = event.message,
       sent.insert(number).inserted
     else { return }
-    var send = Trace.Event(
-      at: event.time, .sent, sender, peer: event.server, number: number)
+    var send = Trace.Event(at: event.time, .sent, sender, peer: event.server, number: number)
     (send.message, send.answers) = (message, event.answers)
     events.append(send)
   }
@@ -149,7 +141,7 @@ private struct MergedMessages {
   private mutating func addLosses(at time: Int64) {
     for (number, link) in undelivered.sorted(by: { $0.key < $1.key }) {
       let isCut = blockedLinks.contains(link)
-      guard isCut || down.contains(link.from) || down.contains(link.to) else { continue }
+      guard isCut || !downServers.isDisjoint(with: [link.from, link.to]) else { continue }
       undelivered[number] = nil
       var event = Trace.Event(at: time, .lost, link.to, peer: link.from, number: number)
       event.word = isCut ? "cut" : "down"

@@ -12,21 +12,19 @@ package struct ServerExit: Hashable, Sendable {
 
   /// Explains an exit from the process's status and its last lines of output.
   init(_ server: Int, status: ProcessExit, lines: [String], root: URL, chapter: Chapter? = nil) {
-    let last = (lines.last { !$0.isEmpty } ?? "").shorteningPaths(below: root)
+    let lastLine = (lines.last { !$0.isEmpty } ?? "").shorteningPaths(below: root)
     isUnimplemented = status == .exited(3)
     switch status {
-    case .exited(3): message = "S\(server) exited: \(last)."
+    case .exited(3): message = "S\(server) exited: \(lastLine)."
     case .exited(0): message = "S\(server) shut down on request."
     case .exited(let code) where !Self.isCrash(lines):
       message =
-        last.isEmpty ? "S\(server) exited with code \(code)." : "S\(server) exited: \(last)"
+        lastLine.isEmpty ? "S\(server) exited with code \(code)." : "S\(server) exited: \(lastLine)"
     case .exited, .signaled, .timedOut:
-      var signal: Int32?
-      if case .signaled(let number) = status { signal = number }
-      let log = CrashLog(
-        lines.joined(separator: "\n"), signal: signal,
-        paths: (chapter.map { [$0] } ?? Curriculum.chapters).flatMap { $0.paths + $0.solutionPaths }
-      )
+      let signal: Int32? = if case .signaled(let number) = status { number } else { nil }
+      let chapters = chapter.map { [$0] } ?? Curriculum.chapters
+      let paths = chapters.flatMap { $0.paths + $0.solutionPaths }
+      let log = CrashLog(lines.joined(separator: "\n"), signal: signal, paths: paths)
       let location = log.position.map { " (\($0))" } ?? ""
       message = "S\(server) crashed: \(log.reason)\(location)."
     }

@@ -8,7 +8,7 @@ package struct ServerView: Hashable {
   /// Its role, or else "starting", "killed", "removed", "paused", "ended" or "silent".
   let state: String
   /// Its status, if it responded.
-  var status: NodeStatus?
+  var status: ServerStatus?
   var blockedPeers: Set<Int> = []
   /// The delay of its outgoing messages in milliseconds.
   var delay = 0

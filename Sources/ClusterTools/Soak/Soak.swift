@@ -1,6 +1,5 @@
 internal import CLI
 internal import Contracts
-internal import Curriculum
 internal import Foundation
 internal import Grading
 internal import Platform
@@ -17,9 +16,7 @@ struct Soak: Sendable {
 
   private static let timeout = Duration.seconds(30)
 
-  /// Runs every round, then reads every key one last time.
-  ///
-  /// - Throws: `RuleViolation` if the servers don't recover or don't agree.
+  /// Runs every round, then reads every key. Throws a `RuleViolation` if the cluster fails either.
   func run() async throws {
     try await expectLeader()
     // The counter's retries are safe only with client sessions.
@@ -43,10 +40,8 @@ struct Soak: Sendable {
     try await expectLeader()
     if let counter { console.writeWrapped(try await counter.verify(cluster), indent: 0) }
     if cluster.plan.spares > 0 {
-      let (added, removed) = (
-        cluster.servers.count - cluster.plan.servers,
-        cluster.servers.count(where: cluster.isRemoved)
-      )
+      let added = cluster.servers.count - cluster.plan.servers
+      let removed = cluster.servers.count(where: cluster.isRemoved)
       console.writeWrapped(
         "During the faults, \(added) servers joined and \(removed) were removed.", indent: 0)
     }
@@ -54,7 +49,7 @@ struct Soak: Sendable {
     defer { readProgress.end() }
     if let (key, reason) = clients.readAll() {
       throw cluster.violation(
-        "All servers are running again, but \"\(key)\" can't be read. \(reason)",
+        "All servers are running again, but key \"\(key)\" can't be read. \(reason)",
         "A connected quorum is enough to make progress.", "§5.3",
         expected: "a successful read", actual: "a failed read")
     }
@@ -92,38 +87,33 @@ struct Soak: Sendable {
     let leader = cluster.leader?.server
     var isolated: [Int] = []
     var descriptions: [String] = []
-    func note(_ server: Int, _ description: String) {
+    /// Picks a server that's still healthy, if there is one, and applies a fault to it.
+    func apply(
+      to target: SoakRound.Target, _ description: String, _ fault: (Int) async throws -> Void
+    ) async throws {
+      guard !healthy.isEmpty else { return }
+      let server =
+        switch target {
+        case .leader: healthy.remove(at: healthy.firstIndex { $0 == leader } ?? 0)
+        case .other(let number): healthy.remove(at: number % healthy.count)
+        }
+      try await fault(server)
       descriptions.append("S\(server)\(server == leader ? ", the leader," : "") \(description)")
-    }
-    func take(_ target: SoakRound.Target) -> Int? {
-      guard !healthy.isEmpty else { return nil }
-      return switch target {
-      case .leader: healthy.remove(at: healthy.firstIndex { $0 == leader } ?? 0)
-      case .other(let number): healthy.remove(at: number % healthy.count)
-      }
     }
     for fault in faults {
       switch fault {
       case .killAll:
         try await cluster.kill(healthy)
         descriptions.append("all servers are killed at once")
-      case .kill(let target):
-        guard let server = take(target) else { continue }
-        try await cluster.kill(server)
-        note(server, "is killed")
-      case .pause(let target):
-        guard let server = take(target) else { continue }
-        try cluster.pause(server)
-        note(server, "is paused")
+      case .kill(let target): try await apply(to: target, "is killed", cluster.kill)
+      case .pause(let target): try await apply(to: target, "is paused", cluster.pause)
       case .isolate(let target):
-        guard let server = take(target) else { continue }
-        isolated.append(server)
-        try cluster.partition([isolated])
-        note(server, "is isolated")
-      case .slow(let target, let milliseconds):
-        guard let server = take(target) else { continue }
-        try cluster.slow(server, by: milliseconds)
-        note(server, "is slowed by \(milliseconds) ms")
+        try await apply(to: target, "is isolated") { server in
+          isolated.append(server)
+          try cluster.partition([isolated])
+        }
+      case .slow(let target, let delay):
+        try await apply(to: target, "is slowed by \(delay) ms") { try cluster.slow($0, by: delay) }
       }
     }
     return descriptions.joined(separator: "; ")
@@ -143,8 +133,8 @@ struct Soak: Sendable {
   /// Checks that the history is linearizable, and that the leader has every acknowledged write.
   func checkHistory() throws {
     let history = clients.history
-    let progress = ProgressIndicator(
-      "checking \(history.operations.count) operations …", on: console)
+    let count = history.operations.count
+    let progress = ProgressIndicator("checking \(count) operations …", on: console)
     defer { progress.end() }
     switch LinearizabilityChecker.result(for: history) {
     case .linearizable: break
@@ -167,7 +157,7 @@ struct Soak: Sendable {
     let leader = cluster.leader
     // Compacted entries aren't in the log, but the final reads have already checked their effects.
     guard leader?.snapshot == nil else { return }
-    guard let leader, let log = NodeStatus.fetchLog(port: cluster.clientPorts[leader.server - 1])
+    guard let leader, let log = ServerStatus.fetchLog(port: cluster.clientPorts[leader.server - 1])
     else { throw WorkbookError("Can't read the leader's whole log.") }
     let commands = Set(log.map(\.command))
     let lost = history.operations.first {
@@ -177,20 +167,15 @@ struct Soak: Sendable {
     guard let lost else { return }
     self.history.add([lost])
     throw cluster.violation(
-      "\"\(lost.operation.command.text)\" was acknowledged, but it isn't in the leader's log.",
+      "`\(lost.operation.command.text)` was acknowledged, but it isn't in the leader's log.",
       "Every later leader has all committed entries.", "§5.4",
       expected: "an entry for the write", actual: "no such entry")
   }
 }
 
 extension ClusterCommands {
-  static func soak(
-    _ arguments: Arguments, _ context: CommandContext
-  ) async throws -> Int32 {
-    var plan = try LocalCluster.Plan(
-      for: "soak", arguments, chapters: Curriculum.chapters(with: .keyValueStore), minServers: 3,
-      in: context)
-    plan.simulatesPowerFailure = plan.chapter.features.contains(.ownDisk)
+  static func soak(_ arguments: Arguments, _ context: CommandContext) async throws -> Int32 {
+    let plan = try LocalCluster.Plan(forTest: "soak", arguments, in: context)
     let seconds = try arguments.integer("--seconds", in: 1...3600) ?? 30
     let seed = try arguments.seed() ?? UInt64.random(in: 1...9_999)
     let console = context.console

@@ -39,18 +39,17 @@ final class SoakClients: Sendable {
     var rng = SeededGenerator(seed: seed &* 1_000 &+ UInt64(number))
     let store = StoreClient(ports: ports, startingAt: number)
     var client = number
-    var seen: [String: String] = [:]
+    var lastReadValues: [String: String] = [:]
     var count = 0
     while threads.shouldContinue {
       let index = startedCount.add(1, ordering: .relaxed).oldValue
       count += 1
       let value = "\(number)-\(count)"
-      let operation = Self.operation(index, value, seen, using: &rng)
+      let operation = Self.operation(index, value, lastReadValues, using: &rng)
       let finished = record(operation, as: client) {
         store.attempt(operation, timeout: Self.timeout)
-      }
-      .record
-      if case .ok(.value(let value)) = finished.ending { seen[operation.key] = value }
+      }.operation
+      if case .ok(.value(let value)) = finished.ending { lastReadValues[operation.key] = value }
       // An operation with an unknown outcome may take effect at any later time. Switch to a new
       // client ID, so that each client in the history has only one operation in flight.
       if finished.ending == .unknown { client += Self.count }
@@ -60,14 +59,14 @@ final class SoakClients: Sendable {
   }
 
   private static func operation(
-    _ index: Int, _ value: String, _ seen: [String: String], using rng: inout SeededGenerator
+    _ index: Int, _ value: String, _ lastRead: [String: String], using rng: inout SeededGenerator
   ) -> KeyValue.Operation {
     let generation = index / (operationsPerKey * activeKeyCount)
     let key = "k\(generation)-\(Int.random(in: 0..<activeKeyCount, using: &rng))"
     switch Int.random(in: 0..<100, using: &rng) {
     case 0..<40: return .put(key: key, value: value)
     case 40..<80: return .get(key: key)
-    case 80..<95: return .compareAndSet(key: key, expected: seen[key], value: value)
+    case 80..<95: return .compareAndSet(key: key, expected: lastRead[key], value: value)
     default: return .delete(key: key)
     }
   }
@@ -75,7 +74,7 @@ final class SoakClients: Sendable {
   /// Calls `send`, and adds the operation to the history with its timing and outcome.
   private func record(
     _ operation: KeyValue.Operation, as client: Int, _ send: () -> StoreClient.Response
-  ) -> (record: ClientOperation, response: StoreClient.Response) {
+  ) -> (operation: ClientOperation, response: StoreClient.Response) {
     let called = MonotonicClock.nanoseconds
     let response = send()
     let returned = MonotonicClock.nanoseconds

@@ -30,7 +30,6 @@ package final class SoakCounter: Sendable {
   private let ports: [Int]
   private let threads = ClientThreads()
   private let tally = Mutex(Tally())
-
   private let readsWithoutSession: Bool
 
   /// Creates the clients. Without a session, their reads are plain gets that can use ReadIndex.
@@ -88,8 +87,7 @@ package final class SoakCounter: Sendable {
     guard Int(value ?? "0") == tally.increments else {
       throw failure(
         "The counter doesn't match the increments acknowledged to its \(Self.clientCount) clients.",
-        expected: "counter \(tally.increments)", actual: value.map { "counter \($0)" } ?? "no value"
-      )
+        expected: "counter \(tally.increments)", actual: "counter \(value ?? "missing")")
     }
     return "\(Self.clientCount) clients incremented a counter \(tally.increments) times with "
       + "\(tally.retries) retries, and its value is correct."
@@ -107,8 +105,7 @@ package final class SoakCounter: Sendable {
         client: client ?? 0, number: number, firstAwaited: number, operation)
       let answer = try send(ClientRequest.command(command), using: store)
       guard answer == .expired else { return answer }
-      throw WorkbookError(
-        "The session of client \(command.client) expired while it was still active.")
+      throw WorkbookError("Client \(command.client)'s session expired while it was still active.")
     }
     while threads.shouldContinue {
       let (get, minimum) = (KeyValue.Operation.get(key: Self.key), tally.withLock { $0.increments })

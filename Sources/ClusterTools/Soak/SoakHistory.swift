@@ -32,15 +32,11 @@ final class SoakHistory: Sendable {
 
   /// Adds the operations involved in a failure.
   func add(_ operations: [ClientOperation]) {
-    let added = operations.map {
-      Event(time: $0.called, text: Self.describe($0), isOperation: true)
+    for operation in operations {
+      let milliseconds = (operation.returned - operation.called) / 1_000_000
+      let text = "client \(operation.client): \(operation.summary), after \(milliseconds) ms"
+      events.withLock { $0.append(Event(time: operation.called, text: text, isOperation: true)) }
     }
-    events.withLock { $0 += added }
-  }
-
-  private static func describe(_ operation: ClientOperation) -> String {
-    let milliseconds = (operation.returned - operation.called) / 1_000_000
-    return "client \(operation.client): \(operation.summary), after \(milliseconds) ms"
   }
 
   /// The lines around the operations, or the last lines if there are no operations.

@@ -58,8 +58,7 @@ struct SoakRound: Hashable, Sendable {
     switch Int.random(in: 0..<12, using: &rng) {
     case 0..<5: return .kill(target)
     case 5..<8: return .isolate(target)
-    case 8..<10:
-      return .slow(target, milliseconds: Int.random(in: 20...800, using: &rng))
+    case 8..<10: return .slow(target, milliseconds: Int.random(in: 20...800, using: &rng))
     default: return .pause(target)
     }
   }

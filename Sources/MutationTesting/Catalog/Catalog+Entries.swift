@@ -5,6 +5,8 @@ internal import Platform
 internal import SwiftSource
 
 extension Catalog {
+  typealias Item = (mutant: Mutant, job: GradingJob)
+
   /// Joins a chapter's files into one text, so that a diff can match a function in any of them.
   private static let fileSeparator = "\n// The next file\n"
 
@@ -17,7 +19,7 @@ extension Catalog {
   static func entries(
     of chapters: [Chapter], only: String? = nil, sample: EntrySample? = nil,
     in context: CommandContext
-  ) throws -> [(mutant: Mutant, entry: GradingJob)] {
+  ) throws -> [Item] {
     try entries(of: chapters, in: context) { all in
       if let sample { return sample.draw(from: all) }
       guard let only else { return all + chapters.map(Mutant.reference(of:)) }
@@ -32,12 +34,12 @@ extension Catalog {
   /// on that step alone.
   static func entries(
     for step: Step, of chapter: Chapter, in context: CommandContext
-  ) throws -> [(mutant: Mutant, entry: GradingJob)] {
+  ) throws -> [Item] {
     try entries(of: [chapter], in: context) { all in
       all.filter { $0.step == step || $0.isVariant } + [.reference(of: chapter)]
     }.map { item in
       var item = item
-      item.entry.steps = item.mutant.kind == .experiment ? [] : [step]
+      item.job.steps = item.mutant.kind == .experiment ? [] : [step]
       if item.mutant.step != step { item.mutant.experiments = [] }
       return item
     }
@@ -46,16 +48,15 @@ extension Catalog {
   private static func entries(
     of chapters: [Chapter], in context: CommandContext,
     choosing choose: ([Mutant]) throws -> [Mutant]
-  ) throws -> [(mutant: Mutant, entry: GradingJob)] {
+  ) throws -> [Item] {
     let catalogs = try chapters.map { try Catalog(of: $0, in: context) }
     let chosen = try choose(catalogs.flatMap(\.mutants))
-    var entries: [(mutant: Mutant, entry: GradingJob)] = []
+    var entries: [Item] = []
     var errors: [CatalogError] = []
     for (chapter, catalog) in zip(chapters, catalogs) {
       errors += catalog.errors
-      let selected = chosen.filter {
-        [path(of: chapter), chapter.solutionPath].contains($0.position.file)
-      }
+      let chapterFiles = [path(of: chapter), chapter.solutionPath]
+      let selected = chosen.filter { chapterFiles.contains($0.position.file) }
       guard !selected.isEmpty else { continue }
       let solved = try chapter.solvedSources(in: context)
       let paths = solved.keys.sorted()
@@ -63,35 +64,30 @@ extension Catalog {
       var names = [normalized(solved): "the solution"]
       for mutant in selected {
         do {
-          let files =
-            try mutant.replacementFolder.map {
-              try replacementFiles($0, of: chapter, mutant, solved, in: context)
-            }
-            ?? Dictionary(
-              uniqueKeysWithValues: zip(
-                paths, mutant.applied(to: solution).components(separatedBy: fileSeparator)))
+          let files: [String: String]
+          if let folder = mutant.replacementFolder {
+            files = try replacementFiles(folder, of: chapter, mutant, solved, in: context)
+          } else {
+            let texts = try mutant.applied(to: solution).components(separatedBy: fileSeparator)
+            files = Dictionary(uniqueKeysWithValues: zip(paths, texts))
+          }
           let steps = try mutant.steps(of: chapter)
           if mutant.kind != .reference,
             let duplicate = names.updateValue(mutant.name, forKey: normalized(files))
           {
-            throw CatalogError(
-              position: mutant.position, problem: "\(mutant.name) has the same code as \(duplicate)"
-            )
+            throw mutant.position.error("\(mutant.name) has the same code as \(duplicate)")
           }
           let job = GradingJob(
             name: mutant.name, files: files, chapter: chapter, steps: steps,
-            extraRuns: mutant.extraRuns,
-            expectedRule: mutant.brokenRule)
+            extraRuns: mutant.extraRuns, expectedRule: mutant.brokenRule)
           entries.append((mutant, job))
         } catch let error as CatalogError {
           errors.append(error)
         }
       }
     }
-    guard errors.isEmpty else {
-      throw WorkbookError(errors.map(\.description).joined(separator: "\n"))
-    }
-    return entries
+    if errors.isEmpty { return entries }
+    throw WorkbookError(errors.map(\.description).joined(separator: "\n"))
   }
 
   /// Returns the chapter's files from a folder, using the solution for any that are missing.
@@ -102,14 +98,11 @@ extension Catalog {
     var files = solved
     for path in chapter.paths {
       let name = path.split(separator: "/").last ?? ""
-      files[path] =
-        (try? context.read("Tests/Mutants/\(folder)/\(name)")) ?? files[path]
+      files[path] = (try? context.read("Tests/Mutants/\(folder)/\(name)")) ?? files[path]
     }
     guard files != solved else {
-      throw CatalogError(
-        position: mutant.position,
-        problem: "\(mutant.name): Tests/Mutants/\(folder) has no learner file for chapter "
-          + "\(chapter.number)")
+      throw mutant.position.error(
+        "\(mutant.name): Tests/Mutants/\(folder) has no learner file for chapter \(chapter.number)")
     }
     return files
   }

@@ -83,7 +83,7 @@ struct Catalog: Sendable {
   }
 
   private mutating func addError(_ problem: String, at position: SourcePosition) {
-    errors.append(CatalogError(position: position, problem: problem))
+    errors.append(position.error(problem))
   }
 
   /// Starts an entry, and returns whether its heading is valid.

@@ -40,7 +40,7 @@ struct Mutant: Hashable, Sendable {
   /// Returns the steps that it's graded on. A bug must pass all steps before its own.
   func steps(of chapter: Chapter) throws(CatalogError) -> [Step] {
     guard let index = chapter.steps.firstIndex(of: step) else {
-      throw CatalogError(position: position, problem: "step \(step.number) is in another chapter")
+      throw position.error("step \(step.number) is in another chapter")
     }
     return switch kind {
     case .mutant: Array(chapter.steps[...index])
@@ -63,4 +63,8 @@ struct CatalogError: Error, Hashable, CustomStringConvertible {
   let problem: String
 
   var description: String { "\(position): \(problem)" }
+}
+
+extension SourcePosition {
+  func error(_ problem: String) -> CatalogError { CatalogError(position: self, problem: problem) }
 }

@@ -15,8 +15,7 @@ internal import SwiftSource
 struct Patch: Hashable, Sendable {
   /// Consecutive lines of the solution, and their replacement.
   struct Hunk: Hashable, Sendable {
-    let old: [String]
-    let new: [String]
+    let old, new: [String]
     /// The hunk's position in the catalog.
     let position: SourcePosition
   }
@@ -29,22 +28,17 @@ struct Patch: Hashable, Sendable {
   /// Parses a diff whose first line is at `position`.
   init(_ lines: [String], in function: String?, at position: SourcePosition) throws(CatalogError) {
     self.function = function
-    var hunks: [Hunk] = []
-    for section in lines.split(whereSeparator: { $0.trimmed == "…" }) {
-      hunks.append(
-        try Hunk(
-          section, at: SourcePosition(file: position.file, line: position.line + section.startIndex)
-        ))
+    hunks = try lines.split { $0.trimmed == "…" }.map { section throws(CatalogError) in
+      let start = SourcePosition(file: position.file, line: position.line + section.startIndex)
+      return try Hunk(section, at: start)
     }
-    self.hunks = hunks
     guard hunks.contains(where: { $0.old != $0.new }) else {
-      throw CatalogError(position: position, problem: "this diff changes nothing")
+      throw position.error("this diff changes nothing")
     }
-    let isBody = function != nil && hunks.count == 1
-    if let added = hunks.first(where: { $0.old.isEmpty }), !isBody {
-      throw CatalogError(
-        position: added.position,
-        problem: "add a context line, or name the function to replace its whole body")
+    let replacesBody = function != nil && hunks.count == 1
+    if let added = hunks.first(where: { $0.old.isEmpty }), !replacesBody {
+      throw added.position.error(
+        "add a context line, or name the function to replace its whole body")
     }
   }
 
@@ -54,17 +48,14 @@ struct Patch: Hashable, Sendable {
       return
     }
     guard !source.isAmbiguous(function) else {
-      throw CatalogError(
-        position: hunks[0].position,
-        problem: "\(function) is ambiguous: add its argument labels")
+      throw hunks[0].position.error("\(function) is ambiguous: add its argument labels")
     }
     guard let body = source.body(of: function) else {
-      throw CatalogError(
-        position: hunks[0].position, problem: "the solution has no function \(function)")
+      throw hunks[0].position.error("the solution has no function \(function)")
     }
-    let isBody = hunks[0].old.isEmpty
+    let replacesBody = hunks[0].old.isEmpty
     _ = source.replaceBody(
-      of: function, with: isBody ? hunks[0].new.map { "    " + $0 } : try patched(body))
+      of: function, with: replacesBody ? hunks[0].new.map { "    " + $0 } : try patched(body))
   }
 
   private func patched(_ lines: [String]) throws(CatalogError) -> [String] {
@@ -85,8 +76,7 @@ extension Patch.Hunk {
   {
     let lines = diff.filter { !$0.trimmed.isEmpty }
     guard lines.allSatisfy({ [" ", "-", "+"].contains($0.prefix(1)) }) else {
-      throw CatalogError(
-        position: position, problem: "each line of a diff must begin with '-', '+' or a space")
+      throw position.error("each line of a diff must begin with '-', '+' or a space")
     }
     let margin = lines.map { $0.dropFirst().prefix { $0 == " " }.count }.min() ?? 0
     func text(without sign: Character) -> [String] {
@@ -102,13 +92,11 @@ extension Patch.Hunk {
       .filter { !$0.text.isEmpty && !$0.text.hasPrefix("//") }
     let pattern = old.map(\.trimmed)
     let matches = code.indices.filter { code[$0...].prefix(pattern.count).map(\.text) == pattern }
+    guard !matches.isEmpty else { throw position.error("these lines aren't in the solution") }
     guard matches.count == 1 else {
-      throw CatalogError(
-        position: position,
-        problem: matches.isEmpty
-          ? "these lines aren't in the solution"
-          : "these lines occur \(matches.count) times in the solution: name the function after "
-            + "```diff, or add a context line")
+      throw position.error(
+        "these lines occur \(matches.count) times in the solution: name the function after "
+          + "```diff, or add a context line")
     }
     return code[matches[0]].index...code[matches[0] + pattern.count - 1].index
   }

@@ -22,8 +22,7 @@ extension CertifyCommand {
     let (only, sample) = (arguments.values["--only"], try arguments.sample())
     let isPartial = sample != nil || only != nil
     guard !arguments.has("--record") || !isPartial && !arguments.has("--list") else {
-      throw UsageError(
-        "--record can't be used with --sample, --only or --list.")
+      throw UsageError("--record can't be used with --sample, --only or --list.")
     }
     let mutants = sample?.draw(from: all) ?? all.filter { only == nil || $0.id == only }
     if let only, mutants.isEmpty {
@@ -56,6 +55,6 @@ extension CertifyCommand {
     if arguments.has("--record") {
       try MutationReport.update(in: context) { $0.record(results, of: chapters) }
     }
-    return conclude(results.map(\.outcome.isSuccess), on: console)
+    return printTotals(results.map(\.outcome.isSuccess), to: console)
   }
 }

@@ -18,8 +18,7 @@ struct Lexeme: Hashable, Sendable {
 struct CodeBody: Sendable {
   /// A zero-based position between two characters.
   struct Position: Hashable, Comparable, Sendable {
-    let line: Int
-    let column: Int
+    let line, column: Int
 
     static func < (lhs: Position, rhs: Position) -> Bool {
       (lhs.line, lhs.column) < (rhs.line, rhs.column)
@@ -28,8 +27,7 @@ struct CodeBody: Sendable {
 
   /// The replacement of the text between two positions.
   struct Change: Hashable, Sendable {
-    let start: Position
-    let end: Position
+    let start, end: Position
     let replacement: String
     /// A more specific name for the bug, if its operator produces several kinds.
     var kind: String?
@@ -118,10 +116,8 @@ struct CodeBody: Sendable {
   /// Returns whether the lexeme has a space on both sides, like a binary operator.
   func isBinary(_ index: Int) -> Bool {
     let (lexeme, line) = (lexemes[index], Array(lines[lexemes[index].line]))
-    guard lexeme.columns.lowerBound > 0, lexeme.columns.upperBound < line.count else {
-      return false
-    }
-    return line[lexeme.columns.lowerBound - 1] == " " && line[lexeme.columns.upperBound] == " "
+    let (before, after) = (lexeme.columns.lowerBound - 1, lexeme.columns.upperBound)
+    return before >= 0 && after < line.count && line[before] == " " && line[after] == " "
   }
 }
 
@@ -176,11 +172,11 @@ extension CodeBody {
   }
 
   func operand(after index: Int, stops: Set<String>) -> Range<Int>? {
-    let end =
-      next(from: index + 1) {
-        stops.contains(lexemes[$0].text) || Self.closers.contains(lexemes[$0].text)
-          || (beginsStatement($0) && $0 > index + 1)
-      } ?? lexemes.count
+    let boundary = next(from: index + 1) {
+      stops.contains(lexemes[$0].text) || Self.closers.contains(lexemes[$0].text)
+        || (beginsStatement($0) && $0 > index + 1)
+    }
+    let end = boundary ?? lexemes.count
     return index + 1 < end ? index + 1..<end : nil
   }
 
@@ -197,25 +193,22 @@ extension CodeBody {
   /// All statements, including those nested in blocks and closures.
   var statements: [Range<Int>] {
     lexemes.indices.filter(beginsStatement).map { start in
-      let end =
-        next(from: start) { position in
-          position > start
-            && (beginsStatement(position) || [")", "]", "}", ";"].contains(lexemes[position].text))
-        } ?? lexemes.count
-      return start..<end
+      let end = next(from: start) { index in
+        index > start
+          && (beginsStatement(index) || [")", "]", "}", ";"].contains(lexemes[index].text))
+      }
+      return start..<(end ?? lexemes.count)
     }
   }
-}
 
-/// The conditions of an `if`, a `guard` or a `while`.
-struct ConditionList: Sendable {
-  let keyword: String
-  /// The range from the keyword to the end of its block (for a guard, the `else` block).
-  let statement: Range<Int>
-  let conditions: [Range<Int>]
-}
+  /// The conditions of an `if`, a `guard` or a `while`.
+  struct ConditionList: Sendable {
+    let keyword: String
+    /// The range from the keyword to the end of its block (for a guard, the `else` block).
+    let statement: Range<Int>
+    let conditions: [Range<Int>]
+  }
 
-extension CodeBody {
   var conditionLists: [ConditionList] {
     lexemes.indices.compactMap { index in
       let keyword = lexemes[index].text

@@ -14,12 +14,11 @@ struct EquivalentMutants: Sendable {
     where line.hasPrefix("- ") {
       let position = SourcePosition(file: Self.path, line: index + 1)
       guard let match = line.wholeMatch(of: /- `([^`]+)`: (\S.*)/) else {
-        errors.append(
-          CatalogError(position: position, problem: "expected '- `ID`: reason' on one line"))
+        errors.append(position.error("expected '- `ID`: reason' on one line"))
         continue
       }
       if reasons.updateValue(String(match.2), forKey: String(match.1)) != nil {
-        errors.append(CatalogError(position: position, problem: "\(match.1) is listed twice"))
+        errors.append(position.error("\(match.1) is listed twice"))
       }
     }
   }

@@ -44,8 +44,7 @@ struct GeneratedMutant: Sendable {
     var mutants: [GeneratedMutant] = []
     for region in marked.regions {
       guard let step = chapter.steps.first(where: { $0.number == region.step }) else { continue }
-      let body = CodeBody(
-        tokens.filter { region.body.contains($0.line - 1) }, in: marked.lines)
+      let body = CodeBody(tokens.filter { region.body.contains($0.line - 1) }, in: marked.lines)
       for (name, change) in changes(in: body) {
         let (old, new) = lines(of: change, in: marked.lines)
         let text = marked.replacing { other in

@@ -16,9 +16,9 @@ enum GeneratedOutcome: Hashable, Sendable {
   case unclearFailure(String)
 
   init(_ grade: Certifier.Grade, reason: String?) {
-    switch (grade, reason) {
-    case (.doesNotCompile, _): self = .stillborn
-    case (.results(let results), let reason):
+    switch grade {
+    case .doesNotCompile: self = .stillborn
+    case .results(let results):
       switch (results.first { !$0.isComplete }, reason) {
       case (let failure?, nil):
         self = failure.messageFlaw.map(Self.unclearFailure) ?? .killed(failure.step)

@@ -5,7 +5,6 @@ extension MutationOperator {
     body.contains("await", in: 0..<index)
   }
 
-  /// Deletes a `guard`.
   static let dropGuard = MutationOperator(name: "drop-guard") { body in
     body.conditionLists.filter { $0.keyword == "guard" }.map { list in
       let isRecheck = isRecheck(list.statement.lowerBound, in: body)
@@ -20,12 +19,10 @@ extension MutationOperator {
       guard parts.count > 1 else { return [] }
       return parts.indices.map { index in
         let kind = isRecheck(parts[index].lowerBound, in: body) ? "drop-recheck" : nil
-        guard index + 1 == parts.count else {
-          let rest = parts[index].lowerBound..<parts[index + 1].upperBound
-          return body.change(rest, to: body.source(parts[index + 1]), kind: kind)
-        }
-        let last = parts[index - 1].lowerBound..<parts[index].upperBound
-        return body.change(last, to: body.source(parts[index - 1]), kind: kind)
+        // Replace this condition and its neighbor with just the neighbor.
+        let neighbor = index + 1 < parts.count ? index + 1 : index - 1
+        let both = parts[min(index, neighbor)].lowerBound..<parts[max(index, neighbor)].upperBound
+        return body.change(both, to: body.source(parts[neighbor]), kind: kind)
       }
     }
   }
@@ -89,9 +86,7 @@ extension MutationOperator {
           let right = body.operand(after: index, stops: stops)
         else { return [] }
         let both = left.lowerBound..<right.upperBound
-        return [
-          body.change(both, to: body.source(right)), body.change(both, to: body.source(left)),
-        ]
+        return [right, left].map { body.change(both, to: body.source($0)) }
       }
   }
 }

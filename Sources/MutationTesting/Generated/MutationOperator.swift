@@ -12,7 +12,7 @@ struct MutationOperator: Sendable {
   /// Returns an operator that replaces single lexemes according to a table.
   private static func substitution(
     _ name: String, _ table: [String: [String]],
-    where applies: @escaping @Sendable (CodeBody, Int) -> Bool
+    where applies: @escaping @Sendable (CodeBody, Int) -> Bool = { _, _ in true }
   ) -> MutationOperator {
     MutationOperator(name: name) { body in
       body.lexemes.indices.flatMap { index in
@@ -35,17 +35,14 @@ struct MutationOperator: Sendable {
 
   static let logic = substitution("logic", ["&&": ["||"], "||": ["&&"]]) { $0.isBinary($1) }
 
-  static let boolean = substitution("boolean", ["true": ["false"], "false": ["true"]]) { _, _ in
-    true
-  }
+  static let boolean = substitution("boolean", ["true": ["false"], "false": ["true"]])
 
   static let minMax = substitution("min-max", ["min": ["max"], "max": ["min"]]) { body, index in
     body.text(at: index + 1) == "("
   }
 
   static let arithmetic = substitution(
-    "arithmetic",
-    ["+": ["-"], "-": ["+"], "*": ["/"], "/": ["*"], "+=": ["-="], "-=": ["+="]]
+    "arithmetic", ["+": ["-"], "-": ["+"], "*": ["/"], "/": ["*"], "+=": ["-="], "-=": ["+="]]
   ) { $0.isBinary($1) }
 
   /// Changes a number by one, or drops or doubles a `.next` or `.previous`.
@@ -79,12 +76,10 @@ struct MutationOperator: Sendable {
       return values.indices.flatMap { index in
         values[(index + 1)...].filter { $0.isLabeled == values[index].isLabeled }.map { other in
           let (first, second) = (values[index].range, other.range)
-          return body.change(
-            first.startIndex..<second.endIndex,
-            to: body.source(second.startIndex..<second.endIndex)
-              + body.source(
-                from: body.end(of: first.endIndex - 1), to: body.start(of: second.startIndex))
-              + body.source(first.startIndex..<first.endIndex))
+          let between = body.source(
+            from: body.end(of: first.endIndex - 1), to: body.start(of: second.startIndex))
+          let swapped = body.source(second) + between + body.source(first)
+          return body.change(first.startIndex..<second.endIndex, to: swapped)
         }
       }
     }

@@ -63,14 +63,14 @@ public struct SVGDiagram {
       let shown = min(gap, Self.maxIdleTime)
       if shown < gap {
         let middle = Int(x + shown * Self.pixelsPerMillisecond / 2)
-        add("line", "break", "x1='\(middle)' y1='22' x2='\(middle)' y2='\(bottom)'")
+        drawVerticalLine(at: middle, "break")
         drawText("\(Int(gap.rounded())) ms later", middle, bottom + 14, "quiet middle")
       }
       x += shown * Self.pixelsPerMillisecond
       xPositions[time] = Int(x.rounded())
       if Int(x) >= nextTick {
         let tickX = Int(x.rounded())
-        add("line", "tick", "x1='\(tickX)' y1='22' x2='\(tickX)' y2='\(bottom)'")
+        drawVerticalLine(at: tickX, "tick")
         drawText(Trace.formatTime(time), tickX, 16, "quiet middle")
         nextTick = tickX + 58
       }
@@ -94,9 +94,8 @@ public struct SVGDiagram {
       let end = next <= model.span.upperBound ? x(next) : right - 24
       guard end > start else { continue }
       if segment.lane != .down {
-        add(
-          "rect", "t\(segment.term % 4)",
-          "x='\(start)' y='\(y - 9)' width='\(end - start)' height='18'")
+        let bounds = "x='\(start)' y='\(y - 9)' width='\(end - start)' height='18'"
+        add("rect", "t\(segment.term % 4)", bounds)
       }
       add("line", segment.lane.rawValue, "x1='\(start)' y1='\(y)' x2='\(end)' y2='\(y)'")
       if index == first {
@@ -108,7 +107,7 @@ public struct SVGDiagram {
 
   private mutating func drawNetworkEvents() {
     for (time, text) in model.networkEvents {
-      add("line", "cut", "x1='\(x(time))' y1='22' x2='\(x(time))' y2='\(bottom)'")
+      drawVerticalLine(at: x(time), "cut")
       drawText(text, x(time) + 4, 32, "strong")
       labelBoxes.append(Box(text, from: x(time) + 4, y: 32))
     }
@@ -173,6 +172,10 @@ public struct SVGDiagram {
 
   // MARK: Elements
 
+  private mutating func drawVerticalLine(at x: Int, _ style: String) {
+    add("line", style, "x1='\(x)' y1='22' x2='\(x)' y2='\(bottom)'")
+  }
+
   private mutating func drawCross(_ x: Int, _ y: Int) {
     add("path", "cross", "d='M\(x - 5) \(y - 5)l10 10m0 -10l-10 10'")
   }
@@ -203,13 +206,12 @@ public struct SVGDiagram {
       "Lanes: thin = follower, dashed = candidate, thick = leader. Arrows: dashed = reply, "
       + "gray = heartbeat, ✗ = lost"
       + (model.arrows.contains { $0.message.base is InstallSnapshot } ? ", thick = snapshot." : ".")
-    return
-      (["<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 \(right) \(height)' role='img'>"]
-      + ["<title>\(Self.escape(title))</title>", "<style>\(Self.stylesheet)</style>", "<defs>"]
-      + markers
-      + ["</defs>", "<rect class='ground' width='\(right)' height='\(height)' rx='6'/>"]
-      + elements
-      + ["<text class='quiet' x='8' y='\(height - 8)'>\(legend)</text>", "</svg>", ""])
-      .joined(separator: "\n")
+    let head = [
+      "<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 \(right) \(height)' role='img'>",
+      "<title>\(Self.escape(title))</title>", "<style>\(Self.stylesheet)</style>", "<defs>",
+    ]
+    let ground = ["</defs>", "<rect class='ground' width='\(right)' height='\(height)' rx='6'/>"]
+    let foot = ["<text class='quiet' x='8' y='\(height - 8)'>\(legend)</text>", "</svg>", ""]
+    return (head + markers + ground + elements + foot).joined(separator: "\n")
   }
 }

@@ -4,10 +4,8 @@ internal import Raft
 /// The arrows, lanes and labels of an SVG diagram, before layout.
 struct SVGDiagramModel {
   struct Arrow {
-    let from: Int
-    let to: Int
-    let start: Int64
-    let end: Int64
+    let from, to: Int
+    let start, end: Int64
     let message: Trace.Message
     let isReply: Bool
     /// Whether the message is a heartbeat or the reply to one.
@@ -45,10 +43,8 @@ struct SVGDiagramModel {
   /// The times of everything that's drawn, in ascending order.
   var eventTimes: [Int64] {
     let changes = segments.joined().map(\.time).filter(span.contains)
-    return Set(
-      changes + arrows.flatMap { [$0.start, $0.end] } + notes.map(\.time)
-        + networkEvents.map(\.time)
-    ).sorted()
+    let ends = arrows.flatMap { [$0.start, $0.end] }
+    return Set(changes + ends + notes.map(\.time) + networkEvents.map(\.time)).sorted()
   }
 
   private mutating func add(_ event: Trace.Event) {
@@ -60,12 +56,9 @@ struct SVGDiagramModel {
       guard let server = event.server?.number, segments.indices.contains(server - 1) else { return }
       addSegment(for: event, server: server)
       guard span.contains(event.time) else { return }
-      if event.kind == .timerElapsed, event.timer == .election {
-        notes.append(Note(server: server, time: event.time, text: "times out"))
-      }
-      if let label = event.eventLabel {
-        notes.append(Note(server: server, time: event.time, text: label))
-      }
+      let isTimeout = event.kind == .timerElapsed && event.timer == .election
+      guard let label = isTimeout ? "times out" : event.eventLabel else { return }
+      notes.append(Note(server: server, time: event.time, text: label))
     }
   }
 

@@ -7,11 +7,9 @@ extension SequenceDiagram {
   public func lines(width: Int) -> [String] {
     guard let last = rows.last else { return [] }
     let layout = TextLayout(width: width, servers: last.lanes.count)
-    let earlier = total - rows.count
-    var lines = earlier > 0 ? ["… \(earlier) earlier \(earlier == 1 ? "row" : "rows")"] : []
-    lines.append(layout.header)
-    for row in rows { lines.append(layout.line(row)) }
-    return lines
+    let omitted = total - rows.count
+    let note = omitted > 0 ? ["… \(omitted) earlier \(omitted == 1 ? "row" : "rows")"] : []
+    return note + [layout.header] + rows.map(layout.line)
   }
 
   /// The key to the symbols, printed below a complete diagram.
@@ -107,9 +105,7 @@ extension Trace {
   /// Formats nanoseconds as seconds with three decimals, such as "1.204 s".
   static func formatTime(_ time: Int64) -> String {
     let milliseconds = time / 1_000_000
-    let fraction = String(milliseconds % 1_000)
-    return "\(milliseconds / 1_000)." + String(repeating: "0", count: 3 - fraction.count) + fraction
-      + " s"
+    return "\(milliseconds / 1_000).\("00\(milliseconds % 1_000)".suffix(3)) s"
   }
 }
 

@@ -41,9 +41,9 @@ public struct SequenceDiagram: Hashable, Codable, Sendable {
   public func tail(_ count: Int) -> SequenceDiagram {
     var tail = self
     let violation = rows.firstIndex { if case .violation = $0.content { true } else { false } }
-    tail.rows = Array(rows.prefix((violation ?? rows.count - 1) + 1))
-    tail.total = tail.rows.count
-    tail.rows = tail.rows.suffix(count)
+    let leadUp = rows.prefix((violation ?? rows.count - 1) + 1)
+    tail.total = leadUp.count
+    tail.rows = Array(leadUp.suffix(count))
     return tail
   }
 }
@@ -63,11 +63,11 @@ private struct RowBuilder {
 
   init(_ trace: Trace) {
     lanes = Array(repeating: .follower, count: trace.header.servers)
-    effectiveMessages = Set(
-      trace.events.lazy.filter { $0.kind == .called && ($0.after != nil || $0.log != nil) }
-        .compactMap(\.number)
-        + trace.events.lazy.filter { $0.kind == .broken || $0.kind == .failed }
-        .compactMap(\.number))
+    let effects = trace.events.lazy.filter { event in
+      let didChange = event.kind == .called && (event.after != nil || event.log != nil)
+      return didChange || event.kind == .broken || event.kind == .failed
+    }
+    effectiveMessages = Set(effects.compactMap(\.number))
   }
 
   mutating func add(_ event: Trace.Event) {
@@ -98,9 +98,8 @@ private struct RowBuilder {
   /// Combines the links that were cut together into one row.
   private mutating func flushPartitions() {
     guard !pendingPartitions.isEmpty else { return }
-    let text = "partition: " + pendingPartitions.joined(separator: ", ")
+    addRow(partitionTime, .network("partition: " + pendingPartitions.joined(separator: ", ")))
     pendingPartitions = []
-    addRow(partitionTime, .network(text))
   }
 
   private mutating func addRow(_ time: Int64, _ content: SequenceDiagram.Content) {
@@ -121,10 +120,8 @@ private struct RowBuilder {
       omittedCount += 1
       return
     }
-    addRow(
-      event.time,
-      .message(
-        from: from, to: to, labels: message?.labels ?? ["a message", "?"], isLost: isLost))
+    let labels = message?.labels ?? ["a message", "?"]
+    addRow(event.time, .message(from: from, to: to, labels: labels, isLost: isLost))
   }
 
   /// Returns whether a message is a routine heartbeat, a reply to one, or another lost snapshot.
@@ -149,13 +146,7 @@ extension Trace.Event {
     case .crashed: .down
     case .paused: .paused
     case .started, .called, .changed, .resumed:
-      (after ?? before)?.role.map { role in
-        switch role {
-        case .follower: .follower
-        case .candidate: .candidate
-        case .leader: .leader
-        }
-      }
+      (after ?? before)?.role.flatMap { SequenceDiagram.LaneState(rawValue: $0.rawValue) }
     default: nil
     }
   }

@@ -67,9 +67,6 @@ public struct Timeline: Sendable {
   /// The rendered chart, with each operation's client, bar and description.
   public var lines: [String] {
     let width = operations.map(\.client.count).max() ?? 0
-    return zip(operations, bars).map { operation, bar in
-      let name = operation.client.padded(to: width)
-      return "\(name)   \(bar)   \(operation.text)"
-    }
+    return zip(operations, bars).map { "\($0.client.padded(to: width))   \($1)   \($0.text)" }
   }
 }

@@ -60,9 +60,7 @@ import Testing
     ("wait", "The only form of `wait` is `wait leader`."),
     ("status 3", "`status` takes no arguments."),
   ])
-  func `an invalid line gets a helpful error`(
-    _ line: String, _ message: String
-  ) throws {
+  func `an invalid line gets a helpful error`(_ line: String, _ message: String) throws {
     #expect(throws: WorkbookError(message)) { try ClusterCommand(line, servers: 1...5) }
   }
 
@@ -93,15 +91,12 @@ import Testing
   }
 
   @Test(arguments: ["cluster --trace", "finale --html", "soak --trace"])
-  func `an unwritable file is reported before any server starts`(
-    _ line: String
-  ) async throws {
+  func `an unwritable file is reported before any server starts`(_ line: String) async throws {
     let folder = try TestWorkbook()
     defer { folder.remove() }
     #expect(await folder.run("\(line) /nowhere/file") == 1)
     #expect(
-      folder.errors.text.contains(
-        "Can't write /nowhere/file. Its folder is missing or read-only."))
+      folder.errors.text.contains("Can't write /nowhere/file. Its folder is missing or read-only."))
   }
 
   @Test(arguments: [
@@ -120,11 +115,13 @@ import Testing
     defer { folder.remove() }
     #expect(await folder.run(line) == 2)
     let command = line.prefix { $0 != " " }
-    #expect(folder.errors.text == "\(message)\n  swift run workbook help \(command)\n")
+    #expect(
+      folder.errors.text
+        == "\(message)\n  See 'swift run workbook help \(command)' for more information.\n")
   }
 
   @Test func `the status table shows dashes for unknown values`() {
-    let status = NodeStatus(
+    let status = ServerStatus(
       server: 1, role: "leader", term: 12, commitIndex: 7, lastApplied: 7, lastIndex: 9)
     let views = [
       ServerView(server: 1, state: "leader", status: status),

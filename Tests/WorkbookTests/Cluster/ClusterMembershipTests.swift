@@ -58,7 +58,7 @@ import Testing
       try await cluster.remove(others[0])
       try await cluster.removeFromConfiguration(others[1])
       try await cluster.kill(others[2])
-      // This takes longer than the others need to notice who is gone.
+      // By the time this returns, the others have noticed which servers are gone.
       try await waitForRedirect(from: others[1], to: [leader, others[3]], in: cluster)
       try await cluster.kill(others[1])
       let client = StoreClient(ports: cluster.clientPorts)

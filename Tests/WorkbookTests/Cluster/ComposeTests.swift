@@ -130,8 +130,7 @@ import Testing
     defer { folder.remove() }
     let link = folder.url.path + "-link"
     defer { try? FileManager.default.removeItem(atPath: link) }
-    try FileManager.default.createSymbolicLink(
-      atPath: link, withDestinationPath: folder.url.path)
+    try FileManager.default.createSymbolicLink(atPath: link, withDestinationPath: folder.url.path)
     #expect(await folder.run("compose 3 --output \(link)/Sources/new/folder") == 1)
     #expect(!folder.exists("Sources/new"))
     #expect(await folder.run("compose 3 --output \(link)/.workbook/new/folder") == 0)

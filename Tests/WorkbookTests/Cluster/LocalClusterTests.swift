@@ -33,13 +33,12 @@ import Testing
     try await cluster.run { try await body(cluster, StoreClient(ports: cluster.clientPorts)) }
     for port in cluster.clientPorts {
       #expect(throws: LoopbackConnection.Failure.refused) {
-        _ = try LoopbackConnection(
-          port: port, until: MonotonicClock.nanoseconds + 5_000_000_000)
+        _ = try LoopbackConnection(port: port, until: MonotonicClock.nanoseconds + 5_000_000_000)
       }
     }
   }
 
-  func leader(of cluster: LocalCluster) async throws -> NodeStatus {
+  func leader(of cluster: LocalCluster) async throws -> ServerStatus {
     try #require(try await cluster.waitForLeader(timeout: Self.timeout))
   }
 
@@ -114,7 +113,7 @@ import Testing
     defer { try? FileManager.default.removeItem(at: folder) }
     try await run(3) { cluster, _ in
       // Start at the new leader, because a request to the old one would hang.
-      func client(of leader: NodeStatus) -> StoreClient {
+      func client(of leader: ServerStatus) -> StoreClient {
         StoreClient(ports: cluster.clientPorts, startingAt: leader.server - 1)
       }
       let first = try await leader(of: cluster)
@@ -217,9 +216,7 @@ import Testing
 
 /// Locates the build products.
 private final class Anchor {
-  static let runner = StepRunner.forTests(
-    of: Curriculum.chapters[3], anchor: Anchor.self
-  ).runner
+  static let runner = StepRunner.forTests(of: Curriculum.chapters[3], anchor: Anchor.self).runner
 }
 
 extension LocalCluster {
@@ -232,7 +229,7 @@ extension LocalCluster {
   }
 
   /// Waits for a leader in a higher term.
-  fileprivate func leader(after old: NodeStatus) async throws -> NodeStatus {
+  fileprivate func leader(after old: ServerStatus) async throws -> ServerStatus {
     let deadline = ContinuousClock.now + LocalClusterTests.timeout
     while ContinuousClock.now < deadline {
       if let new = leader, new.term > old.term { return new }

@@ -16,7 +16,7 @@ import Tracing
     .appendingPathComponent("workbook-trace-\(UUID().uuidString)")
   private let header = Trace.Header(chapter: 4, servers: 3, seed: nil, scenario: "test")
 
-  private func write(_ events: [Trace.Event], of server: Int, _ trace: LocalClusterTrace) throws {
+  private func write(_ events: [Trace.Event], for server: Int, to trace: LocalClusterTrace) throws {
     try Trace(header: header, events: events).jsonLines.write(to: trace.file(for: server))
   }
 
@@ -48,8 +48,9 @@ import Tracing
   @Test func `events from several servers are merged in time order`() throws {
     defer { try? FileManager.default.removeItem(at: folder) }
     let trace = try LocalClusterTrace(folder)
-    try write([sent(1, at: 10, from: 1, to: 2), sent(2, at: 11, from: 1, to: 3)], of: 1, trace)
-    try write([delivered(1, at: 12, from: 1, to: 2)], of: 2, trace)
+    try write(
+      [sent(1, at: 10, from: 1, to: 2), sent(2, at: 11, from: 1, to: 3)], for: 1, to: trace)
+    try write([delivered(1, at: 12, from: 1, to: 2)], for: 2, to: trace)
     let merged = try trace.merged(header)
     #expect(summaries(merged) == ["sent S1 S2 1", "sent S1 S3 2", "delivered S2 S1 1"])
     // Only the send event keeps the message.
@@ -59,26 +60,27 @@ import Tracing
   @Test func `a send that a killed server didn't record is recovered from its receiver`() throws {
     defer { try? FileManager.default.removeItem(at: folder) }
     let trace = try LocalClusterTrace(folder)
-    try write([], of: 1, trace)
-    try write([delivered(1, at: 12, from: 1, to: 2)], of: 2, trace)
+    try write([], for: 1, to: trace)
+    try write([delivered(1, at: 12, from: 1, to: 2)], for: 2, to: trace)
     // This message arrived too late, so its contents are unknown.
-    try write([Trace.Event(at: 13, .lost, 3, peer: 1, number: 2)], of: 3, trace)
+    try write([Trace.Event(at: 13, .lost, 3, peer: 1, number: 2)], for: 3, to: trace)
     let merged = try trace.merged(header)
     #expect(summaries(merged) == ["sent S1 S2 1", "delivered S2 S1 1"])
     #expect(merged.events[0].message == vote && merged.events[0].time == 12)
   }
 
-  @Test func `an undelivered message is marked lost at a crash or a partition`() throws {
+  @Test func `a crash or partition marks undelivered messages as lost`() throws {
     defer { try? FileManager.default.removeItem(at: folder) }
     let trace = try LocalClusterTrace(folder)
-    try write([sent(1, at: 0, from: 1, to: 2), sent(2, at: 0, from: 1, to: 3)], of: 1, trace)
+    try write([sent(1, at: 0, from: 1, to: 2), sent(2, at: 0, from: 1, to: 3)], for: 1, to: trace)
     trace.record(.cut, 1, peer: 3)
     trace.record(.healed)
     trace.record(.crashed, 2)
     trace.finish()
     trace.record(.crashed, 1)
     let last: Int64 = 3_600_000_000_000
-    try write([sent(3, at: last, from: 3, to: 2), sent(4, at: last, from: 3, to: 1)], of: 3, trace)
+    try write(
+      [sent(3, at: last, from: 3, to: 2), sent(4, at: last, from: 3, to: 1)], for: 3, to: trace)
     #expect(
       summaries(try trace.merged(header)) == [
         "sent S1 S2 1", "sent S1 S3 2", "cut S1 S3", "lost S3 S1 2 cut", "healed", "crashed S2",
@@ -115,19 +117,19 @@ extension LocalClusterTests {
     try await cluster.run {
       let client = StoreClient(ports: cluster.clientPorts)
       put("1", at: "a", client)
-      let old = try await leader(of: cluster)
-      try await cluster.kill(old.server)
+      let oldLeader = try await leader(of: cluster)
+      try await cluster.kill(oldLeader.server)
       put("2", at: "a", client)
-      try await cluster.restart(old.server)
-      let other = try await leader(of: cluster).server
-      let follower = try #require(cluster.servers.first { $0 != other })
+      try await cluster.restart(oldLeader.server)
+      let currentLeader = try await leader(of: cluster).server
+      let follower = try #require(cluster.servers.first { $0 != currentLeader })
       try cluster.slow(follower, by: 20)
       try cluster.partition([[follower]])
       put("3", at: "a", client)
       try cluster.heal()
       try cluster.pause(follower)
       try cluster.resume(follower)
-      try await cluster.waitUntil(follower, holds: 3)
+      try await cluster.waitForLog(of: follower, toReach: 3)
     }
     let header = Trace.Header(chapter: 4, servers: 3, seed: nil, scenario: "test")
     let trace = try #require(cluster.trace).merged(header)
@@ -193,7 +195,7 @@ extension LocalClusterTests {
 
 extension LocalCluster {
   /// Waits until a server's log has at least `count` entries.
-  fileprivate func waitUntil(_ server: Int, holds count: Int) async throws {
+  fileprivate func waitForLog(of server: Int, toReach count: Int) async throws {
     let deadline = ContinuousClock.now + LocalClusterTests.timeout
     while ContinuousClock.now < deadline {
       if let last = status(of: server)?.lastIndex, last >= count { return }

@@ -14,14 +14,12 @@ import Testing
         + #""result":null,"return":2,"value":"v"}"#
     ),
     (
-      ClientOperation(
-        client: 3, .get(key: "k"), called: 1, returned: 2, ending: .ok(.value("v"))),
+      ClientOperation(client: 3, .get(key: "k"), called: 1, returned: 2, ending: .ok(.value("v"))),
       #"{"call":1,"client":3,"expected":null,"key":"k","op":"get","outcome":"ok","#
         + #""result":"v","return":2,"value":null}"#
     ),
     (
-      ClientOperation(
-        client: 3, .get(key: "k"), called: 1, returned: 2, ending: .ok(.value(nil))),
+      ClientOperation(client: 3, .get(key: "k"), called: 1, returned: 2, ending: .ok(.value(nil))),
       #"{"call":1,"client":3,"expected":null,"key":"k","op":"get","outcome":"ok","#
         + #""result":null,"return":2,"value":null}"#
     ),
@@ -64,7 +62,7 @@ import Testing
     #expect(plan != SoakRound.generate(seed: 8, servers: 5, duration: .seconds(60)))
   }
 
-  @Test func `a failure's history shows the faults around its operations`() {
+  @Test func `a failure report shows the faults injected near the failing operations`() {
     let history = SoakHistory(start: 0)
     for second in 1...6 { history.record("fault \(second)", at: Int64(second) * 1_000_000_000) }
     #expect(history.lines.count == 6)

@@ -61,12 +61,11 @@ import Testing
   }
 
   @Test func `an HTTP response is parsed only when it's complete`() throws {
-    let text =
-      "HTTP/1.1 404 Not Found\r\ncontent-length: 2\r\nConnection: close\r\n\r\n"
-    #expect(NodeResponse(Array(text.utf8.dropLast())) == nil)
-    #expect(NodeResponse(Array((text + "{").utf8)) == nil)
-    let response = try #require(NodeResponse(Array((text + "{}").utf8)))
-    #expect(response.status == 404 && !response.keepsAlive)
+    let text = "HTTP/1.1 404 Not Found\r\ncontent-length: 2\r\nConnection: close\r\n\r\n"
+    #expect(ServerResponse(Array(text.utf8.dropLast())) == nil)
+    #expect(ServerResponse(Array((text + "{").utf8)) == nil)
+    let response = try #require(ServerResponse(Array((text + "{}").utf8)))
+    #expect(response.status == 404 && !response.isKeepAlive)
     #expect(response.body == Data("{}".utf8))
   }
 

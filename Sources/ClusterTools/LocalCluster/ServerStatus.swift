@@ -1,14 +1,12 @@
 internal import Foundation
 
 /// A server's response to `GET /status`.
-package struct NodeStatus: Hashable, Decodable {
+package struct ServerStatus: Hashable, Decodable {
   struct Entry: Hashable, Decodable {
-    let index: Int
-    let term: Int
+    let index, term: Int
     let command: String
   }
 
-  /// Disk statistics.
   package struct Storage: Hashable, Decodable {
     package let fsyncs: Int
     /// The "mean" and "longest" fsync times.
@@ -22,15 +20,12 @@ package struct NodeStatus: Hashable, Decodable {
 
   /// A running timer's deadline on the monotonic clock and its full duration, in nanoseconds.
   struct Timer: Hashable, Decodable {
-    let due: Int64
-    let period: Int64
+    let due, period: Int64
   }
 
   /// A message that the server has sent.
   struct Message: Hashable, Decodable {
-    let id: Int
-    let from: Int
-    let to: Int
+    let id, from, to: Int
     /// The paper's name for the RPC. A reply has the same kind as its request.
     let kind: String
     let reply: Bool
@@ -69,10 +64,10 @@ package struct NodeStatus: Hashable, Decodable {
   static func fetch(
     port: Int, using connections: ConnectionPool = ConnectionPool(), query: String = "",
     timeout: Duration = .seconds(1)
-  ) -> NodeStatus? {
+  ) -> ServerStatus? {
     let response = connections.request("GET", "/status" + query, port: port, timeout: timeout)
     guard let response, response.status == 200 else { return nil }
-    return try? JSONDecoder().decode(NodeStatus.self, from: response.body)
+    return try? JSONDecoder().decode(ServerStatus.self, from: response.body)
   }
 
   /// Fetches a server's whole log one page at a time, or returns nil if it doesn't respond.
@@ -82,9 +77,7 @@ package struct NodeStatus: Hashable, Decodable {
     while true {
       let query = "?from=\(entries.count + 1)&entries=1000"
       guard let status = fetch(port: port, using: connections, query: query, timeout: .seconds(10))
-      else {
-        return nil
-      }
+      else { return nil }
       let page = (status.log ?? []).filter { $0.index == entries.count + 1 || !entries.isEmpty }
         .drop { $0.index <= entries.count }
       entries += page
