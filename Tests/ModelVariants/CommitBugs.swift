@@ -56,9 +56,7 @@ struct CommitsItsWholeLog: ModelVariant {
 struct LowersCommitIndex: ModelVariant {
   func receive(_ request: AppendEntries, on server: inout ModelServer) -> AppendEntries.Reply {
     let reply = server.receive(request)
-    if reply.success {
-      server.report.commitIndex = min(request.leaderCommit, request.lastIndex)
-    }
+    if reply.success { server.report.commitIndex = min(request.leaderCommit, request.lastIndex) }
     return reply
   }
 }

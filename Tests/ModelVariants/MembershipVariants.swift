@@ -27,8 +27,7 @@ struct ChangesMembership: ModelVariant {
   }
 }
 
-/// Starts a change before committing an entry from its own term: the bug that Ongaro reported in
-/// 2015.
+/// Starts a change before committing an entry from its own term (reported by Ongaro in 2015).
 struct ChangesMembershipTooSoon: ModelVariant {
   func start(_ setup: ServerSetup) -> ModelServer { ChangesMembership().start(setup) }
   func propose(_ command: Command, on server: inout ModelServer) -> Proposal {

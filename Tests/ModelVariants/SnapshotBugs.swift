@@ -17,9 +17,7 @@ struct CompactsUncommittedEntries: ModelVariant {
 /// Keeps the entries after an installed snapshot, even if its log conflicted with the snapshot.
 struct KeepsConflictingSuffix: ModelVariant {
   func takesSnapshot(_ server: ModelServer) -> Bool { true }
-  func receive(
-    _ request: InstallSnapshot, on server: inout ModelServer
-  ) -> InstallSnapshot.Reply {
+  func receive(_ request: InstallSnapshot, on server: inout ModelServer) -> InstallSnapshot.Reply {
     let before = server.log
     let reply = server.receive(request)
     if server.log.isEmpty {
@@ -32,9 +30,7 @@ struct KeepsConflictingSuffix: ModelVariant {
 /// Acknowledges a snapshot without installing it.
 struct IgnoresSnapshots: ModelVariant {
   func takesSnapshot(_ server: ModelServer) -> Bool { true }
-  func receive(
-    _ request: InstallSnapshot, on server: inout ModelServer
-  ) -> InstallSnapshot.Reply {
+  func receive(_ request: InstallSnapshot, on server: inout ModelServer) -> InstallSnapshot.Reply {
     server.observe(request.term)
     return InstallSnapshot.Reply(term: server.term)
   }

@@ -74,7 +74,7 @@ import Tracing
     }
   }
 
-  @Test func `there is no leader without a quorum, until the partition heals`() throws {
+  @Test func `a partition with no quorum prevents an election until it heals`() throws {
     _ = try run(5) { cluster in
       let first = try await Self.leader(cluster)
       cluster.apply(.partition([[1, 2], [3, 4], [5]]))

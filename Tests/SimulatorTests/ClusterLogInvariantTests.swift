@@ -101,20 +101,20 @@ private var unreliableOptions: ClusterOptions {
 /// Tests that the log invariants catch buggy servers.
 @Suite(.concurrent) struct ClusterLogInvariantTests {
   private func violations(
-    by kind: (some RaftServer).Type, saving: Bool = true, seeds: Range<UInt64> = 0..<6
+    by kind: (some RaftServer).Type, persists: Bool = true, seeds: Range<UInt64> = 0..<6
   ) throws -> [InvariantViolation] {
     var options = unreliableOptions
-    options.persistsBeforeSending = saving
+    options.persistsBeforeSending = persists
     options.stopsAtFirstFailure = false
     return try outcomes(of: kind, 3, seeds: seeds, options).flatMap(\.violations)
   }
 
   /// Expects `kind` to violate the numbered invariant with a message that contains `fragment`.
   private func expectViolation(
-    _ number: Int, _ kind: (some RaftServer).Type, saying fragment: String, saving: Bool = true,
+    _ number: Int, _ kind: (some RaftServer).Type, saying fragment: String, persists: Bool = true,
     location: SourceLocation = #_sourceLocation
   ) throws {
-    let found = try violations(by: kind, saving: saving)
+    let found = try violations(by: kind, persists: persists)
     #expect(
       found.contains { $0.number == number && $0.message.contains(fragment) },
       "\(found.map { "\($0.number) \($0.message)" })", sourceLocation: location)
@@ -177,9 +177,9 @@ private var unreliableOptions: ClusterOptions {
 
   @Test func `detects entries that are sent or acknowledged without being persisted`() throws {
     try expectViolation(10, VariantNode<AcknowledgesBlindly>.self, saying: " acknowledged index ")
-    try expectViolation(10, ModelNode.self, saying: " sent entries up to index ", saving: false)
+    try expectViolation(10, ModelNode.self, saying: " sent entries up to index ", persists: false)
     try expectViolation(
-      10, ModelNode.self, saying: "actual: a log on disk that is empty", saving: false)
+      10, ModelNode.self, saying: "actual: a log on disk that is empty", persists: false)
   }
 
   @Test func `detects a vote for a candidate whose log is behind`() throws {

@@ -1,9 +1,10 @@
 import Contracts
 import Raft
-import RaftTesting
 import Simulator
 import Testing
 import Tracing
+
+@testable import RaftTesting
 
 /// Tests the narration of elections and faults.
 @Suite(.concurrent) struct ClusterNarratorTests {

@@ -45,7 +45,7 @@ import Tracing
   }
 
   @Test func `dropping one message doesn't change the random choices for others`() throws {
-    func events(losing lost: Set<Int>) throws -> [Trace.Event] {
+    func events(dropping lost: Set<Int>) throws -> [Trace.Event] {
       var options = ClusterOptions()
       options.conditions = .unreliable
       options.isTraced = true
@@ -53,9 +53,9 @@ import Tracing
       return try ClusterRun(modelNodes(5), seed: 3, duration: .seconds(1), options: options)
         .outcome().events
     }
-    let plain = try events(losing: [])
+    let plain = try events(dropping: [])
     for number in [1, 6, 20] {
-      let other = try events(losing: [number])
+      let other = try events(dropping: [number])
       #expect(other.filter { $0.isLost(number) }.count == 1)
       #expect(!other.contains { $0.arrival == number })
       let arrival = try #require(plain.first { $0.arrival == number }).time

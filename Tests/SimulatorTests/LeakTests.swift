@@ -13,7 +13,7 @@ import Testing
     return simulation.leaks
   }
 
-  @Test func `ordinary code leaks nothing`() throws {
+  @Test func `ordinary code doesn't escape the simulation`() throws {
     #expect(try leaks(exerciseAllConstructs).isEmpty)
   }
 

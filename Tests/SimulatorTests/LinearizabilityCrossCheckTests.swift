@@ -17,7 +17,7 @@ import Testing
       #expect((result == .linearizable) == expected, "seed \(seed): \(history)")
       if case .violated(let violation) = result {
         #expect(violation.operations.allSatisfy(history.operations.contains), "seed \(seed)")
-        #expect(isProof(violation.operations, in: history), "seed \(seed): \(violation)")
+        #expect(isCounterexample(violation.operations, in: history), "seed \(seed): \(violation)")
       }
     }
     #expect(resultCounts.values.allSatisfy { $0 > 2_000 }, "\(resultCounts)")
@@ -25,7 +25,7 @@ import Testing
 
   /// Returns whether the named operations can't be ordered, whatever the others' outcomes. Earlier
   /// operations may be omitted, in which case the key can start with any value.
-  private func isProof(_ named: [ClientOperation], in history: ClientHistory) -> Bool {
+  private func isCounterexample(_ named: [ClientOperation], in history: ClientHistory) -> Bool {
     let others = history.operations.filter { !named.contains($0) }
     func hasNoOrder(from start: Int64, _ values: [String?]) -> Bool {
       let remaining = (others + named.filter { $0.called < start })

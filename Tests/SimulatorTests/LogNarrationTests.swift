@@ -1,10 +1,10 @@
 import Contracts
 import Raft
-import RaftTesting
 import Simulator
 import Testing
 
 @testable import ModelVariants
+@testable import RaftTesting
 
 /// Tests the narration of replication, and the table of logs.
 @Suite(.concurrent) struct LogNarrationTests {
@@ -96,11 +96,11 @@ import Testing
     func log(_ count: Int, _ term: (Int) -> Int) -> Log {
       Log((1...count).map { LogEntry(term: Term(term($0)), command: Command("\($0)")) })
     }
-    let table = LogTable([
-      .init(1, role: .leader, term: 12, log: log(500) { $0 / 50 + 2 }, commitIndex: 498),
-      .init(2, role: .follower, term: 12, log: log(498) { $0 / 50 + 2 }, commitIndex: 497),
-      .init(3, role: .candidate, term: 13, log: log(30) { _ in 2 }, commitIndex: 3),
-      .init(4, role: nil, term: 3, log: Log()),
+    let table = LogTable(rows: [
+      .init(server: 1, role: .leader, term: 12, log: log(500) { $0 / 50 + 2 }, commitIndex: 498),
+      .init(server: 2, role: .follower, term: 12, log: log(498) { $0 / 50 + 2 }, commitIndex: 497),
+      .init(server: 3, role: .candidate, term: 13, log: log(30) { _ in 2 }, commitIndex: 3),
+      .init(server: 4, role: nil, term: 3, log: Log()),
     ])
     #expect(
       table.lines(width: 63) == [
@@ -111,9 +111,9 @@ import Testing
         "S4 down                  …   empty",
       ])
     let entry = LogEntry(term: 2, command: "x")
-    let compacted = LogTable([
-      .init(1, role: .leader, term: 2, log: Log([entry], after: 3, of: 1), commitIndex: 4),
-      .init(2, role: .follower, term: 2, log: Log([], after: 2, of: 1), commitIndex: 2),
+    let compacted = LogTable(rows: [
+      .init(server: 1, role: .leader, term: 2, log: Log([entry], after: 3, of: 1), commitIndex: 4),
+      .init(server: 2, role: .follower, term: 2, log: Log([], after: 2, of: 1), commitIndex: 2),
     ])
     #expect(
       compacted.lines() == [
@@ -121,7 +121,7 @@ import Testing
         "S1 leads term 2, snapshot up to 3     ░  ░  ░  2│",
         "S2 term 2, snapshot up to 2           ░  ░│",
       ])
-    let empty = LogTable([.init(1, role: .leader, term: 3, log: Log())])
+    let empty = LogTable(rows: [.init(server: 1, role: .leader, term: 3, log: Log())])
     #expect(empty.lines() == ["S1 leads term 3  no entries"])
   }
 }

@@ -46,7 +46,7 @@ import Testing
   }
 
   @Test func `a busy loop is distinguished from a blocked thread`() throws {
-    /// Returns the diagnosis of a job that gets this share of a CPU, and the sample that made it.
+    /// Returns the hang detected in a job with this share of a CPU, and the sample that showed it.
     func diagnose(_ share: Double) -> (sample: Int, hang: HangDetector.Hang)? {
       var detector = HangDetector(seconds: 1)
       for sample in 0...99 {

@@ -4,7 +4,7 @@ import Testing
 
 /// Tests that virtual time jumps from deadline to deadline without waiting for real time.
 @Suite(.concurrent) struct TimeTests {
-  @Test func `an hour of sleep is exact and advances only the virtual clock`() throws {
+  @Test func `sleeping for an hour advances only the virtual clock, by exactly one hour`() throws {
     let simulation = Simulation(schedule: .inOrder)
     let slept = try simulation.run { simulation in
       try await simulation.clock.measure { try await simulation.clock.sleep(for: .seconds(3600)) }
@@ -54,7 +54,8 @@ import Testing
             simulation.record("sleeper", "\(delay)")
           }
         }
-        // This has the same deadline as the first sleeper, and is canceled while that one is next.
+        // This task has the same deadline as the first sleeper, and is canceled while that sleeper
+        // is next to wake.
         let cancelled = Task { try await simulation.clock.sleep(for: .seconds(3)) }
         try? await simulation.clock.sleep(for: .seconds(1))
         cancelled.cancel()

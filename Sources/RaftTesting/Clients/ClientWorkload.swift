@@ -10,9 +10,9 @@ public struct ClientWorkload: Hashable, Sendable {
   /// The pause between operations, in milliseconds.
   public var thinkTime: ClosedRange<Int>
   /// The one-way delay between a client and a server, in milliseconds.
-  public var latency: ClosedRange<Int>
+  let latency = 1...4
   /// How long a client waits for one server to respond.
-  public var requestTimeout: Duration
+  let requestTimeout = Duration.milliseconds(800)
   /// How long a client keeps looking for a server that accepts its command.
   public var retryTimeout: Duration
   /// Whether reads go to a random server instead of the presumed leader.
@@ -20,14 +20,11 @@ public struct ClientWorkload: Hashable, Sendable {
 
   public init(
     clientCount: Int = 3, keyCount: Int = 3, thinkTime: ClosedRange<Int> = 10...80,
-    latency: ClosedRange<Int> = 1...4, requestTimeout: Duration = .milliseconds(800),
     retryTimeout: Duration = .seconds(2), readsFromAnyServer: Bool = false
   ) {
     self.clientCount = clientCount
     self.keyCount = keyCount
     self.thinkTime = thinkTime
-    self.latency = latency
-    self.requestTimeout = requestTimeout
     self.retryTimeout = retryTimeout
     self.readsFromAnyServer = readsFromAnyServer
   }
@@ -51,9 +48,7 @@ public final class ClientPool: @unchecked Sendable {
     clients = (1...max(workload.clientCount, 1)).map {
       SimulatedClient($0, of: cluster, workload, seed: seed)
     }
-    for client in clients {
-      tasks.append(cluster.spawn { [self] in await run(client) })
-    }
+    for client in clients { tasks.append(cluster.spawn { [self] in await run(client) }) }
   }
 
   /// The finished operations, in the order they were called.
@@ -99,9 +94,8 @@ final class SimulatedClient: @unchecked Sendable {
   /// The presumed leader.
   private var server: ServerID
   private var writeCount = 0
-  /// Whether the simulation has ended.
   private(set) var hasEnded = false
-  /// The expected values for `compareAndSet`.
+  /// The last value seen at each key, which `compareAndSet` expects to find there.
   private var lastSeenValues: [String: String] = [:]
 
   init(_ number: Int, of cluster: Cluster, _ workload: ClientWorkload, seed: UInt64) {
@@ -114,14 +108,10 @@ final class SimulatedClient: @unchecked Sendable {
 
   static func name(ofKey number: Int) -> String { "key\(number)" }
 
-  private func randomInt(in range: ClosedRange<Int>) -> Int {
-    range.lowerBound + rng.pick(from: range.count)
-  }
-
   /// Returns a random operation, usually a put or a get. No value is written twice.
   func nextOperation() -> KeyValue.Operation {
-    let key = Self.name(ofKey: randomInt(in: 1...max(workload.keyCount, 1)))
-    let choice = randomInt(in: 1...100)
+    let key = Self.name(ofKey: rng.pick(in: 1...max(workload.keyCount, 1)))
+    let choice = rng.pick(in: 1...100)
     if choice <= 35 { return .get(key: key) }
     if choice <= 42 { return .delete(key: key) }
     writeCount += 1
@@ -133,25 +123,24 @@ final class SimulatedClient: @unchecked Sendable {
   /// Runs an operation, and returns its record for the history.
   func perform(_ operation: KeyValue.Operation) async -> ClientOperation {
     let called = cluster.now
-    let ending = await ending(of: operation, until: called + workload.retryTimeout)
+    let ending = await submit(operation, retryingUntil: called + workload.retryTimeout)
     updateLastSeen(operation, ending)
     return ClientOperation(
       client: number, operation, called: called.nanoseconds,
       returned: cluster.now.nanoseconds, ending: ending)
   }
 
-  private func ending(
-    of operation: KeyValue.Operation, until deadline: Duration
+  private func submit(
+    _ operation: KeyValue.Operation, retryingUntil deadline: Duration
   ) async -> ClientOperation.Ending {
     while cluster.now < deadline, !hasEnded, !cluster.shouldStop {
-      await sleep(randomInt(in: workload.latency))
+      await sleep(rng.pick(in: workload.latency))
       let recipient = target(for: operation)
       let result = await cluster.submit(
         operation.command, at: recipient, timeout: workload.requestTimeout)
-      await sleep(randomInt(in: workload.latency))
+      await sleep(rng.pick(in: workload.latency))
       switch result {
-      case .answered(.applied(let answer)):
-        return .ok(answer)
+      case .answered(.applied(let answer)): return .ok(answer)
       case .answered(.unknown), .crashed, .timedOut:
         server = next(after: recipient)
         return .unknown
@@ -161,7 +150,7 @@ final class SimulatedClient: @unchecked Sendable {
         await sleep(5)
       case .answered(.refused), .unreachable:
         server = next(after: recipient)
-        await sleep(randomInt(in: 10...40))
+        await sleep(rng.pick(in: 10...40))
       }
     }
     return .failed
@@ -187,14 +176,14 @@ final class SimulatedClient: @unchecked Sendable {
     }
   }
 
-  func pauseBetweenOperations() async { await sleep(randomInt(in: workload.thinkTime)) }
+  func pauseBetweenOperations() async { await sleep(rng.pick(in: workload.thinkTime)) }
 
   /// Sleeps in virtual time, or until the simulation ends.
   private func sleep(_ milliseconds: Int) async {
     await withUnsafeContinuation { (continuation: UnsafeContinuation<Void, Never>) in
       let due = cluster.simulation.nanoseconds + Int64(milliseconds) * 1_000_000
-      cluster.simulation.wake(at: due) { [self] isCancelled in
-        if isCancelled { hasEnded = true }
+      cluster.simulation.wake(at: due) { [self] isCanceled in
+        if isCanceled { hasEnded = true }
         continuation.resume()
       }
     }

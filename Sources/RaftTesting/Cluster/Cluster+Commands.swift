@@ -37,9 +37,8 @@ extension Cluster {
       return .unreachable
     }
     return await withUnsafeContinuation { continuation in
-      incarnation.clients[number] = Incarnation.WaitingClient(
-        command: command, continuation: continuation)
-      guard incarnation.host?.submit(command, as: number) == true else {
+      incarnation.clients[number] = .init(command: command, continuation: continuation)
+      guard incarnation.host?.submit(command, requestID: number) == true else {
         return incarnation.respond(.unreachable, to: number)
       }
       if let timeout { after(timeout.nanoseconds) { incarnation.respond(.timedOut, to: number) } }
@@ -51,64 +50,59 @@ extension SimulatedHost {
   func propose(_ command: Command) async -> Proposal? {
     guard let commands else { return nil }
     // A server that manages its own persistence does so in `submit`, which this call bypasses.
-    defer {
-      if let saving { incarnation.cluster.spawn { [server] in try? await saving.save(server) } }
-    }
+    defer { if let storage { cluster.spawn { [server] in try? await storage.save(server) } } }
     return await server.visit { server in
-      guard !incarnation.hasEnded, !incarnation.machine.isPaused else { return nil }
-      incarnation.machine.allowForCommand()
+      guard !incarnation.hasEnded, !machine.isPaused else { return nil }
+      machine.raiseFloodLimitForCommand()
       let before = observe(server, recordsChange: true)
       let proposal = commands.propose(server, command)
       let after = observe(server, recordsChange: false)
-      incarnation.cluster.recordCall(
-        .propose(command, proposal), of: incarnation, before: before, after: after)
-      incarnation.machine.save(after)
+      cluster.recordCall(.propose(command, proposal), of: incarnation, before: before, after: after)
+      machine.save(after)
       return proposal
     }
   }
 
-  func submit(_ command: Command, as number: Int) -> Bool {
+  func submit(_ command: Command, requestID: Int) -> Bool {
     guard let commands else { return false }
-    incarnation.cluster.spawn { [self] in
-      await server.submit(command, as: number, to: self, commands)
+    cluster.spawn { [self] in
+      await server.submit(command, requestID: requestID, to: self, commands)
     }
     return true
   }
 
   /// Returns whether the server can take the command now. Runs in the same step as its `submit`.
   fileprivate func beginSubmission(
-    _ command: Command, as number: Int, at server: isolated Server
+    _ command: Command, requestID: Int, at server: isolated Server
   ) -> Bool {
     guard !incarnation.hasEnded else { return false }
-    if incarnation.machine.isPaused {
-      incarnation.machine.deferUntilResumed { [self] in _ = submit(command, as: number) }
+    if machine.isPaused {
+      machine.deferUntilResumed { [self] in _ = submit(command, requestID: requestID) }
       return false
     }
     _ = observe(server, recordsChange: true)
-    incarnation.machine.allowForCommand()
-    incarnation.cluster.record(.submitted(incarnation.id, command, number: number))
+    machine.raiseFloodLimitForCommand()
+    cluster.record(.submitted(incarnation.id, command, number: requestID))
     incarnation.observeSoon()
     return true
   }
 
   /// Persists the server's state, and then responds to the client.
-  fileprivate func finishSubmission(
-    _ outcome: Outcome, to number: Int, at server: isolated Server
-  ) {
+  fileprivate func finishSubmission(_ outcome: Outcome, to id: Int, at server: isolated Server) {
     guard !incarnation.hasEnded else { return }
-    incarnation.machine.save(observe(server, recordsChange: true))
-    incarnation.respond(.answered(outcome), to: number)
+    machine.save(observe(server, recordsChange: true))
+    incarnation.respond(.answered(outcome), to: id)
   }
 }
 
 extension RaftServer {
   /// Accepts a command and starts serving it, with no suspension point in between.
   fileprivate func submit(
-    _ command: Command, as number: Int, to host: SimulatedHost<Self>, _ commands: Commands<Self>
+    _ command: Command, requestID: Int, to host: SimulatedHost<Self>, _ commands: Commands<Self>
   ) async {
-    guard host.beginSubmission(command, as: number, at: self) else { return }
+    guard host.beginSubmission(command, requestID: requestID, at: self) else { return }
     let outcome = await commands.serve(self, command)
-    host.finishSubmission(outcome, to: number, at: self)
+    host.finishSubmission(outcome, to: requestID, at: self)
   }
 }
 

@@ -103,9 +103,7 @@ public final class Cluster: @unchecked Sendable {
 
   /// Calls `body` after `delay` virtual nanoseconds, unless the simulation ends first.
   func after(_ delay: Int64, _ body: @escaping () -> Void) {
-    simulation.wake(at: simulation.nanoseconds + delay) { isCancelled in
-      if !isCancelled { body() }
-    }
+    simulation.wake(at: simulation.nanoseconds + delay) { isCanceled in if !isCanceled { body() } }
   }
 
   @discardableResult
@@ -124,12 +122,9 @@ extension Cluster {
   }
 
   /// Advances virtual time, stopping early at a failure if `stopsAtFirstFailure` is set.
-  public func run(for duration: Duration) async {
-    await wait(atMost: duration) { _ in false }
-  }
+  public func run(for duration: Duration) async { await wait(atMost: duration) { _ in false } }
 
-  /// Advances virtual time until `condition` is true, and returns false if that doesn't happen in
-  /// time.
+  /// Advances virtual time until `condition` is true. Returns false if `limit` elapses first.
   ///
   /// The condition is reevaluated after every fault and applied entry, and whenever the agreed
   /// leader or a server's term, role or commit index changes.
@@ -142,8 +137,7 @@ extension Cluster {
     return await withUnsafeContinuation { continuation in
       waitCount += 1
       let number = waitCount
-      waiters.append(
-        Waiter(number: number, condition: condition, continuation: continuation))
+      waiters.append(Waiter(number: number, condition: condition, continuation: continuation))
       simulation.wake(at: simulation.nanoseconds + limit.nanoseconds) { _ in
         self.resumeWaiters { $0.number == number ? false : nil }
       }
@@ -160,15 +154,11 @@ extension Cluster {
   }
 
   private func resumeWaiters(_ result: (Waiter) -> Bool?) {
-    var remaining: [Waiter] = []
-    for waiter in waiters {
-      if let result = result(waiter) {
-        waiter.continuation.resume(returning: result)
-      } else {
-        remaining.append(waiter)
-      }
+    waiters = waiters.filter { waiter in
+      guard let result = result(waiter) else { return true }
+      waiter.continuation.resume(returning: result)
+      return false
     }
-    waiters = remaining
   }
 
   /// Stops every server, and cancels the RPCs that crashes left suspended.

@@ -27,9 +27,7 @@ public struct ClusterNarrator {
     }
     return events.indices.flatMap { index -> [String] in
       guard let description = narrator.describe(events[index], before: events[(index + 1)...])
-      else {
-        return []
-      }
+      else { return [] }
       let prefix = timestamp(.nanoseconds(events[index].time)) + "  "
       let lines = TextStyle(width: width, usesColor: false).wrapped(
         description, indent: prefix.count)

@@ -5,19 +5,16 @@ public struct ClusterOptions: Hashable, Sendable {
   /// The range of election timeouts, in milliseconds. Each restart picks a new one (§5.2).
   public var electionTimeout = 150...300
   public var heartbeatInterval = Duration.milliseconds(50)
-  /// How long `send` waits for a reply. It exceeds the election timeout so that stale replies can
-  /// arrive.
+  /// How long `send` waits for a reply: longer than an election timeout, to allow stale replies.
   public var rpcTimeout = Duration.milliseconds(500)
   public var conditions = NetworkConditions.reliable
-  /// The numbers of messages to always drop. They still consume random numbers, so other messages
-  /// are unaffected.
+  /// The messages to drop, by number. They still draw random numbers, so the rest are unaffected.
   public var droppedMessages: Set<Int> = []
   /// Whether hosts persist state before sending. Only tests of why that matters turn it off.
   public var persistsBeforeSending = true
   /// Whether servers that manage their own persistence rewrite their files at each start.
   public var rewritesFiles = false
-  /// The number of applied entries after which a host requests a snapshot, or nil to leave it to
-  /// the server.
+  /// How many applied entries make a host request a snapshot, or nil to leave that to the server.
   public var snapshotInterval: Int?
   public var checksInvariants = true
   /// Whether leader leases are enabled: a server that hears from its leader won't vote for another.
@@ -55,17 +52,6 @@ public struct NetworkConditions: Hashable, Sendable {
   public var slowDelay = 100...600
   public var dropPercent = 0
   public var duplicatePercent = 0
-
-  public init(
-    delay: ClosedRange<Int> = 1...10, slowPercent: Int = 0, slowDelay: ClosedRange<Int> = 100...600,
-    dropPercent: Int = 0, duplicatePercent: Int = 0
-  ) {
-    self.delay = delay
-    self.slowPercent = slowPercent
-    self.slowDelay = slowDelay
-    self.dropPercent = dropPercent
-    self.duplicatePercent = duplicatePercent
-  }
 
   /// Every message arrives promptly, exactly once.
   public static let reliable = NetworkConditions()

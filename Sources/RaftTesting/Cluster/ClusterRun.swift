@@ -27,9 +27,7 @@ public struct ClusterRun: Sendable {
   }
 
   /// Runs the plan for the whole duration, or until the first failure.
-  public func outcome() throws -> ClusterOutcome {
-    try outcome { await $0.run(for: duration) }
-  }
+  public func outcome() throws -> ClusterOutcome { try outcome { await $0.run(for: duration) } }
 
   /// Runs the plan until `body` returns. The body advances time, and may inject more faults.
   public func outcome(

@@ -58,15 +58,13 @@ final class CommitConsumer: @unchecked Sendable {
     !isStopped && (incarnation.machine.isConsumerBlocked || incarnation.machine.isPaused)
   }
 
-  private func suspend() async {
-    await withUnsafeContinuation { continuation = $0 }
-  }
+  private func suspend() async { await withUnsafeContinuation { continuation = $0 } }
 
   private func process(_ commit: Commit, of incarnation: Incarnation) {
     let isRestored = commit.index > lastConsumed && snapshotIndices.contains(commit.index.previous)
     let before = isRestored ? commit.index.previous : lastConsumed
     lastConsumed = commit.index
-    incarnation.cluster.recordCommit(commit, of: incarnation, after: before)
+    incarnation.cluster.recordCommit(commit, by: incarnation.id, after: before)
   }
 }
 
@@ -83,11 +81,9 @@ extension Cluster {
     options.checksInvariants && commit.index > invariants.commits.index
   }
 
-  fileprivate func recordCommit(
-    _ commit: Commit, of incarnation: Incarnation, after last: LogIndex
-  ) {
-    record(.applied(incarnation.id, commit.command, at: commit.index))
-    checkInvariants { $0.checkApplied(commit, by: incarnation.id, after: last) }
+  fileprivate func recordCommit(_ commit: Commit, by id: ServerID, after last: LogIndex) {
+    record(.applied(id, commit.command, at: commit.index))
+    checkInvariants { $0.checkApplied(commit, by: id, after: last) }
     wakeWaiters()
   }
 }

@@ -81,8 +81,7 @@ final class Incarnation: @unchecked Sendable {
     for (number, client) in waitingClients { respond(.crashed, to: client, number) }
   }
 
-  /// Observes the server after all ready jobs have run, by which time a reply has reached its
-  /// handler.
+  /// Observes the server after all ready jobs have run, so that any reply has been handled.
   func observeSoon() {
     guard !isObservationScheduled, !hasEnded else { return }
     isObservationScheduled = true
@@ -106,7 +105,6 @@ final class Incarnation: @unchecked Sendable {
 // MARK: - Outgoing RPCs
 
 extension Incarnation {
-  /// Waits for the reply to a request that was just sent.
   func reply(to request: Int, from peer: ServerID) async throws -> AnyMessage {
     try await withTaskCancellationHandler {
       try await withUnsafeThrowingContinuation { continuation in
@@ -125,7 +123,6 @@ extension Incarnation {
     try await withUnsafeThrowingContinuation { crashedTasks.adopt([$0]) }
   }
 
-  /// Delivers a reply to the RPC that's waiting for it.
   func deliverReply(_ envelope: Envelope) {
     guard !hasEnded else { return machine.drop(envelope) }
     if machine.isPaused { return machine.deferUntilResumed { [self] in deliverReply(envelope) } }
@@ -185,6 +182,8 @@ final class SimulatedTimer: RestartableTimer, @unchecked Sendable {
   /// When the timer next checks whether it's due. One wake-up covers many restarts.
   private var nextWakeUp = Int64.max
 
+  private var cluster: Cluster { incarnation.cluster }
+
   init(_ kind: TimerKind, of incarnation: Incarnation) {
     self.kind = kind
     self.incarnation = incarnation
@@ -193,9 +192,9 @@ final class SimulatedTimer: RestartableTimer, @unchecked Sendable {
   func restart() {
     guard !incarnation.hasEnded else { return }
     generation += 1
-    let due = incarnation.cluster.simulation.nanoseconds + incarnation.cluster.period(of: kind)
+    let due = cluster.simulation.nanoseconds + cluster.period(of: kind)
     self.due = due
-    incarnation.cluster.record(.timer(.timerSet, kind, of: incarnation.id, due: due))
+    cluster.record(.timer(.timerSet, kind, of: incarnation.id, due: due))
     if due < nextWakeUp { scheduleWakeUp(at: due) }
   }
 
@@ -203,14 +202,14 @@ final class SimulatedTimer: RestartableTimer, @unchecked Sendable {
     guard !incarnation.hasEnded else { return }
     generation += 1
     due = nil
-    incarnation.cluster.record(.timer(.timerStopped, kind, of: incarnation.id))
+    cluster.record(.timer(.timerStopped, kind, of: incarnation.id))
   }
 
   func fire() {
     guard !incarnation.hasEnded else { return }
     generation += 1
     due = nil
-    incarnation.cluster.record(.timer(.timerFired, kind, of: incarnation.id))
+    cluster.record(.timer(.timerFired, kind, of: incarnation.id))
     incarnation.fireTimer(kind, generation: generation)
   }
 
@@ -220,13 +219,12 @@ final class SimulatedTimer: RestartableTimer, @unchecked Sendable {
 
   private func scheduleWakeUp(at time: Int64) {
     nextWakeUp = time
-    incarnation.cluster.after(time - incarnation.cluster.simulation.nanoseconds) {
-      [self, incarnation] in
+    cluster.after(time - cluster.simulation.nanoseconds) { [self] in
       // A later restart may have scheduled an earlier wake-up, which makes this one obsolete.
       guard !incarnation.hasEnded, nextWakeUp == time else { return }
       nextWakeUp = .max
       guard let due else { return }
-      if due > incarnation.cluster.simulation.nanoseconds { return scheduleWakeUp(at: due) }
+      if due > cluster.simulation.nanoseconds { return scheduleWakeUp(at: due) }
       self.due = nil
       incarnation.fireTimer(kind, generation: generation)
     }
@@ -237,11 +235,8 @@ extension Cluster {
   /// Returns the duration for a timer that's being restarted, in nanoseconds.
   fileprivate func period(of kind: TimerKind) -> Int64 {
     switch kind {
-    case .heartbeat:
-      return options.heartbeatInterval.nanoseconds
-    case .election:
-      let range = options.electionTimeout
-      return Int64(range.lowerBound + timeoutRNG.pick(from: range.count)) * 1_000_000
+    case .heartbeat: options.heartbeatInterval.nanoseconds
+    case .election: Int64(timeoutRNG.pick(in: options.electionTimeout)) * 1_000_000
     }
   }
 }

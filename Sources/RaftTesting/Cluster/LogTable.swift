@@ -14,17 +14,7 @@ public struct LogTable: Hashable, Sendable {
     public let role: Role?
     public let term: Term
     public let log: Log
-    public let commitIndex: LogIndex
-
-    public init(
-      _ server: ServerID, role: Role?, term: Term, log: Log, commitIndex: LogIndex = 0
-    ) {
-      self.server = server
-      self.role = role
-      self.term = term
-      self.log = log
-      self.commitIndex = commitIndex
-    }
+    public var commitIndex: LogIndex = 0
 
     fileprivate var label: String {
       let status =
@@ -40,8 +30,6 @@ public struct LogTable: Hashable, Sendable {
 
   public let rows: [Row]
 
-  public init(_ rows: [Row]) { self.rows = rows }
-
   /// Returns a header and one line per server, at most `width` columns wide.
   public func lines(width: Int = 100) -> [String] {
     let labels = rows.map(\.label)
@@ -54,8 +42,7 @@ public struct LogTable: Hashable, Sendable {
     let columnCount = max(1, (width - labelWidth - 2) / cellWidth)
     let first = LogIndex(max(1, last.number - columnCount + 1))
     let shown = (first.number...last.number).map { LogIndex($0) }
-    let isTruncated = first > 1
-    let start = isTruncated ? "… " : "  "
+    let start = first > 1 ? "… " : "  "
     let header = shown.map { $0.description.rightAligned(to: cellWidth - 1) + " " }.joined()
     return [("index".padded(to: labelWidth) + start + header).trimmedEnd]
       + zip(rows, labels).map { row, label in
@@ -80,15 +67,13 @@ extension LogTable.Row {
 extension Cluster {
   /// The servers' current logs. A server that's down shows the log on its disk.
   public var logTable: LogTable {
-    LogTable(
-      machines.map { machine in
-        guard let state = machine.incarnation?.state else {
-          return LogTable.Row(
-            machine.id, role: nil, term: machine.disk.currentTerm, log: machine.disk.log)
-        }
-        return LogTable.Row(
-          machine.id, role: state.role, term: state.currentTerm, log: state.log,
-          commitIndex: state.commitIndex)
-      })
+    let rows = machines.map { machine in
+      let state = machine.incarnation?.state
+      let persistent = state?.persistent ?? machine.disk
+      return LogTable.Row(
+        server: machine.id, role: state?.role, term: persistent.currentTerm, log: persistent.log,
+        commitIndex: state?.commitIndex ?? 0)
+    }
+    return LogTable(rows: rows)
   }
 }

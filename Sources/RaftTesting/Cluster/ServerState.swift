@@ -20,9 +20,7 @@ public struct Envelope: Hashable, Sendable {
   public let request: AnyMessage?
 }
 
-/// A server's observable state at one moment.
-///
-/// It's an immutable class so that it's cheap to share.
+/// A server's observable state at one moment. It's an immutable class so that it's cheap to share.
 public final class ServerState: Sendable {
   public let report: ServerReport
 
@@ -49,20 +47,13 @@ public struct HostMisuse: Hashable, Sendable {
   public enum Kind: Hashable, Sendable {
     case sentToItself
     case sentToNonPeer(ServerID)
-    /// More than `count` messages and timeouts within one virtual second. The host stops the
-    /// server.
+    /// More than `count` messages and timeouts in one virtual second. The host stops the server.
     case flood(count: Int)
   }
 
   public let server: ServerID
   public let kind: Kind
   public let time: Duration
-
-  public init(server: ServerID, kind: Kind, time: Duration) {
-    self.server = server
-    self.kind = kind
-    self.time = time
-  }
 
   public var summary: String {
     switch kind {

@@ -2,20 +2,18 @@ internal import Contracts
 internal import Raft
 internal import Simulator
 
-// Hosting for servers that manage their own persistence, and for requests that are handled
-// asynchronously.
+// Support for servers that manage their own persistence or handle requests asynchronously.
 extension SimulatedHost {
   func open(then begin: @escaping @Sendable () -> Void) {
-    guard let saving else { return begin() }
-    incarnation.cluster.spawn { [self] in await server.open(for: self, saving, then: begin) }
+    guard let storage else { return begin() }
+    cluster.spawn { [self] in await server.open(for: self, storage, then: begin) }
   }
 
   /// Tells the server to take a snapshot if enough entries have been applied.
-  func takeSnapshot(by saving: Saving<Server>) {
-    guard let takeSnapshot = saving.takeSnapshot,
-      let interval = incarnation.cluster.options.snapshotInterval
+  func takeSnapshot(using storage: Saving<Server>) {
+    guard let takeSnapshot = storage.takeSnapshot, let interval = cluster.options.snapshotInterval
     else { return }
-    incarnation.cluster.spawn { [self] in
+    cluster.spawn { [self] in
       let report = await server.report
       guard !incarnation.hasEnded,
         report.lastApplied.number - report.log.baseIndex.number >= interval
@@ -30,7 +28,7 @@ extension SimulatedHost {
   /// Delivers a request, and sends the reply once the server has persisted its state.
   func handleAsync(_ envelope: Envelope, twice: Bool) {
     for _ in 0..<(twice ? 2 : 1) {
-      incarnation.cluster.spawn { [self] in
+      cluster.spawn { [self] in
         await server.handleAsync(envelope, for: self) { beginHandling(envelope, to: $0) }
       }
     }
@@ -38,24 +36,22 @@ extension SimulatedHost {
 
   /// Continues with a delivered request that has no synchronous handler.
   func handleAsync(_ envelope: Envelope, from before: ServerState) {
-    incarnation.cluster.spawn { [self] in
-      await server.handleAsync(envelope, for: self) { _ in before }
-    }
+    cluster.spawn { [self] in await server.handleAsync(envelope, for: self) { _ in before } }
   }
 
   /// Returns the server's state just before it handles the request, or nil if it can't do so now.
   fileprivate func beginHandling(_ envelope: Envelope, to server: isolated Server) -> ServerState? {
     guard !incarnation.hasEnded else {
-      incarnation.machine.drop(envelope)
+      machine.drop(envelope)
       return nil
     }
-    if incarnation.machine.isPaused {
-      incarnation.machine.deferUntilResumed { [incarnation] in
+    if machine.isPaused {
+      machine.deferUntilResumed { [incarnation] in
         incarnation.host?.deliver(envelope, twice: false)
       }
       return nil
     }
-    incarnation.cluster.record(.delivered(envelope))
+    cluster.record(.delivered(envelope))
     return observe(server, recordsChange: true)
   }
 
@@ -66,24 +62,21 @@ extension SimulatedHost {
     // Changes may have been traced while the server was persisting, so continue from those.
     let lastRecorded = incarnation.state ?? before
     let after = observe(server, recordsChange: false)
-    incarnation.cluster.recordCall(
-      .deliver(envelope.message, from: envelope.from, reply: reply), of: incarnation,
-      before: before, after: after, lastRecorded: lastRecorded)
-    _ = incarnation.send(reply, to: envelope.from, as: after, answering: envelope)
+    send(reply, to: envelope, before: before, after: after, lastRecorded: lastRecorded)
   }
 }
 
 extension RaftServer {
   fileprivate func open(
-    for host: SimulatedHost<Self>, _ saving: Saving<Self>, then begin: @Sendable () -> Void
+    for host: SimulatedHost<Self>, _ storage: Saving<Self>, then begin: @Sendable () -> Void
   ) async {
     do {
-      try await saving.open(self)
-      if host.incarnation.cluster.options.rewritesFiles { try await saving.rewrite(self) }
+      try await storage.open(self)
+      if host.cluster.options.rewritesFiles { try await storage.rewrite(self) }
     } catch {
       // A disk failure isn't the server's fault.
       guard !host.incarnation.hasEnded, host.incarnation.folder?.hasFailed == false else { return }
-      return host.incarnation.cluster.checkInvariants {
+      return host.cluster.checkInvariants {
         $0.reportOpenFailure(host.incarnation.id, because: error)
       }
     }

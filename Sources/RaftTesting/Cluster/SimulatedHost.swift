@@ -20,7 +20,7 @@ protocol AnySimulatedHost: AnyObject, Sendable {
   /// Calls `propose`. Returns nil if the server is down, is paused, or doesn't accept commands.
   func propose(_ command: Command) async -> Proposal?
   /// Starts `submit` for a waiting client. Returns false if the server doesn't accept commands.
-  func submit(_ command: Command, as number: Int) -> Bool
+  func submit(_ command: Command, requestID: Int) -> Bool
   /// Persists, and then sends the request. Returns its number, or nil if the server has crashed.
   func dispatch(_ request: AnyMessage, to peer: ServerID) async -> Int?
 }
@@ -34,46 +34,41 @@ final class SimulatedHost<Server: RaftServer>: AnySimulatedHost, @unchecked Send
   let incarnation: Incarnation
   let commands: Commands<Server>?
   /// Nil if this host persists state for its server.
-  let saving: Saving<Server>?
+  let storage: Saving<Server>?
   var initialState: ServerState
 
   init(
     _ incarnation: Incarnation, restoring saved: PersistentState, commands: Commands<Server>?,
-    saving: Saving<Server>? = nil
+    storage: Saving<Server>? = nil
   ) {
     self.incarnation = incarnation
     self.commands = commands
-    self.saving = saving
+    self.storage = storage
     server = Server(
       ServerSetup(
         id: incarnation.id,
         peers: incarnation.cluster.initialMembers.filter { $0 != incarnation.id },
         network: incarnation, electionTimer: incarnation.electionTimer,
-        heartbeatTimer: incarnation.heartbeatTimer,
-        saved: saved, folder: incarnation.folder, lease: incarnation.lease,
-        founders: incarnation.cluster.initialMembers,
+        heartbeatTimer: incarnation.heartbeatTimer, saved: saved, folder: incarnation.folder,
+        lease: incarnation.lease, founders: incarnation.cluster.initialMembers,
         clock: incarnation.clock))
     initialState = ServerState(ServerReport(persistent: saved))
   }
 
   var anyServer: any RaftServer { server }
+  var cluster: Cluster { incarnation.cluster }
+  var machine: SimulatedMachine { incarnation.machine }
 
   func deliver(_ envelope: Envelope, twice: Bool) {
-    if saving != nil { return handleAsync(envelope, twice: twice) }
-    incarnation.cluster.spawn { [self] in
-      await server.visit { receive(envelope, twice: twice, at: $0) }
-    }
+    if storage != nil { return handleAsync(envelope, twice: twice) }
+    cluster.spawn { [self] in await server.visit { receive(envelope, twice: twice, at: $0) } }
   }
 
   func fireTimer(_ kind: TimerKind, generation: Int) {
-    incarnation.cluster.spawn { [self] in
-      await server.elapse(kind) { isDue(kind, generation, at: $0) }
-    }
+    cluster.spawn { [self] in await server.elapse(kind) { isDue(kind, generation, at: $0) } }
   }
 
-  func scheduleObservation() {
-    incarnation.cluster.spawn { [self] in await observeNow() }
-  }
+  func scheduleObservation() { cluster.spawn { [self] in await observeNow() } }
 
   func observeNow() async {
     await server.visit { server in
@@ -83,9 +78,9 @@ final class SimulatedHost<Server: RaftServer>: AnySimulatedHost, @unchecked Send
 
   func dispatch(_ request: AnyMessage, to peer: ServerID) async -> Int? {
     await server.visit { server in
-      guard !incarnation.hasEnded, incarnation.machine.checkFloodLimit() else { return nil }
+      guard !incarnation.hasEnded, machine.checkFloodLimit() else { return nil }
       let state = observe(server, recordsChange: true)
-      return incarnation.send(request, to: peer, as: state, answering: nil)
+      return incarnation.send(request, to: peer, senderState: state, answering: nil)
     }
   }
 }
@@ -95,20 +90,18 @@ extension Incarnation {
   func makeHost<Server: RaftServer>(
     of type: Server.Type, restoring saved: PersistentState
   ) -> any AnySimulatedHost {
-    func compacting<Concrete: SnapshotsChapter>(_: Concrete.Type) -> any AnySimulatedHost {
-      SimulatedHost<Concrete>(
-        self, restoring: saved, commands: Commands(), saving: Saving<Concrete>())
+    func makeSnapshotHost<S: SnapshotsChapter>(_: S.Type) -> any AnySimulatedHost {
+      SimulatedHost<S>(self, restoring: saved, commands: Commands(), storage: Saving<S>())
     }
-    func saving<Concrete: DisksChapter>(_: Concrete.Type) -> any AnySimulatedHost {
-      SimulatedHost<Concrete>(
-        self, restoring: saved, commands: Commands(), saving: Saving<Concrete>())
+    func makeDiskHost<S: DisksChapter>(_: S.Type) -> any AnySimulatedHost {
+      SimulatedHost<S>(self, restoring: saved, commands: Commands(), storage: Saving<S>())
     }
-    func replicating<Concrete: ReplicationChapter>(_: Concrete.Type) -> any AnySimulatedHost {
-      SimulatedHost<Concrete>(self, restoring: saved, commands: Commands())
+    func makeReplicationHost<S: ReplicationChapter>(_: S.Type) -> any AnySimulatedHost {
+      SimulatedHost<S>(self, restoring: saved, commands: Commands())
     }
-    if let type = type as? any SnapshotsChapter.Type { return compacting(type) }
-    if let type = type as? any DisksChapter.Type { return saving(type) }
-    if let type = type as? any ReplicationChapter.Type { return replicating(type) }
+    if let type = type as? any SnapshotsChapter.Type { return makeSnapshotHost(type) }
+    if let type = type as? any DisksChapter.Type { return makeDiskHost(type) }
+    if let type = type as? any ReplicationChapter.Type { return makeReplicationHost(type) }
     return SimulatedHost<Server>(self, restoring: saved, commands: nil)
   }
 }
@@ -122,46 +115,44 @@ extension SimulatedHost {
     let state = ServerState(report)
     incarnation.state = state
     // A single server commits as soon as it appends, without sending a message to trigger a save.
-    if incarnation.machine.peers.isEmpty { incarnation.machine.save(state) }
-    incarnation.cluster.stateDidChange(
-      of: incarnation, from: before, to: state, recordsChange: recordsChange)
-    if let saving, report.lastApplied > before.lastApplied { takeSnapshot(by: saving) }
+    if machine.peers.isEmpty { machine.save(state) }
+    cluster.stateDidChange(of: incarnation, from: before, to: state, recordsChange: recordsChange)
+    if let storage, report.lastApplied > before.lastApplied { takeSnapshot(using: storage) }
     return state
   }
 
-  /// Returns whether a timeout is still current. Runs in the same step as the method that it
-  /// starts.
+  /// Returns whether a timeout is still current. Runs in the same step as the timeout's handler.
   private func isDue(_ kind: TimerKind, _ generation: Int, at server: isolated Server) -> Bool {
     guard !incarnation.hasEnded, incarnation.timer(kind).generation == generation else {
       return false
     }
-    if incarnation.machine.isPaused {
-      incarnation.machine.deferUntilResumed { [incarnation] in
+    if machine.isPaused {
+      machine.deferUntilResumed { [incarnation] in
         incarnation.fireTimer(kind, generation: generation)
       }
       return false
     }
     _ = observe(server, recordsChange: true)
-    incarnation.cluster.record(.timer(.timerElapsed, kind, of: incarnation.id))
+    cluster.record(.timer(.timerElapsed, kind, of: incarnation.id))
     incarnation.observeSoon()
     return true
   }
 
   /// Calls the handler, persists, and sends the reply, all in one step.
   private func receive(_ envelope: Envelope, twice: Bool, at server: isolated Server) {
-    guard !incarnation.hasEnded else { return incarnation.machine.drop(envelope) }
-    if incarnation.machine.isPaused {
-      return incarnation.machine.deferUntilResumed { [incarnation] in
+    guard !incarnation.hasEnded else { return machine.drop(envelope) }
+    if machine.isPaused {
+      return machine.deferUntilResumed { [incarnation] in
         incarnation.host?.deliver(envelope, twice: twice)
       }
     }
-    incarnation.cluster.record(.delivered(envelope))
-    let after = handle(envelope, at: server)
+    cluster.record(.delivered(envelope))
+    let first = handle(envelope, at: server)
     guard twice, !incarnation.hasEnded else { return }
-    incarnation.cluster.record(.delivered(envelope))
-    let again = handle(envelope, at: server)
-    incarnation.cluster.checkInvariants {
-      $0.checkDuplicateDelivery(envelope, after: after, again: again)
+    cluster.record(.delivered(envelope))
+    let second = handle(envelope, at: server)
+    cluster.checkInvariants {
+      $0.checkDuplicateDelivery(envelope, afterFirst: first, afterSecond: second)
     }
   }
 
@@ -172,12 +163,19 @@ extension SimulatedHost {
       return before
     }
     let after = observe(server, recordsChange: false)
-    guard !incarnation.hasEnded else { return after }
-    incarnation.cluster.recordCall(
-      .deliver(envelope.message, from: envelope.from, reply: reply), of: incarnation,
-      before: before, after: after)
-    _ = incarnation.send(reply, to: envelope.from, as: after, answering: envelope)
+    if !incarnation.hasEnded { send(reply, to: envelope, before: before, after: after) }
     return after
+  }
+
+  /// Traces and checks the call that handled a request, and then sends its reply.
+  func send(
+    _ reply: AnyMessage, to envelope: Envelope, before: ServerState, after: ServerState,
+    lastRecorded: ServerState? = nil
+  ) {
+    cluster.recordCall(
+      .deliver(envelope.message, from: envelope.from, reply: reply), of: incarnation,
+      before: before, after: after, lastRecorded: lastRecorded)
+    _ = incarnation.send(reply, to: envelope.from, senderState: after, answering: envelope)
   }
 }
 

@@ -3,9 +3,7 @@ internal import Raft
 internal import Simulator
 internal import Tracing
 
-/// A server's machine: its disk and its current incarnation, if any.
-///
-/// Confined to the simulation's thread.
+/// A server's disk and its current incarnation, if any. Confined to the simulation's thread.
 final class SimulatedMachine: @unchecked Sendable {
   let id: ServerID
   let peers: [ServerID]
@@ -65,9 +63,7 @@ final class SimulatedMachine: @unchecked Sendable {
     incarnation.state = state
     incarnation.consumer.recordSnapshot(state.persistent.snapshot, since: 0)
     cluster.record(.started(id, state.report))
-    cluster.checkInvariants {
-      $0.checkStart(id, state, ownsDisk: persistentServerType != nil)
-    }
+    cluster.checkInvariants { $0.checkStart(id, state, ownsDisk: persistentServerType != nil) }
     cluster.updateAgreement()
     incarnation.electionTimer.restart()
     host.scheduleObservation()
@@ -76,17 +72,17 @@ final class SimulatedMachine: @unchecked Sendable {
 
   /// Ends the current incarnation.
   func stop() {
-    guard let ending = incarnation else { return }
+    guard let stopped = incarnation else { return }
     incarnation = nil
     isPaused = false
     deferredDeliveries = []
     messagesUntilCrash = nil
     // Unsynced writes are in the page cache, which outlives the process. After an I/O error the
     // cache may have data that will never reach the disk, so the machine reboots as well.
-    if let folder = ending.folder {
+    if let folder = stopped.folder {
       contents = folder.hasFailed ? folder.contents.afterPowerFailure() : folder.contents
     }
-    ending.end()
+    stopped.end()
   }
 
   /// Stops the server permanently.
@@ -138,17 +134,15 @@ final class SimulatedMachine: @unchecked Sendable {
   /// Persists the server's state, unless it manages its own persistence.
   func save(_ state: ServerState) {
     guard persistentServerType == nil, cluster.options.persistsBeforeSending else { return }
-    let isNew =
-      disk.currentTerm != state.currentTerm || disk.votedFor != state.votedFor
-      || disk.log != state.log
-    guard isNew else { return }
+    let isVoteSaved = disk.currentTerm == state.currentTerm && disk.votedFor == state.votedFor
+    if isVoteSaved, disk.log == state.log { return }
     disk = state.persistent
     cluster.record(.saved(id, disk))
     cluster.checkInvariants { $0.recordSave(id, disk) }
   }
 
-  /// Raises the flood limit for a command, which may cause a timeout and a message to each peer.
-  func allowForCommand() {
+  /// A command may legitimately cause a timeout and a message to each peer.
+  func raiseFloodLimitForCommand() {
     activity.exclude(events: 1 + peers.count, at: cluster.simulation.nanoseconds)
   }
 

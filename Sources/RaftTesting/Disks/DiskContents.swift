@@ -5,8 +5,7 @@ public struct DiskContents: Sendable {
   /// The unsynced writes that survive a power failure.
   public enum SurvivingWrites: Hashable, Sendable {
     case nothing, everything
-    /// A random prefix of each file's writes, possibly torn, and either the old or the new
-    /// directory.
+    /// A random prefix of each file's writes, possibly torn, with either the old or new directory.
     case partial(UInt64)
   }
 
@@ -66,7 +65,6 @@ public struct DiskContents: Sendable {
     stored[file].cached.keep(first: length)
   }
 
-  /// Returns the file's index, creating the file if necessary.
   private mutating func openOrCreate(_ name: String) -> Int {
     if let file = names[name] { return file }
     names[name] = stored.count
@@ -90,8 +88,7 @@ public struct DiskContents: Sendable {
 
   /// Makes the file's edits up to the mark durable.
   mutating func sync(upTo mark: Mark) {
-    let count = max(0, mark.edits - stored[mark.file].syncedEditCount)
-    stored[mark.file].sync(first: count)
+    stored[mark.file].sync(first: max(0, mark.edits - stored[mark.file].syncedEditCount))
   }
 
   /// Simulates a failed fsync: appends up to the mark reach the disk as zeros, although reads still
@@ -123,8 +120,7 @@ public struct DiskContents: Sendable {
     contents.names = keepsNames ? names : syncedNames
     for index in stored.indices {
       let edits = stored[index].edits
-      var count = 0
-      if writes == .everything { count = edits.count }
+      var count = writes == .everything ? edits.count : 0
       if case .partial = writes {
         count = rng.pick(from: edits.count + 1)
         if count < edits.count, case .append(let bytes) = edits[count] {

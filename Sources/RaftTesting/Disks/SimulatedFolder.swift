@@ -1,14 +1,11 @@
 public import Contracts
 public import Simulator
 
-/// A data folder in virtual time that can simulate I/O errors and power failures.
-///
-/// Confined to the simulation's thread.
+/// A data folder that simulates I/O errors and power failures. Confined to the simulation's thread.
 public final class SimulatedFolder: DataFolder, @unchecked Sendable {
   /// A fault in one disk operation.
   public enum OperationFault: Hashable, Sendable {
-    /// The operation throws. A write is partly applied, and a sync loses the data it should have
-    /// saved.
+    /// The operation throws. A write is partly applied, and a sync loses its unsynced data.
     case ioError
     /// The power fails before the operation takes effect, and no operation returns after that.
     case powerFailure
@@ -32,7 +29,6 @@ public final class SimulatedFolder: DataFolder, @unchecked Sendable {
   public var faults: [Int: OperationFault] = [:]
   /// Called when data becomes durable.
   public var onSync: () -> Void = {}
-  /// Called when a fault is injected.
   public var onFault: (OperationFault) -> Void = { _ in }
   /// Called when a write or sync starts, and again when it succeeds.
   public var onOperation: (_ operation: String, _ isDone: Bool) -> Void = { _, _ in }
@@ -98,9 +94,7 @@ public final class SimulatedFolder: DataFolder, @unchecked Sendable {
     }
   }
 
-  nonisolated(nonsending) public func replace(
-    _ file: String, with source: String
-  ) async throws {
+  nonisolated(nonsending) public func replace(_ file: String, with source: String) async throws {
     let isDone = begin() == nil && contents.replace(file, with: source)
     try await finish("renaming \(source)", 5...50)
     if !isDone { throw Failure(operation: "renaming \(source), which doesn't exist") }
@@ -144,16 +138,14 @@ public final class SimulatedFolder: DataFolder, @unchecked Sendable {
   }
 
   nonisolated(nonsending) private func wait(_ microseconds: ClosedRange<Int>) async throws {
-    let time = Int64(microseconds.lowerBound + rng.pick(from: microseconds.count)) * 1_000
+    let time = Int64(rng.pick(in: microseconds)) * 1_000
     if !isHalted {
       await withUnsafeContinuation { (continuation: UnsafeContinuation<Void, Never>) in
         simulation.wake(at: simulation.nanoseconds + time) { _ in continuation.resume() }
       }
     }
     guard isHalted else { return }
-    await withUnsafeContinuation { (continuation: UnsafeContinuation<Void, Never>) in
-      if !isReleased { abandoned.append(continuation) }
-    }
+    await withUnsafeContinuation { if !isReleased { abandoned.append($0) } }
     throw CancellationError()
   }
 }

@@ -53,9 +53,7 @@ extension Cluster {
   /// Submits a command to the leader with the highest term, without waiting for the result.
   private func submit(_ command: Command) {
     let leaders = servers.filter { state(of: $0)?.role == .leader }
-    let latest = leaders.max {
-      state(of: $0)?.currentTerm ?? 0 < state(of: $1)?.currentTerm ?? 0
-    }
+    let latest = leaders.max { state(of: $0)?.currentTerm ?? 0 < state(of: $1)?.currentTerm ?? 0 }
     guard let latest else { return }
     spawn { [self] in _ = await submit(command, at: latest) }
   }
@@ -81,9 +79,8 @@ extension Cluster {
   private func partition(_ groups: [[ServerID]]) {
     heal()
     for from in servers {
-      for to in servers where to != from {
-        let isTogether = groups.contains { $0.contains(from) && $0.contains(to) }
-        if !isTogether { blockLink(from: from, to: to) }
+      for to in servers where !groups.contains(where: { $0.contains(from) && $0.contains(to) }) {
+        blockLink(from: from, to: to)
       }
     }
   }

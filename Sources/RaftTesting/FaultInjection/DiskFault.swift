@@ -19,8 +19,7 @@ extension ClusterHarness {
     switch fault {
     case .powerFailure:
       let (operation, victim) = seed.quotientAndRemainder(dividingBy: servers.count)
-      cluster.apply(
-        .powerFailureAt(servers[victim], operation: operation + 1, leaving: writes))
+      cluster.apply(.powerFailureAt(servers[victim], operation: operation + 1, leaving: writes))
       await cluster.run(for: .milliseconds(700))
     case .allLosePower:
       await cluster.run(for: .milliseconds(400 + seed * 7))

@@ -54,9 +54,7 @@ public struct FaultPlan: Hashable, Sendable {
   public init(_ faults: [ScheduledFault] = []) { self.faults = faults }
 
   /// Creates a plan from pairs, as in `[(.seconds(1), .crash(2))]`.
-  public init(_ script: [(Duration, Fault)]) {
-    faults = script.map { ScheduledFault($0.0, $0.1) }
-  }
+  public init(_ script: [(Duration, Fault)]) { faults = script.map { ScheduledFault($0.0, $0.1) } }
 
   public static let none = FaultPlan()
 

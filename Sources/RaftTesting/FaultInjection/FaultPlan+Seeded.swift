@@ -16,8 +16,7 @@ extension FaultPlan {
     public static let all: Kinds = [.crashes, .pauses, .partitions, .conditions]
   }
 
-  /// Returns a random plan that repairs every fault at `end`, apart from `leavingDown` crashed
-  /// servers.
+  /// Returns a random plan that repairs every fault at `end`, but leaves `downCount` servers down.
   ///
   /// Usually there's one fault at a time, lasting about as long as an election. Occasionally the
   /// whole cluster crashes at once.
@@ -44,11 +43,7 @@ extension FaultPlan {
       self.end = end.nanoseconds / 1_000_000
     }
 
-    private mutating func randomInt(_ range: ClosedRange<Int>) -> Int {
-      range.lowerBound + rng.pick(from: range.count)
-    }
-
-    private mutating func randomServer() -> ServerID { servers[randomInt(0...servers.count - 1)] }
+    private mutating func randomServer() -> ServerID { servers[rng.pick(from: servers.count)] }
 
     private mutating func add(_ fault: Fault) {
       faults.append(ScheduledFault(.milliseconds(time), fault))
@@ -58,56 +53,47 @@ extension FaultPlan {
       let possible: [Kinds] = [.crashes, .pauses, .partitions, .conditions, .consumers]
         .filter(kinds.contains)
       guard !possible.isEmpty else { return }
-      time = Int64(randomInt(0...400))
+      time = Int64(rng.pick(in: 0...400))
       while time < end {
-        let kind = possible[randomInt(0...possible.count - 1)]
-        if kind == .crashes { addCrash() }
-        if kind == .pauses { addPause() }
-        if kind == .partitions { addPartition() }
-        if kind == .consumers { addBlockedConsumer() }
-        if kind == .conditions { add(.conditions(randomInt(0...1) == 0 ? .unreliable : .reliable)) }
-        time += Int64(randomInt(20...800))
+        let kind = possible[rng.pick(from: possible.count)]
+        switch kind {
+        case .crashes: addCrash()
+        case .partitions: addPartition()
+        case .pauses:
+          let id = randomServer()
+          add(.pause(id), repairedBy: .resume(id), after: 50...1_000)
+        case .consumers:
+          let id = randomServer()
+          add(.blockConsumer(id), repairedBy: .unblockConsumer(id), after: 100...2_000)
+        default: add(.conditions(rng.pick(in: 0...1) == 0 ? .unreliable : .reliable))
+        }
+        time += Int64(rng.pick(in: 20...800))
       }
     }
 
     /// Adds a crash and a later restart, usually of one server and occasionally of all.
     private mutating func addCrash() {
-      let start = time
-      let victims = randomInt(0...9) == 0 ? servers : [randomServer()]
-      for id in victims {
-        time = start
-        add(.crash(id))
-        time = min(start + Int64(randomInt(1...1_000)), end)
-        add(.restart(id))
+      for id in rng.pick(in: 0...9) == 0 ? servers : [randomServer()] {
+        add(.crash(id), repairedBy: .restart(id), after: 1...1_000)
       }
-      time = start
     }
 
-    private mutating func addPause() {
-      let start = time
-      let id = randomServer()
-      add(.pause(id))
-      time = min(start + Int64(randomInt(50...1_000)), end)
-      add(.resume(id))
-      time = start
-    }
-
-    private mutating func addBlockedConsumer() {
-      let start = time
-      let id = randomServer()
-      add(.blockConsumer(id))
-      time = min(start + Int64(randomInt(100...2_000)), end)
-      add(.unblockConsumer(id))
-      time = start
+    /// Adds a fault now, and its repair after a random delay.
+    private mutating func add(
+      _ fault: Fault, repairedBy repair: Fault, after delay: ClosedRange<Int>
+    ) {
+      add(fault)
+      let repairTime = min(time + Int64(rng.pick(in: delay)), end)
+      faults.append(ScheduledFault(.milliseconds(repairTime), repair))
     }
 
     private mutating func addPartition() {
-      switch randomInt(0...4) {
+      switch rng.pick(in: 0...4) {
       case 0: add(.isolate(randomServer()))
       case 1: add(.blockLink(from: randomServer(), to: randomServer()))
       case 2:
         let shuffled = servers.shuffled(using: &rng)
-        let size = randomInt(1...servers.count)
+        let size = rng.pick(in: 1...servers.count)
         add(.partition([Array(shuffled[..<size]), Array(shuffled[size...])]))
       default: add(.heal)
       }

@@ -6,9 +6,8 @@ extension FaultSelection {
     let occurred = plan.faults.indices
       .filter { plan.faults[$0].time <= time && plan.faults[$0].time < plan.end }
       .map { $0 + 1 }
-    self.init(
-      seed: selection?.seed ?? seed, Set(occurred).intersection(selection?.numbers ?? Set(occurred))
-    )
+    let numbers = occurred.filter { selection?.numbers.contains($0) ?? true }
+    self.init(seed: selection?.seed ?? seed, Set(numbers))
   }
 
   /// Returns the plan with only the selected faults and its final repairs.

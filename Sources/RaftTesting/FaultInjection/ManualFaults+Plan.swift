@@ -5,7 +5,6 @@ extension ManualFaults {
   /// How long the run continues after the last fault, to show its effects.
   static let settlingTime = Duration.seconds(2)
 
-  /// The equivalent plan for a simulated cluster.
   var plan: FaultPlan {
     FaultPlan(entries.map { FaultPlan.ScheduledFault($0.time, $0.action.fault) })
   }
@@ -22,8 +21,7 @@ extension ManualFaults.Action {
     case .slow(let server, let delay): .slow(server, by: delay)
     case .elect(let server): .forceElection(server)
     case .heal: .heal
-    case .put(let key, let value):
-      .command(KeyValue.Operation.put(key: key, value: value).command)
+    case .put(let key, let value): .command(KeyValue.Operation.put(key: key, value: value).command)
     }
   }
 }

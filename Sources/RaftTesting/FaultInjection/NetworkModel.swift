@@ -13,7 +13,7 @@ struct NetworkModel {
   private var rng: SeededGenerator
 
   init(servers: Int, seed: UInt64, conditions: NetworkConditions) {
-    self.serverCount = servers
+    serverCount = servers
     self.conditions = conditions
     isBlocked = Array(repeating: false, count: servers * servers)
     delays = Array(repeating: 0, count: servers)
@@ -28,7 +28,7 @@ struct NetworkModel {
   /// Returns a random delay in nanoseconds. It's never zero, so nothing arrives instantly.
   mutating func delay(from sender: ServerID) -> Int64 {
     let range = roll(percent: conditions.slowPercent) ? conditions.slowDelay : conditions.delay
-    let base = Int64(max(1, range.lowerBound + rng.pick(from: range.count))) * 1_000_000
+    let base = Int64(max(1, rng.pick(in: range))) * 1_000_000
     return base + delays[sender.number - 1]
   }
 
@@ -38,11 +38,15 @@ struct NetworkModel {
     return delays[id.number - 1] != delay
   }
 
-  mutating func roll(percent: Int) -> Bool {
-    percent > 0 && rng.pick(from: 100) < percent
-  }
+  mutating func roll(percent: Int) -> Bool { percent > 0 && rng.pick(from: 100) < percent }
 
   mutating func flipCoin() -> Bool { rng.pick(from: 2) == 0 }
+}
+
+extension SeededGenerator {
+  mutating func pick(in range: ClosedRange<Int>) -> Int {
+    range.lowerBound + pick(from: range.count)
+  }
 }
 
 // MARK: - Partitions
@@ -66,7 +70,7 @@ extension NetworkModel {
 extension Incarnation {
   /// Persists the server's state and sends a message in one step. Returns the message's number.
   func send(
-    _ message: AnyMessage, to peer: ServerID, as state: ServerState,
+    _ message: AnyMessage, to peer: ServerID, senderState state: ServerState,
     answering request: Envelope?
   ) -> Int {
     machine.save(state)
@@ -91,9 +95,7 @@ extension Incarnation {
 extension Cluster {
   /// Schedules a message's delivery, randomly dropping or duplicating it.
   fileprivate func transmit(_ envelope: Envelope) {
-    guard network.isOpen(from: envelope.from, to: envelope.to) else {
-      return record(.lost(envelope, .cut))
-    }
+    guard isLinkOpen(for: envelope) else { return record(.lost(envelope, .cut)) }
     if network.roll(percent: network.conditions.dropPercent) {
       return record(.lost(envelope, .dropped))
     }
@@ -111,12 +113,13 @@ extension Cluster {
     after(delay) { [self] in arrive(envelope, twice: isBackToBack) }
   }
 
-  /// Delivers a message to the recipient's host.
+  private func isLinkOpen(for envelope: Envelope) -> Bool {
+    network.isOpen(from: envelope.from, to: envelope.to)
+  }
+
   private func arrive(_ envelope: Envelope, twice: Bool) {
     let receiver = machines[envelope.to.number - 1]
-    guard network.isOpen(from: envelope.from, to: envelope.to) else {
-      return record(.lost(envelope, .cut))
-    }
+    guard isLinkOpen(for: envelope) else { return record(.lost(envelope, .cut)) }
     guard let incarnation = receiver.incarnation, incarnation.isOpen else {
       return record(.lost(envelope, .down))
     }

@@ -20,11 +20,11 @@ package enum HandlerEvent: Hashable, Codable, Sendable {
   case propose(again: Bool = false)
   /// The server builds a request for a peer, which receives it either immediately or later.
   case send(Int, arrives: Bool = true)
-  /// A leader appends `fresh` new commands, and then sends `count` entries following `previous`.
+  /// A leader appends `newCommands` entries, and then sends the `count` that follow `previous`.
   case appendEntries(
     leader: Int, term: Term, fresh: Int = 0, previous: LogIndex = 0, count: Int = 0,
     commit: LeaderCommit = .known)
-  /// A peer replies to the server's latest request, or to the one `back` requests earlier.
+  /// A peer replies to the server's latest request, or to the one sent `requestsAgo` before it.
   case appendReply(Int, back: Int = 0, ReplyVariant = .plain)
   case advanceCommit
 
@@ -42,8 +42,7 @@ package enum HandlerEvent: Hashable, Codable, Sendable {
   }
 }
 
-/// What the calls so far imply about the cluster, which determines the events that are still
-/// possible.
+/// What the calls so far imply about the cluster, which determines the events that can follow.
 package struct ClusterHistory: Sendable {
   /// A request that the server sent as leader, and its reply.
   struct Exchange: Hashable, Sendable {
@@ -77,10 +76,7 @@ package struct ClusterHistory: Sendable {
 }
 
 extension ClusterHistory {
-  /// Applies `event` to the cluster.
-  ///
-  /// - Returns: The resulting call to `server`, or nil if the event is impossible in a real
-  ///   cluster.
+  /// Applies `event` and returns the resulting call, or nil if a real cluster couldn't produce it.
   mutating func call(for event: HandlerEvent, at server: ServerReport) -> (any HandlerCall)? {
     switch event {
     case .observe(let term): return ObserveCall(term: term)
@@ -93,22 +89,22 @@ extension ClusterHistory {
     case .compareLog(let index, let term):
       return peer(index).flatMap { cluster.startElection($0, in: term) }.map(IsUpToDateCall.init)
     case .voteReply(let index, let term, let kind):
-      return peer(index).flatMap { voteReply(of: $0, in: term, kind) }
+      return peer(index).flatMap { voteReply(from: $0, in: term, kind) }
     case .heartbeatReply(let index, let term, let kind):
-      return peer(index).flatMap { heartbeatReply(of: $0, in: term, kind) }
+      return peer(index).flatMap { heartbeatReply(from: $0, in: term, kind) }
     case .propose(let again):
       let count = again ? commandCount : commandCount + 1
       return count > 0 ? Command("c\(count)") : nil
-    case .send(let index, let arrives):
+    case .send(let index, let isDelivered):
       return server.role == .leader
-        ? peer(index).map { EntriesCall(peer: $0, isDelivered: arrives) } : nil
-    case .appendEntries(let index, let term, let fresh, let previous, let count, let commit):
+        ? peer(index).map { EntriesCall(peer: $0, isDelivered: isDelivered) } : nil
+    case .appendEntries(let index, let term, let added, let previous, let count, let commit):
       guard let leader = peer(index), cluster.elect(leader, in: term, asking: peers),
-        cluster.propose(fresh, in: term)
+        cluster.propose(added, in: term)
       else { return nil }
-      return message(in: term, after: previous, count: count, commit)
-    case .appendReply(let index, let back, let variant):
-      return peer(index).flatMap { reply(of: $0, back: back, variant, to: server) }
+      return makeRequest(in: term, after: previous, count: count, commit)
+    case .appendReply(let index, let requestsAgo, let variant):
+      return peer(index).flatMap { reply(from: $0, requestsAgo, variant, to: server) }
     case .advanceCommit: return server.role == .leader ? AdvanceCommitCall() : nil
     }
   }
@@ -123,7 +119,7 @@ extension ClusterHistory {
   }
 
   private mutating func voteReply(
-    of peer: ServerID, in term: Term, _ kind: HandlerEvent.ReplyKind
+    from peer: ServerID, in term: Term, _ kind: HandlerEvent.ReplyKind
   ) -> VoteReplyCall? {
     guard let election = elections[term] else { return nil }
     if election.replies[peer] == nil, case .rejected(let replyTerm) = kind {
@@ -136,7 +132,7 @@ extension ClusterHistory {
   }
 
   private mutating func heartbeatReply(
-    of peer: ServerID, in term: Term, _ kind: HandlerEvent.ReplyKind
+    from peer: ServerID, in term: Term, _ kind: HandlerEvent.ReplyKind
   ) -> AppendReplyCall? {
     guard termsLed.contains(term) else { return nil }
     if case .rejected(let replyTerm) = kind { advance(peer, to: replyTerm) }
@@ -146,7 +142,7 @@ extension ClusterHistory {
     return AppendReplyCall(reply: reply, peer: peer, request: request)
   }
 
-  private mutating func message(
+  private mutating func makeRequest(
     in term: Term, after previous: LogIndex, count: Int, _ commit: HandlerEvent.LeaderCommit
   ) -> AppendEntries? {
     if commit == .all { cluster.commitAll(term) }
@@ -161,10 +157,11 @@ extension ClusterHistory {
   }
 
   private mutating func reply(
-    of peer: ServerID, back: Int, _ variant: HandlerEvent.ReplyVariant, to server: ServerReport
+    from peer: ServerID, _ requestsAgo: Int, _ variant: HandlerEvent.ReplyVariant,
+    to server: ServerReport
   ) -> AppendReplyCall? {
-    guard let exchanges = sent[peer], exchanges.count > back else { return nil }
-    let offset = exchanges.count - 1 - back
+    guard let exchanges = sent[peer], exchanges.count > requestsAgo else { return nil }
+    let offset = exchanges.count - 1 - requestsAgo
     let request = exchanges[offset].request
     if exchanges[offset].reply == nil, variant == .higherTerm {
       advance(peer, to: max(request.term, server.currentTerm).next)
@@ -217,8 +214,7 @@ package struct ExecutionPrefix: Sendable {
     return history.call(for: event, at: report)
   }
 
-  /// Adds `event` to the path if it's possible. The caller must make the call and `record` the
-  /// result.
+  /// Adds `event` to the path if it's possible. The caller must make the call and `record` it.
   mutating func begin(_ event: HandlerEvent) -> (any HandlerCall)? {
     var next = history
     guard let call = next.call(for: event, at: report) else { return nil }

@@ -6,7 +6,6 @@ package protocol Describable {
   var shortDescription: String { get }
   /// A description that includes the details `shortDescription` omits.
   var fullDescription: String { get }
-  /// The description of a nil value of this type.
   static var nilDescription: String { get }
 }
 
@@ -17,6 +16,19 @@ extension Describable {
 
 extension Describable where Self: CustomStringConvertible {
   package var shortDescription: String { description }
+}
+
+/// Describes two unequal values in enough detail to tell them apart.
+func describeDifference(_ expected: any Describable, _ actual: any Describable) -> (String, String)
+{
+  let short = actual.shortDescription
+  // Two logs with the same terms look identical until their commands are shown too.
+  let similar = (expected as? [Log])?.first { $0.shortDescription == short } ?? expected
+  guard similar.shortDescription == short else { return (expected.shortDescription, short) }
+  guard let expected = similar as? Log, let actual = actual as? Log else {
+    return (similar.fullDescription, actual.fullDescription)
+  }
+  return (expected.description(comparedWith: actual), actual.description(comparedWith: expected))
 }
 
 extension String: Describable {}
@@ -62,7 +74,6 @@ extension RecordedTimer.Effect: Describable {
 extension ServerReport: Describable {
   package var shortDescription: String { parts.joined(separator: ", ") }
 
-  /// Returns a description of only the fields that changed.
   func describeChanges(since before: ServerReport) -> String {
     parts.filter { !before.parts.contains($0) }.joined(separator: ", ")
   }
@@ -88,31 +99,37 @@ extension Log: Describable {
   /// The term of each entry, as in the paper's figures.
   package var shortDescription: String { entries.shortDescription }
   package var fullDescription: String { entries.fullDescription }
+
+  /// Returns `fullDescription`, adding the first entry that differs from `other` if it's hidden.
+  package func description(comparedWith other: Log) -> String {
+    guard fullDescription == other.fullDescription,
+      let offset = Array(zip(entries, other.entries)).firstIndex(where: { $0 != $1 })
+    else { return fullDescription }
+    let entry = entries[offset].termAndCommand
+    return "\(fullDescription), where entry \(baseIndex.number + offset + 1) is \(entry)"
+  }
 }
 
 /// An array describes a list of acceptable alternatives.
 extension Array: Describable where Element: Describable {
   package var shortDescription: String {
-    let descriptions = map(\.shortDescription)
-    return descriptions.indices.filter { descriptions.firstIndex(of: descriptions[$0]) == $0 }.map {
-      descriptions[$0]
-    }
-    .joined(separator: " or ")
+    var seen: Set<String> = []
+    return map(\.shortDescription).filter { seen.insert($0).inserted }.joined(separator: " or ")
   }
+}
+
+extension LogEntry {
+  fileprivate var termAndCommand: String { "\(term):\(command.text.abbreviated)" }
 }
 
 extension [LogEntry] {
   /// The terms. The limit is high enough to show the logs of Figure 7 in full.
   var shortDescription: String { describe(maxCount: 24) { "\($0.term)" } }
   /// The terms and commands, as in `[1:a 2:b]`.
-  var fullDescription: String {
-    describe(maxCount: 6) { "\($0.term):\($0.command.text.abbreviated)" }
-  }
+  var fullDescription: String { describe(maxCount: 6, \.termAndCommand) }
 
   private func describe(maxCount: Int, _ entry: (LogEntry) -> String) -> String {
-    guard count > maxCount, let last else {
-      return "[" + map(entry).joined(separator: " ") + "]"
-    }
+    guard count > maxCount, let last else { return "[" + map(entry).joined(separator: " ") + "]" }
     let first = prefix(3).map(entry).joined(separator: " ")
     return "[\(first) … \(entry(last))] (\(count) entries)"
   }
@@ -127,9 +144,8 @@ extension AnyMessage {
 
 extension RequestVote: Describable {
   package var shortDescription: String {
-    let log =
-      lastLogIndex == 0 && lastLogTerm == 0
-      ? "" : ", lastLogIndex \(lastLogIndex), lastLogTerm \(lastLogTerm)"
+    let isBare = lastLogIndex == 0 && lastLogTerm == 0
+    let log = isBare ? "" : ", lastLogIndex \(lastLogIndex), lastLogTerm \(lastLogTerm)"
     return "RequestVote(term \(term), candidate \(candidateID)\(log))"
   }
 }
@@ -156,11 +172,9 @@ extension AppendEntries: Describable {
   private func describe(with entries: String) -> String {
     let isBare = prevLogIndex == 0 && self.entries.isEmpty && leaderCommit == 0
     let log =
-      isBare
-      ? ""
-      : ", prevLogIndex \(prevLogIndex), prevLogTerm \(prevLogTerm), entries \(entries), "
-        + "leaderCommit \(leaderCommit)"
-    return "AppendEntries(term \(term), leader \(leaderID)\(log))"
+      ", prevLogIndex \(prevLogIndex), prevLogTerm \(prevLogTerm), entries \(entries), "
+      + "leaderCommit \(leaderCommit)"
+    return "AppendEntries(term \(term), leader \(leaderID)\(isBare ? "" : log))"
   }
 }
 

@@ -7,7 +7,6 @@ struct Divergence: Sendable {
   let transitions: [AnyTransition]
   let breach: RuleBreach
 
-  /// The failure to report to the learner.
   var violation: RuleViolation {
     var violation = RuleViolation(
       breach.rule, summary, facts: historyFacts + transitionFacts,
@@ -20,25 +19,24 @@ struct Divergence: Sendable {
   private var server: ServerID { path.start.serverID }
 
   private var summary: String {
-    breach.summary ?? "\(last.call.narration(for: server)), and \(outcomeDescription)."
+    breach.summary ?? "\(server) \(outcomeDescription) when \(last.call.narration)."
   }
 
   private func labeled(_ value: String) -> String {
     breach.name.isEmpty ? value : "\(breach.name) \(value)"
   }
 
-  /// The second half of the default summary.
+  /// What the server did wrong, for the default summary.
   private var outcomeDescription: String {
     switch breach.source {
-    case .output: "\(server) returned \(labeled(breach.actual))"
+    case .output where !breach.name.isEmpty: "returned the wrong value for `\(breach.name)`"
+    case .state: "ended up with the wrong value for `\(breach.name)`"
     case .timer where RecordedTimer.Effect(rawValue: breach.actual) != nil:
-      "\(server) \(breach.actual) its \(breach.name)"
-    case .timer: "\(server)'s \(breach.name) was \(breach.actual)"
-    case .state: "\(server) ended up with \(labeled(breach.actual))"
-    case nil:
-      last.after.firstChange(since: last.before).map {
-        "\(server) ended up with \($0.name) \($0.new.shortDescription)"
-      } ?? last.outputDescription.map { "\(server) returned \($0)" } ?? "nothing changed"
+      "\(breach.actual) its \(breach.name)"
+    case .timer where breach.actual == "unchanged": "left its \(breach.name) unchanged"
+    case .timer: "was left without a running \(breach.name)"
+    case nil where last.outputDescription == nil: "ended up in the wrong state"
+    case .output, nil: "returned the wrong result"
     }
   }
 

@@ -5,7 +5,6 @@ package import Raft
 ///
 /// To test a new handler, add a conforming type and a `HandlerEvent` that produces it.
 package protocol HandlerCall: Hashable, Sendable, Describable {
-  /// The handler's return type.
   associatedtype Output: Sendable
 
   /// Makes the call on the model.
@@ -14,13 +13,12 @@ package protocol HandlerCall: Hashable, Sendable, Describable {
   /// Updates the history with what the call and its result reveal about the cluster.
   func record(_ output: Output, of server: ServerReport, in history: inout ClusterHistory)
 
-  /// Returns the first half of a failure summary, such as "S2 asked for S1's vote in term 2".
-  func narration(for server: ServerID) -> String
+  /// The situation, to follow "when" in a failure summary, as in "it started an election".
+  var narration: String { get }
 }
 
 extension HandlerCall {
-  package func record(_ output: Output, of server: ServerReport, in history: inout ClusterHistory) {
-  }
+  package func record(_: Output, of _: ServerReport, in _: inout ClusterHistory) {}
 }
 
 // MARK: - Elections
@@ -29,32 +27,27 @@ package struct ObserveCall: HandlerCall {
   package let term: Term
 
   package func perform(on server: inout ModelServer) { server.observe(term) }
-  package func narration(for server: ServerID) -> String { "\(server) saw term \(term)" }
+  package var narration: String { "it saw term \(term)" }
   package var shortDescription: String { "observe(\(term))" }
 }
 
 package struct BecomeCandidateCall: HandlerCall {
   package func perform(on server: inout ModelServer) -> RequestVote { server.becomeCandidate() }
 
-  package func record(
-    _ output: RequestVote, of server: ServerReport, in history: inout ClusterHistory
-  ) {
+  package func record(_ output: RequestVote, of _: ServerReport, in history: inout ClusterHistory) {
     history.elections[output.term] = ClusterHistory.Election(request: output)
   }
 
-  package func narration(for server: ServerID) -> String { "\(server) started an election" }
+  package var narration: String { "it started an election" }
   package var shortDescription: String { "becomeCandidate()" }
 }
 
 extension RequestVote: HandlerCall {
   package func perform(on server: inout ModelServer) -> Reply { server.receive(self) }
 
-  package func narration(for server: ServerID) -> String {
-    "\(candidateID) asked for \(server)'s vote in term \(term)"
-  }
+  package var narration: String { "\(candidateID) asked for its vote in term \(term)" }
 }
 
-/// The arrival of a RequestVote reply.
 package struct VoteReplyCall: HandlerCall {
   package let reply: RequestVote.Reply
   package let peer: ServerID
@@ -64,9 +57,8 @@ package struct VoteReplyCall: HandlerCall {
     server.receive(reply, from: peer, to: request)
   }
 
-  package func narration(for server: ServerID) -> String {
-    "\(peer) \(reply.voteGranted ? "granted" : "rejected") \(server)'s RequestVote for term "
-      + "\(request.term)"
+  package var narration: String {
+    "\(peer) \(reply.voteGranted ? "granted" : "rejected") a vote request from term \(request.term)"
   }
 
   package var shortDescription: String {
@@ -86,12 +78,9 @@ extension AppendEntries: HandlerCall {
     history.cluster.acknowledge(term, lastIndex)
   }
 
-  package func narration(for server: ServerID) -> String {
-    "\(server) received AppendEntries from \(leaderID), the leader of term \(term)"
-  }
+  package var narration: String { "it received AppendEntries from \(leaderID) for term \(term)" }
 }
 
-/// The arrival of an AppendEntries reply.
 package struct AppendReplyCall: HandlerCall {
   package let reply: AppendEntries.Reply
   package let peer: ServerID
@@ -101,9 +90,8 @@ package struct AppendReplyCall: HandlerCall {
     server.receive(reply, from: peer, to: request)
   }
 
-  package func narration(for server: ServerID) -> String {
-    "\(peer) \(reply.success ? "acknowledged" : "rejected") \(server)'s AppendEntries from term "
-      + "\(request.term)"
+  package var narration: String {
+    "\(peer) \(reply.success ? "accepted" : "rejected") AppendEntries from term \(request.term)"
   }
 
   package var shortDescription: String {
@@ -119,9 +107,7 @@ package struct IsUpToDateCall: HandlerCall {
 
   package func perform(on server: inout ModelServer) -> Bool { server.isUpToDate(request) }
 
-  package func narration(for server: ServerID) -> String {
-    "\(server) compared \(request.candidateID)'s log with its own"
-  }
+  package var narration: String { "it compared \(request.candidateID)'s log with its own" }
 
   package var shortDescription: String { "isUpToDate(\(request.shortDescription))" }
 }
@@ -130,12 +116,11 @@ package struct IsUpToDateCall: HandlerCall {
 extension Command: HandlerCall {
   package func perform(on server: inout ModelServer) -> Proposal { server.propose(self) }
 
-  package func record(_ output: Proposal, of server: ServerReport, in history: inout ClusterHistory)
-  {
+  package func record(_: Proposal, of _: ServerReport, in history: inout ClusterHistory) {
     history.commandCount += 1
   }
 
-  package func narration(for server: ServerID) -> String { "A client sent a command to \(server)" }
+  package var narration: String { "a client sent it a command" }
   package var shortDescription: String { "propose(\"\(self)\")" }
 }
 
@@ -147,24 +132,18 @@ package struct EntriesCall: HandlerCall {
 
   package func perform(on server: inout ModelServer) -> AppendEntries { server.entries(for: peer) }
 
-  package func record(
-    _ output: AppendEntries, of server: ServerReport, in history: inout ClusterHistory
-  ) {
-    history.sent[peer, default: []].append(
-      ClusterHistory.Exchange(
-        request: output, reply: isDelivered ? history.cluster[peer].receive(output) : nil))
+  package func record(_ output: AppendEntries, of _: ServerReport, in history: inout ClusterHistory)
+  {
+    let reply = isDelivered ? history.cluster[peer].receive(output) : nil
+    history.sent[peer, default: []].append(ClusterHistory.Exchange(request: output, reply: reply))
   }
 
-  package func narration(for server: ServerID) -> String {
-    "\(server) built an AppendEntries request for \(peer)"
-  }
+  package var narration: String { "it built an AppendEntries request for \(peer)" }
   package var shortDescription: String { "entries(for: \(peer))" }
 }
 
 package struct AdvanceCommitCall: HandlerCall {
   package func perform(on server: inout ModelServer) { server.advanceCommitIndex() }
-  package func narration(for server: ServerID) -> String {
-    "\(server) checked which entries it could commit"
-  }
+  package var narration: String { "it checked which entries it could commit" }
   package var shortDescription: String { "advanceCommitIndex()" }
 }

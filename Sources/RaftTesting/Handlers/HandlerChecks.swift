@@ -107,8 +107,7 @@ package final class HandlerChecks<Chapter: HandlerChapter>: Sendable {
       let event = path.events.removeLast()
       if prefixes[path] == nil { prefixes[path] = .some(await runner.validPrefix(for: path)) }
       guard let prefix = prefixes[path] ?? nil,
-        let divergence = await runner.run(event, after: prefix),
-        divergence.breach.step == step
+        let divergence = await runner.run(event, after: prefix), divergence.breach.step == step
       else { continue }
       throw divergence.violation
     }
@@ -126,8 +125,7 @@ package final class HandlerChecks<Chapter: HandlerChapter>: Sendable {
           to: ServerID((index + round) % start.servers + 1))
         let execution = await runner.execute(path.start) { prefix in
           guard prefix.transitions.count < length else { return nil }
-          var rng = SeededGenerator(
-            seed: seed &* 1_000_003 &+ UInt64(prefix.transitions.count))
+          var rng = SeededGenerator(seed: seed &* 1_000_003 &+ UInt64(prefix.transitions.count))
           for _ in 0..<20 {
             let event = Chapter.randomEvent(after: prefix, upTo: last, using: &rng)
             if let event, prefix.call(for: event) != nil { return event }
@@ -168,17 +166,12 @@ package final class HandlerChecks<Chapter: HandlerChapter>: Sendable {
     }
   }
 
-  /// Returns the shortest cases again for each of the cluster's other servers, so that the server
-  /// under test isn't always S1.
+  /// Repeats the shortest cases on each server after S1, to catch code that assumes one ID.
   private func relocated(_ cases: [Case]) -> [Case] {
     (2...5).flatMap { servers in
       let shortest = cases.lazy.filter { $0.path.start.servers == servers }.prefix(4)
       return (2...servers).flatMap { number in
-        shortest.map { testCase in
-          var copy = testCase
-          copy.path = testCase.path.relocated(to: ServerID(number))
-          return copy
-        }
+        shortest.map { Case(path: $0.path.relocated(to: ServerID(number)), steps: $0.steps) }
       }
     }
   }

@@ -15,13 +15,13 @@ struct HandlerRunner<Server: RaftServer>: Sendable {
   /// Runs `path` and returns its first divergence, if any.
   func run(_ path: EventPath) async -> Divergence? { await confirmedDivergence(execute(path)) }
 
-  /// Checks one event after a prefix that's already been validated, so that many cases can share
-  /// it.
+  /// Checks one event after an already validated prefix, which many cases can share.
   func run(_ event: HandlerEvent, after prefix: ExecutionPrefix) async -> Divergence? {
     var extended = prefix
     guard let call = extended.begin(event) else { return nil }
     let timers = RecordedTimers()
-    let execution: ExecutionPrefix? = await server(for: prefix, timers).visit { [extended] server in
+    let server = makeServer(for: prefix, timers)
+    let execution: ExecutionPrefix? = await server.visit { [extended] server in
       for transition in prefix.transitions { replay(transition.call, on: server) }
       var execution = extended
       return server.report == prefix.report && perform(call, on: server, timers, in: &execution)
@@ -54,7 +54,7 @@ struct HandlerRunner<Server: RaftServer>: Sendable {
     -> ExecutionPrefix
   {
     let (initial, timers) = (ExecutionPrefix(start), RecordedTimers())
-    return await server(for: initial, timers).visit { server in
+    return await makeServer(for: initial, timers).visit { server in
       var execution = initial
       execution.report = server.report
       while let event = next(execution), let call = execution.begin(event),
@@ -64,13 +64,11 @@ struct HandlerRunner<Server: RaftServer>: Sendable {
     }
   }
 
-  /// Returns a new server in the prefix's initial state.
-  private func server(
-    for execution: ExecutionPrefix, _ timers: RecordedTimers, _ network: any Network = NoNetwork()
+  private func makeServer(
+    for prefix: ExecutionPrefix, _ timers: RecordedTimers, _ network: any Network = NoNetwork()
   ) -> Server {
     Server(
-      timers.setup(
-        execution.history.serverID, execution.history.peers, network, saved: execution.saved))
+      timers.setup(prefix.history.serverID, prefix.history.peers, network, saved: prefix.saved))
   }
 
   /// Makes a call and records the transition. Returns false if the chapter has no such handler.
@@ -83,8 +81,7 @@ struct HandlerRunner<Server: RaftServer>: Sendable {
     let output = handler.invoke(call, server)
     execution.record(
       call, of: handler, output: output, after: server.report,
-      election: timers.election.takeEffect(),
-      heartbeat: timers.heartbeat.takeEffect())
+      election: timers.election.takeEffect(), heartbeat: timers.heartbeat.takeEffect())
     return true
   }
 
@@ -130,7 +127,7 @@ extension HandlerRunner {
     guard let divergence = firstDivergence(in: execution, after: count) else { return nil }
     let (timers, network) = (RecordedTimers(), SilentNetwork())
     var rerun = ExecutionPrefix(divergence.path.start)
-    let server = server(for: rerun, timers, network)
+    let server = makeServer(for: rerun, timers, network)
     rerun.report = await server.report
     for event in divergence.path.events {
       guard let call = rerun.begin(event) else { break }

@@ -20,8 +20,7 @@ struct HandlerTestCaseTable: Codable {
   private var events: [HandlerEvent] = []
   private var groups: [Group] = []
 
-  /// - Parameter cases: The cases, grouped by rule and then by the latest step whose handler they
-  ///   need.
+  /// - Parameter cases: The cases, grouped by rule and then by the latest step that they need.
   init(_ cases: [Rule: [Int: [HandlerTestCase]]]) {
     var startIndices: [InitialState: Int] = [:]
     var eventIndices: [HandlerEvent: Int] = [:]

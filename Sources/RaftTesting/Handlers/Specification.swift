@@ -35,11 +35,9 @@ package struct Specification<Server: RaftServer>: Sendable {
     var copy = self
     copy.handlers[ObjectIdentifier(Call.self)] = Handler(
       transitionRules: transitionRules, step: step, functions: functions, invoke: invoke)
-    for transitionRule in transitionRules
-    where !rules[transitionRule.step, default: []].contains(where: {
-      $0.id == transitionRule.rule.id
-    }) {
-      copy.rules[transitionRule.step, default: []].append(transitionRule.rule)
+    for added in transitionRules
+    where !rules[added.step, default: []].contains(where: { $0.id == added.rule.id }) {
+      copy.rules[added.step, default: []].append(added.rule)
     }
     return copy
   }
@@ -74,9 +72,8 @@ final class AnyTransition: Sendable {
     _ transition: Transition<Call>, of handler: Specification<Server>.Handler<Call>
   ) {
     let handlerStep = handler.step(transition)
-    (call, before, after, output) = (
-      transition.call, transition.before, transition.after, transition.output
-    )
+    (call, output) = (transition.call, transition.output)
+    (before, after) = (transition.before, transition.after)
     (step, functions) = (handlerStep, handler.functions)
     breach = { step in
       // If the handler could be called, it's implemented, so its own step's rules apply as well.
@@ -92,7 +89,6 @@ final class AnyTransition: Sendable {
     }
   }
 
-  /// The handler's return value, or nil if it has none.
   var outputDescription: String? { (output as? any Describable)?.shortDescription }
 }
 
@@ -112,9 +108,9 @@ package struct TestCaseGenerator<Server: RaftServer>: Sendable {
 
   /// Applies `event`, and keeps it as a test case if one of this step's rules covers it.
   @discardableResult
-  package mutating func addCase(_ event: HandlerEvent, after prefix: ExecutionPrefix)
-    -> ExecutionPrefix?
-  {
+  package mutating func addCase(
+    _ event: HandlerEvent, after prefix: ExecutionPrefix
+  ) -> ExecutionPrefix? {
     guard let next = apply(event, after: prefix) else { return nil }
     if let rules = next.transitions.last?.rules(step), !rules.isEmpty {
       candidates.append(
@@ -136,8 +132,7 @@ package struct TestCaseGenerator<Server: RaftServer>: Sendable {
     return next
   }
 
-  /// The test cases, shortest first. Each is assigned to whichever of its rules has the fewest
-  /// cases.
+  /// The test cases, shortest first, each assigned to whichever of its rules has the fewest cases.
   var cases: [Rule: [HandlerTestCase]] {
     var counts: [String: Int] = [:]
     for candidate in candidates {

@@ -19,7 +19,6 @@ extension Transition {
   package var servers: Int { history.servers }
   package var isSingleServer: Bool { servers == 1 }
 
-  /// Whether the election timer is running after the call.
   var isElectionTimerRunning: Bool {
     switch electionTimer {
     case .restarted, .fired: true
@@ -28,8 +27,7 @@ extension Transition {
     }
   }
 
-  /// Whether the election timer keeps running without a restart. On a leader, it only must not
-  /// fire.
+  /// Whether the election timer keeps running without a restart or, on a leader, doesn't fire.
   var leavesElectionTimerAlone: Bool {
     after.role == .leader ? electionTimer != .fired : electionTimer == nil && isElectionTimerRunning
   }
@@ -44,8 +42,7 @@ extension Transition {
     after.role == .leader ? heartbeatTimer == nil : heartbeatTimer != .fired
   }
 
-  /// The leaders that the server may report for its previous term. It may know more than it
-  /// reports.
+  /// The leaders that the server may report for its previous term: any it knows of, or none.
   var acceptableLeaders: [ServerID?] { [before.leader, history.leaders[before.currentTerm], nil] }
 
   /// Whether the state listed in Figure 2 is unchanged.
@@ -58,14 +55,13 @@ extension Transition {
 }
 
 extension ServerReport {
-  /// Returns the first field that differs from an earlier report, ignoring fields that don't apply
-  /// to the current role.
-  func firstChange(since earlier: Self) -> (
-    name: String, old: any Describable, new: any Describable
-  )? {
+  typealias FieldChange = (name: String, old: any Describable, new: any Describable)
+
+  /// Returns the first field that has changed, ignoring those that the current role doesn't use.
+  func firstChange(since earlier: Self) -> FieldChange? {
     func change<Value: Equatable & Describable>(
       _ name: String, _ field: (Self) -> Value, if isRelevant: Bool = true
-    ) -> (name: String, old: any Describable, new: any Describable)? {
+    ) -> FieldChange? {
       let (old, new) = (field(earlier), field(self))
       return isRelevant && old != new ? (name, old, new) : nil
     }

@@ -49,7 +49,7 @@ package struct TransitionRule<Call: HandlerCall>: Sendable {
     return copy
   }
 
-  /// Replaces the default failure summary, which only states the incorrect value.
+  /// Replaces the default failure summary, which only names the incorrect field.
   package func summary(_ makeSummary: @escaping @Sendable (Transition<Call>) -> String) -> Self {
     var copy = self
     copy.makeSummary = makeSummary
@@ -86,14 +86,13 @@ package struct TransitionRule<Call: HandlerCall>: Sendable {
 // MARK: - Requirements
 
 extension TransitionRule {
-  /// Requires the field to have the expected value.
   package func then<Value: Equatable & Describable>(
     _ field: TransitionField<Call, Value>,
     is expected: @escaping @Sendable (Transition<Call>) -> Value
   ) -> Self {
     adding { transition in
-      let (value, expected) = (field.value(transition), expected(transition))
-      return value == expected ? nil : RuleBreach(of: field, in: transition, expected: expected)
+      let expected = expected(transition)
+      return field.value(transition) == expected ? nil : field.breach(in: transition, expected)
     }
   }
 
@@ -103,32 +102,27 @@ extension TransitionRule {
     then(field) { _ in expected }
   }
 
-  /// Requires the field to be within a range.
   package func then<Value: Comparable & Describable>(
     _ field: TransitionField<Call, Value>,
     in range: @escaping @Sendable (Transition<Call>) -> ClosedRange<Value>
   ) -> Self {
     adding { transition in
       let range = range(transition)
-      return range.contains(field.value(transition))
-        ? nil : RuleBreach(of: field, in: transition, expected: range)
+      return range.contains(field.value(transition)) ? nil : field.breach(in: transition, range)
     }
   }
 
-  /// Requires the field to be unchanged.
   package func keeps<Value: Equatable & Describable>(_ field: TransitionField<Call, Value>) -> Self
   {
     adding { transition in
       guard let before = field.previousValue?(transition) else { return nil }
-      return field.value(transition) == before
-        ? nil : RuleBreach(of: field, in: transition, expected: before)
+      return field.value(transition) == before ? nil : field.breach(in: transition, before)
     }
   }
 
   /// Requires a condition that isn't about a single field.
   ///
-  /// A failure shows `description` as expected. As actual, it shows the handler's return value, or
-  /// the server's state if there is none.
+  /// A failure compares `description` with the return value, or with the state if there is none.
   package func then(expecting description: String, _ condition: @escaping Condition) -> Self {
     adding { transition in
       if condition(transition) { return nil }
@@ -137,15 +131,13 @@ extension TransitionRule {
     }
   }
 
-  /// Requires the field to have one of several values.
   package func then<Value: Equatable & Describable>(
     _ field: TransitionField<Call, Value>,
     isOneOf values: @escaping @Sendable (Transition<Call>) -> [Value]
   ) -> Self {
     adding { transition in
       let values = values(transition)
-      return values.contains(field.value(transition))
-        ? nil : RuleBreach(of: field, in: transition, expected: values)
+      return values.contains(field.value(transition)) ? nil : field.breach(in: transition, values)
     }
   }
 
@@ -186,7 +178,7 @@ extension TransitionRule {
   package func leavesHeartbeatTimerAlone() -> Self {
     adding {
       $0.leavesHeartbeatTimerAlone
-        ? nil : RuleBreach(of: .heartbeatTimer, in: $0, expected: "unchanged")
+        ? nil : TransitionField.heartbeatTimer.breach(in: $0, "unchanged")
     }
   }
 
@@ -221,18 +213,7 @@ struct RuleBreach: Sendable {
     source: Source?, name: String, expected: any Describable, actual: any Describable
   ) {
     (self.source, self.name) = (source, name)
-    // Two logs with the same terms look identical until their commands are shown too.
-    let looksEqual = expected.shortDescription == actual.shortDescription
-    self.expected = looksEqual ? expected.fullDescription : expected.shortDescription
-    self.actual = looksEqual ? actual.fullDescription : actual.shortDescription
-  }
-
-  fileprivate init<Call, Value: Describable>(
-    of field: TransitionField<Call, Value>, in transition: Transition<Call>,
-    expected: any Describable
-  ) {
-    self.init(
-      source: field.source, name: field.name, expected: expected, actual: field.value(transition))
+    (self.expected, self.actual) = describeDifference(expected, actual)
   }
 
   fileprivate init<Call>(electionTimerIn transition: Transition<Call>, expected: String) {
@@ -241,6 +222,14 @@ struct RuleBreach: Sendable {
     self.init(
       source: .timer, name: "election timer", expected: effect == nil ? "running" : expected,
       actual: effect?.rawValue ?? "not running")
+  }
+}
+
+extension TransitionField where Value: Describable {
+  fileprivate func breach(in transition: Transition<Call>, _ expected: any Describable)
+    -> RuleBreach
+  {
+    RuleBreach(source: source, name: name, expected: expected, actual: value(transition))
   }
 }
 

@@ -48,7 +48,6 @@ extension KeyValue.Operation {
 }
 
 extension String {
-  /// The abbreviated string in quotation marks.
   var quoted: String { "\"\(abbreviated)\"" }
 
   /// The string shortened to fit on a line. Control characters are escaped, because a terminal

@@ -5,7 +5,6 @@ internal import Simulator
 
 // Checks on the timing of heartbeats and the handling of their replies.
 extension HeartbeatChecks {
-  /// Catches a timer that's restarted only after the last reply, never restarted, or fired at once.
   package var restartsTimer: Check {
     makeCheck(
       "goes-on", "A leader restarts its heartbeat timer right away, without waiting for its peers."
@@ -13,7 +12,7 @@ extension HeartbeatChecks {
       for servers in [2, 3] {
         try check.runOnce { simulation in
           let harness = ServerHarness<State>(simulation, servers: servers) { _, _ in
-            reply.delayed(by: .milliseconds(30))
+            reply.withDelay(.milliseconds(30))
           }
           await harness.makeLeader()
           await harness.run(until: .milliseconds(500))
@@ -23,9 +22,9 @@ extension HeartbeatChecks {
             if (8...40).contains(count) { continue }
             if await harness.steppedDownWithoutQuorum { return }
             throw check.violation(
-              "S1 led for 10 heartbeat intervals, but sent \(peer) too "
-                + "\(count < 8 ? "few" : "many") heartbeats.", [Fact("reply time", "30 ms")],
-              expected: "about 10 heartbeats", actual: "\(count) heartbeat\(count == 1 ? "" : "s")")
+              "S1 sent \(peer) too \(count < 8 ? "few" : "many") heartbeats in 10 intervals.",
+              [Fact("reply time", "30 ms")], expected: "about 10 heartbeats",
+              actual: "\(count) heartbeat\(count == 1 ? "" : "s")")
           }
         }
       }
@@ -37,14 +36,13 @@ extension HeartbeatChecks {
       for unreachable in 2...5 {
         let others = (2...5).filter { $0 != unreachable }.map { ServerID($0) }
         try expectSteadyHeartbeats(
-          others, of: 5, "while S\(unreachable) was unreachable", until: .milliseconds(700), check
+          others, servers: 5, "while S\(unreachable) was unreachable", until: .milliseconds(700),
+          check
         ) { $0.number == unreachable ? .unreachable() : reply }
       }
     }
   }
 
-  /// Catches a leader that waits for the previous round, or for a peer's reply, before sending
-  /// again.
   package var slowPeer: Check {
     makeCheck(
       "slow-peer", "A slow peer doesn't delay heartbeats: every peer gets one in every interval."
@@ -56,7 +54,6 @@ extension HeartbeatChecks {
     }
   }
 
-  /// Catches a leader that gives up on a peer, backs off, or piles up retries.
   package var silentPeer: Check {
     makeCheck(
       "silent-peer",
@@ -68,13 +65,12 @@ extension HeartbeatChecks {
     }
   }
 
-  /// Catches a leader that sends nothing to a peer that has every entry.
   package var upToDatePeer: Check {
     makeCheck("up-to-date", "A peer that is up to date still gets heartbeats.") { check in
       let saved = PersistentState(currentTerm: 1, log: [LogEntry(term: 1, command: "a")])
       try expectSteadyHeartbeats(
         [2, 3], "while every peer was up to date", until: .milliseconds(500), saved: saved, check
-      ) { _ in reply.delayed(by: .milliseconds(5)) }
+      ) { _ in reply.withDelay(.milliseconds(5)) }
     }
   }
 
@@ -82,7 +78,7 @@ extension HeartbeatChecks {
   ///
   /// - Parameter circumstance: A clause that ends the failure summary.
   private func expectSteadyHeartbeats(
-    _ peers: [ServerID], of servers: Int = 3, _ circumstance: String, until end: Duration,
+    _ peers: [ServerID], servers: Int = 3, _ circumstance: String, until end: Duration,
     saved: PersistentState = PersistentState(), _ check: CheckContext,
     answering makeReply: @escaping @Sendable (ServerID) -> ScriptedPeers.Reply
   ) throws {
@@ -96,8 +92,7 @@ extension HeartbeatChecks {
     }
   }
 
-  /// Checks that no peer is flooded, or waits more than two intervals and risks an election
-  /// timeout.
+  /// Checks that no peer is flooded, or risks an election timeout by waiting over two intervals.
   private func checkHeartbeatGaps(
     _ peers: [ServerID], _ circumstance: String, _ harness: ServerHarness<State>,
     _ check: CheckContext
@@ -110,7 +105,7 @@ extension HeartbeatChecks {
       if count > 4 * intervals + 10 {
         throw check.violation(
           "S1 sent \(peer) too many messages \(circumstance).",
-          expected: "about \(intervals), one per heartbeat interval", actual: "\(count) messages")
+          expected: "about \(intervals) messages, one per interval", actual: "\(count) messages")
       }
       let times = [.zero] + sendTimes + [end]
       let gaps = zip(times, times.dropFirst())
@@ -123,7 +118,6 @@ extension HeartbeatChecks {
     }
   }
 
-  /// Catches a round that cancels the previous one, so that slow replies never arrive.
   package var slowReplies: Check {
     makeCheck(
       "slow-replies", "A leader waits for a reply even if it takes longer than one interval.",
@@ -131,7 +125,7 @@ extension HeartbeatChecks {
     ) { check in
       try check.runOnce { simulation in
         let harness = ServerHarness<State>(simulation, servers: 3) { _, _ in
-          reply.delayed(by: .milliseconds(120))
+          reply.withDelay(.milliseconds(120))
         }
         await harness.makeLeader()
         await harness.run(until: .milliseconds(500))
@@ -144,21 +138,18 @@ extension HeartbeatChecks {
           throw check.violation(
             "S1 canceled every RPC to \(peer) before the reply arrived.",
             [Fact("reply time", "120 ms"), Fact("interval", "50 ms")],
-            expected: "waits 120 ms for the reply", actual: "canceled after \(waited)")
+            expected: "a reply after 120 ms", actual: "canceled after \(waited)")
         }
       }
     }
   }
 
-  /// Catches replies that are ignored, handled only after all have arrived, or filtered before they
-  /// reach the handler.
   package var everyReply: Check {
     makeCheck(
       "every-reply", "Every reply is passed to its handler, because it may carry a higher term.",
       section: "§5.1"
     ) { check in
-      // The peer that replies with term 7, its delay, the other peer's reply, and S1's term by
-      // then.
+      // The peer that replies with term 7, its delay, the other peer's reply, and S1's prior term.
       for (sender, delay, other, priorTerm) in [
         (ServerID(2), 20, ScriptedPeers.Reply.unreachable(after: .milliseconds(250)), Term(1)),
         (3, 20, .unreachable(after: .milliseconds(250)), 1),

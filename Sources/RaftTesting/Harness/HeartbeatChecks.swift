@@ -88,14 +88,11 @@ package struct HeartbeatChecks<State: RaftServer> {
           ) { _, _ in reply }
           await harness.makeLeader()
           await harness.run(until: .milliseconds(1_200))
-          try check.expect(
-            Set(harness.recipients) == Set(harness.peers),
-            "\(id) led a cluster of \(servers) for over a second without sending to every peer.",
-            expected: "sent to \(harness.peers.listed)",
-            actual: "sent to \(Set(harness.recipients).listed)")
+          try expectEveryPeerReached(
+            harness, check, "\(id) was leader for over a second without sending to every peer.")
           for sent in harness.sentAppendEntries {
             try check.expect(
-              "\(id) is the leader in term 4, but its heartbeat to \(sent.peer) didn't say so.",
+              "\(id) is the leader in term 4, but sent \(sent.peer) an incorrect heartbeat.",
               [Fact("sent", sent.message.fullDescription)],
               equal: ComparedValue("term", expected: 4, actual: sent.message.term),
               ComparedValue("leaderID", expected: id, actual: sent.message.leaderID))
@@ -114,17 +111,14 @@ package struct HeartbeatChecks<State: RaftServer> {
           }
           await harness.makeLeader()
           await harness.run(until: .milliseconds(2))
-          try check.expect(
-            Set(harness.recipients) == Set(harness.peers),
-            "S1 didn't send all of its heartbeats before waiting for a reply.",
-            expected: "sent to \(harness.peers.listed)",
-            actual: "sent to \(Set(harness.recipients).listed)")
+          try expectEveryPeerReached(
+            harness, check, "S1 didn't send all of its heartbeats before waiting for a reply.")
         }
       }
     }
   }
 
-  /// Catches a request that's built inside the sending task, after S1 may have stepped down.
+  /// A request that's built inside the sending task may be built after S1 has stepped down.
   package var ownTerm: Check {
     makeCheck(
       "own-term",
@@ -134,19 +128,18 @@ package struct HeartbeatChecks<State: RaftServer> {
       let saved = PersistentState(currentTerm: 2, log: [LogEntry(term: 2, command: "a")])
       try check.everySchedule(of: 3, andSeedsOf: 5) { simulation, servers in
         let harness = ServerHarness<State>(simulation, servers: servers, saved: saved) { _, _ in
-          reply.delayed(by: .milliseconds(1))
+          reply.withDelay(.milliseconds(1))
         }
         await harness.makeLeader()
         harness.fireHeartbeatTimer()
         simulation.spawn { await harness.deliverTerm5VoteRequest() }
         await harness.wait(until: .milliseconds(10))
         try checkMessages(
-          harness.sentAppendEntries, of: 3, await harness.log,
+          harness.sentAppendEntries, term: 3, await harness.log,
           "S3 started term 5 while S1 was sending its heartbeats for term 3.", check)
         let report = await harness.server.report
         try check.expect(
-          "S3 started term 5 while S1 was sending heartbeats, but S1 didn't become a follower in "
-            + "that term.",
+          "S1 didn't step down when S3 started term 5 during a round of heartbeats.",
           equal: ComparedValue("term", expected: 5, actual: report.currentTerm),
           ComparedValue("role", expected: .follower, actual: report.role))
       }
@@ -157,7 +150,7 @@ package struct HeartbeatChecks<State: RaftServer> {
           let start = simulation.now
           await harness.run(until: start + .milliseconds(60))
           try checkMessages(
-            harness.sentAppendEntries.filter { $0.time >= start }, of: term, await harness.log,
+            harness.sentAppendEntries.filter { $0.time >= start }, term: term, await harness.log,
             "S1 was elected in term \(term).", check)
           await harness.deliverTerm5VoteRequest()
         }
@@ -165,8 +158,17 @@ package struct HeartbeatChecks<State: RaftServer> {
     }
   }
 
+  private func expectEveryPeerReached(
+    _ harness: ServerHarness<State>, _ check: CheckContext, _ summary: String
+  ) throws {
+    let recipients = Set(harness.recipients)
+    try check.expect(
+      recipients == Set(harness.peers), summary, expected: "sent to \(harness.peers.listed)",
+      actual: "sent to \(recipients.listed)")
+  }
+
   private func checkMessages(
-    _ messages: [SentRPC<AppendEntries>], of term: Term, _ log: Log,
+    _ messages: [SentRPC<AppendEntries>], term: Term, _ log: Log,
     _ context: String, _ check: CheckContext
   ) throws {
     for sent in messages

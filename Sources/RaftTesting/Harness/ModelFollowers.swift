@@ -7,18 +7,16 @@ package final class ModelFollowers: Sendable {
 
   /// - Parameter saved: Each follower's initial persistent state.
   package init(_ peers: [ServerID], saved: [ServerID: PersistentState] = [:]) {
-    servers = Mutex(
-      Dictionary(
-        uniqueKeysWithValues: peers.map { id in
-          let others = ([1] + peers).filter { $0 != id }
-          return (id, ModelServer(id, peers: others, saved: saved[id] ?? PersistentState()))
-        }))
+    let followers = peers.map { id in
+      ModelServer(
+        id, peers: ([1] + peers).filter { $0 != id }, saved: saved[id] ?? PersistentState())
+    }
+    servers = Mutex(Dictionary(uniqueKeysWithValues: zip(peers, followers)))
   }
 
   /// Delivers a request to `peer`, and returns its reply.
   package func reply(
-    _ message: AnyMessage, _ peer: ServerID, after delay: Duration = .zero,
-    withHints: Bool = false
+    _ message: AnyMessage, _ peer: ServerID, after delay: Duration = .zero, withHints: Bool = false
   ) -> ScriptedPeers.Reply {
     servers.withLock { servers in
       guard servers[peer] != nil else { return .unreachable(after: delay) }

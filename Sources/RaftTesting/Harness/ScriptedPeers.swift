@@ -30,8 +30,7 @@ package final class ScriptedPeers: Network {
     package init<R: RaftRequest>(
       to type: R.Type = R.self, after delay: Duration, reply: @escaping @Sendable (R) -> R.Reply?
     ) {
-      self.delay = delay
-      self.makeReply = { ($0.base as? R).flatMap(reply).map(AnyMessage.init) }
+      self.init(delay: delay) { ($0.base as? R).flatMap(reply).map(AnyMessage.init) }
     }
 
     package static func vote(
@@ -66,8 +65,7 @@ package final class ScriptedPeers: Network {
       Reply(to: RequestVote.self, after: delay) { _ in nil }
     }
 
-    /// Returns the same reply with a different delay.
-    func delayed(by delay: Duration) -> Reply { Reply(delay: delay, reply: makeReply) }
+    func withDelay(_ delay: Duration) -> Reply { Reply(delay: delay, reply: makeReply) }
 
     private init(delay: Duration, reply: @escaping @Sendable (AnyMessage) -> AnyMessage?) {
       (self.delay, self.makeReply) = (delay, reply)
@@ -83,7 +81,7 @@ package final class ScriptedPeers: Network {
   private let messageCount = Atomic(0)
   private let states = Mutex<[ServerID: Trace.State]>([:])
 
-  init(of sender: ServerID, _ simulation: Simulation, _ script: @escaping Script) {
+  init(sender: ServerID, _ simulation: Simulation, _ script: @escaping Script) {
     self.sender = sender
     self.simulation = simulation
     self.script = script
@@ -99,7 +97,7 @@ package final class ScriptedPeers: Network {
       $0.append(SentRPC(message: message, peer: peer, time: simulation.now))
       return $0.count - 1
     }
-    simulation.record("\(sender)", "sends \(peer) \(message.shortDescription)")
+    simulation.record("\(sender)", "sends \(message.shortDescription) to \(peer)")
     let number = recordSent(message, by: sender, to: peer)
     let scripted = await script(message, peer)
     guard let reply = scripted.makeReply(message) else {
@@ -129,7 +127,6 @@ package final class ScriptedPeers: Network {
     return value
   }
 
-  /// Waits for the reply to the RPC at `index`.
   private func wait(_ delay: Duration, for index: Int) async throws {
     guard delay > .zero else { return }
     do {
@@ -150,7 +147,7 @@ package final class ScriptedPeers: Network {
 // trace infers state from the messages and from the reports taken around each handler call.
 extension ScriptedPeers {
   /// Adds an event that includes the server's current state.
-  func record(_ event: Trace.Event, of id: ServerID) {
+  func record(_ event: Trace.Event, for id: ServerID) {
     states.withLock { $0[id] = event.after ?? event.before }
     simulation.recordEvent(event)
   }
@@ -166,7 +163,7 @@ extension ScriptedPeers {
       if message.base is AppendEntries { after.role = .leader }
       if after != before {
         record(
-          Trace.Event(.changed, sender) { ($0.before, $0.after) = (before, after) }, of: sender)
+          Trace.Event(.changed, sender) { ($0.before, $0.after) = (before, after) }, for: sender)
       }
     }
     let number = messageCount.add(1, ordering: .relaxed).newValue

@@ -7,7 +7,6 @@ extension ServerHarness {
     get async { await server.report.persistent.log }
   }
 
-  /// Every RequestVote that the server sent.
   package var voteRequests: [RequestVote] {
     network.sentRPCs.compactMap { $0.message.base as? RequestVote }
   }
@@ -23,7 +22,6 @@ extension ServerHarness {
     }
   }
 
-  /// Returns the AppendEntries requests sent to `peer` at or after `start`.
   package func appendEntries(
     to peer: ServerID, since start: Duration = .zero
   ) -> [SentRPC<AppendEntries>] {

@@ -9,13 +9,12 @@ extension CheckContext {
   ///
   /// - Parameters:
   ///   - disk: The server's own disk, or nil if its host persists state for it.
-  ///   - founders: The initial configuration, or nil for all servers.
+  ///   - initialMembers: The initial configuration, or nil for all servers.
   ///   - seeds: The number of random schedules to try, or nil to run once in order.
   ///   - script: How the peers reply. By default, they're unreachable.
   package func withServer<State: RaftServer>(
-    _: State.Type, servers: Int = 3, id: ServerID = 1,
-    saved: PersistentState = PersistentState(), disk: DiskContents? = nil,
-    founders: [ServerID]? = nil, seeds: UInt64? = nil,
+    _: State.Type, servers: Int = 3, id: ServerID = 1, saved: PersistentState = PersistentState(),
+    disk: DiskContents? = nil, founders: [ServerID]? = nil, seeds: UInt64? = nil,
     peers script: @escaping ScriptedPeers.Script = { _, _ in .unreachable() },
     _ body: @escaping @Sendable (ServerHarness<State>) async throws -> Void
   ) throws {
@@ -70,21 +69,20 @@ package struct ServerHarness<State: RaftServer>: Sendable {
     logFragments = SharedVariable([saved.log])
     peers = RaftTesting.peers(of: id, in: servers)
     simulation.clearAttachments()
-    network = ScriptedPeers(of: id, simulation, script)
+    network = ScriptedPeers(sender: id, simulation, script)
     server = State(
       ServerSetup(
         id: id, peers: peers, network: network, electionTimer: timers.election,
         heartbeatTimer: timers.heartbeat, saved: saved, folder: folder,
         lease: lease.map { Lease(duration: $0) { simulation.now } }, founders: founders,
         clock: ServerClock { simulation.now }))
-    network.record(.started(id, ServerReport(persistent: saved)), of: id)
+    network.record(.started(id, ServerReport(persistent: saved)), for: id)
     for peer in peers {
-      network.record(.started(peer, ServerReport(persistent: PersistentState())), of: peer)
+      network.record(.started(peer, ServerReport(persistent: PersistentState())), for: peer)
     }
   }
 
-  /// Makes the server leader of the next term by calling its handlers. Its first heartbeat is then
-  /// due.
+  /// Calls the handlers that make the server leader of the next term, with a heartbeat due now.
   package func makeLeader() async {
     let peers = peers
     await invoke(handler: "becomeCandidate and its peers' votes") { server in
@@ -103,7 +101,6 @@ package struct ServerHarness<State: RaftServer>: Sendable {
     simulation.record("\(id)", "\(outcome) in term \(report.currentTerm)")
   }
 
-  /// Delivers a RequestVote for term 5 from S3.
   package func deliverTerm5VoteRequest() async {
     await deliver(RequestVote(term: 5, candidateID: 3))
   }
@@ -115,7 +112,7 @@ package struct ServerHarness<State: RaftServer>: Sendable {
     if let append = request as? AppendEntries {
       remember(append.entries, after: append.prevLogIndex)
     }
-    simulation.record("\(request.sender)", "sends \(id) \(message.shortDescription)")
+    simulation.record("\(request.sender)", "sends \(message.shortDescription) to \(id)")
     let number = network.recordSent(message, by: request.sender, to: id)
     simulation.recordEvent(Trace.Event(.delivered, id, peer: request.sender, number: number))
     let reply = await invoke(handler: message.kind.request) {
@@ -136,11 +133,10 @@ package struct ServerHarness<State: RaftServer>: Sendable {
     let (before, result, after) = await server.visit { ($0.report, call($0), $0.report) }
     var event = Trace.Event.changed(id, by: handler, from: before, to: after)
     describe(&event, result)
-    network.record(event, of: id)
+    network.record(event, for: id)
     return result
   }
 
-  /// Traces a change to the server's disk.
   package func recordSave(_ disk: PersistentState, before: PersistentState) {
     simulation.recordEvent(.saved(id, disk, before: before))
   }
@@ -186,7 +182,6 @@ package struct ServerHarness<State: RaftServer>: Sendable {
     }
   }
 
-  /// The recipient of each RPC, in order.
   package var recipients: [ServerID] { network.sentRPCs.map(\.peer) }
 
   /// The recipients as a list, including repeats.
@@ -194,7 +189,6 @@ package struct ServerHarness<State: RaftServer>: Sendable {
     recipients.isEmpty ? "no peer" : recipients.map(\.description).joined(separator: ", ")
   }
 
-  /// The first recipient that isn't a peer, if any.
   package var nonPeerRecipient: ServerID? { recipients.first { !peers.contains($0) } }
 }
 
@@ -212,7 +206,6 @@ package func forEachServer(
   }
 }
 
-/// Returns the other servers in a cluster of the given size.
 package func peers(of id: ServerID, in servers: Int) -> [ServerID] {
   (1...servers).map { ServerID($0) }.filter { $0 != id }
 }

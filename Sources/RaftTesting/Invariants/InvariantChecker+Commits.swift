@@ -13,7 +13,6 @@ struct CommitHistory {
 
   var index: LogIndex { lastEntryPerTerm.last?.index ?? 0 }
 
-  /// Returns the last entry committed in a term before `term`.
   func last(before term: Term) -> EntryID? { lastEntryPerTerm.last { $0.term < term } }
 
   /// The committed entry at `index`, if it was ever observed. A server can append, apply and
@@ -89,10 +88,9 @@ extension InvariantChecker {
         expected: "lastApplied at most \(committed)", actual: "lastApplied \(after.lastApplied)")
     }
     if committed > after.log.lastIndex {
+      let end = after.log.describeEntry(at: committed)
       report(
-        .monotonicIndices,
-        "\(id) has commitIndex \(committed), but its log "
-          + LogHistory.describe(after.log, at: committed) + ".", [id],
+        .monotonicIndices, "\(id) has commitIndex \(committed), but its log \(end).", [id],
         expected: "commitIndex at most \(after.log.lastIndex)", actual: "commitIndex \(committed)")
     } else if committed > before.commitIndex {
       checkCommitIndex(id, after)
@@ -101,13 +99,9 @@ extension InvariantChecker {
 
   private mutating func checkCommitIndex(_ id: ServerID, _ state: ServerState) {
     // The leader may have changed the configuration since the entry was saved.
-    if state.role == .leader {
-      updateCommitted(by: id, in: state.currentTerm, of: state.log)
-    }
+    if state.role == .leader { updateCommitted(by: id, in: state.currentTerm, of: state.log) }
     let index = state.commitIndex
-    guard let term = state.log.term(at: index), !commits.contains(index, term: term) else {
-      return
-    }
+    guard let term = state.log.term(at: index), !commits.contains(index, term: term) else { return }
     let claim = "In term \(state.currentTerm), \(id) committed index \(index) (term \(term))"
     if let other = commits[index] {
       return report(
@@ -144,10 +138,7 @@ extension InvariantChecker {
       actual: "a snapshot up to index \(log.baseIndex) (term \(log.baseTerm))")
   }
 
-  /// Checks a commit read from a server's stream.
-  ///
-  /// - Parameter last: The previous index that this incarnation applied or restored from a
-  ///   snapshot.
+  /// Checks a commit that follows `last`, the latest index applied or restored from a snapshot.
   mutating func checkApplied(_ commit: Commit, by id: ServerID, after last: LogIndex) {
     if commit.index != last.next {
       report(
@@ -181,11 +172,10 @@ extension [LogHistory.Configuration] {
   /// A leader may count an entry under the configuration in effect at that entry, or any later one.
   fileprivate func quorumIndex(of stored: [LogIndex]) -> LogIndex? {
     indices.map { position in
-      let servers = self[position].servers
-      let replicated = Quorum(of: servers.count).quorumIndex(
-        of: servers.map { stored[$0.number - 1] })
-      return Swift.min(
-        replicated, position + 1 < count ? self[position + 1].from.previous : replicated)
+      let lastIndices = self[position].servers.map { stored[$0.number - 1] }
+      let replicated = Quorum(of: lastIndices.count).quorumIndex(of: lastIndices)
+      return position + 1 < count
+        ? Swift.min(replicated, self[position + 1].from.previous) : replicated
     }.max()
   }
 }

@@ -3,17 +3,13 @@ internal import Raft
 // Invariants about votes and leadership (§5.2, §5.4).
 extension InvariantChecker {
   mutating func checkStartingTerm(_ id: ServerID, _ state: ServerState) {
-    let sentTerm = highestSentTerms[id.number - 1]
-    if state.currentTerm < sentTerm {
-      report(
-        .monotonicTerm,
-        "\(id) restarted in term \(state.currentTerm) after sending messages in term "
-          + "\(sentTerm).", [id],
-        expected: "currentTerm at least \(sentTerm)", actual: "currentTerm \(state.currentTerm)")
-    }
+    let (term, sentTerm) = (state.currentTerm, highestSentTerms[id.number - 1])
+    guard term < sentTerm else { return }
+    report(
+      .monotonicTerm, "\(id) restarted in term \(term) after sending messages in term \(sentTerm).",
+      [id], expected: "currentTerm at least \(sentTerm)", actual: "currentTerm \(term)")
   }
 
-  /// Checks a server that has just become leader.
   mutating func checkNewLeader(_ id: ServerID, _ state: ServerState) {
     let term = state.currentTerm
     let members = logs.members(of: id)
@@ -46,10 +42,10 @@ extension InvariantChecker {
     else { return }
     report(
       .leaderCompleteness,
-      "\(id) became leader in term \(state.currentTerm) without index \(last.index), which was "
-        + "committed in term \(last.term).", [id],
+      "\(id) became leader in term \(state.currentTerm) without the entry at index \(last.index), "
+        + "which was committed in term \(last.term).", [id],
       expected: "a log with term \(last.term) at index \(last.index)",
-      actual: "a log that " + LogHistory.describe(state.log, at: last.index))
+      actual: "a log that \(state.log.describeEntry(at: last.index))")
   }
 
   /// Checks a granted vote against the exact state that the server had before the call.
@@ -59,13 +55,10 @@ extension InvariantChecker {
       let reply = reply.base as? RequestVote.Reply, reply.voteGranted
     else { return }
     let candidate = request.candidateID
-    let granted = "\(id) voted for \(candidate) in term \(request.term)"
     let reason: String
     if request.term < before.currentTerm {
       reason = "it was already in term \(before.currentTerm)"
-    } else if request.term == before.currentTerm, let other = before.votedFor,
-      other != candidate
-    {
+    } else if request.term == before.currentTerm, let other = before.votedFor, other != candidate {
       reason = "it had already voted for \(name(other, relativeTo: id))"
     } else if withTerm(request.term, { $0.votes[id.number - 1] }) == candidate {
       // A repeated vote. The logs were compared the first time, and may have grown since.
@@ -78,8 +71,8 @@ extension InvariantChecker {
       return
     }
     report(
-      .validVote, "\(granted), although \(reason).", [id, candidate],
-      expected: "voteGranted false", actual: "voteGranted true")
+      .validVote, "\(id) voted for \(candidate) in term \(request.term), although \(reason).",
+      [id, candidate], expected: "voteGranted false", actual: "voteGranted true")
   }
 
   /// Checks an outgoing vote: either a granted reply, or a candidate's own RequestVote.
@@ -102,8 +95,7 @@ extension InvariantChecker {
       report(
         .durableTermAndVote,
         "\(id) voted for \(name(candidate, relativeTo: id)) in term \(term) without persisting "
-          + "the vote.", [id],
-        expected: "votedFor \(candidate) on disk",
+          + "the vote.", [id], expected: "votedFor \(candidate) on disk",
         actual: "votedFor \(disk.votedFor.shortDescription) on disk")
     }
   }

@@ -21,8 +21,7 @@ extension InvariantChecker {
       let index = change.kept.number + offset + 1
       if entry.term < last {
         report(
-          .logMatching,
-          "\(id)'s log has a lower term at index \(index) than at the index before it.", [id],
+          .logMatching, "The terms in \(id)'s log decrease at index \(index).", [id],
           expected: "term \(last) or higher", actual: "term \(entry.term)")
       }
       last = entry.term
@@ -31,8 +30,8 @@ extension InvariantChecker {
       report(
         .logMatching,
         "\(id) has an entry from term \(last), but it's only in term \(state.currentTerm).",
-        [id], expected: "entries from term \(state.currentTerm) or lower",
-        actual: "an entry from term \(last)")
+        [id], expected: "last entry's term at most \(state.currentTerm)",
+        actual: "last entry's term \(last)")
     }
     return change
   }
@@ -69,7 +68,7 @@ extension InvariantChecker {
     if staysLeader, isTruncated {
       report(
         .leaderAppendOnly,
-        "\(id) changed its own log after index \(kept) while leading term \(after.currentTerm).",
+        "\(id) changed its own log after index \(kept) as leader of term \(after.currentTerm).",
         [id], expected: "entries up to index \(before.log.lastIndex) unchanged",
         actual: "index \(kept.next) removed or replaced")
     }
@@ -84,9 +83,7 @@ extension InvariantChecker {
       recordLeaderTerm(after.currentTerm)
       checkNewLeader(id, after)
     }
-    withTerm(after.currentTerm) { record in
-      if record.leader == id { record.leaderLog = after.log }
-    }
+    withTerm(after.currentTerm) { if $0.leader == id { $0.leaderLog = after.log } }
     checkMatchIndex(id, after)
   }
 
@@ -103,7 +100,7 @@ extension InvariantChecker {
       report(
         .accurateMatchIndex,
         "\(id), the leader of term \(state.currentTerm), has matchIndex \(match) for \(peer), "
-          + "whose log " + LogHistory.describe(log, at: match) + ".", [id, peer],
+          + "whose log \(log.describeEntry(at: match)).", [id, peer],
         expected: "matchIndex \(acknowledged[offset]), the highest index \(peer) acknowledged",
         actual: "matchIndex \(match)")
     }

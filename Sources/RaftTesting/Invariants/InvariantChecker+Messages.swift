@@ -24,37 +24,32 @@ extension InvariantChecker {
     }
     switch (envelope.message.base, envelope.request?.base) {
     case (let request as RequestVote, _):
-      checkCandidateID(request, id)
+      checkSender(of: request, "candidateID", id)
       if !maySendBeforeSaving || disk.currentTerm == term && disk.votedFor == id {
         checkVote(request.candidateID, in: request.term, by: id, disk: disk)
       }
     case (let reply as RequestVote.Reply, let request as RequestVote):
-      if reply.voteGranted {
-        checkVote(request.candidateID, in: request.term, by: id, disk: disk)
-      }
-    case (let request as AppendEntries, _):
-      checkAppendEntries(request, id, sender, disk: disk)
+      if reply.voteGranted { checkVote(request.candidateID, in: request.term, by: id, disk: disk) }
+    case (let request as AppendEntries, _): checkAppendEntries(request, id, sender, disk: disk)
     case (let reply as AppendEntries.Reply, let request as AppendEntries):
       if reply.success, reply.term == request.term {
         let term = request.entries.last?.term ?? request.prevLogTerm
-        checkAcknowledgment(request.lastIndex, of: term, id, to: request, disk: disk)
+        checkAcknowledgment(request.lastIndex, term: term, id, to: request, disk: disk)
       }
     case (let request as InstallSnapshot, _): checkInstallSnapshot(request, id)
     case (let reply as InstallSnapshot.Reply, let request as InstallSnapshot):
-      if reply.term == request.term {
-        let snapshot = request.snapshot
-        checkAcknowledgment(
-          snapshot.lastIncludedIndex, of: snapshot.lastIncludedTerm, id, to: request, disk: disk)
-      }
+      guard reply.term == request.term else { break }
+      let (index, term) = (request.snapshot.lastIncludedIndex, request.snapshot.lastIncludedTerm)
+      checkAcknowledgment(index, term: term, id, to: request, disk: disk)
     default: break
     }
   }
 
-  private mutating func checkCandidateID(_ request: RequestVote, _ id: ServerID) {
-    guard request.candidateID != id else { return }
+  private mutating func checkSender(of request: any RaftRequest, _ field: String, _ id: ServerID) {
+    guard request.sender != id else { return }
     report(
-      .messageMatchesSender, "\(id) sent RequestVote with another server's ID.", [id],
-      expected: "candidateID \(id)", actual: "candidateID \(request.candidateID)")
+      .messageMatchesSender, "\(id) sent \(AnyMessage(request).kind) with another server's ID.",
+      [id], expected: "\(field) \(id)", actual: "\(field) \(request.sender)")
   }
 
   /// Checks that entries or a snapshot come from a leader.
@@ -62,11 +57,7 @@ extension InvariantChecker {
   /// A server with a quorum of votes counts, even if it stepped down before its host saw it lead.
   private mutating func checkSenderIsLeader(_ request: any RaftRequest, from id: ServerID) -> Bool {
     let (name, term) = (AnyMessage(request).kind, request.term)
-    if request.sender != id {
-      report(
-        .messageMatchesSender, "\(id) sent \(name) with another server's ID.", [id],
-        expected: "leaderID \(id)", actual: "leaderID \(request.sender)")
-    }
+    checkSender(of: request, "leaderID", id)
     let members = logs.members(of: id)
     let isLeader = withTerm(term) { record in
       record.leader == id
@@ -115,7 +106,7 @@ extension InvariantChecker {
         .durableEntries,
         "\(id) sent entries up to index \(request.lastIndex) before persisting them.", [id],
         expected: "a log on disk with term \(last.term) at index \(request.lastIndex)",
-        actual: "a log on disk that " + LogHistory.describe(disk.log, at: request.lastIndex))
+        actual: "a log on disk that \(disk.log.describeEntry(at: request.lastIndex))")
     }
     if request.leaderCommit > commits.index {
       report(
@@ -133,7 +124,7 @@ extension InvariantChecker {
         .messageMatchesSender,
         "\(id) sent AppendEntries with a prevLogIndex and prevLogTerm that don't match its log.",
         [id], expected: "a log with term \(request.prevLogTerm) at index \(previous)",
-        actual: "a log that " + LogHistory.describe(log, at: previous))
+        actual: "a log that \(log.describeEntry(at: previous))")
     }
     var index = previous
     for entry in request.entries {
@@ -149,7 +140,7 @@ extension InvariantChecker {
 
   /// Checks that an acknowledgment would still be true after a crash.
   private mutating func checkAcknowledgment(
-    _ match: LogIndex, of term: Term, _ id: ServerID, to request: any RaftRequest,
+    _ match: LogIndex, term: Term, _ id: ServerID, to request: any RaftRequest,
     disk: PersistentState
   ) {
     if !disk.log.hasEntry(match, term: term) {
@@ -157,7 +148,7 @@ extension InvariantChecker {
         .durableEntries,
         "\(id) acknowledged index \(match) to \(request.sender) without having persisted it.", [id],
         expected: "a log on disk with term \(term) at index \(match)",
-        actual: "a log on disk that " + LogHistory.describe(disk.log, at: match))
+        actual: "a log on disk that \(disk.log.describeEntry(at: match))")
     }
     withTerm(request.term) { record in
       record.acknowledged[id.number - 1] = max(record.acknowledged[id.number - 1], match)
@@ -165,17 +156,19 @@ extension InvariantChecker {
   }
 
   /// Checks that a duplicate changes nothing except `lastApplied`, which may lag behind commits.
-  mutating func checkDuplicateDelivery(_ envelope: Envelope, after: ServerState, again: ServerState)
-  {
-    var (once, twice) = (after.report, again.report)
+  mutating func checkDuplicateDelivery(
+    _ envelope: Envelope, afterFirst: ServerState, afterSecond: ServerState
+  ) {
+    var (once, twice) = (afterFirst.report, afterSecond.report)
     once.lastApplied = twice.lastApplied
     guard once != twice else { return }
-    let change = twice.firstChange(since: once)
+    let fallback: ServerReport.FieldChange =
+      once.leader == twice.leader ? ("state", once, twice) : ("leader", once.leader, twice.leader)
+    let (name, old, new) = twice.firstChange(since: once) ?? fallback
+    let (expected, actual) = describeDifference(old, new)
     report(
       .idempotentDelivery,
-      "\(envelope.to) received the same message from \(envelope.from) twice in a row, "
-        + "and the duplicate changed its state.", [envelope.to],
-      expected: change.map { "\($0.name) \($0.old.shortDescription)" } ?? "no change",
-      actual: change.map { "\($0.name) \($0.new.shortDescription)" } ?? twice.shortDescription)
+      "\(envelope.to) changed state when it received the same message from \(envelope.from) again.",
+      [envelope.to], expected: "\(name) \(expected)", actual: "\(name) \(actual)")
   }
 }

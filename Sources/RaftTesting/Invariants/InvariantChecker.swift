@@ -6,54 +6,34 @@ internal import Raft
 /// `checkChange` sees every state change, `recordSave` every write to disk, `checkOutgoing` every
 /// message, and `checkApplied` every applied entry.
 struct InvariantChecker {
-  enum Kind {
-    case electionSafety, leaderAppendOnly, logMatching, leaderCompleteness, stateMachineSafety
-    case monotonicTerm, monotonicIndices, oneVotePerTerm, committedOnQuorum, accurateMatchIndex
-    case durableTermAndVote, durableEntries, recoverableDisk
-    case validVote, messageMatchesSender, idempotentDelivery, appliedInOrder
-
+  struct Invariant {
     /// The number by which graders and tests refer to the invariant.
-    var number: Int {
-      switch self {
-      case .electionSafety: 1
-      case .leaderAppendOnly: 2
-      case .logMatching: 3
-      case .leaderCompleteness: 4
-      case .stateMachineSafety: 5
-      case .monotonicTerm, .monotonicIndices: 6
-      case .oneVotePerTerm: 7
-      case .committedOnQuorum: 8
-      case .accurateMatchIndex: 9
-      case .durableTermAndVote, .durableEntries: 10
-      case .validVote: 11
-      case .messageMatchesSender: 12
-      case .idempotentDelivery: 13
-      case .appliedInOrder: 14
-      case .recoverableDisk: 15
-      }
+    let number: Int
+    let name: String
+
+    init(_ number: Int, _ name: String) {
+      self.number = number
+      self.name = name
     }
 
-    var name: String {
-      switch self {
-      case .electionSafety: "Election Safety"
-      case .leaderAppendOnly: "Leader Append-Only"
-      case .logMatching: "Log Matching"
-      case .leaderCompleteness: "Leader Completeness"
-      case .stateMachineSafety: "State Machine Safety"
-      case .monotonicTerm: "terms never decrease"
-      case .monotonicIndices: "commitIndex and lastApplied never decrease"
-      case .oneVotePerTerm: "one vote per term"
-      case .committedOnQuorum: "committed entries are on a quorum"
-      case .accurateMatchIndex: "matchIndex never overestimates"
-      case .durableTermAndVote: "terms and votes are persisted before sending"
-      case .durableEntries: "entries are persisted before they're sent or acknowledged"
-      case .validVote: "only valid votes are granted"
-      case .messageMatchesSender: "messages match their sender's state"
-      case .idempotentDelivery: "duplicate messages change nothing"
-      case .appliedInOrder: "entries are applied once, in order"
-      case .recoverableDisk: "a server can recover from its disk"
-      }
-    }
+    static let electionSafety = Self(1, "Election Safety")
+    static let leaderAppendOnly = Self(2, "Leader Append-Only")
+    static let logMatching = Self(3, "Log Matching")
+    static let leaderCompleteness = Self(4, "Leader Completeness")
+    static let stateMachineSafety = Self(5, "State Machine Safety")
+    static let monotonicTerm = Self(6, "terms never decrease")
+    static let monotonicIndices = Self(6, "commitIndex and lastApplied never decrease")
+    static let oneVotePerTerm = Self(7, "one vote per term")
+    static let committedOnQuorum = Self(8, "committed entries are on a quorum")
+    static let accurateMatchIndex = Self(9, "matchIndex never overestimates")
+    static let durableTermAndVote = Self(10, "terms and votes are persisted before sending")
+    static let durableEntries = Self(
+      10, "entries are persisted before they're sent or acknowledged")
+    static let validVote = Self(11, "only valid votes are granted")
+    static let messageMatchesSender = Self(12, "messages match their sender's state")
+    static let idempotentDelivery = Self(13, "duplicate messages change nothing")
+    static let appliedInOrder = Self(14, "entries are applied once, in order")
+    static let recoverableDisk = Self(15, "a server can recover from its disk")
   }
 
   /// What has been observed about one term.
@@ -88,7 +68,7 @@ struct InvariantChecker {
   var durableLogs: [ServerID: Log] = [:]
 
   /// A buggy server violates the same invariant repeatedly, and the repeats add nothing.
-  private static let maxViolationsPerKind = 5
+  private static let maxRepeats = 5
 
   /// - Parameter initialMembers: The initial configuration, or nil for all servers.
   init(servers: Int, initialMembers: [ServerID]? = nil) {
@@ -98,20 +78,16 @@ struct InvariantChecker {
   }
 
   mutating func report(
-    _ kind: Kind, _ summary: String, _ servers: [ServerID], expected: String, actual: String
+    _ kind: Invariant, _ summary: String, _ servers: [ServerID], expected: String, actual: String
   ) {
-    guard violations.count(where: { $0.name == kind.name }) < Self.maxViolationsPerKind else {
-      return
-    }
+    guard violations.count(where: { $0.name == kind.name }) < Self.maxRepeats else { return }
     violations.append(
       InvariantViolation(
         number: kind.number, name: kind.name, summary: summary, expected: expected, actual: actual,
         servers: servers, time: time))
   }
 
-  mutating func withTerm<Result>(
-    _ term: Term, _ body: (inout TermRecord) -> Result
-  ) -> Result {
+  mutating func withTerm<Result>(_ term: Term, _ body: (inout TermRecord) -> Result) -> Result {
     body(&terms[term, default: TermRecord(servers: highestSentTerms.count)])
   }
 
@@ -134,9 +110,7 @@ extension InvariantChecker {
   mutating func checkStart(_ id: ServerID, _ state: ServerState, ownsDisk: Bool = false) {
     if ownsDisk { durableLogs[id] = state.log }
     // A single server never shares its entries, so any that it hadn't persisted are simply gone.
-    if ownsDisk, highestSentTerms.count == 1 {
-      logs = LogHistory(servers: 1, initialMembers: [id])
-    }
+    if ownsDisk, highestSentTerms.count == 1 { logs = LogHistory(servers: 1, initialMembers: [id]) }
     let log = state.log
     // A snapshot that's present the first time a server starts was committed before the run.
     if log.baseIndex > 0, logs.log(of: id).lastIndex == 0 {

@@ -20,9 +20,7 @@ public struct Liveness: Hashable, Sendable {
   public internal(set) var messagesPerSecond: [Int] = []
 
   /// The current agreement, if there is one.
-  public var agreement: LeaderAgreement? {
-    agreements.last.flatMap { $0.until == nil ? $0 : nil }
-  }
+  public var agreement: LeaderAgreement? { agreements.last.flatMap { $0.until == nil ? $0 : nil } }
 
   /// Returns how many times the highest term has increased since `time`.
   public func termChanges(since time: Duration) -> Int {
@@ -89,7 +87,6 @@ extension Cluster {
     updateAgreement()
   }
 
-  /// Reevaluates whether the servers agree on a leader.
   func updateAgreement() {
     liveness.recordAgreement(agreedLeader(), at: now)
     wakeWaiters()

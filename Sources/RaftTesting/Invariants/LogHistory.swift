@@ -43,30 +43,28 @@ struct LogHistory {
 
   private var knownEntries: [EntryID: KnownEntry] = [:]
   private var count = 0
-  private var observedLogs: [ObservedLog]
+  private var observed: [ObservedLog]
   private let initialMembers: [ServerID]
 
   init(servers: Int, initialMembers: [ServerID]) {
     self.initialMembers = initialMembers
-    observedLogs = Array(repeating: ObservedLog(members: [(0, initialMembers)]), count: servers)
+    observed = Array(repeating: ObservedLog(members: [(0, initialMembers)]), count: servers)
   }
 
-  func log(of id: ServerID) -> Log { observedLogs[id.number - 1].log }
+  func log(of id: ServerID) -> Log { observed[id.number - 1].log }
 
   /// Returns the configurations in a server's log, in order. The server uses the last one.
-  func configurations(of id: ServerID) -> [Configuration] {
-    observedLogs[id.number - 1].members
-  }
+  func configurations(of id: ServerID) -> [Configuration] { observed[id.number - 1].members }
 
   func members(of id: ServerID) -> [ServerID] {
-    observedLogs[id.number - 1].members.last?.servers ?? []
+    observed[id.number - 1].members.last?.servers ?? []
   }
 
   /// Replaces the configurations that a snapshot covers with the snapshot's own.
   mutating func restore(_ id: ServerID, from snapshot: Snapshot) {
     let last = snapshot.lastIncludedIndex
-    observedLogs[id.number - 1].members.removeAll { $0.from <= last }
-    observedLogs[id.number - 1].members.insert((last, snapshot.servers), at: 0)
+    observed[id.number - 1].members.removeAll { $0.from <= last }
+    observed[id.number - 1].members.insert((last, snapshot.servers), at: 0)
   }
 
   /// Records a server's current log, and returns what changed.
@@ -74,25 +72,23 @@ struct LogHistory {
     _ id: ServerID, to log: Log, onMismatch: (LogIndex, LogEntry, Mismatch) -> Void
   ) -> Log.Change {
     let offset = id.number - 1
-    let change = log.changes(since: observedLogs[offset].log)
+    let change = log.changes(since: observed[offset].log)
     let numbered = min(change.kept, rebase(offset, to: log))
-    observedLogs[offset].log = log
-    observedLogs[offset].numbers.removeLast(
-      observedLogs[offset].numbers.count - (numbered.number - log.baseIndex.number))
-    while let last = observedLogs[offset].members.last, last.from > numbered {
-      observedLogs[offset].members.removeLast()
+    observed[offset].log = log
+    observed[offset].numbers.removeLast(
+      observed[offset].numbers.count - (numbered.number - log.baseIndex.number))
+    while let last = observed[offset].members.last, last.from > numbered {
+      observed[offset].members.removeLast()
     }
     // The server crashed before persisting its first snapshot, so it has its whole log again.
-    if observedLogs[offset].members.isEmpty { observedLogs[offset].members = [(0, initialMembers)] }
+    if observed[offset].members.isEmpty { observed[offset].members = [(0, initialMembers)] }
     var index = numbered
     for entry in numbered == change.kept ? change.appended : log.suffix(from: numbered.next) {
       index = index.next
-      let previous = observedLogs[offset].numbers.last ?? observedLogs[offset].base
+      let previous = observed[offset].numbers.last ?? observed[offset].base
       let (number, mismatch) = register(entry, at: index, after: previous, by: id)
-      observedLogs[offset].numbers.append(number)
-      if let servers = entry.command.servers {
-        observedLogs[offset].members.append((index, servers))
-      }
+      observed[offset].numbers.append(number)
+      if let servers = entry.command.servers { observed[offset].members.append((index, servers)) }
       if let mismatch { onMismatch(index, entry, mismatch) }
     }
     return change
@@ -100,19 +96,19 @@ struct LogHistory {
 
   /// Realigns a log's prefix numbers with its new base, and returns the last index that has one.
   private mutating func rebase(_ offset: Int, to log: Log) -> LogIndex {
-    let old = observedLogs[offset]
+    let old = observed[offset]
     if log.baseIndex > 0 || old.log.baseIndex > 0 {
       let base = number(ofBaseOf: log, by: ServerID(offset + 1))
       let dropped = log.baseIndex.number - old.log.baseIndex.number
       let isSame =
         dropped == 0 && old.base == base
         || old.numbers.indices.contains(dropped - 1) && old.numbers[dropped - 1] == base
-      observedLogs[offset].base = base
+      observed[offset].base = base
       if dropped != 0 || !isSame {
-        observedLogs[offset].numbers = isSame ? Array(old.numbers.dropFirst(dropped)) : []
+        observed[offset].numbers = isSame ? Array(old.numbers.dropFirst(dropped)) : []
       }
     }
-    return LogIndex(log.baseIndex.number + observedLogs[offset].numbers.count)
+    return LogIndex(log.baseIndex.number + observed[offset].numbers.count)
   }
 
   private mutating func number(ofBaseOf log: Log, by id: ServerID) -> Int {
@@ -124,8 +120,7 @@ struct LogHistory {
     return count
   }
 
-  /// Returns the entry's prefix number. An entry that conflicts with an earlier one gets a new
-  /// number.
+  /// Returns the entry's prefix number, which is new if the entry conflicts with an earlier one.
   private mutating func register(
     _ entry: LogEntry, at index: LogIndex, after previous: Int, by id: ServerID
   ) -> (Int, Mismatch?) {
@@ -138,26 +133,19 @@ struct LogHistory {
     }
     if seen.command == entry.command, seen.previous == previous { return (other.number, nil) }
     count += 1
-    return (
-      count,
-      seen.command == entry.command
-        ? .differentPrefix(other.server) : .differentCommand(seen.command, other.server)
-    )
-  }
-}
-
-extension LogHistory {
-  /// Describes a log at an index, as in "has term 3 at index 5" or "ends at index 4".
-  static func describe(_ log: Log, at index: LogIndex) -> String {
-    if index < log.baseIndex { return "starts after index \(log.baseIndex)" }
-    guard let term = log.term(at: index) else {
-      return log.isEmpty ? "is empty" : "ends at index \(log.lastIndex)"
-    }
-    return "has term \(term) at index \(index)"
+    if seen.command == entry.command { return (count, .differentPrefix(other.server)) }
+    return (count, .differentCommand(seen.command, other.server))
   }
 }
 
 extension Log {
+  /// Describes the log at an index, as in "has term 3 at index 5" or "ends at index 4".
+  func describeEntry(at index: LogIndex) -> String {
+    if index < baseIndex { return "starts after index \(baseIndex)" }
+    if let term = term(at: index) { return "has term \(term) at index \(index)" }
+    return isEmpty ? "is empty" : "ends at index \(lastIndex)"
+  }
+
   /// Returns whether the log contains the entry or has compacted it. Compacted entries were
   /// committed, so they're the same in every log.
   func hasEntry(_ index: LogIndex, term: Term) -> Bool {

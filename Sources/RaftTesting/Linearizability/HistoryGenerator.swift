@@ -67,8 +67,7 @@ public struct HistoryGenerator: Sendable {
       })
   }
 
-  /// Returns mostly gets and puts. A `compareAndSet` expects the current value, nil or a random
-  /// one.
+  /// Returns mostly gets and puts. A `compareAndSet` expects nil, or a current or random value.
   private func randomOperation(
     _ number: Int, from store: KeyValue.Store, using rng: inout SeededGenerator
   ) -> KeyValue.Operation {
@@ -80,8 +79,7 @@ public struct HistoryGenerator: Sendable {
     case 8: return .delete(key: key)
     default:
       var store = store
-      var expected = [nil, "\(rng.pick(from: valueCount ?? operationCount))"][
-        rng.pick(from: 2)]
+      var expected = [nil, "\(rng.pick(from: valueCount ?? operationCount))"][rng.pick(from: 2)]
       if case .value(let current) = store.apply(.get(key: key)), rng.pick(from: 2) == 0 {
         expected = current
       }

@@ -4,8 +4,6 @@ internal import Contracts
 struct KeyHistory {
   let all: [ClientOperation]
 
-  init(_ operations: [ClientOperation]) { all = operations }
-
   func searchResult(budget: Int) -> LinearizationSearch.Result {
     searchResult(
       Subhistory(certain: Set(all.indices.filter { all[$0].hasResponse })), budget: budget)
@@ -34,10 +32,8 @@ struct KeyHistory {
       if isCertain, operation.hasMismatchedResponse { return .stuck(number) }
       guard let effect = values.effect(of: operation, isCertain: isCertain) else { continue }
       searched.append(number)
-      operations.append(
-        LinearizationSearch.Operation(
-          effect: effect, called: operation.called,
-          returned: isCertain ? operation.returned : nil))
+      let returned = isCertain ? operation.returned : nil
+      operations.append(.init(effect: effect, called: operation.called, returned: returned))
     }
     let isWhole = all.allSatisfy { $0.called >= subhistory.start }
     var search = LinearizationSearch(
@@ -63,11 +59,9 @@ extension KeyHistory {
   ///
   /// Writes make a clearer explanation, so reads are included only if writes aren't enough. The
   /// window of recent operations doubles until it contains a violation, and is then minimized.
-  func core(endingWith last: Int) -> [ClientOperation] {
-    let before = all.indices.filter {
-      all[$0].hasResponse && all[$0].returned <= all[last].returned
-    }
-    .sorted { (all[$0].called, $0) < (all[$1].called, $1) }
+  func counterexample(endingWith last: Int) -> [ClientOperation] {
+    let before = inCallOrder(
+      all.indices.filter { all[$0].hasResponse && all[$0].returned <= all[last].returned })
     let writes = before.filter { $0 == last || all[$0].isWrite }
     var searchesLeft = Self.maxSearchCount
     for candidates in [writes, before] {
@@ -79,13 +73,17 @@ extension KeyHistory {
           subhistory.start = all[first].called
         }
         if isStuck(subhistory, &searchesLeft) {
-          return counterexample(minimize(subhistory, &searchesLeft), last)
+          return operations(in: minimize(subhistory, &searchesLeft), last)
         }
         if size >= candidates.count { break }
         size *= 2
       }
     }
-    return counterexample(Set(before), last)
+    return operations(in: Set(before), last)
+  }
+
+  private func inCallOrder(_ numbers: some Sequence<Int>) -> [Int] {
+    numbers.sorted { (all[$0].called, $0) < (all[$1].called, $1) }
   }
 
   private func isStuck(_ subhistory: Subhistory, _ searchesLeft: inout Int) -> Bool {
@@ -97,7 +95,7 @@ extension KeyHistory {
   /// Removes as many operations as possible while preserving the violation, large chunks first.
   private func minimize(_ subhistory: Subhistory, _ searchesLeft: inout Int) -> Set<Int> {
     var subhistory = subhistory
-    var core = subhistory.certain.sorted { (all[$0].called, $0) < (all[$1].called, $1) }
+    var core = inCallOrder(subhistory.certain)
     var size = max(core.count / 2, 1)
     while searchesLeft > 0 {
       var start = 0
@@ -118,10 +116,9 @@ extension KeyHistory {
     return Set(core)
   }
 
-  /// Returns the operations in order, with the impossible one last and the write it observed
-  /// included.
-  private func counterexample(_ core: Set<Int>, _ last: Int) -> [ClientOperation] {
-    let sorted = core.sorted { (all[$0].called, $0) < (all[$1].called, $1) }
+  /// Returns the operations in order, ending with the impossible one, plus the write it observed.
+  private func operations(in core: Set<Int>, _ last: Int) -> [ClientOperation] {
+    let sorted = inCallOrder(core)
     let end = core.contains(last) ? last : sorted.max { all[$0].returned < all[$1].returned }
     var operations = sorted.filter { $0 != end }.map { all[$0] }
     guard let end else { return operations }
@@ -169,7 +166,6 @@ extension ClientOperation {
     }
   }
 
-  /// Whether the response is the wrong kind for the operation.
   var hasMismatchedResponse: Bool {
     guard case .ok(let answer) = ending else { return false }
     return switch (operation, answer) {

@@ -63,7 +63,6 @@ extension LinearizabilityChecker {
   /// Returns a key or value in quotation marks, truncated if it's long.
   private static func quoted(_ string: String?) -> String {
     guard let string else { return "nothing" }
-    let isLong = string.dropFirst(24).isEmpty == false
-    return String(reflecting: isLong ? string.prefix(20) + "…" : string)
+    return String(reflecting: string.dropFirst(24).isEmpty ? string : string.prefix(20) + "…")
   }
 }

@@ -26,14 +26,11 @@ public enum LinearizabilityChecker {
   ///
   /// - Parameter budget: The maximum number of search steps per key.
   public static func result(for history: ClientHistory, budget: Int = 1_000_000) -> Result {
-    var keys: [String: [ClientOperation]] = [:]
-    for operation in history.operations {
-      keys[operation.operation.key, default: []] += [operation]
-    }
+    let keys = Dictionary(grouping: history.operations, by: \.operation.key)
     var undecided: String?
-    var earliest: (time: Int64, key: String, stuck: KeyHistory, number: Int)?
+    var earliest: (time: Int64, key: String, history: KeyHistory, number: Int)?
     for key in keys.keys.sorted() {
-      let operations = KeyHistory(keys[key] ?? [])
+      let operations = KeyHistory(all: keys[key] ?? [])
       switch operations.searchResult(budget: budget) {
       case .linearizable: break
       case .undecided: undecided = undecided ?? key
@@ -42,13 +39,9 @@ public enum LinearizabilityChecker {
         if earliest.map({ time < $0.time }) ?? true { earliest = (time, key, operations, number) }
       }
     }
-    if let earliest {
-      let core = earliest.stuck.core(endingWith: earliest.number)
-      return .violated(
-        Violation(
-          key: earliest.key, operations: core,
-          summary: summary(core, among: earliest.stuck.all)))
-    }
-    return undecided.map { .undecided(key: $0) } ?? .linearizable
+    guard let earliest else { return undecided.map { .undecided(key: $0) } ?? .linearizable }
+    let operations = earliest.history.counterexample(endingWith: earliest.number)
+    let summary = summary(operations, among: earliest.history.all)
+    return .violated(Violation(key: earliest.key, operations: operations, summary: summary))
   }
 }

@@ -5,8 +5,7 @@
 /// response depends on it. Four reductions keep the set small, even with many clients:
 ///
 /// - A read is linearized as soon as it matches the value, which never rules out a solution.
-/// - An unobserved write can go just before any write since its call, so it needs no state of its
-///   own.
+/// - An unobserved write needs no state of its own: it can precede any write since its call.
 /// - Values that no operation observes are interchangeable.
 /// - A state dominates an otherwise equal one that has used more operations.
 struct LinearizationSearch {
@@ -144,8 +143,7 @@ extension LinearizationSearch {
 // MARK: - Returns
 
 extension LinearizationSearch {
-  /// Returns the states in which the operation is linearized by its return, or nil if the budget
-  /// runs out.
+  /// Returns the states in which the operation has been linearized, or nil if the budget runs out.
   private mutating func finish(_ number: Int, at event: Int) -> [LinearizationState]? {
     guard let slot = slotOf[number] else { return states }
     defer {
@@ -239,8 +237,7 @@ extension LinearizationSearch {
 
   private func returnTime(_ number: Int) -> Int64 { operations[number].returned ?? .max }
 
-  /// Returns the state after linearizing the operation in `slot`, or an indeterminate one of
-  /// `kind`.
+  /// Returns the state after the operation in `slot`, or after an indeterminate one of `kind`.
   private func after(
     _ state: LinearizationState, value: Int, slot: Int? = nil, kind: Int? = nil, event: Int?
   ) -> LinearizationState {

@@ -1,4 +1,5 @@
 public import Contracts
+public import Grading
 public import Tracing
 
 extension Timeline {
@@ -12,16 +13,17 @@ extension Timeline {
           called: $0.called, returned: $0.ending == .unknown ? nil : $0.returned)
       })
   }
+
+  /// One fact per operation, drawn as a bar.
+  public var facts: [Fact] { zip(operations, bars).map { Fact($0.client, "\($1)   \($0.text)") } }
 }
 
 extension LinearizabilityChecker.Violation {
-  /// The most operations to draw, which matches the number that the summary mentions.
+  /// The maximum number of operations to draw. It matches the count in the summary.
   private static let maxOperationCount = 6
 
-  /// A description of what linearizability requires of the last operation.
   public var expected: String { "a result that some sequential order of the operations explains" }
 
-  /// A description of the impossible operation.
   public var actual: String {
     operations.last.map { "client \($0.client): \($0.summary)" } ?? "no such order"
   }
@@ -30,4 +32,6 @@ extension LinearizabilityChecker.Violation {
   public var timeline: Timeline {
     Timeline(operations.suffix(Self.maxOperationCount), impossible: operations.last)
   }
+
+  public var facts: [Fact] { timeline.facts }
 }

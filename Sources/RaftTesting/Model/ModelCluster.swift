@@ -41,8 +41,7 @@ package struct ModelCluster: Hashable, Sendable {
   /// Each server's persistent state and commit index.
   package var disks: [ServerReport] {
     ([serverID] + peers).map {
-      ServerReport(
-        persistent: self[$0].report.persistent, commitIndex: self[$0].report.commitIndex)
+      ServerReport(persistent: self[$0].report.persistent, commitIndex: self[$0].report.commitIndex)
     }
   }
 
@@ -54,19 +53,17 @@ package struct ModelCluster: Hashable, Sendable {
 extension ModelCluster {
   /// Starts the candidate's election in `term`, if it hasn't already. Returns nil if it's too late.
   mutating func startElection(_ candidate: ServerID, in term: Term) -> RequestVote? {
-    for request in voteRequests where request.term == term && request.candidateID == candidate {
-      return request
-    }
+    let earlier = voteRequests.first { $0.term == term && $0.candidateID == candidate }
+    if let earlier { return earlier }
     guard self[candidate].term < term else { return nil }
     let request = self[candidate].becomeCandidate(in: term)
     voteRequests.append(request)
     return request
   }
 
-  /// Tries to elect `candidate` in `term` with as few votes as possible, and returns whether it
-  /// won.
+  /// Tries to elect `candidate` with as few votes as possible, and returns whether it won.
   ///
-  /// Votes that it already has count. It asks `voters` for the rest, in order.
+  /// The candidate keeps any votes that it already has, and asks `voters` for the rest, in order.
   package mutating func elect(
     _ candidate: ServerID, in term: Term, asking voters: [ServerID]
   ) -> Bool {
@@ -93,8 +90,7 @@ extension ModelCluster {
 // MARK: - Replication
 
 extension ModelCluster {
-  /// Appends `count` commands to the log of the leader of `term`. Returns false if it has stepped
-  /// down.
+  /// Has the leader of `term` append `count` commands. Returns false if it has stepped down.
   package mutating func propose(_ count: Int, in term: Term) -> Bool {
     guard count > 0 else { return true }
     guard var leaderTerm = leaderTerms[term], self[leaderTerm.leader].term == term else {
@@ -111,11 +107,9 @@ extension ModelCluster {
     return true
   }
 
-  /// Replicates the leader's log to `follower` up to `index`. Returns false if it has a higher
-  /// term.
-  package mutating func replicate(
-    _ term: Term, to follower: ServerID, upTo index: LogIndex
-  ) -> Bool {
+  /// Replicates the leader's log through `index`. Returns false if `follower` has a higher term.
+  package mutating func replicate(_ term: Term, to follower: ServerID, upTo index: LogIndex) -> Bool
+  {
     guard var leaderTerm = leaderTerms[term], follower != leaderTerm.leader,
       self[follower].term <= term
     else { return false }
@@ -150,11 +144,8 @@ extension ModelCluster {
   private mutating func commit(_ term: Term) {
     guard let leaderTerm = leaderTerms[term] else { return }
     let replicated = quorum.quorumIndex(of: members.map { leaderTerm.matchIndex[$0.id] ?? 0 })
-    guard replicated > leaderTerm.commitIndexes.last ?? 0,
-      leaderTerm.log.term(at: replicated) == term
-    else {
-      return
-    }
+    let committed = leaderTerm.commitIndexes.last ?? 0
+    guard replicated > committed, leaderTerm.log.term(at: replicated) == term else { return }
     leaderTerms[term]?.commitIndexes.append(replicated)
     self[leaderTerm.leader].report.commitIndex = replicated
   }
@@ -191,15 +182,13 @@ package struct InitialState: Hashable, Codable, Sendable {
     (self.serverID, self.name) = (serverID, name)
   }
 
-  var cluster: ModelCluster {
+  private var replayed: ModelCluster? {
     ModelCluster(size: servers, around: serverID, pastTerms: pastTerms)
-      ?? ModelCluster(size: servers, around: serverID)
   }
+  var cluster: ModelCluster { replayed ?? ModelCluster(size: servers, around: serverID) }
 
   /// Whether a real cluster could have this history.
-  package var isReachable: Bool {
-    ModelCluster(size: servers, around: serverID, pastTerms: pastTerms) != nil
-  }
+  package var isReachable: Bool { replayed != nil }
 
   var shortDescription: String {
     if servers == 1 { return "1 server" }

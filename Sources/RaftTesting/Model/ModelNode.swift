@@ -92,9 +92,8 @@ public actor VariantNode<Variant: ModelVariant>: ElectionsChapter, ReplicationCh
   public func receive(_ reply: RequestVote.Reply, from peer: ServerID, to request: RequestVote) {
     runHandler { $0.receive(reply, from: peer, to: request, on: &$1) }
   }
-  public func receive(
-    _ reply: AppendEntries.Reply, from peer: ServerID, to request: AppendEntries
-  ) {
+  public func receive(_ reply: AppendEntries.Reply, from peer: ServerID, to request: AppendEntries)
+  {
     runHandler { $0.receive(reply, from: peer, to: request, on: &$1) }
   }
   public func deliver(_ request: AnyMessage) -> AnyMessage? {

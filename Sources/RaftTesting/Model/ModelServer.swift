@@ -15,9 +15,7 @@ public struct ModelServer: Hashable, Sendable {
   public var electionTimer: RecordedTimer.Effect?
   public var heartbeatTimer: RecordedTimer.Effect?
 
-  public init(
-    _ id: ServerID, peers: [ServerID], saved: PersistentState = PersistentState()
-  ) {
+  public init(_ id: ServerID, peers: [ServerID], saved: PersistentState = PersistentState()) {
     self.id = id
     self.peers = peers
     report = ServerReport(persistent: saved)
@@ -121,13 +119,19 @@ extension ModelServer {
       leaderCommit: report.commitIndex)
   }
 
+  /// Recognizes the request's sender as leader, or returns false if its term is stale.
+  private mutating func follow(_ request: some RaftRequest) -> Bool {
+    observe(request.term)
+    guard request.term == term else { return false }
+    report.role = .follower
+    report.leader = request.sender
+    electionTimer = .restarted
+    return true
+  }
+
   /// Handles AppendEntries. A rejection includes the optional conflict hint from §5.3.
   public mutating func receive(_ request: AppendEntries) -> AppendEntries.Reply {
-    observe(request.term)
-    guard request.term == term else { return AppendEntries.Reply(term: term, success: false) }
-    report.role = .follower
-    report.leader = request.leaderID
-    electionTimer = .restarted
+    guard follow(request) else { return AppendEntries.Reply(term: term, success: false) }
     guard log.hasEntry(request.prevLogIndex, term: request.prevLogTerm) else {
       return AppendEntries.Reply(
         term: term, success: false, conflict: log.conflict(at: request.prevLogIndex))
@@ -159,11 +163,7 @@ extension ModelServer {
 
   /// Installs the leader's snapshot, keeping any entries that follow it in this log (§7).
   public mutating func receive(_ request: InstallSnapshot) -> InstallSnapshot.Reply {
-    observe(request.term)
-    guard request.term == term else { return InstallSnapshot.Reply(term: term) }
-    report.role = .follower
-    report.leader = request.leaderID
-    electionTimer = .restarted
+    guard follow(request) else { return InstallSnapshot.Reply(term: term) }
     let snapshot = request.snapshot
     if snapshot.lastIncludedIndex > report.commitIndex {
       let (index, term) = (snapshot.lastIncludedIndex, snapshot.lastIncludedTerm)
@@ -219,9 +219,9 @@ extension ModelServer {
     report.lastApplied = report.commitIndex
   }
 
-  /// Returns the entries after `first`, through `last`.
-  public func commits(after first: LogIndex, upTo last: LogIndex) -> [Commit] {
-    stride(from: first.number + 1, through: last.number, by: 1).compactMap { number in
+  /// Returns the entries after `previous`, through `last`.
+  public func commits(after previous: LogIndex, upTo last: LogIndex) -> [Commit] {
+    stride(from: previous.number + 1, through: last.number, by: 1).compactMap { number in
       let index = LogIndex(number)
       return log[index].map { Commit(index: index, term: $0.term, command: $0.command) }
     }

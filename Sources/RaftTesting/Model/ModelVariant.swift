@@ -18,9 +18,7 @@ public protocol ModelVariant: Sendable {
   func observe(_ term: Term, on server: inout ModelServer)
   func receive(_ request: RequestVote, on server: inout ModelServer) -> RequestVote.Reply
   func receive(_ request: AppendEntries, on server: inout ModelServer) -> AppendEntries.Reply
-  func receive(
-    _ request: InstallSnapshot, on server: inout ModelServer
-  ) -> InstallSnapshot.Reply
+  func receive(_ request: InstallSnapshot, on server: inout ModelServer) -> InstallSnapshot.Reply
   func becomeCandidate(on server: inout ModelServer) -> RequestVote
   /// This is `mutating` so that a variant can keep its own count of votes.
   mutating func receive(
@@ -37,9 +35,7 @@ public protocol ModelVariant: Sendable {
   /// Runs after every handler. `before` is the server's state before that handler.
   func afterHandler(on server: inout ModelServer, since before: ServerReport)
   /// Returns the commits to publish for newly applied entries.
-  func publish(
-    _ commits: [Commit], of server: ModelServer, since before: ServerReport
-  ) -> [Commit]
+  func publish(_ commits: [Commit], of server: ModelServer, since before: ServerReport) -> [Commit]
   func sendsHeartbeats(_ server: ModelServer) -> Bool
   /// Returns whether to take a snapshot after applying entries.
   func takesSnapshot(_ server: ModelServer) -> Bool
@@ -55,19 +51,16 @@ extension ModelVariant {
     ModelServer(setup.id, peers: setup.peers, saved: setup.saved)
   }
   public func observe(_ term: Term, on server: inout ModelServer) { server.observe(term) }
-  public func receive(
-    _ request: RequestVote, on server: inout ModelServer
-  ) -> RequestVote.Reply {
+  public func receive(_ request: RequestVote, on server: inout ModelServer) -> RequestVote.Reply {
     server.receive(request)
   }
-  public func receive(
-    _ request: AppendEntries, on server: inout ModelServer
-  ) -> AppendEntries.Reply {
+  public func receive(_ request: AppendEntries, on server: inout ModelServer) -> AppendEntries.Reply
+  {
     server.receive(request)
   }
-  public func receive(
-    _ request: InstallSnapshot, on server: inout ModelServer
-  ) -> InstallSnapshot.Reply {
+  public func receive(_ request: InstallSnapshot, on server: inout ModelServer)
+    -> InstallSnapshot.Reply
+  {
     server.receive(request)
   }
   public func becomeCandidate(on server: inout ModelServer) -> RequestVote {
@@ -92,9 +85,9 @@ extension ModelVariant {
     server.entries(for: peer)
   }
   public func afterHandler(on server: inout ModelServer, since before: ServerReport) {}
-  public func publish(
-    _ commits: [Commit], of server: ModelServer, since before: ServerReport
-  ) -> [Commit] {
+  public func publish(_ commits: [Commit], of server: ModelServer, since before: ServerReport)
+    -> [Commit]
+  {
     commits
   }
   public func sendsHeartbeats(_ server: ModelServer) -> Bool { server.report.role == .leader }

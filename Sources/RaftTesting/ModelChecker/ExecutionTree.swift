@@ -31,8 +31,7 @@ package struct SearchHandlers<Server: RaftServer>: Sendable {
 }
 
 extension SearchHandlers where Server: ElectionsChapter {
-  /// Chapter 3 has no handler that builds a heartbeat, because there's only one correct way to do
-  /// it.
+  /// Chapter 3 has no handler that builds a heartbeat, because there's only one correct heartbeat.
   package static var elections: Self {
     Self(
       entries: { server, id, _ in
@@ -97,8 +96,7 @@ final class ExecutionTree<Server: RaftServer>: @unchecked Sendable {
     let from: ServerID
     let to: ServerID
     let message: AnyMessage
-    /// The requester's restart count when it sent the request. Replies to an earlier incarnation
-    /// are dropped.
+    /// The requester's restart count, so that replies to an earlier incarnation can be dropped.
     let restarts: Int
     /// For a reply, the number of the request that it answers. Otherwise nil.
     let requestNumber: Int?
@@ -128,7 +126,6 @@ final class ExecutionTree<Server: RaftServer>: @unchecked Sendable {
     return node
   }
 
-  /// Returns the node that follows `parent` after `move`.
   func child(of parent: ExecutionNode, _ move: SearchMove) async -> ExecutionNode {
     if case .restart(let id) = move {
       return await root(id, from: parent.state.persistent, restarts: parent.restarts + 1)
@@ -152,18 +149,17 @@ final class ExecutionTree<Server: RaftServer>: @unchecked Sendable {
   }
 
   func envelope(_ number: Int) -> Envelope {
-    let sentMessage = messages[number]
+    let sent = messages[number]
     return Envelope(
-      number: number, from: sentMessage.from, to: sentMessage.to, message: sentMessage.message,
-      requestNumber: sentMessage.requestNumber,
-      request: sentMessage.requestNumber.map { messages[$0].message })
+      number: number, from: sent.from, to: sent.to, message: sent.message,
+      requestNumber: sent.requestNumber, request: sent.requestNumber.map { messages[$0].message })
   }
 
   /// Returns a message's number. A resent message keeps the same number.
-  private func number(of sentMessage: SentMessage) -> Int {
-    if let number = numbers[sentMessage] { return number }
-    numbers[sentMessage] = messages.count
-    messages.append(sentMessage)
+  private func number(of sent: SentMessage) -> Int {
+    if let number = numbers[sent] { return number }
+    numbers[sent] = messages.count
+    messages.append(sent)
     return messages.count - 1
   }
 
@@ -199,10 +195,10 @@ final class ExecutionTree<Server: RaftServer>: @unchecked Sendable {
         return ([], nil)
       }
       guard let reply = server.deliver(received.message) else { return ([], nil) }
-      let sentMessage = SentMessage(
+      let sent = SentMessage(
         from: id, to: received.from, message: reply, restarts: received.restarts,
         requestNumber: number)
-      return ([sentMessage], .deliver(received.message, from: received.from, reply: reply))
+      return ([sent], .deliver(received.message, from: received.from, reply: reply))
     case .restart: return ([], nil)
     }
   }

@@ -3,12 +3,11 @@ internal import Platform
 internal import Tracing
 
 extension ModelChecker {
-  /// Returns the failure to report for a counterexample.
   func violation(_ counterexample: Counterexample, of properties: ClusterProperties)
     -> RuleViolation
   {
     let origin =
-      "model checking (\(start.name)); the shortest path has \(counterexample.steps) steps"
+      "model checking (\(setup.name)); the shortest path has \(counterexample.steps) steps"
     var violation = properties.violation(
       for: counterexample.violation, facts: [Fact("found by", origin)])
     var trace = trace(of: counterexample)
@@ -21,7 +20,6 @@ extension ModelChecker {
 
   private var command: String { "swift run workbook search \(chapter)" }
 
-  /// Returns a diagram of the entire counterexample.
   func diagram(of counterexample: Counterexample, width: Int) -> [String] {
     SequenceDiagram(trace(of: counterexample)).lines(width: width) + ["", SequenceDiagram.legend]
   }
@@ -29,14 +27,13 @@ extension ModelChecker {
   private func trace(of counterexample: Counterexample) -> Trace {
     Trace(
       header: Trace.Header(
-        chapter: chapter, servers: start.servers, seed: nil, scenario: start.name,
+        chapter: chapter, servers: setup.servers, seed: nil, scenario: setup.name,
         command: command), events: counterexample.events)
   }
 }
 
 extension ClusterGrader {
-  /// Returns a model-checking check. It's bounded by states rather than time, so it's
-  /// deterministic.
+  /// Returns a model-checking check, which is bounded by states so that it's deterministic.
   package static func modelCheck(
     _ setups: [SearchSetup], handlers: SearchHandlers<Server>, maxStates: Int
   ) -> Check {
@@ -73,11 +70,9 @@ extension ClusterGrader {
       report("  \(setup.name.padded(to: 38)) \(count) \(coverage)")
       guard let counterexample = result.counterexample else { continue }
       let style = TextStyle(width: width, usesColor: false)
-      for line in [""] + checker.diagram(of: counterexample, width: width) + [""]
-        + style.wrapped(counterexample.violation.summary, indent: 0)
-        + style.wrapped(
-          "This is the shortest counterexample: \(counterexample.steps) steps.", indent: 0)
-      {
+      let length = "This is the shortest counterexample: \(counterexample.steps) steps."
+      let text = [counterexample.violation.summary, length].flatMap { style.wrapped($0, indent: 0) }
+      for line in [""] + checker.diagram(of: counterexample, width: width) + [""] + text {
         report(line)
       }
       return false

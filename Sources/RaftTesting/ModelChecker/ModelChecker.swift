@@ -31,9 +31,9 @@ package struct SearchSetup: Sendable {
 /// It calls handlers directly and skips the `async` methods, which only carry messages. The search
 /// is breadth-first, so a counterexample is as short as possible.
 ///
-/// Two states are equivalent if every server reports the same state after the same calls in any
-/// order, the same messages were sent, and the same moves remain. A call that neither changes the
-/// report nor sends a new message is treated as a no-op.
+/// Two states are equivalent if (1) each server has handled the same calls, in any order, and
+/// reports the same state, (2) the same messages were sent, and (3) the same moves remain. A call
+/// that neither changes the report nor sends a new message is treated as a no-op.
 struct ModelChecker<Server: RaftServer>: Sendable {
   struct Result: Sendable {
     /// The number of distinct states visited.
@@ -53,12 +53,12 @@ struct ModelChecker<Server: RaftServer>: Sendable {
   }
 
   let chapter: Int
-  let start: SearchSetup
+  let setup: SearchSetup
   private let tree: ExecutionTree<Server>
 
-  init(chapter: Int, start: SearchSetup, handlers: SearchHandlers<Server>) {
-    (self.chapter, self.start) = (chapter, start)
-    tree = ExecutionTree(servers: start.servers, handlers: handlers)
+  init(chapter: Int, start setup: SearchSetup, handlers: SearchHandlers<Server>) {
+    (self.chapter, self.setup) = (chapter, setup)
+    tree = ExecutionTree(servers: setup.servers, handlers: handlers)
   }
 
   /// Searches until it finds a violation, reaches a bound, or `shouldContinue` returns false.
@@ -116,11 +116,10 @@ struct ModelChecker<Server: RaftServer>: Sendable {
     return Counterexample(violation: violation, steps: moves.count, events: recorder.events)
   }
 
-  /// Starts every server from its disk.
   private func initialState(_ recorder: ClusterRecorder? = nil) async -> GlobalState {
-    var state = GlobalState(invariants: InvariantChecker(servers: start.servers))
-    for number in 1...start.servers {
-      let disk = number <= start.disks.count ? start.disks[number - 1] : PersistentState()
+    var state = GlobalState(invariants: InvariantChecker(servers: setup.servers))
+    for number in 1...setup.servers {
+      let disk = number <= setup.disks.count ? setup.disks[number - 1] : PersistentState()
       let node = await tree.root(ServerID(number), from: disk, restarts: 0)
       state.nodes.append(node)
       recorder?.add(.started(node.server, node.state.report))
@@ -141,14 +140,14 @@ struct ModelChecker<Server: RaftServer>: Sendable {
     }
     let leaders = state.nodes.filter { $0.state.role == .leader }
     moves += leaders.map { .heartbeat($0.server) }
-    if tree.acceptsCommands, state.commandCount < start.maxCommands {
+    if tree.acceptsCommands, state.commandCount < setup.maxCommands {
       moves += leaders.map { .propose($0.server, Command("x \(state.commandCount + 1)")) }
     }
-    if state.electionCount < start.maxElections {
+    if state.electionCount < setup.maxElections {
       moves += state.nodes.filter { $0.state.role != .leader && $0.isElectionTimerRunning }
         .map { .timeout($0.server) }
     }
-    if state.nodes.reduce(0, { $0 + $1.restarts }) < start.maxRestarts {
+    if state.nodes.reduce(0, { $0 + $1.restarts }) < setup.maxRestarts {
       moves += state.nodes.map { .restart($0.server) }
     }
     return moves

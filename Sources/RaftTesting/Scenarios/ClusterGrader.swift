@@ -27,7 +27,7 @@ extension ClusterGrader {
     }
   }
 
-  /// Returns a check that fails the power at each disk operation of each server in turn.
+  /// Returns a check that cuts the power at each disk operation of each server in turn.
   ///
   /// The seed selects the server and the operation. The sweep ends when no run gets that far.
   ///
@@ -83,9 +83,9 @@ extension ClusterGrader {
   }
 
   @discardableResult
-  private static func gradeRun(
-    _ scenario: Scenario, servers: Int, seed: UInt64
-  ) throws -> ClusterOutcome {
+  private static func gradeRun(_ scenario: Scenario, servers: Int, seed: UInt64)
+    throws -> ClusterOutcome
+  {
     try ScenarioRun(scenario, members: Array(repeating: Server.self, count: servers), seed: seed)
       .grade()
   }
@@ -98,8 +98,7 @@ extension ClusterGrader {
     else { return nil }
     let run = ScenarioRun(
       scenario, members: Array(repeating: Server.self, count: servers),
-      seed: options.number(.seed, default: 1),
-      keeping: options[.keep].flatMap(FaultSelection.init),
+      seed: options.number(.seed, default: 1), keeping: options[.keep].flatMap(FaultSelection.init),
       dropping: options[.lose].flatMap(DroppedMessages.init),
       manualFaults: options[.byHand].flatMap { ManualFaults($0, servers: servers) })
     let result = try run.execute(tracing: true)

@@ -27,10 +27,8 @@ extension ClusterHarness {
     while cluster.now < end, !cluster.hasFailures {
       attempts += 1
       let leader = try await waitForLeader(when, rule: rule)
-      guard
-        case .accepted(let index, let term)? = await cluster.propose(
-          Command("in the end \(attempts)"), at: leader)
-      else {
+      let proposal = await cluster.propose(Command("in the end \(attempts)"), at: leader)
+      guard case .accepted(let index, let term)? = proposal else {
         await cluster.run(for: .milliseconds(10))
         continue
       }

@@ -30,8 +30,7 @@ package struct ClusterHarness: Sendable {
 
   package func others(than ids: ServerID...) -> [ServerID] { servers.filter { !ids.contains($0) } }
 
-  /// The time allowed for an election in a healthy cluster: five times what the reference solution
-  /// needs.
+  /// The time allowed for an election: five times what the reference solution needs without faults.
   var electionTimeLimit: Duration { cluster.options.maxElectionTimeout * 10 }
 
   /// Returns the time allowed for every server to apply some commands.
@@ -62,14 +61,11 @@ package struct ClusterHarness: Sendable {
   package var serverFacts: [Fact] {
     servers.map { id in
       guard let state = cluster.state(of: id) else { return Fact("\(id)", "down") }
-      let log = state.log
-      return Fact(
-        "\(id)",
-        "\(state.role.rawValue) in term \(state.currentTerm)"
-          + (log.lastIndex == 0
-            ? ""
-            : ", last entry \(log.lastIndex) (term \(log.lastTerm)), commitIndex "
-              + "\(state.commitIndex), lastApplied \(cluster.lastApplied(by: id) ?? 0)"))
+      let role = "\(state.role.rawValue) in term \(state.currentTerm)"
+      let log =
+        ", last index \(state.log.lastIndex) (term \(state.log.lastTerm)), "
+        + "commitIndex \(state.commitIndex), lastApplied \(cluster.lastApplied(by: id) ?? 0)"
+      return Fact("\(id)", state.log.lastIndex == 0 ? role : role + log)
     }
   }
 }
@@ -96,12 +92,11 @@ extension ClusterHarness {
   }
 
   private var leadershipDescription: String {
-    cluster.liveness.agreement.map { "\($0.leader) still leads term \($0.term)" }
+    cluster.liveness.agreement.map { "\($0.leader) is still the leader in term \($0.term)" }
       ?? "no agreed leader"
   }
 
-  /// Separates a leader from all but one server, and expects a new leader while the partition
-  /// lasts.
+  /// Separates a leader from all but one server, and expects a new leader despite the partition.
   ///
   /// The server that still hears the old leader is part of a connected quorum, and the remaining
   /// servers can reach only that one. This needs at least four servers: with three, a leader and
@@ -148,8 +143,7 @@ extension ClusterHarness {
     return accepted
   }
 
-  /// Proposes commands and waits until they're applied on `servers` (by default, all running
-  /// servers).
+  /// Proposes commands and waits until `servers`, or all running servers, have applied them.
   package func replicate(_ commands: Command..., on servers: [ServerID]? = nil) async throws {
     try await replicate(commands, on: servers)
   }
@@ -219,9 +213,7 @@ extension Cluster {
   /// Returns the servers that haven't applied an entry, which is all of them until it's committed.
   ///
   /// This doesn't search the logs, because a committed entry may have been compacted.
-  func serversMissing(
-    _ index: LogIndex, term: Term, among servers: [ServerID]
-  ) -> [ServerID] {
+  func serversMissing(_ index: LogIndex, term: Term, among servers: [ServerID]) -> [ServerID] {
     let isCommitted = hasCommitted(index, of: term)
     return servers.filter { !isCommitted || lastApplied(by: $0) ?? 0 < index }
   }

@@ -17,8 +17,7 @@ struct ScenarioRun<Scenario: ClusterScenario>: Sendable {
     /// Whether the run violated safety. Unlike a liveness failure, message loss can't excuse that.
     var isUnsafe: Bool { !outcome.misuses.isEmpty || !outcome.violations.isEmpty }
 
-    /// The failure to report. Misuses and invariant violations come first, because they end the
-    /// run.
+    /// The failure to report. Misuses and invariant violations end the run, so they come first.
     var violation: RuleViolation? {
       let properties = Scenario.properties
       return outcome.misuses.first.map {
@@ -27,7 +26,6 @@ struct ScenarioRun<Scenario: ClusterScenario>: Sendable {
     }
   }
 
-  /// The number of rows to show from the end of the diagram.
   private static var diagramRowCount: Int { 10 }
 
   let scenario: Scenario
@@ -53,7 +51,6 @@ struct ScenarioRun<Scenario: ClusterScenario>: Sendable {
     self.manualFaults = manualFaults
   }
 
-  /// The cluster's size and faults.
   var setupDescription: String {
     var description = members.count == 1 ? "1 server" : "\(members.count) servers"
     description += ", faults: \(scenario.rawValue)"
@@ -74,7 +71,6 @@ struct ScenarioRun<Scenario: ClusterScenario>: Sendable {
       + (manualFaults.map { " --by-hand '\($0)'" } ?? "")
   }
 
-  /// The selected random faults.
   var plan: FaultPlan {
     let plan = scenario.faultPlan(servers: members.count, seed: selection?.seed ?? seed)
     return selection?.applied(to: plan) ?? plan
@@ -89,20 +85,20 @@ struct ScenarioRun<Scenario: ClusterScenario>: Sendable {
     let run = ClusterRun(
       members, seed: seed, plan: manualFaults?.plan ?? .none, duration: .zero, options: options,
       limits: limits)
-    let ending = Mutex((remarks: [String](), violation: RuleViolation?.none))
+    let report = Mutex((remarks: [String](), violation: RuleViolation?.none))
     let outcome = try run.outcome { [scenario, plan, manualFaults] cluster in
       do {
         let remarks = try await scenario.run(in: ClusterHarness(cluster, Scenario.properties), plan)
-        ending.withLock { $0.remarks = remarks }
+        report.withLock { $0.remarks = remarks }
       } catch let violation as RuleViolation {
         // Manual faults can legitimately prevent the scenario from meeting its expectations.
-        if manualFaults == nil { ending.withLock { $0.violation = violation } }
+        if manualFaults == nil { report.withLock { $0.violation = violation } }
       }
       guard let manualFaults else { return }
       await cluster.run(
         for: max(.zero, manualFaults.plan.end + ManualFaults.settlingTime - cluster.now))
     }
-    let (remarks, violation) = ending.withLock { $0 }
+    let (remarks, violation) = report.withLock { $0 }
     return Result(outcome: outcome, remarks: remarks, scenarioViolation: violation)
   }
 
@@ -172,8 +168,8 @@ extension ScenarioRun {
   func trace(of result: Result, learnerID: ServerID? = nil) -> Trace {
     var trace = Trace(
       header: Trace.Header(
-        chapter: Scenario.chapter, servers: members.count, seed: seed,
-        scenario: scenario.rawValue, command: learnerID == nil ? command : nil, seat: learnerID),
+        chapter: Scenario.chapter, servers: members.count, seed: seed, scenario: scenario.rawValue,
+        command: learnerID == nil ? command : nil, seat: learnerID),
       events: result.outcome.events)
     if let violation = result.violation {
       // Later events don't help to explain the failure.

@@ -19,7 +19,6 @@ struct Shrinker<Scenario: ClusterScenario> {
     var size: Int { 5 * faultCount + messageCount }
   }
 
-  /// The seeds to try first.
   private static var seeds: ClosedRange<UInt64> { 1...30 }
   /// The seeds to try after removing faults, since that changes the timing of later messages.
   private static var retrySeeds: ClosedRange<UInt64> { 1...6 }
@@ -100,8 +99,7 @@ struct Shrinker<Scenario: ClusterScenario> {
     return best
   }
 
-  /// Returns the numbers of the delivered messages, or nil if message loss would excuse the
-  /// failure.
+  /// Returns the delivered messages' numbers, or nil if message loss would excuse the failure.
   private mutating func deliveredMessages(in run: Run) -> [Int]? {
     guard remainingSteps > 0, let result = try? run.execute(tracing: true), result.isUnsafe else {
       return nil
@@ -110,8 +108,7 @@ struct Shrinker<Scenario: ClusterScenario> {
     return Set(result.outcome.events.filter { $0.kind == .delivered }.compactMap(\.number)).sorted()
   }
 
-  /// Returns the run without the faults that follow its violation, or nil if it doesn't violate the
-  /// rule.
+  /// Returns the run without the faults that follow its violation, or nil if the rule holds.
   private mutating func failure(in run: Run) -> FailingRun? {
     guard remainingSteps > 0 else { return nil }
     guard let result = try? run.execute(tracing: false) else {
