@@ -51,7 +51,7 @@ public actor State: TasksChapter {
     todo("1.4 Wrapping blocking calls")
   }
 
-  /// Returns the sum of the chunks, yielding to other tasks and stopping if it's cancelled.
+  /// Returns the sum of the chunks, yielding to other tasks and stopping if it's canceled.
   public func sum(_ chunks: [any Chunk]) async throws -> Int {
     todo("1.5 Yielding")
   }
@@ -77,7 +77,7 @@ public actor State: TasksChapter {
 
   /// Returns the result of `operation`, or throws `DeadlineExceeded` if `limit` passes first.
   ///
-  /// The task that loses the race is cancelled, and finishes before this method returns.
+  /// The task that loses the race is canceled, and finishes before this method returns.
   public func withDeadline<Value: Sendable>(
     _ limit: Duration, _ operation: @escaping @Sendable () async throws -> Value
   ) async throws -> Value {

@@ -56,7 +56,7 @@ public actor State: CounterChapter {
 
   /// Acquires the lock. If it's held, tasks wait in first-in, first-out order.
   ///
-  /// Throws `CancellationError`, without holding the lock, if the task is cancelled while waiting.
+  /// Throws `CancellationError`, without holding the lock, if the task is canceled while waiting.
   public func acquire() async throws {
     todo("2.4 An async lock")
   }
@@ -66,7 +66,7 @@ public actor State: CounterChapter {
     todo("2.4 An async lock")
   }
 
-  /// Ends a cancelled task's wait, unless the lock has already been handed to that task.
+  /// Ends a canceled task's wait, unless the lock has already been handed to that task.
   func leaveQueue(_ ticket: Int) {
     todo("2.4 An async lock")
   }

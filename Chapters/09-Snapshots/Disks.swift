@@ -16,7 +16,7 @@ extension State {
   public func records(in bytes: [UInt8]) throws -> (changes: [Change], length: Int) {
     var changes: [Change] = []
     var offset = 0
-    // Each record starts with a 12-byte header. A record that the file ends inside is a torn write.
+    // Each record starts with a 12-byte header. An incomplete last record is a torn write.
     while offset + 12 <= bytes.count {
       let length = bytes[offset..<offset + 4]
       guard UInt32(bytes[offset + 4..<offset + 8]) == checksum(length) else {

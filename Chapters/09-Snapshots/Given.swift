@@ -49,8 +49,8 @@ struct Door: Network {
   let server: State
 
   func send<R: Request>(_ request: R, to peer: ServerID) async throws -> R.Reply {
-    // A leader can send while its own disk is still writing. It persisted its term when it
-    // requested these peers' votes, and a snapshot contains only committed entries.
+    // A leader can send entries while it's still writing them. Its term is already durable, because
+    // it had to send RequestVote to win, and a snapshot contains only committed entries.
     if request is RequestVote { try await server.save() }
     return try await server.wire.send(request, to: peer)
   }

@@ -17,13 +17,13 @@ extension Trace.Event {
     answering request: Int?
   ) -> Self {
     Self(.sent, id, peer: peer, number: number) {
-      ($0.message, $0.answers) = (Trace.Message(message.base), request)
+      ($0.message, $0.inReplyTo) = (Trace.Message(message.base), request)
     }
   }
 
   package static func lost(_ number: Int, from: ServerID, to: ServerID, _ loss: LossReason) -> Self
   {
-    Self(.lost, to, peer: from, number: number) { $0.word = loss.rawValue }
+    Self(.lost, to, peer: from, number: number) { $0.detail = loss.rawValue }
   }
 
   package static func timer(
@@ -37,7 +37,7 @@ extension Trace.Event {
     _ id: ServerID, by handler: String? = nil, from before: ServerReport, to after: ServerReport
   ) -> Self {
     Self(handler == nil ? .changed : .called, id) {
-      ($0.word, $0.before, $0.after) = (handler, Trace.State(before), Trace.State(after))
+      ($0.detail, $0.before, $0.after) = (handler, Trace.State(before), Trace.State(after))
       if $0.after == $0.before { $0.after = nil }
       $0.log = Trace.change(of: after.log, since: before.log)
     }
@@ -51,7 +51,7 @@ extension Trace.Event {
     guard before.role != after.role || (isNewTerm && after.role != .follower) else { return nil }
     let votes = after.role == .leader ? after.votes.sorted() : []
     return Self(.role, id) {
-      ($0.word, $0.votes) = (after.role.rawValue, votes)
+      ($0.detail, $0.votes) = (after.role.rawValue, votes)
       $0.sentence = Trace.describeRoleChange(id, after.role, after.currentTerm, before.role, votes)
     }
   }
@@ -81,7 +81,7 @@ extension Trace.Event {
     Self(.answered, id, number: number) {
       $0.command = Trace.abbreviated(command)
       $0.sentence = outcome.map { Trace.describeResponse(id, command, $0) }
-      if case .refused = outcome { $0.word = "refused" }
+      if case .refused = outcome { $0.detail = "refused" }
     }
   }
 
@@ -130,7 +130,7 @@ extension Trace {
     let end = max(time.nanoseconds, events.last?.time ?? 0)
     events.append(
       Event(at: end, .failed, cause?.server ?? server, peer: cause?.peer, number: cause?.number) {
-        ($0.word, $0.sentence) = (rule, sentence)
+        ($0.detail, $0.sentence) = (rule, sentence)
       })
   }
 

@@ -10,10 +10,10 @@ extension Trace.Event {
     case .resumed: "resumes"
     case .called where (message?.base as? RequestVote.Reply)?.voteGranted == true:
       "votes for \(peer?.description ?? "?")"
-    case .called where word == "propose": proposalLabel
+    case .called where detail == "propose": proposalLabel
     case .called, .changed: logChangeLabel
     case .role:
-      switch word.flatMap(Role.init) {
+      switch detail.flatMap(Role.init) {
       case .candidate: "starts an election"
       case .leader: "becomes leader"
       case .follower: "steps down"
@@ -37,16 +37,16 @@ extension Trace.Event {
     if let log, log.kept < before.lastIndex {
       changes.append("discards \(range(after: log.kept, through: before.lastIndex))")
     }
-    if let last = installed { changes.append("installs a snapshot up to \(last)") }
+    if let last = installedSnapshotIndex { changes.append("installs a snapshot up to \(last)") }
     if let log, !log.appended.isEmpty {
       changes.append("appends \(range(after: log.kept, through: after.lastIndex))")
     }
     // Entries in the leader's snapshot were already committed.
-    let committed = max(before.commitIndex ?? 0, installed ?? 0)
+    let committed = max(before.commitIndex ?? 0, installedSnapshotIndex ?? 0)
     if let commit = after.commitIndex, commit > committed {
       changes.append("commits \(range(after: committed, through: commit))")
     }
-    if let base = after.baseIndex, base > max(before.baseIndex ?? 0, installed ?? 0) {
+    if let base = after.baseIndex, base > max(before.baseIndex ?? 0, installedSnapshotIndex ?? 0) {
       changes.append("takes a snapshot up to \(base)")
     }
     return changes.isEmpty ? nil : changes.joined(separator: ", ")

@@ -62,7 +62,7 @@ public struct Trace: Hashable, Sendable {
     /// Duplicates of a message share its number, as do the handler calls and violations it causes.
     public var number: Int?
     /// The number of the request that this message replies to.
-    public var answers: Int?
+    public var inReplyTo: Int?
     /// The message that was sent, or a handler's reply.
     ///
     /// Real servers also record what they receive, since the sender may be killed before it records
@@ -81,23 +81,23 @@ public struct Trace: Hashable, Sendable {
     /// The change to the log. For `saved`, the change on disk, if the server manages its storage.
     public var log: Log.Change?
     /// The last index of the leader's snapshot, if the server installed one in this event.
-    public var installed: LogIndex?
+    public var installedSnapshotIndex: LogIndex?
     /// The votes that elected a leader.
     public var votes: [ServerID]?
     public var command: String?
     /// The index of the entry that was proposed or applied.
     public var index: LogIndex?
     /// A machine-readable detail: a loss reason, "refused", a handler's name or a broken rule.
-    public var word: String?
+    public var detail: String?
     /// A human-readable description.
     public var sentence: String?
 
     private enum CodingKeys: String, CodingKey {
       case time, kind, server, peer, number, message, timer, due, delay, before, after, log
       case votes, command, index, sentence
-      case answers = "answers"
-      case installed = "installed"
-      case word = "word"
+      case inReplyTo = "answers"
+      case installedSnapshotIndex = "installed"
+      case detail = "word"
     }
 
     // Inlinable, because clusters record millions of events.

@@ -36,7 +36,7 @@ import Tracing
   @Test func `a diagram loads no resources and runs no scripts`() throws {
     var trace = try trace()
     var event = Trace.Event(at: 1, .called, 1)
-    (event.word, event.command) = ("propose", "</text><script>alert(1)</script>&")
+    (event.detail, event.command) = ("propose", "</text><script>alert(1)</script>&")
     trace.events.insert(event, at: 3)
     let svg = SVGDiagram(of: trace, between: 0...1_000_000_000).svg
     #expect(svg.hasPrefix("<svg ") && svg.hasSuffix("</svg>\n"))

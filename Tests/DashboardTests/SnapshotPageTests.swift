@@ -39,7 +39,7 @@ import Tracing
       lastIncludedIndex: 2, lastIncludedTerm: 1, servers: [1, 2], contents: [])
     events[3].message = .init(InstallSnapshot(term: 1, leaderID: 1, snapshot: snapshot))
     events[5].message = .init(InstallSnapshot.Reply(term: 1))
-    (events[5].word, events[5].installed) = ("InstallSnapshot", 2)
+    (events[5].detail, events[5].installedSnapshotIndex) = ("InstallSnapshot", 2)
     return Trace(
       header: Trace.Header(chapter: 9, servers: 2, seed: 1, scenario: "none"), events: events)
   }

@@ -34,7 +34,7 @@ import Tracing
       add(105 + Int64(offset), .delivered, 2, peer: candidate, number: number)
       let after = state(.follower, 1, for: candidate)
       add(105 + Int64(offset), .called, 2, peer: candidate, number: number) {
-        ($0.word, $0.message) = (
+        ($0.detail, $0.message) = (
           "RequestVote", .init(RequestVote.Reply(term: 1, voteGranted: true))
         )
         ($0.before, $0.after) = (before, after)
@@ -42,10 +42,10 @@ import Tracing
       before = after
     }
     add(106, .broken, 2, peer: 3, number: 2) {
-      ($0.word, $0.sentence) = ("one vote per server and term", "S2 voted twice in term 1.")
+      ($0.detail, $0.sentence) = ("one vote per server and term", "S2 voted twice in term 1.")
     }
     add(106, .failed, 2, number: 2) {
-      ($0.word, $0.sentence) = ("3.8.safe", "S2 voted twice in term 1.")
+      ($0.detail, $0.sentence) = ("3.8.safe", "S2 voted twice in term 1.")
     }
     events.sort { $0.time < $1.time }
     return Trace(

@@ -61,7 +61,7 @@ import Testing
 
   @Test func `a slow server's messages are delayed until it's restored`() throws {
     let baseline = try events(nil)
-    let leader = try #require(baseline.first { $0.word == "leader" }?.server)
+    let leader = try #require(baseline.first { $0.detail == "leader" }?.server)
     let id = leader.number
     let events = try events("300.000001 slow \(id) 400; 900.000001 slow \(id) 0")
     let changes = events.filter { $0.kind == .conditions }
@@ -80,8 +80,8 @@ import Testing
     #expect(slow.count > 4 && slow.allSatisfy { (401_000_000...410_000_000).contains($0.time) })
     #expect(deliveries.count { $0.time <= 10_000_000 } == deliveries.count - slow.count)
     // The followers don't hear from it for longer than an election timeout.
-    #expect(events.contains { $0.word == "candidate" && $0.time > 400_000_000 })
-    #expect(!baseline.contains { $0.word == "candidate" && $0.time > 400_000_000 })
+    #expect(events.contains { $0.detail == "candidate" && $0.time > 400_000_000 })
+    #expect(!baseline.contains { $0.detail == "candidate" && $0.time > 400_000_000 })
   }
 
   @Test func `healing the network restores slow servers`() throws {
@@ -92,14 +92,14 @@ import Testing
 
   @Test func `a forced election starts immediately, except on a leader or paused server`() throws {
     let baseline = try events(nil)
-    let leader = try #require(baseline.first { $0.word == "leader" }?.server)
+    let leader = try #require(baseline.first { $0.detail == "leader" }?.server)
     let other = leader == 1 ? 2 : 1
     let events = try events("300.000001 elect \(leader.number); 300.000002 elect \(other)")
-    let elections = events.filter { $0.word == "candidate" && $0.time > 250_000_000 }
+    let elections = events.filter { $0.detail == "candidate" && $0.time > 250_000_000 }
     #expect(elections.first?.server == ServerID(other) && elections.first?.time == 300_000_002)
     #expect(events.filter { $0.time < 300_000_002 } == baseline.filter { $0.time < 300_000_002 })
     let paused = try self.events("300 pause \(other); 301 elect \(other); 310 resume \(other)")
-    #expect(!paused.contains { $0.word == "candidate" && $0.time > 250_000_000 })
+    #expect(!paused.contains { $0.detail == "candidate" && $0.time > 250_000_000 })
   }
 
   @Test func `the replay command includes the manual faults`() throws {

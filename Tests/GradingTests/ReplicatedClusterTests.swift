@@ -102,7 +102,7 @@ import Testing
     }
     let violation = try #require(found?.violation)
     let last = try #require(violation.recording?.events.last)
-    #expect(last.kind == .failed && last.word == "4.10.elects")
+    #expect(last.kind == .failed && last.detail == "4.10.elects")
     #expect(last.sentence == violation.summary)
     let lines = try #require(violation.diagram).lines(width: 80)
     #expect(lines.count == 12)

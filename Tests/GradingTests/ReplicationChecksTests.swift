@@ -57,7 +57,7 @@ import Testing
     let reply = trace.events[6].message?.base as? AppendEntries.Reply
     #expect(reply?.success == false && trace.events[6].after?.term == 4)
     let last = try #require(trace.events.last)
-    #expect(last.word == "4.11.hint" && last.server == 1 && last.sentence == violation.summary)
+    #expect(last.detail == "4.11.hint" && last.server == 1 && last.sentence == violation.summary)
   }
 
   @Test func `the harness records its messages and handler calls`() throws {

@@ -83,7 +83,9 @@ import Testing
   @Test func `a server that's correct only as S1 is caught under another ID`() {
     let violation = firstViolation(CountsOwnVoteAsS1.self)
     #expect(violation?.rule.id == "3.4.votes-for-itself")
-    #expect(violation?.summary == "S2 started an election, and S2 ended up with votes S1.")
+    #expect(
+      violation?.summary
+        == "S2 ended up with the wrong value for `votes` when it started an election.")
     #expect(violation?.facts.first == Fact("cluster", "2 servers (yours is S2)"))
     #expect(violation?.facts.last == Fact("call", "becomeCandidate()"))
     #expect(violation?.mismatch == Mismatch(expected: "votes S2", actual: "votes S1"))

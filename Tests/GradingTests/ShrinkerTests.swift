@@ -57,7 +57,7 @@ import Testing
     #expect(lost > 0)
     #expect(
       shrunk.outcome.liveness.messageCount + 5 * lost < original.outcome.liveness.messageCount)
-    let dropped = shrunk.outcome.events.filter { $0.word == "dropped" }.compactMap(\.number)
+    let dropped = shrunk.outcome.events.filter { $0.detail == "dropped" }.compactMap(\.number)
     #expect(Set(dropped) == smallest.dropped.numbers)
     #expect(
       smallest.setupDescription.hasSuffix(

@@ -24,7 +24,7 @@ import Tracing
       var event = event
       if event.kind == .sent { sent[event.number] = event }
       if event.kind == .delivered, let sent = sent[event.number] {
-        (event.message, event.answers) = (sent.message, sent.answers)
+        (event.message, event.inReplyTo) = (sent.message, sent.inReplyTo)
       }
       return event
     }
@@ -88,11 +88,11 @@ import Tracing
       var requesters: [Int?: ServerID] = [:]
       for event in try Self.events(seed) {
         switch event.kind {
-        case .sent where event.answers == nil: requesters[event.number] = event.server
+        case .sent where event.inReplyTo == nil: requesters[event.number] = event.server
         case .crashed: requesters = requesters.filter { $0.value != event.server }
-        case .delivered where event.answers != nil:
-          #expect(requesters[event.answers] == event.server)
-        case .lost where event.word == "unawaited": unawaited += 1
+        case .delivered where event.inReplyTo != nil:
+          #expect(requesters[event.inReplyTo] == event.server)
+        case .lost where event.detail == "unawaited": unawaited += 1
         default: break
         }
       }
@@ -156,7 +156,7 @@ import Tracing
       latest[link] = max(latest[link] ?? 0, number)
     }
     #expect(events.contains { $0.kind == .duplicated } && isSlow && isReordered)
-    let losses = Set(events.filter { $0.kind == .lost }.map(\.word))
+    let losses = Set(events.filter { $0.kind == .lost }.map(\.detail))
     #expect(losses.isSuperset(of: ["dropped", "cut", "down", "unawaited"]))
   }
 

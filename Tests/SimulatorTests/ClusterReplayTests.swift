@@ -128,6 +128,6 @@ extension Trace.Event {
   }
 
   fileprivate func isLost(_ number: Int) -> Bool {
-    word == "dropped" && self.number == number
+    detail == "dropped" && self.number == number
   }
 }

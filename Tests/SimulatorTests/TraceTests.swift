@@ -77,7 +77,7 @@ private struct NotFound: Error {
         #expect(start.time <= event.time)
         // Both kinds of event belong to the recipient, even if the sender's link was blocked.
         #expect(start.peer == event.server && start.server == event.peer)
-        #expect((event.word != nil) == (event.kind == .lost))
+        #expect((event.detail != nil) == (event.kind == .lost))
       default: break
       }
     }
@@ -129,7 +129,7 @@ private struct NotFound: Error {
       VariantNode<VotesTwice>.self, 5, "only valid votes are granted")
     trace.fail("3.8.safe", "Something broke.", at: .zero)
     let last = try #require(trace.events.last)
-    #expect(last.kind == .failed && last.word == "3.8.safe")
+    #expect(last.kind == .failed && last.detail == "3.8.safe")
     #expect(last.server == event.server && last.number == event.number)
     #expect(trace.events.allSatisfy { $0.time <= last.time })
   }
@@ -189,7 +189,7 @@ private struct NotFound: Error {
       VariantNode<CommitsWithoutQuorum>.self, 3, "committed entries are on a quorum")
     #expect([event.server] == violation.servers)
     let roleChange = trace.events.last { $0.kind == .role && $0.server == event.server }
-    #expect(roleChange?.word == "leader")
+    #expect(roleChange?.detail == "leader")
   }
 
   @Test func `a false acknowledgment points to the reply`() throws {

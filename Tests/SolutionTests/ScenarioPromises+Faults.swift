@@ -15,13 +15,13 @@ extension RecordedRun {
     for moment in moments {
       let event = moment.event
       switch event.kind {
-      case .crashed: found.insert(event.word == "power" ? .powerFailure : .crash)
+      case .crashed: found.insert(event.detail == "power" ? .powerFailure : .crash)
       case .paused: found.insert(.pause)
       case .resumed: resumed[moment.server] = moment.milliseconds
       case .duplicated: found.insert(.duplicateMessage)
       case .lost:
-        if event.word == LossReason.cut.rawValue { found.insert(.partition) }
-        if event.word == LossReason.dropped.rawValue { found.insert(.lostMessage) }
+        if event.detail == LossReason.cut.rawValue { found.insert(.partition) }
+        if event.detail == LossReason.dropped.rawValue { found.insert(.lostMessage) }
       case .sent: sent[event.number ?? 0] = moment.milliseconds
       case .delivered:
         // A message that waited for a paused server wasn't delayed by the network.

@@ -20,7 +20,7 @@ extension ScenarioPromise {
       let holders: [ServerID] = run.servers.filter { leader.start.lastIndex(of: $0) > 0 }
       let expected: Set<ServerID> = [leader.server, outage.server]
       guard holders.count == 2, Set(holders) == expected, leader.after.isEmpty else { return false }
-      return outage.after.contains { $0.answers(.value("1")) }
+      return outage.after.contains { $0.inReplyTo(.value("1")) }
     },
     ScenarioPromise(
       "power-cut", "One server loses power while it saves an entry, and restarts without it.",
@@ -32,7 +32,7 @@ extension ScenarioPromise {
         let request = sent.event.message?.base as? AppendEntries,
         let recovered = outage.after.first?.event.after?.lastIndex
       else { return false }
-      let isAnswered = run.moments.contains { $0.event.answers == sent.event.number }
+      let isAnswered = run.moments.contains { $0.event.inReplyTo == sent.event.number }
       return !isAnswered && !request.entries.isEmpty && recovered == request.prevLogIndex
     },
     ScenarioPromise("all-lose-power", "All servers lose power, and recover their logs.") { run in
@@ -68,7 +68,7 @@ extension ScenarioPromise {
       return absences.contains { period in
         let serverMoments: [Moment] = period.after.at(period.server)
         guard period.wasFollower,
-          let install = serverMoments.first(where: { $0.event.installed != nil }),
+          let install = serverMoments.first(where: { $0.event.installedSnapshotIndex != nil }),
           let append = serverMoments.first(where: { !$0.appended.isEmpty })
         else { return false }
         return install.position < append.position
@@ -99,13 +99,14 @@ extension ScenarioPromise {
       run.stopsServerWithStuckDisk
     },
     ScenarioPromise("random", "Faults force a new leader and a snapshot transfer.") { run in
-      run.servesClientsDespiteFaults && run.moments.contains { $0.event.installed != nil }
+      run.servesClientsDespiteFaults
+        && run.moments.contains { $0.event.installedSnapshotIndex != nil }
     },
   ]
 }
 
 extension RecordedRun {
-  fileprivate var powerFailures: [Period] { crashes.filter { $0.start.event.word == "power" } }
+  fileprivate var powerFailures: [Period] { crashes.filter { $0.start.event.detail == "power" } }
 
   /// Whether a server goes down, with its power on, before it has finished starting or saving.
   ///

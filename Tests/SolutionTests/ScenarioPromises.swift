@@ -189,13 +189,13 @@ extension Array where Element == Moment {
   func at(_ server: ServerID) -> [Moment] { filter { $0.server == server } }
 
   /// The moments at which a server takes on a role.
-  func becoming(_ role: Role) -> [Moment] { all(.role).filter { $0.event.word == role.rawValue } }
+  func becoming(_ role: Role) -> [Moment] { all(.role).filter { $0.event.detail == role.rawValue } }
 
   var elections: [Moment] { becoming(.leader) }
   var candidacies: [Moment] { becoming(.candidate) }
   var truncations: [Moment] { filter { $0.truncated > 0 } }
-  var refusals: [Moment] { all(.answered).filter { $0.event.word == "refused" } }
-  var proposals: [Moment] { all(.called).filter { $0.event.word == "propose" } }
+  var refusals: [Moment] { all(.answered).filter { $0.event.detail == "refused" } }
+  var proposals: [Moment] { all(.called).filter { $0.event.detail == "propose" } }
 
   /// The moments at which a leader appends to its own log.
   var writes: [Moment] { filter { $0.isLeader && !$0.appended.isEmpty } }

@@ -27,21 +27,21 @@ import Tracing
       events.append(event)
     }
     add(150, .changed, 1) { ($0.before, $0.after) = (state(0, .follower), state(1, .candidate)) }
-    add(150, .role, 1) { $0.word = "candidate" }
+    add(150, .role, 1) { $0.detail = "candidate" }
     let request = RequestVote(term: 1, candidateID: 1)
     add(150, .sent, 1, peer: 2, number: 1) { $0.message = .init(request) }
     add(150, .sent, 1, peer: 3, number: 2) { $0.message = .init(request) }
-    add(150, .lost, 3, peer: 1, number: 2) { $0.word = "dropped" }
+    add(150, .lost, 3, peer: 1, number: 2) { $0.detail = "dropped" }
     add(155, .delivered, 2, peer: 1, number: 1)
     let vote = RequestVote.Reply(term: 1, voteGranted: true)
     add(155, .called, 2, peer: 1, number: 1) {
-      ($0.word, $0.message) = ("RequestVote", .init(vote))
+      ($0.detail, $0.message) = ("RequestVote", .init(vote))
       ($0.before, $0.after) = (state(0, .follower), state(1, .follower))
     }
-    add(155, .sent, 2, peer: 1, number: 3) { ($0.message, $0.answers) = (.init(vote), 1) }
+    add(155, .sent, 2, peer: 1, number: 3) { ($0.message, $0.inReplyTo) = (.init(vote), 1) }
     add(160, .delivered, 1, peer: 2, number: 3)
     add(160, .changed, 1) { ($0.before, $0.after) = (state(1, .candidate), state(1, .leader)) }
-    add(160, .role, 1) { $0.word = "leader" }
+    add(160, .role, 1) { $0.detail = "leader" }
     for beat in 0..<8 {
       let heartbeat = AppendEntries(term: 1, leaderID: 1)
       add(160 + 50 * Int64(beat), .sent, 1, peer: 2, number: 10 + beat) {
@@ -91,7 +91,7 @@ import Tracing
   @Test func `a violation is marked on its server's lane`() {
     var trace = election
     var broken = Trace.Event(at: milliseconds(610), .broken, 2)
-    broken.word = "Election Safety"
+    broken.detail = "Election Safety"
     trace.events.append(broken)
     #expect(
       SequenceDiagram(trace).lines(width: 64).last
@@ -119,7 +119,7 @@ import Tracing
     (called.before, called.after) = (state(1, .follower), state(1, .follower, last: 4))
     called.after?.baseIndex = 4
     called.after?.commitIndex = 4
-    called.installed = 4
+    called.installedSnapshotIndex = 4
     trace.events.append(called)
     var changed = Trace.Event(at: milliseconds(530), .changed, 2)
     (changed.before, changed.after) = (state(1, .follower, last: 4), state(1, .follower, last: 4))

@@ -110,7 +110,7 @@ private struct MergedMessages {
     case .sent: if let number = event.number { sent.insert(number) }
     case .delivered:
       addMissingSend(for: event)
-      (event.message, event.answers) = (nil, nil)
+      (event.message, event.inReplyTo) = (nil, nil)
     case .lost:
       // Skip the loss of a message whose send was never recorded.
       guard let number = event.number, sent.contains(number) else { return }
@@ -133,7 +133,7 @@ private struct MergedMessages {
       sent.insert(number).inserted
     else { return }
     var send = Trace.Event(at: event.time, .sent, sender, peer: event.server, number: number)
-    (send.message, send.answers) = (message, event.answers)
+    (send.message, send.inReplyTo) = (message, event.inReplyTo)
     events.append(send)
   }
 
@@ -144,7 +144,7 @@ private struct MergedMessages {
       guard isCut || !downServers.isDisjoint(with: [link.from, link.to]) else { continue }
       undelivered[number] = nil
       var event = Trace.Event(at: time, .lost, link.to, peer: link.from, number: number)
-      event.word = isCut ? "cut" : "down"
+      event.detail = isCut ? "cut" : "down"
       events.append(event)
     }
   }

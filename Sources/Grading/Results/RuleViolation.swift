@@ -47,15 +47,16 @@ public struct Mismatch: Hashable, Codable, Sendable {
 /// A named value to compare, which appears in a failure message only if it's wrong.
 package struct ComparedValue {
   /// The name with each of the two values; nil if they're equal.
-  let mismatch: Mismatch?
+  private(set) var mismatch: Mismatch?
 
   package init<Value: Equatable>(
     _ name: String, expected: Value, actual: Value, describe: (Value) -> String = { "\($0)" }
   ) {
-    mismatch =
-      expected == actual
-      ? nil
-      : Mismatch(expected: "\(name) \(describe(expected))", actual: "\(name) \(describe(actual))")
+    guard expected != actual else { return }
+    var texts = [expected, actual].map(describe)
+    // An abbreviated description can hide the difference.
+    if texts[0] == texts[1] { texts = ["\(expected)", "\(actual)"] }
+    mismatch = Mismatch(expected: "\(name) \(texts[0])", actual: "\(name) \(texts[1])")
   }
 }
 

@@ -50,7 +50,7 @@ public struct ClusterNarrator {
     switch event.kind {
     case .started:
       return isFirst ? nil : event.after.map { "\(id) restarts, \($0.recoveryDescription)" }
-    case .crashed: return event.word == nil ? "\(id) crashes" : "\(id) loses power"
+    case .crashed: return event.detail == nil ? "\(id) crashes" : "\(id) loses power"
     case .paused: return "\(id) pauses"
     case .resumed: return "\(id) resumes"
     case .consumerBlocked: return "\(id)'s commit consumer stops reading"
@@ -63,7 +63,7 @@ public struct ClusterNarrator {
     case .sent, .delivered: return describeSnapshotTransfer(event, id)
     case .submitted:
       // A rejection gets its own line, which is enough.
-      let isRejected = simultaneous.contains { $0.word == "refused" && $0.number == event.number }
+      let isRejected = simultaneous.contains { $0.detail == "refused" && $0.number == event.number }
       return isRejected ? nil : "\(id) receives “\(event.command ?? "")”"
     case .called where event.command != nil:
       let silent: [Trace.Kind] = [.saved, .timerSet, .timerFired, .timerElapsed, .sent]
@@ -73,7 +73,7 @@ public struct ClusterNarrator {
         let term = event.message?.term
       else { return Self.describeLogChange(id, event, installed) }
       return "\(id) votes for \(peer) in term \(term)"
-    case .broken: return "\(event.sentence ?? "") (\(event.word ?? ""))"
+    case .broken: return "\(event.sentence ?? "") (\(event.detail ?? ""))"
     default: return event.sentence
     }
   }

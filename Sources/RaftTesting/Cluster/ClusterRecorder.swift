@@ -15,7 +15,7 @@ final class ClusterRecorder {
     guard var event = consume event else { return }
     event.time = time
     guard let id = event.server else { return events.append(event) }
-    event.installed = received.process(event)?.lastIncludedIndex
+    event.installedSnapshotIndex = received.process(event)?.lastIncludedIndex
     switch event.kind {
     case .started, .unreachable, .timerElapsed, .submitted: lastDelivered[id] = nil
     case .delivered: lastDelivered[id] = event.number
@@ -47,7 +47,7 @@ final class ClusterRecorder {
     let isSending = before?.kind == .sent && before?.server == id
     return Trace.Event(.broken, id, peer: violation.servers.first { $0 != id }) {
       $0.number = isSending ? before?.number : id.flatMap { lastDelivered[$0] }
-      ($0.word, $0.sentence) = (violation.name, violation.summary)
+      ($0.detail, $0.sentence) = (violation.name, violation.summary)
     }
   }
 }
@@ -73,7 +73,7 @@ extension Trace.Event {
     var event = changed(id, by: "propose", from: before.report, to: after.report)
     switch call {
     case .deliver(let request, let peer, let reply):
-      (event.word, event.peer) = (request.kind.request, peer)
+      (event.detail, event.peer) = (request.kind.request, peer)
       event.message = Trace.Message(reply.base)
     case .propose(let command, .accepted(let index, _)):
       (event.command, event.index) = (Trace.abbreviated(command), index)

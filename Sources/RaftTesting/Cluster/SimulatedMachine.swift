@@ -207,7 +207,7 @@ extension SimulatedMachine {
     stop()
     contents = contents.afterPowerFailure(leaving: writes)
     cluster.powerFailureCount += 1
-    cluster.record(Trace.Event(.crashed, id) { $0.word = "power" })
+    cluster.record(Trace.Event(.crashed, id) { $0.detail = "power" })
     cluster.updateAgreement()
   }
 

@@ -19,13 +19,13 @@ package enum HandlerEvent: Hashable, Codable, Sendable {
   /// A client sends a new command, or repeats the previous one.
   case propose(again: Bool = false)
   /// The server builds a request for a peer, which receives it either immediately or later.
-  case send(Int, arrives: Bool = true)
+  case send(Int, isDelivered: Bool = true)
   /// A leader appends `newCommands` entries, and then sends the `count` that follow `previous`.
   case appendEntries(
-    leader: Int, term: Term, fresh: Int = 0, previous: LogIndex = 0, count: Int = 0,
+    leader: Int, term: Term, newCommands: Int = 0, previous: LogIndex = 0, count: Int = 0,
     commit: LeaderCommit = .known)
   /// A peer replies to the server's latest request, or to the one sent `requestsAgo` before it.
-  case appendReply(Int, back: Int = 0, ReplyVariant = .plain)
+  case appendReply(Int, requestsAgo: Int = 0, ReplyVariant = .plain)
   case advanceCommit
 
   package enum ReplyKind: Hashable, Codable, Sendable {

@@ -182,6 +182,12 @@ package struct ServerHarness<State: RaftServer>: Sendable {
     }
   }
 
+  package func wait(for duration: Duration) async { await wait(until: simulation.now + duration) }
+
+  package func run(for duration: Duration, pollInterval: Duration = .milliseconds(1)) async {
+    await run(until: simulation.now + duration, pollInterval: pollInterval)
+  }
+
   package var recipients: [ServerID] { network.sentRPCs.map(\.peer) }
 
   /// The recipients as a list, including repeats.

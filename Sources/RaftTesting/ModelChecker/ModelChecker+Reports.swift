@@ -39,7 +39,7 @@ extension ClusterGrader {
   ) -> Check {
     Check(Scenario.properties.safety, calling: "The cluster (model checking)") {
       for setup in setups {
-        let checker = ModelChecker(chapter: Scenario.chapter, start: setup, handlers: handlers)
+        let checker = ModelChecker(chapter: Scenario.chapter, setup: setup, handlers: handlers)
         let result = try checker.search(maxStates: maxStates)
         if let counterexample = result.counterexample {
           throw checker.violation(counterexample, of: Scenario.properties)
@@ -60,7 +60,7 @@ extension ClusterGrader {
     let deadline = clock() + options.number(.seconds, default: 20) * 1_000_000_000
     var total = 0
     for (index, setup) in setups.enumerated() {
-      let checker = ModelChecker(chapter: Scenario.chapter, start: setup, handlers: handlers)
+      let checker = ModelChecker(chapter: Scenario.chapter, setup: setup, handlers: handlers)
       let now = clock()
       let end = now + (deadline - now) / Int64(setups.count - index)
       let result = try checker.search(maxStates: maxStates, maxDepth: depth) { clock() < end }

@@ -56,7 +56,7 @@ struct ModelChecker<Server: RaftServer>: Sendable {
   let setup: SearchSetup
   private let tree: ExecutionTree<Server>
 
-  init(chapter: Int, start setup: SearchSetup, handlers: SearchHandlers<Server>) {
+  init(chapter: Int, setup: SearchSetup, handlers: SearchHandlers<Server>) {
     (self.chapter, self.setup) = (chapter, setup)
     tree = ExecutionTree(servers: setup.servers, handlers: handlers)
   }

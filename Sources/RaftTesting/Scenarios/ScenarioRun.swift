@@ -186,7 +186,7 @@ extension Trace {
     var trace = self
     trace.events.removeAll {
       [.sent, .delivered, .lost, .changed].contains($0.kind)
-        || $0.kind == .called && $0.word != "propose"
+        || $0.kind == .called && $0.detail != "propose"
     }
     return trace
   }

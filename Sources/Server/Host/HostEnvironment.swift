@@ -60,7 +60,7 @@ package final class HostEnvironment: Sendable {
     }
   }
 
-  func random(in range: ClosedRange<Int64>) -> Int64 {
+  func randomDelay(in range: ClosedRange<Int64>) -> Int64 {
     rng.withLock { Int64.random(in: range, using: &$0) }
   }
 
@@ -68,7 +68,8 @@ package final class HostEnvironment: Sendable {
   func period(of timer: TimerKind) -> Int64 {
     if timer == .heartbeat { return Int64(settings.heartbeatInterval) * 1_000_000 }
     let timeout = settings.electionTimeout
-    return random(in: Int64(timeout.lowerBound) * 1_000_000...Int64(timeout.upperBound) * 1_000_000)
+    return randomDelay(
+      in: Int64(timeout.lowerBound) * 1_000_000...Int64(timeout.upperBound) * 1_000_000)
   }
 
   /// Logs at most one message per topic per second, so a recurring error can't flood the log.

@@ -180,7 +180,7 @@ extension OutgoingLink {
     guard !isStopped, !isPartitioned else { return }
     attempt += 1
     let thisAttempt = attempt
-    let delay = environment.random(in: backoff / 2...backoff)
+    let delay = environment.randomDelay(in: backoff / 2...backoff)
     backoff = min(backoff * 2, environment.limits.backoff.upperBound)
     environment.loop.after(delay) { [weak self] in
       guard let self, attempt == thisAttempt else { return }

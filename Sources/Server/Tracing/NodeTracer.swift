@@ -65,7 +65,7 @@ final class NodeTracer: Sendable {
     let before = tracked.withLock { exchange(&$0.report, with: now) }
     var event = Trace.Event.changed(id, by: call?.request.kind.request, from: before, to: now)
     tracked.withLock { current in
-      event.installed = current.received.process(event)?.lastIncludedIndex
+      event.installedSnapshotIndex = current.received.process(event)?.lastIncludedIndex
       event.number = call?.number ?? current.lastMessageID
     }
     guard call != nil || event.after != nil || event.log != nil else { return }
@@ -139,7 +139,7 @@ final class NodeTracer: Sendable {
     guard file != nil else { return }
     setLastMessageID(number)
     let event = Trace.Event(.delivered, id, peer: peer, number: number) {
-      ($0.message, $0.answers) = (Trace.Message(message.base), request)
+      ($0.message, $0.inReplyTo) = (Trace.Message(message.base), request)
     }
     tracked.withLock { _ = $0.received.process(event) }
     add(event)

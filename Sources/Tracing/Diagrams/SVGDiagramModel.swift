@@ -71,7 +71,7 @@ struct SVGDiagramModel {
 
   private mutating func recordSend(_ event: Trace.Event) {
     guard let number = event.number, let message = event.message else { return }
-    let request = event.answers.flatMap { sent[$0] }
+    let request = event.inReplyTo.flatMap { sent[$0] }
     sent[number] = (event, message, message.isHeartbeat || request?.isHeartbeat == true)
   }
 
@@ -83,7 +83,7 @@ struct SVGDiagramModel {
     arrows.append(
       Arrow(
         from: from, to: to, start: start.time, end: event.time, message: message,
-        isReply: start.answers != nil, isHeartbeat: isHeartbeat, isLost: event.kind == .lost))
+        isReply: start.inReplyTo != nil, isHeartbeat: isHeartbeat, isLost: event.kind == .lost))
   }
 
   private mutating func addNetworkEvent(_ time: Int64, _ text: String) {

@@ -76,7 +76,7 @@ private struct RowBuilder {
     case .sent:
       guard let number = event.number else { return }
       messages[number] = event.message
-      requestForReply[number] = event.answers
+      requestForReply[number] = event.inReplyTo
     case .delivered, .lost: addArrival(event)
     case .cut:
       if let from = event.server, let to = event.peer {
@@ -87,7 +87,7 @@ private struct RowBuilder {
     case .conditions: addRow(event.time, .network(event.sentence ?? ""))
     case .misuse, .broken:
       guard let id = event.server else { return }
-      addRow(event.time, .violation(id, event.kind == .broken ? event.word ?? "" : "misuse"))
+      addRow(event.time, .violation(id, event.kind == .broken ? event.detail ?? "" : "misuse"))
     default:
       guard let id = event.server, (1...lanes.count).contains(id.number) else { return }
       if let lane = event.laneState { lanes[id.number - 1] = lane }

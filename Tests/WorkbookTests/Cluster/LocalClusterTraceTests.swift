@@ -40,7 +40,7 @@ import Tracing
     trace.events.map { event in
       [
         event.kind.rawValue, event.server?.description, event.peer?.description,
-        event.number.map(String.init), event.word,
+        event.number.map(String.init), event.detail,
       ].compactMap { $0 }.joined(separator: " ")
     }
   }
@@ -162,7 +162,7 @@ extension LocalClusterTests {
     await #expect(throws: CancellationError.self) { try await run.value }
     #expect(cluster.running.isEmpty && Interrupts.takeInterceptor() == nil)
     let trace = try Trace(jsonLines: Data(contentsOf: file))
-    #expect(trace.events.contains { $0.word == "leader" })
+    #expect(trace.events.contains { $0.detail == "leader" })
     // The final shutdown must not appear as a crash.
     #expect(!trace.events.contains { $0.kind == .crashed })
     #expect(workbook.output.text.contains("Wrote \(trace.events.count) events to trace.jsonl."))
@@ -177,7 +177,7 @@ extension LocalClusterTests {
       switch event.kind {
       case .sent:
         #expect(sent.insert(event.number ?? 0).inserted, "\(event)")
-        if let request = event.answers { #expect(sent.contains(request), "\(event)") }
+        if let request = event.inReplyTo { #expect(sent.contains(request), "\(event)") }
       case .delivered, .lost: #expect(sent.contains(event.number ?? 0), "\(event)")
       default: break
       }

@@ -38,7 +38,9 @@ extension ReplicationChecks {
             expected: expected.shortDescription, actual: clients.describeOutcome(of: "x"))
           try check.expect(
             "S1 is \(role) and rejected a client's command, but its log changed.",
-            equal: ComparedValue("log", expected: before, actual: log) { $0.fullDescription })
+            equal: ComparedValue("log", expected: before, actual: log) {
+              $0.description(comparedWith: $0 == log ? before : log)
+            })
         }
       }
     }

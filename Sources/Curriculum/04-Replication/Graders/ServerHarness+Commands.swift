@@ -17,11 +17,6 @@ extension ServerHarness where State: ReplicationChapter {
     self.init(simulation, servers: servers, saved: saved) { _, _ in .unreachable() }
   }
 
-  /// Advances virtual time by `duration`, firing the heartbeat timer whenever it's due.
-  func run(for duration: Duration, pollInterval: Duration = .milliseconds(1)) async {
-    await run(until: simulation.now + duration, pollInterval: pollInterval)
-  }
-
   /// Passes a command to S1's `propose` handler and returns the result.
   @discardableResult
   func propose(_ command: Command) async -> Proposal {

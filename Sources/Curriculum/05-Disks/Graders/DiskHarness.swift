@@ -138,9 +138,3 @@ final class DiskHarness<State: DisksChapter>: Sendable {
     return harness
   }
 }
-
-extension ServerHarness {
-  func run(for duration: Duration) async { await run(until: simulation.now + duration) }
-
-  func wait(for duration: Duration) async { await wait(until: simulation.now + duration) }
-}

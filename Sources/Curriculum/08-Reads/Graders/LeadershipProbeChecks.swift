@@ -138,12 +138,6 @@ extension ReadsChecks {
 }
 
 extension ServerHarness where State: ReadsChapter {
-  func run(for duration: Duration, pollInterval: Duration = .milliseconds(1)) async {
-    await run(until: simulation.now + duration, pollInterval: pollInterval)
-  }
-
-  func wait(for duration: Duration) async { await wait(until: simulation.now + duration) }
-
   /// Starts an `isStillLeader()` call.
   var leadershipProbe: PendingCall<Bool> {
     PendingCall(self, "isStillLeader()") { await $0.isStillLeader() }

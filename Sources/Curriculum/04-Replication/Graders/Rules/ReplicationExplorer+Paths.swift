@@ -15,7 +15,8 @@ extension ReplicationExplorer {
     for leader in peers.indices.prefix(2) {
       for count in [1, 3] {
         paths.append([
-          .appendEntries(leader: leader, term: term.next, fresh: 1, count: count, commit: .all)
+          .appendEntries(
+            leader: leader, term: term.next, newCommands: 1, count: count, commit: .all)
         ])
       }
     }
@@ -60,7 +61,7 @@ extension ReplicationExplorer {
     guard cases.step == 3, let first = peers.first, let last = peers.last else { return [] }
     let newTerm = leader.report.currentTerm.next
     let message = HandlerEvent.appendEntries(
-      leader: last, term: newTerm, fresh: 1, count: 1, commit: .nothing)
+      leader: last, term: newTerm, newCommands: 1, count: 1, commit: .nothing)
     let paths: [[HandlerEvent]] = [[], roundTrip(first, times: 2), [.propose()] + roundTrip(first)]
     return paths.flatMap { path -> [[HandlerEvent]] in
       [path + [.requestVote(last, in: newTerm)], path + [message]]
@@ -80,7 +81,7 @@ extension ReplicationExplorer {
 
   private func replyPaths(to peer: Int, _ other: Int, in term: Term) -> [[HandlerEvent]] {
     let send = HandlerEvent.send(peer)
-    let lostSend = HandlerEvent.send(peer, arrives: false)
+    let lostSend = HandlerEvent.send(peer, isDelivered: false)
     return proposalPaths.flatMap { path -> [[HandlerEvent]] in
       [
         path + [send],

@@ -119,7 +119,7 @@ struct ReplicationExplorer<Server: ReplicationChapter> {
     case 2: return [.propose(), .propose(again: true)]
     case 3:
       return isLeader
-        ? prefix.history.peers.indices.prefix(2).map { .send($0, arrives: false) } : []
+        ? prefix.history.peers.indices.prefix(2).map { .send($0, isDelivered: false) } : []
     case 4: return requests(at: prefix)
     case 5: return replies(at: prefix)
     case 6: return (isLeader ? [.advanceCommit, .propose()] : []) + replies(at: prefix)
@@ -173,7 +173,7 @@ extension ReplicationExplorer {
           _ previous: LogIndex, _ count: Int, _ commit: HandlerEvent.LeaderCommit
         ) -> HandlerEvent {
           .appendEntries(
-            leader: leader, term: term, fresh: newCommands, previous: previous, count: count,
+            leader: leader, term: term, newCommands: newCommands, previous: previous, count: count,
             commit: commit)
         }
         if committing { return [request(0, log.lastIndex.number, .all)] }
@@ -199,7 +199,7 @@ extension ReplicationExplorer {
     prefix.history.peers.indices.flatMap { peer in
       (0...2).flatMap { back in
         [HandlerEvent.ReplyVariant.plain, .withConflictHint, .higherTerm].map {
-          .appendReply(peer, back: back, $0)
+          .appendReply(peer, requestsAgo: back, $0)
         }
       }
     }

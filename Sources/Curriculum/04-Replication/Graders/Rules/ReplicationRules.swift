@@ -73,14 +73,14 @@ package enum ReplicationRules<Server: ReplicationChapter>: HandlerChapter {
       if server.role == .follower, Bool.random(using: &rng) { return .electionTimeout }
       return .requestVote(peer, in: Bool.random(using: &rng) ? term : term.next)
     case 2: return .propose()
-    case 3: return .send(peer, arrives: Int.random(in: 0..<4, using: &rng) > 0)
+    case 3: return .send(peer, isDelivered: Int.random(in: 0..<4, using: &rng) > 0)
     case 4: return randomRequest(from: peer, in: term, history, using: &rng)
     case 5:
       let variants: [HandlerEvent.ReplyVariant] = [
         .plain, .plain, .plain, .withConflictHint, .higherTerm,
       ]
       return .appendReply(
-        peer, back: Int.random(in: 0...2, using: &rng),
+        peer, requestsAgo: Int.random(in: 0...2, using: &rng),
         variants.randomElement(using: &rng) ?? .plain)
     default: return .advanceCommit
     }
@@ -105,7 +105,7 @@ package enum ReplicationRules<Server: ReplicationChapter>: HandlerChapter {
     let previous = Int.random(in: 0...last, using: &rng)
     let commits: [HandlerEvent.LeaderCommit] = [.nothing, .known, .all]
     return .appendEntries(
-      leader: leader, term: term, fresh: fresh, previous: LogIndex(previous),
+      leader: leader, term: term, newCommands: fresh, previous: LogIndex(previous),
       count: Int.random(in: 0...last - previous, using: &rng),
       commit: commits.randomElement(using: &rng) ?? .known)
   }
