@@ -60,7 +60,7 @@ import Testing
   }
 
   @Test func `exactly the steps of the short track are marked`() throws {
-    let mark = "\n\n*On the [short way to Raft](../../README.md#sooner-to-raft).*\n\n"
+    let mark = "\n\n*On the [short track](../../README.md#sooner-to-raft).*\n\n"
     for (chapter, short) in zip(Curriculum.chapters, Curriculum.shortTrack) {
       let document = try String(
         contentsOf: Repository.root.appendingPathComponent("Chapters/\(chapter.folder)/README.md"),
