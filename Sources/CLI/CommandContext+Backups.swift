@@ -20,18 +20,18 @@ extension CommandContext {
     guard fileExists(file) else { return nil }
     let folder = ".workbook/backups/\(chapter.folder)"
     let name = URL(fileURLWithPath: file).deletingPathExtension().lastPathComponent
-    let stamp = clock.timestamp()
-    var path = "\(folder)/\(name).\(stamp).swift"
+    let timestamp = clock.timestamp()
+    var path = "\(folder)/\(name).\(timestamp).swift"
     var number = 2
     while fileExists(path) {
-      path = "\(folder)/\(name).\(stamp)-\(number).swift"
+      path = "\(folder)/\(name).\(timestamp)-\(number).swift"
       number += 1
     }
     do {
-      let old = try Data(contentsOf: url(file))
-      guard !old.isEmpty else { return nil }
+      let contents = try Data(contentsOf: url(file))
+      guard !contents.isEmpty else { return nil }
       try FileManager.default.createDirectory(at: url(folder), withIntermediateDirectories: true)
-      try old.write(to: url(path), options: .atomic)
+      try contents.write(to: url(path), options: .atomic)
     } catch {
       throw WorkbookError(
         "Can't create the backup \(path), so nothing was changed. The folder may be read-only, or "

@@ -14,7 +14,7 @@ package struct CommandContext: Sendable {
   package var executable: URL?
   /// Another folder to read the learner's Swift files from, as with `--of`.
   var learnerRoot: URL?
-  /// Another folder to keep `.workbook` in.
+  /// The folder that contains `.workbook`, if it isn't `root`.
   var outputRoot: URL?
 
   /// Whether every submission should be built by `swift build`, without the fast path.
@@ -41,8 +41,8 @@ package struct CommandContext: Sendable {
   /// Returns the location of a path that is relative to the workbook's root.
   package func url(_ path: String) -> URL {
     let isLearnerFile = path.hasPrefix("Chapters/") && !path.hasSuffix(".md")
-    let other = isLearnerFile ? learnerRoot : path.hasPrefix(".workbook/") ? outputRoot : nil
-    return (other ?? root).appendingPathComponent(path)
+    let overrideRoot = isLearnerFile ? learnerRoot : path.hasPrefix(".workbook/") ? outputRoot : nil
+    return (overrideRoot ?? root).appendingPathComponent(path)
   }
 
   func fileExists(_ path: String) -> Bool { FileManager.default.fileExists(atPath: url(path).path) }
@@ -58,7 +58,7 @@ package struct CommandContext: Sendable {
   package func read(_ path: String) throws -> String {
     do {
       let text = try String(normalizingContentsOf: url(path))
-      // UTF-16 can pass for UTF-8, but its null bytes give it away.
+      // UTF-16 text can also be valid UTF-8, so check for null bytes.
       guard !text.utf8.contains(0) else { throw CocoaError(.fileReadInapplicableStringEncoding) }
       return text
     } catch {
@@ -75,7 +75,7 @@ package struct CommandContext: Sendable {
     }
   }
 
-  /// Writes a file atomically, so that readers see either the old contents or the new ones.
+  /// Writes a file atomically, so that readers never see a partial write.
   package func write(_ text: String, to path: String) throws {
     do {
       try FileManager.default.createDirectory(

@@ -5,7 +5,7 @@ internal import SwiftSource
 ///
 /// It works line by line, relying on the formatter to indent a type's members by two spaces.
 struct EmptySkeleton {
-  /// The chapters that have state to design.
+  /// The chapters in which learners can design the state themselves.
   static let chapters: Set = [3, 4, 7]
 
   /// The doc comment for a file's first type.
@@ -15,7 +15,7 @@ struct EmptySkeleton {
   /// The first step's `todo`, used as a fallback, and the `todo` for the commit stream (step 4.7).
   private let firstTodo, streamTodo: String
 
-  /// - Parameter solutions: The chapter's solution, followed by those of the chapters it builds on.
+  /// - Parameter solutions: The chapter's solution, followed by its predecessors' solutions.
   init(of chapter: Chapter, _ solutions: [MarkedSource]) {
     let title = chapter.folder.dropFirst(3)
     preface = [
@@ -37,9 +37,9 @@ struct EmptySkeleton {
     }
   }
 
-  /// Returns the file with only its public members, and with their bodies removed.
+  /// Returns the file reduced to its public members, with their bodies removed.
   func make(from reference: [String]) -> String {
-    var kept: [String] = []
+    var output: [String] = []
     var comments: [String] = []
     var isInType = false
     var lines = reference[...]
@@ -47,8 +47,8 @@ struct EmptySkeleton {
       if line.hasPrefix("///") { continue }
       if !line.hasPrefix(" "), !line.isEmpty || !isInType {
         isInType = line.hasSuffix("{")
-        let isFirst = isInType && !kept.contains { $0.hasSuffix("{") }
-        kept += (isFirst ? preface : []) + [line]
+        let isFirst = isInType && !output.contains { $0.hasSuffix("{") }
+        output += (isFirst ? preface : []) + [line]
       } else if line.hasPrefix("  ///") {
         comments.append(line)
       } else if !Self.isMember(line) {
@@ -57,20 +57,20 @@ struct EmptySkeleton {
         var member = [line]
         while !Self.isBalanced(member), let next = lines.popFirst() { member.append(next) }
         if line.hasPrefix("  public ") {
-          if kept.last?.hasSuffix("{") == false { kept.append("") }
+          if output.last?.hasSuffix("{") == false { output.append("") }
           // A stored property's comment describes the solution's design, so drop it.
-          kept += (member.count > 1 ? comments : []) + emptied(member)
+          output += (member.count > 1 ? comments : []) + emptied(member)
         }
         comments = []
       }
     }
-    return kept.joined(separator: "\n")
+    return output.joined(separator: "\n")
   }
 
   /// Returns a member without its implementation.
   private func emptied(_ member: [String]) -> [String] {
     guard let open = member.firstIndex(where: { $0.contains("{") }) else {
-      // A stored property becomes a computed one, unless it already has a value.
+      // A stored property becomes a computed property, unless it has an initial value.
       guard let line = member.first, line.contains(": ") else { return member }
       return [line.replacing(" let ", with: " var ") + " {", streamTodo, "  }"]
     }

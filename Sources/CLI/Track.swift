@@ -6,12 +6,10 @@ internal import Platform
 enum Track: String {
   case whole, short
 
-  /// The file that stores the choice.
   static let path = ".workbook/way"
 }
 
 extension CommandContext {
-  /// The learner's current track.
   var track: Track { (try? read(Track.path)).flatMap { Track(rawValue: $0.trimmed) } ?? .whole }
 
   /// The chapters on the current track. Steps that the track skips are marked as optional.

@@ -7,8 +7,8 @@ extension Curriculum {
   /// can change across an `await` (2.2 and 2.3), and it contacts its peers concurrently (2.7).
   private static let raftPrerequisites: Set<StepID> = ["1.6", "1.9", "2.2", "2.3", "2.7"]
 
-  /// The chapters for learners who already know `async`: every other step of chapters 1 and 2 is
-  /// optional.
+  /// The chapters for learners who already know `async`. In chapters 1 and 2, only the steps in
+  /// `raftPrerequisites` are required.
   package static let shortTrack = chapters.map { chapter in
     var chapter = chapter
     for index in chapter.steps.indices where chapter.number < 3 {

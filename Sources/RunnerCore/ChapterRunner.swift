@@ -7,7 +7,7 @@ package import Tracing
 
 /// The executable that links one chapter and runs the learner's code, always as a child process.
 ///
-/// Each chapter has its own, so a chapter that doesn't compile can't hold up the others.
+/// Each chapter has its own runner, so a chapter that doesn't compile can't block the others.
 package protocol ChapterRunner {
   static var chapter: LinkedChapter { get }
 

@@ -22,7 +22,6 @@ extension RunOutput {
 }
 
 extension Trace {
-  /// Writes the trace in each format that the options request.
   fileprivate func write(_ options: RunOptions, page: (Trace) -> Data?) {
     if let path = options[.trace] { jsonLines.write(toPath: path) }
     if let path = options[.html] { page(self)?.write(toPath: path) }

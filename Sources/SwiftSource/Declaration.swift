@@ -12,24 +12,24 @@ package struct Declaration {
   package let title: String
   /// The name with argument labels and types, which distinguishes overloads.
   let signature: String
-  /// Whether it can be moved to an extension, like a function, computed property, or nested type.
+  /// Whether it can move to an extension, as functions, computed properties, and nested types can.
   package let isMovable: Bool
-  /// The one-based line number of its keyword.
+  /// The one-based line number of the declaration's keyword.
   package let line: Int
   package let tokens: ArraySlice<Token>
-  /// Its zero-based line range, including the comments and attributes above it.
+  /// The zero-based line range, including the comments and attributes above it.
   package let lines: ClosedRange<Int>
 
   /// An identifier that's unique within a module.
   package var key: String { "\(owner ?? "").\(signature)" }
-  /// Its tokens, without comments or formatting.
+  /// The text of each token, without comments or formatting.
   package var code: [String] { tokens.map(\.text) }
-  /// Whether its body is empty or contains a `todo`.
+  /// Whether the body is empty or contains a `todo`.
   package var isUnimplemented: Bool { code.contains("todo") || code.suffix(2) == ["{", "}"] }
 }
 
 extension [Declaration] {
-  /// Returns the declarations that `tokens` refers to, either unqualified or through its own type.
+  /// Returns the declarations that `tokens` refers to, either by bare name or through their owner.
   package func used(in tokens: ArraySlice<Token>) -> [Declaration] {
     let owners: Set<String> = ["self", "Self", "State", "SessionStore"]
     var words: Set<String> = []
@@ -66,7 +66,7 @@ extension SourceFile {
     return found
   }
 
-  /// Returns the name of the type whose declaration or extension the brace at `index` opens.
+  /// Returns the name of the type whose body or extension starts with the brace at `index`.
   private func type(openedAt index: Int) -> String? {
     let head = tokens[..<index].reversed().prefix { !["{", "}"].contains($0.text) }.map(\.text)
     let keywords = ["actor", "class", "enum", "extension", "struct"]
@@ -91,11 +91,11 @@ extension SourceFile {
     let first = tokens[index].line - 1
     let last = tokens[end.index].line - 1
     let head = tokens[..<index].reversed().prefix { $0.line == first + 1 }.map(\.text)
-    let isAlone =
+    let hasOwnLines =
       !head.contains { ["{", "}", ";", "lazy"].contains($0) }
       && (end.index + 1 == tokens.count || tokens[end.index + 1].line > last + 1)
     let isMovable =
-      scope != nil && isAlone && end.isClosed && !isStored && tokens[index].text != "typealias"
+      scope != nil && hasOwnLines && end.isClosed && !isStored && tokens[index].text != "typealias"
     return Declaration(
       name: name, owner: scope?.owner, block: scope?.block, isFunction: function != nil,
       title: function?.labels ?? name, signature: function?.signature ?? name, isMovable: isMovable,

@@ -1,6 +1,6 @@
 public import Platform
 
-/// A solution file in which markers surround the function bodies that learners write.
+/// A solution file in which markers surround the function bodies that learners implement.
 ///
 ///     // BEGIN 1.1 Sequential awaits
 ///     …
@@ -18,7 +18,6 @@ public struct MarkedSource: Sendable {
     /// The zero-based lines of the two markers.
     public let begin: Int
     public let end: Int
-    /// The markers' indentation.
     public let indent: String
     /// The code that the skeleton has instead of a `todo`, if any.
     let placeholder: String?
@@ -53,7 +52,6 @@ public struct MarkedSource: Sendable {
   /// The text with one `todo` in place of each marked body.
   public var skeleton: String { replacing { [$0.todo] } }
 
-  /// The text without the marker lines.
   public var stripped: String { replacing { Array(lines[$0.body]) } }
 
   /// - Throws: `WorkbookError` if the markers are mismatched or nested.

@@ -35,10 +35,12 @@ extension SourceFile {
     }
     var body: [String] = []
     let indent = lines[function.line - 1].prefix { $0.isWhitespace } + "  "
-    let (after, before) = (first.dropFirst(start), last.prefix(end))
-    if !after.trimmed.isEmpty { body.append(indent + after.trimmed) }
+    let (afterOpenBrace, beforeCloseBrace) = (first.dropFirst(start), last.prefix(end))
+    if !afterOpenBrace.trimmed.isEmpty { body.append(indent + afterOpenBrace.trimmed) }
     body += lines[function.open..<function.close - 1]
-    if !before.trimmed.isEmpty { body.append(before.prefix { $0.isWhitespace } + before.trimmed) }
+    if !beforeCloseBrace.trimmed.isEmpty {
+      body.append(beforeCloseBrace.prefix { $0.isWhitespace } + beforeCloseBrace.trimmed)
+    }
     return body
   }
 

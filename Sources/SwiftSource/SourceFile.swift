@@ -75,14 +75,14 @@ public struct SourceFile: Sendable {
   private static func findFunctions(in tokens: [Token]) -> [Function] {
     var functions: [Function] = []
     for (index, token) in tokens.enumerated() where token.text == "func" || token.text == "init" {
-      let name = token.text == "func" ? index + 1 : index
-      guard name < tokens.count, index == 0 || tokens[index - 1].text != ".",
-        let open = tokens[name...].firstIndex(where: { $0.text == "(" }),
+      let nameIndex = token.text == "func" ? index + 1 : index
+      guard nameIndex < tokens.count, index == 0 || tokens[index - 1].text != ".",
+        let open = tokens[nameIndex...].firstIndex(where: { $0.text == "(" }),
         let close = closingBracket(for: open, in: tokens),
         let body = tokens[close...].firstIndex(where: { signatureTerminators.contains($0.text) }),
         tokens[body].text == "{", let end = closingBracket(for: body, in: tokens)
       else { continue }
-      let baseName = tokens[name].text
+      let baseName = tokens[nameIndex].text
       let parameters = tokens[(open + 1)..<close]
       functions.append(
         Function(
@@ -139,7 +139,7 @@ public struct SourceFile: Sendable {
     return parts.filter { !$0.isEmpty }
   }
 
-  /// Returns the index of the bracket that closes the one at `open`.
+  /// Returns the index of the bracket that matches the opening bracket at `open`.
   package static func closingBracket(for open: Int, in tokens: [Token]) -> Int? {
     let pair = tokens[open].text == "(" ? ("(", ")") : ("{", "}")
     var depth = 0

@@ -1,6 +1,6 @@
 internal import CLI
 
-/// The `workbook` executable. It links no chapters, so it works even when none of them compiles.
+/// The `workbook` executable. It links no chapters, so it works even when they don't compile.
 @main struct Workbook {
   static func main() async { await CommandDispatcher.main(Subcommand.all) }
 }

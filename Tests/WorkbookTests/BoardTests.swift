@@ -21,7 +21,7 @@ import Testing
   }
 
   private var learners: [LearnerProgress] {
-    // The board has a column per chapter, and four are enough to test its layout.
+    // The board has a column per chapter, and four chapters are enough to test its layout.
     let chapters = Array(Curriculum.chapters.prefix(4))
     let violation = RuleViolation(
       Rule("2.4.fair", "The lock is handed on in the order of arrival.", section: "chapter 2"),
@@ -44,7 +44,7 @@ import Testing
     ]
   }
 
-  @Test func `each learner gets a row of counts and their first problem`() {
+  @Test func `each learner gets a row that shows their progress and first problem`() {
     let board = WorkshopBoard(learners: learners, style: .plain)
     #expect(
       board.table == [
@@ -87,28 +87,28 @@ import Testing
   }
 
   @Test func `a folder that isn't a workbook is reported`() async throws {
-    let folder = try TestWorkbook()
-    defer { folder.remove() }
-    let nowhere = folder.url.appendingPathComponent("nowhere").path
-    #expect(await folder.run("board \(nowhere)") == 1)
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let nowhere = workbook.url.appendingPathComponent("nowhere").path
+    #expect(await workbook.run("board \(nowhere)") == 1)
     #expect(
-      folder.errors.text.replacingOccurrences(of: "\n", with: " ")
+      workbook.errors.text.replacingOccurrences(of: "\n", with: " ")
         .contains(
           "nowhere isn't a workbook. It must contain Package.swift, Chapters, and Solutions."))
   }
 
   @Test func `diff can compare another learner's copy`() async throws {
-    let folder = try TestWorkbook()
+    let workbook = try TestWorkbook()
     let other = try TestWorkbook()
-    defer { folder.remove() }
+    defer { workbook.remove() }
     defer { other.remove() }
     let tasks = Curriculum.chapters[0]
     try other.write(
       try MarkedSource(try TestWorkbook.solution(of: tasks)).stripped, to: tasks.statePath)
-    #expect(await folder.run("diff 1.1 --of \(other.url.path)") == 0)
-    #expect(folder.output.text.hasPrefix("1.1 Sequential awaits: same\n"))
+    #expect(await workbook.run("diff 1.1 --of \(other.url.path)") == 0)
+    #expect(workbook.output.text.hasPrefix("1.1 Sequential awaits: same\n"))
     // A long folder name makes the line wrap.
-    let words = folder.output.text.collapsingWhitespace
+    let words = workbook.output.text.collapsingWhitespace
     #expect(words.hasSuffix("swift run workbook check 1.1 --of \(other.url.path) grade it"))
   }
 }
@@ -170,14 +170,14 @@ import Testing
   private let path = "Chapters/01-Tasks/State.swift"
 
   @Test func `a learner's folder is never changed, and their edits are picked up`() throws {
-    let (folder, other) = (try TestWorkbook(), try TestWorkbook())
-    defer { folder.remove() }
+    let (workbook, other) = (try TestWorkbook(), try TestWorkbook())
+    defer { workbook.remove() }
     defer { other.remove() }
-    try folder.write("// the mentor's own", to: "Chapters/01-Tasks/Mine.swift")
+    try workbook.write("// the mentor's own", to: "Chapters/01-Tasks/Mine.swift")
     try other.write("// a second file", to: "Chapters/01-Tasks/Helper.swift")
     try other.write("// macOS metadata", to: "Chapters/01-Tasks/._Helper.swift")
     let before = other.list("")
-    let learnerContext = try folder.context.forLearner(in: other.url.path)
+    let learnerContext = try workbook.context.forLearner(in: other.url.path)
     try other.write("// changed", to: path)
     let submission = Submission(of: Curriculum.chapters[0], in: learnerContext)
     #expect(
@@ -186,28 +186,28 @@ import Testing
       ])
     try learnerContext.write("a log", to: ".workbook/finale/log")
     // The fallback links the same files into a copy of the mentor's workbook.
-    let copy = try ScratchCopy.shared(of: folder.url)
-    try copy.install(Submission(of: submission.chapter, in: folder.context))
+    let copy = try ScratchCopy.shared(of: workbook.url)
+    try copy.install(Submission(of: submission.chapter, in: workbook.context))
     try copy.install(submission)
     #expect(
       Submission(of: submission.chapter, in: learnerContext.withRoot(copy.folder)) == submission)
     #expect(other.list("") == before)
-    #expect(try folder.read(".workbook/finale/log") == "a log")
-    #expect(try folder.read("Chapters/01-Tasks/Mine.swift") == "// the mentor's own")
+    #expect(try workbook.read(".workbook/finale/log") == "a log")
+    #expect(try workbook.read("Chapters/01-Tasks/Mine.swift") == "// the mentor's own")
   }
 
   @Test func `up to six commands can each claim a scratch copy`() throws {
-    let folder = try TestWorkbook()
-    defer { folder.remove() }
-    let copies = try (1...6).map { _ in try ScratchCopy(claimingIn: folder.url).folder }
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let copies = try (1...6).map { _ in try ScratchCopy(claimingIn: workbook.url).folder }
     #expect(Set(copies).count == 6)
-    #expect(throws: WorkbookError.self) { try ScratchCopy(claimingIn: folder.url) }
+    #expect(throws: WorkbookError.self) { try ScratchCopy(claimingIn: workbook.url) }
   }
 
   @Test(arguments: ["0", "3-2", "99", "1-2-3", "one", "-2", ""])
   func `invalid chapter ranges are rejected`(_ chapters: String) async throws {
-    let folder = try TestWorkbook()
-    defer { folder.remove() }
-    #expect(await folder.run("board . --chapters=\(chapters)") == 2)
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    #expect(await workbook.run("board . --chapters=\(chapters)") == 2)
   }
 }

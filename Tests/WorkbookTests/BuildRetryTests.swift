@@ -3,16 +3,16 @@ import Testing
 
 @testable import CLI
 
-/// A build that fails without the compiler's errors is retried up to three times.
+/// A build that fails without reporting any compiler errors is retried up to three times.
 @Suite(.concurrent) struct BuildRetryTests {
   @Test(arguments: [(0, 1, 1), (2, 3, 1), (9, 4, 0)])
   func `a build that fails without an error message is retried`(lost: Int, builds: Int, errors: Int)
     async throws
   {
-    let folder = try TestWorkbook()
-    defer { folder.remove() }
-    let root = folder.context.root
-    try folder.write(
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let root = workbook.context.root
+    try workbook.write(
       """
       #!/bin/sh
       echo build >>builds

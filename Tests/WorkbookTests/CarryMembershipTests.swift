@@ -8,45 +8,45 @@ import Testing
 @Suite(.concurrent) struct CarryMembershipTests {
   private let target = "Chapters/10-Membership"
 
-  /// Returns a workbook with chapters 3 to 9 solved, and then edited.
+  /// Returns a workbook in which chapters 3 through 9 are solved, with `edits` applied.
   private func solved(_ edits: [(chapter: Int, old: String, new: String)] = []) throws
     -> TestWorkbook
   {
-    let folder = try TestWorkbook()
+    let workbook = try TestWorkbook()
     for chapter in Curriculum.chapters[2...8] {
       var text = try MarkedSource(try TestWorkbook.solution(of: chapter)).stripped
       for edit in edits where edit.chapter == chapter.number {
         #expect(text.components(separatedBy: edit.old).count == 2, "\(edit.old)")
         text = text.replacing(edit.old, with: edit.new)
       }
-      try folder.write(text, to: chapter.statePath)
+      try workbook.write(text, to: chapter.statePath)
     }
-    return folder
+    return workbook
   }
 
   @Test(arguments: [4, 5, 8, 9, 10])
   func `the inherited files are current copies of the solutions`(_ chapter: Int) async throws {
-    let folder = try solved()
-    defer { folder.remove() }
-    #expect(await folder.run("carry \(chapter)") == 0)
-    #expect(folder.output.text.contains("Nothing was changed."))
-    #expect(!folder.output.text.contains("carry \(chapter)  "))
+    let workbook = try solved()
+    defer { workbook.remove() }
+    #expect(await workbook.run("carry \(chapter)") == 0)
+    #expect(workbook.output.text.contains("Nothing was changed."))
+    #expect(!workbook.output.text.contains("carry \(chapter)  "))
   }
 
   @Test func `a change to a solution is copied into the later solutions`() async throws {
-    let folder = try TestWorkbook()
-    defer { folder.remove() }
-    #expect(await folder.run("carry 10 --solution") == 0)
-    #expect(folder.output.text.contains("The inherited files are up to date."))
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    #expect(await workbook.run("carry 10 --solution") == 0)
+    #expect(workbook.output.text.contains("The inherited files are up to date."))
     let (original, copy) = (
       "Solutions/07-Clients/State.swift", "Solutions/10-Membership/Sessions.swift"
     )
-    let before = try folder.read(copy)
+    let before = try workbook.read(copy)
     let (old, new) = ("    registered += 1\n", "    registered = registered + 1\n")
-    try folder.write(try folder.read(original).replacing(old, with: new), to: original)
-    #expect(await folder.run("carry 10 --solution") == 0)
-    #expect(folder.output.text.contains("Updated \(copy)."))
-    #expect(try folder.read(copy) == before.replacing(old, with: new))
+    try workbook.write(try workbook.read(original).replacing(old, with: new), to: original)
+    #expect(await workbook.run("carry 10 --solution") == 0)
+    #expect(workbook.output.text.contains("Updated \(copy)."))
+    #expect(try workbook.read(copy) == before.replacing(old, with: new))
   }
 
   @Test(arguments: [
@@ -58,14 +58,14 @@ import Testing
   func `state machines, sessions, reads, and renamed functions are carried`(
     _ chapter: Int, _ line: String, _ file: String
   ) async throws {
-    let folder = try solved([(chapter, line, "    // mine\n" + line)])
-    defer { folder.remove() }
-    #expect(await folder.run("carry 10") == 0)
-    #expect(try folder.read("\(target)/\(file).swift").contains("// mine\n" + line))
-    #expect(folder.list(".workbook/backups/10-Membership").count == 1)
-    #expect(await folder.run("diff 10") == 0)
-    #expect(folder.output.text.contains("\n\(file).swift: carried \(chapter)."))
-    #expect(!folder.output.text.contains("edited here"))
+    let workbook = try solved([(chapter, line, "    // mine\n" + line)])
+    defer { workbook.remove() }
+    #expect(await workbook.run("carry 10") == 0)
+    #expect(try workbook.read("\(target)/\(file).swift").contains("// mine\n" + line))
+    #expect(workbook.list(".workbook/backups/10-Membership").count == 1)
+    #expect(await workbook.run("diff 10") == 0)
+    #expect(workbook.output.text.contains("\n\(file).swift: carried \(chapter)."))
+    #expect(!workbook.output.text.contains("edited here"))
   }
 
   @Test(arguments: [
@@ -81,58 +81,58 @@ import Testing
   func `code that wouldn't work in chapter 10 is skipped`(
     _ chapter: Int, _ old: String, _ new: String, _ reason: String
   ) async throws {
-    let folder = try solved([(chapter, old, new)])
-    defer { folder.remove() }
-    #expect(await folder.run("carry 10") == 0)
-    #expect(folder.output.text.collapsingWhitespace.contains(reason))
-    #expect(!folder.exists(".workbook"))
+    let workbook = try solved([(chapter, old, new)])
+    defer { workbook.remove() }
+    #expect(await workbook.run("carry 10") == 0)
+    #expect(workbook.output.text.collapsingWhitespace.contains(reason))
+    #expect(!workbook.exists(".workbook"))
   }
 
   @Test func `a changed function is copied on request, and keeps the learner's edit`() async throws
   {
-    let counting = "if votes.count > (peers.count + 1) / 2 {"
-    let folder = try solved([(3, "    votes.insert(peer)", "    votes.formUnion([peer])")])
-    defer { folder.remove() }
+    let quorumCheck = "if votes.count > (peers.count + 1) / 2 {"
+    let workbook = try solved([(3, "    votes.insert(peer)", "    votes.formUnion([peer])")])
+    defer { workbook.remove() }
     let path = "\(target)/Changed.swift"
-    #expect(await folder.run("carry 10") == 0)
-    #expect(folder.output.text.collapsingWhitespace.contains("3.5 receive, 4.2 propose"))
-    #expect(try folder.read(path).contains("formUnion") == false)
-    #expect(await folder.run("carry 10 --adapt 3.5") == 0)
-    let copied = try folder.read(path)
-    #expect(copied.contains(counting) && copied.contains("/// Change: ask `isMajority(votes)`"))
-    let adapted = copied.replacing(counting, with: "if isMajority(votes) {")
-    try folder.write(adapted, to: path)
-    #expect(await folder.run("carry 10") == 0)
-    #expect(try folder.read(path) == adapted)
-    #expect(await folder.run("diff 10") == 0)
-    #expect(folder.output.text.contains("\nChanged.swift: edited here\n"))
+    #expect(await workbook.run("carry 10") == 0)
+    #expect(workbook.output.text.collapsingWhitespace.contains("3.5 receive, 4.2 propose"))
+    #expect(try workbook.read(path).contains("formUnion") == false)
+    #expect(await workbook.run("carry 10 --adapt 3.5") == 0)
+    let copied = try workbook.read(path)
+    #expect(copied.contains(quorumCheck) && copied.contains("/// Change: ask `isMajority(votes)`"))
+    let adapted = copied.replacing(quorumCheck, with: "if isMajority(votes) {")
+    try workbook.write(adapted, to: path)
+    #expect(await workbook.run("carry 10") == 0)
+    #expect(try workbook.read(path) == adapted)
+    #expect(await workbook.run("diff 10") == 0)
+    #expect(workbook.output.text.contains("\nChanged.swift: edited here\n"))
     #expect(
-      folder.output.text.collapsingWhitespace.contains(
+      workbook.output.text.collapsingWhitespace.contains(
         "- votes.formUnion([peer]) + votes.insert(peer)"))
   }
 
   @Test func `a step that doesn't change can't be adapted`() async throws {
-    let folder = try solved()
-    defer { folder.remove() }
-    #expect(await folder.run("carry 10 --adapt 4.4") == 2)
-    #expect(folder.errors.text.collapsingWhitespace.contains("You can adapt 3.4, 3.5, 4.2"))
+    let workbook = try solved()
+    defer { workbook.remove() }
+    #expect(await workbook.run("carry 10 --adapt 4.4") == 2)
+    #expect(workbook.errors.text.collapsingWhitespace.contains("You can adapt 3.4, 3.5, 4.2"))
   }
 
   @Test func `a helper that two chapters share is declared once, and imports are copied`()
     async throws
   {
     let helper = "  func trace() { _ = UUID.self }\n\n  // MARK: - "
-    let folder = try solved([
+    let workbook = try solved([
       (3, "    votedFor = nil\n", "    votedFor = nil\n    trace()\n"),
       (3, "  // MARK: - Outgoing RPCs", helper + "Outgoing RPCs"),
       (3, "import Raft", "import Foundation\nimport Raft"),
       (8, "    termStart = log.lastIndex", "    trace()\n    termStart = log.lastIndex"),
       (8, "  // MARK: - Reads on the leader", helper + "Reads on the leader"),
     ])
-    defer { folder.remove() }
-    #expect(await folder.run("carry 10") == 0)
-    let elections = try folder.read("\(target)/Elections.swift")
-    let reads = try folder.read("\(target)/Reads.swift")
+    defer { workbook.remove() }
+    #expect(await workbook.run("carry 10") == 0)
+    let elections = try workbook.read("\(target)/Elections.swift")
+    let reads = try workbook.read("\(target)/Reads.swift")
     #expect(elections.hasPrefix("import Foundation\n") && elections.contains("func trace()"))
     #expect(reads.contains("    trace()") && !reads.contains("func trace()"))
   }

@@ -19,18 +19,18 @@ import Testing
   // MARK: - Functions
 
   @Test func `the learner's function replaces the solution's`() async throws {
-    let folder = try CarryFixture.folder([
+    let workbook = try CarryFixture.folder([
       ("let isFree = votedFor", "// mine\n    let isFree = votedFor")
     ])
-    defer { folder.remove() }
-    let before = try folder.read(path)
-    #expect(await folder.run("carry 4") == 0)
-    let text = try folder.read(path)
+    defer { workbook.remove() }
+    let before = try workbook.read(path)
+    #expect(await workbook.run("carry 4") == 0)
+    let text = try workbook.read(path)
     #expect(try body(vote, in: text)[1] == "    // mine")
     #expect(text.replacingOccurrences(of: "    // mine\n", with: "") == before)
-    #expect(try folder.read(backup) == before)
+    #expect(try workbook.read(backup) == before)
     #expect(
-      folder.output.text == """
+      workbook.output.text == """
         Carried into Chapters/04-Replication:
           Elections.swift: 3.1, 3.2, 3.3, 3.4, 3.5, 3.6 and 3.7
         Backups:
@@ -42,20 +42,20 @@ import Testing
   }
 
   @Test func `carrying is idempotent`() async throws {
-    let folder = try CarryFixture.folder([
+    let workbook = try CarryFixture.folder([
       ("let isFree = votedFor", "// mine\n    let isFree = votedFor")
     ])
-    defer { folder.remove() }
-    #expect(await folder.run("carry 4") == 0)
-    let once = try folder.read(path)
-    #expect(await folder.run("carry 4") == 0)
-    #expect(try folder.read(path) == once)
-    #expect(folder.list(".workbook/backups/04-Replication").count == 1)
-    #expect(folder.output.text.contains("already had this code. Nothing was changed."))
+    defer { workbook.remove() }
+    #expect(await workbook.run("carry 4") == 0)
+    let afterFirstCarry = try workbook.read(path)
+    #expect(await workbook.run("carry 4") == 0)
+    #expect(try workbook.read(path) == afterFirstCarry)
+    #expect(workbook.list(".workbook/backups/04-Replication").count == 1)
+    #expect(workbook.output.text.contains("already had this code. Nothing was changed."))
   }
 
   @Test func `braces in comments and strings don't end a body`() async throws {
-    let folder = try CarryFixture.folder([
+    let workbook = try CarryFixture.folder([
       (
         "    votedFor = nil\n    role = .follower",
         #"""
@@ -70,9 +70,9 @@ import Testing
         """#
       ), ("role = .follower }\n  }\n", "role = .follower }\n"),
     ])
-    defer { folder.remove() }
-    #expect(await folder.run("carry 4") == 0)
-    let body = try body("observe", in: try folder.read(path))
+    defer { workbook.remove() }
+    #expect(await workbook.run("carry 4") == 0)
+    let body = try body("observe", in: try workbook.read(path))
     #expect(body.count == 12)
     #expect(body[4] == "    votedFor = nil  // } and no more")
     #expect(body[9] == "        kept as it is }")
@@ -82,39 +82,39 @@ import Testing
   @Test func `markers, tabs, and CRLF line endings are handled`() async throws {
     let source = try TestWorkbook.solution(of: elections)
     let tabbed = source.replacingOccurrences(of: "    ", with: "\t\t")
-    let folder = try TestWorkbook()
-    defer { folder.remove() }
-    let before = try folder.read(path)
-    try folder.write(
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let before = try workbook.read(path)
+    try workbook.write(
       tabbed.replacingOccurrences(of: "\n", with: "\r\n"), to: elections.statePath)
-    #expect(await folder.run("carry 4") == 0)
-    let after = try folder.read(path)
+    #expect(await workbook.run("carry 4") == 0)
+    let after = try workbook.read(path)
     #expect(
       after.replacingOccurrences(of: "\t", with: "  ").split(separator: "\n").map {
         $0.trimmingCharacters(in: .whitespaces)
       } == before.split(separator: "\n").map { $0.trimmingCharacters(in: .whitespaces) })
-    #expect(await folder.run("carry 4") == 0)
-    #expect(try folder.read(path) == after)
+    #expect(await workbook.run("carry 4") == 0)
+    #expect(try workbook.read(path) == after)
   }
 
   @Test func `a function keeps its parameter names`() async throws {
-    let folder = try CarryFixture.folder([
+    let workbook = try CarryFixture.folder([
       (
         "receive(_ request: RequestVote) -> RequestVote.Reply {\n    observe(request.term)",
         "receive(_ letter: RequestVote) -> RequestVote.Reply {\n    let request = letter\n    "
           + "observe(letter.term)"
       )
     ])
-    defer { folder.remove() }
-    #expect(await folder.run("carry 4") == 0)
-    #expect(try body(vote, in: try folder.read(path))[0] == "    let request = letter")
-    #expect(try folder.read(path).contains("receive(_ letter: RequestVote)"))
+    defer { workbook.remove() }
+    #expect(await workbook.run("carry 4") == 0)
+    #expect(try body(vote, in: try workbook.read(path))[0] == "    let request = letter")
+    #expect(try workbook.read(path).contains("receive(_ letter: RequestVote)"))
   }
 
   // MARK: - Helpers
 
   @Test func `helpers are copied, along with the helpers that they call`() async throws {
-    let folder = try CarryFixture.folder([
+    let workbook = try CarryFixture.folder([
       ("votes.count > (peers.count + 1) / 2", "hasWon()"),
       (
         "  // MARK: - Outgoing RPCs",
@@ -134,9 +134,9 @@ import Testing
         """
       ),
     ])
-    defer { folder.remove() }
-    #expect(await folder.run("carry 4") == 0)
-    let text = try folder.read(path)
+    defer { workbook.remove() }
+    #expect(await workbook.run("carry 4") == 0)
+    let text = try workbook.read(path)
     #expect(
       text.hasSuffix(
         """
@@ -152,41 +152,41 @@ import Testing
 
         """))
     #expect(
-      folder.output.text.contains("\n  helpers: hasWon() and majority\n"))
-    #expect(await folder.run("carry 4") == 0)
-    #expect(try folder.read(path) == text)
+      workbook.output.text.contains("\n  helpers: hasWon() and majority\n"))
+    #expect(await workbook.run("carry 4") == 0)
+    #expect(try workbook.read(path) == text)
   }
 
   @Test func `a function is skipped until the stored property that it needs is declared`()
     async throws
   {
-    let folder = try CarryFixture.folder([
+    let workbook = try CarryFixture.folder([
       ("    votes = [id]\n", "    votes = [id]\n    asked += 1\n"),
       (
         "  var votes: Set<ServerID> = []",
         "  var votes: Set<ServerID> = []\n  var asked = 0  // a counter"
       ),
     ])
-    defer { folder.remove() }
-    let before = try folder.read(path)
-    #expect(await folder.run("carry 4") == 0)
-    #expect(try folder.read(path) == before)
+    defer { workbook.remove() }
+    let before = try workbook.read(path)
+    #expect(await workbook.run("carry 4") == 0)
+    #expect(try workbook.read(path) == before)
     let line = try #require(
       try CarryFixture.learner().split(separator: "\n", omittingEmptySubsequences: false)
         .firstIndex { $0.contains("var votes") })
     #expect(
-      folder.output.text.collapsingWhitespace.contains(
+      workbook.output.text.collapsingWhitespace.contains(
         "Still using the solution's code: 3.4 becomeCandidate: it needs `asked`, which "
           + "Chapters/04-Replication/State.swift doesn't declare. Copy this declaration there and "
           + "carry again: `var asked = 0 // a counter` "
           + "(Chapters/03-Elections/State.swift:\(line + 2))."
       ))
-    try folder.write(
-      try folder.read(replication.statePath)
+    try workbook.write(
+      try workbook.read(replication.statePath)
         .replacingOccurrences(of: "  var votedFor: ", with: "  var asked = 0\n  var votedFor: "),
       to: replication.statePath)
-    #expect(await folder.run("carry 4") == 0)
-    #expect(try body("becomeCandidate", in: try folder.read(path)).contains("    asked += 1"))
+    #expect(await workbook.run("carry 4") == 0)
+    #expect(try body("becomeCandidate", in: try workbook.read(path)).contains("    asked += 1"))
   }
 
   @Test(arguments: [
@@ -197,14 +197,14 @@ import Testing
     _ name: String, _ message: String
   ) async throws {
     let conflicts = name == "applyCommitted"
-    let folder = try CarryFixture.folder([
+    let workbook = try CarryFixture.folder([
       ("    votes.insert(peer)\n", "    votes.insert(peer)\n    \(name)()\n"),
       ("  // MARK: - Outgoing RPCs", "  func \(name)() { votes = votes }\n"),
     ])
-    defer { folder.remove() }
-    #expect(await folder.run("carry 4") == 0)
-    #expect(folder.output.text.contains(message) == conflicts)
-    #expect(try folder.read(path).contains("votes = votes") == !conflicts)
+    defer { workbook.remove() }
+    #expect(await workbook.run("carry 4") == 0)
+    #expect(workbook.output.text.contains(message) == conflicts)
+    #expect(try workbook.read(path).contains("votes = votes") == !conflicts)
   }
 }
 
@@ -225,8 +225,8 @@ enum CarryFixture {
   }
 
   static func folder(_ changes: [(String, String)] = []) throws -> TestWorkbook {
-    let folder = try TestWorkbook()
-    try folder.write(try learner(changes), to: elections.statePath)
-    return folder
+    let workbook = try TestWorkbook()
+    try workbook.write(try learner(changes), to: elections.statePath)
+    return workbook
   }
 }

@@ -22,8 +22,8 @@ import Testing
 
   @Test func `the first failure is shown in full, and the others on one line each`() {
     let result = ChapterResult.graded(stepResults([.todo, .failed, .crashed, .passed]))
-    let board = ChapterBoard(chapter: tasks, result: result, style: .plain)
-    let lines = board.lines
+    let scoreboard = ChapterBoard(chapter: tasks, result: result, style: .plain)
+    let lines = scoreboard.lines
     #expect(
       lines[0]
         == "01 Tasks                                                        1 of 4 steps")
@@ -32,7 +32,7 @@ import Testing
       lines.suffix(2) == [
         "  ✗ 1.3  Task groups: It happened. (State.swift:32)", "  ✓ 1.4  Wrapping blocking calls",
       ])
-    #expect(!board.isDone)
+    #expect(!scoreboard.isDone)
   }
 
   @Test func `a one-line failure is truncated between words`() {
@@ -63,9 +63,9 @@ import Testing
           position: SourcePosition(file: tasks.statePath, line: 32),
           unimplementedStep: "1.1 In turn")
       ]
-    let board = ChapterBoard(chapter: tasks, result: .graded(stepResults), style: .plain)
+    let scoreboard = ChapterBoard(chapter: tasks, result: .graded(stepResults), style: .plain)
     #expect(
-      board.lines.suffix(2) == [
+      scoreboard.lines.suffix(2) == [
         "  ○ 1.1  Sequential awaits: not implemented yet (Chapters/01-Tasks/State.swift:32)",
         "  ○ 1.2  Concurrent reads: blocked by 1.1",
       ])
@@ -73,14 +73,14 @@ import Testing
 
   @Test func `only the current chapter's steps are listed`() {
     func lines(_ statuses: [StepResult.Status]) -> [String] {
-      let boards = zip(Curriculum.chapters, statuses).map { chapter, status in
+      let scoreboards = zip(Curriculum.chapters, statuses).map { chapter, status in
         let stepResults = chapter.steps.map { step in
           StepResult(
             step: step, status: status, unimplementedStep: status == .todo ? step.heading : nil)
         }
         return ChapterBoard(chapter: chapter, result: .graded(stepResults), style: .plain)
       }
-      return boards.lines(style: .plain)
+      return scoreboards.lines(style: .plain)
     }
     func steps(_ lines: [String]) -> [Substring] {
       lines.filter { $0.hasPrefix("  ○") || $0.hasPrefix("  ✗") }.map { $0.dropFirst(4).prefix(2) }
@@ -98,23 +98,23 @@ import Testing
   }
 
   @Test func `a chapter that can't be built also gets a one-line summary`() {
-    let boards = [
+    let scoreboards = [
       ChapterBoard(chapter: tasks, result: .graded(stepResults([.failed])), style: .plain),
       ChapterBoard(
         chapter: Curriculum.chapters[1],
         result: .problem(.missing(Curriculum.chapters[1].statePath)), style: .plain),
     ]
-    let lines = boards.lines(style: .plain)
+    let lines = scoreboards.lines(style: .plain)
     #expect(
       lines.contains { $0.hasPrefix("02 Counter  ") && $0.hasSuffix("  State.swift is missing") })
   }
 
   @Test func `the advice is a sentence followed by commands`() {
     func next(_ statuses: [StepResult.Status], isSingleStep: Bool = false) -> [String] {
-      let board = ChapterBoard(
+      let scoreboard = ChapterBoard(
         chapter: tasks, result: .graded(stepResults(statuses)), style: .plain,
         isSingleStep: isSingleStep)
-      return board.nextSteps
+      return scoreboard.nextSteps
     }
     #expect(
       next([.passed, .failed]) == [
@@ -203,18 +203,18 @@ import Testing
         + #"Run `swift run workbook reset 1` to restore the skeleton.","steps":[]}"#)
   }
 
-  @Test func `a compact board merges consecutive passed or unimplemented steps`() {
+  @Test func `a compact scoreboard merges consecutive passed or unimplemented steps`() {
     let stepResults = stepResults([.passed, .passed, .failed, .passed, .todo, .todo, .todo])
-    let board = ChapterBoard(
+    let scoreboard = ChapterBoard(
       chapter: tasks, result: .graded(stepResults), style: .plain, isCompact: true)
     #expect(
-      board.lines.dropFirst().filter { !$0.hasPrefix("     ") } == [
+      scoreboard.lines.dropFirst().filter { !$0.hasPrefix("     ") } == [
         "  ✓ 1.1 to 1.2", "  ✗ 1.3  Task groups", "  ✓ 1.4  Wrapping blocking calls",
         "  ○ 1.5 to 1.7: not implemented yet",
       ])
   }
 
-  @Test func `the board shows a passing step's output or explains how to see it`() {
+  @Test func `the scoreboard shows a passing step's output or explains how to see it`() {
     let stepResult = StepResult(step: tasks.steps[0], status: .passed, printed: ["reading a"])
     func lines(isSingleStep: Bool) -> [String] {
       ChapterBoard(

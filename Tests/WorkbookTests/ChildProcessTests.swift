@@ -10,13 +10,14 @@ import Testing
     let lines = Mutex<[String]>([])
     let child = ChildProcess(
       executable: URL(fileURLWithPath: "/bin/sh"), arguments: ["-c", script])
-    let end = try await child.run(timeout: limit) { line in lines.withLock { $0.append(line) } }
-    return (end, lines.withLock { $0 })
+    let status = try await child.run(timeout: limit) { line in lines.withLock { $0.append(line) } }
+    return (status, lines.withLock { $0 })
   }
 
   @Test func `output arrives in whole lines, including an unterminated last line`() async throws {
-    let (end, lines) = try await run("printf 'one\\ntwo'; printf ' and a half\\n\\nthree'; exit 4")
-    #expect(end == .exited(4))
+    let (status, lines) = try await run(
+      "printf 'one\\ntwo'; printf ' and a half\\n\\nthree'; exit 4")
+    #expect(status == .exited(4))
     #expect(lines == ["one", "two and a half", "", "three"])
   }
 
@@ -60,22 +61,22 @@ import Testing
   @Test func `a child's exit is noticed even while others are being spawned`() async throws {
     #if os(Linux)
       // A new child closes its inherited descriptors one by one, so opening more widens the race.
-      let open = try (1...250).map { _ in
+      let openFiles = try (1...250).map { _ in
         try FileHandle(forReadingFrom: URL(fileURLWithPath: "/dev/null"))
       }
-      defer { for file in open { try? file.close() } }
+      defer { for file in openFiles { try? file.close() } }
     #endif
     for _ in 1...15 {
-      try await withThrowingTaskGroup(of: Void.self) { long in
-        try await withThrowingTaskGroup(of: ProcessExit.self) { short in
+      try await withThrowingTaskGroup(of: Void.self) { longRunning in
+        try await withThrowingTaskGroup(of: ProcessExit.self) { shortLived in
           for _ in 1...20 {
-            long.addTask { _ = try await run("read line") }
-            short.addTask { try await run("exit 0").end }
+            longRunning.addTask { _ = try await run("read line") }
+            shortLived.addTask { try await run("exit 0").end }
           }
-          for try await end in short { #expect(end == .exited(0)) }
+          for try await status in shortLived { #expect(status == .exited(0)) }
         }
-        long.cancelAll()
-        try await long.waitForAll()
+        longRunning.cancelAll()
+        try await longRunning.waitForAll()
       }
     }
   }

@@ -71,51 +71,52 @@ import Testing
   func `a usage error explains the problem and points to the help`(
     _ line: String, _ message: String, _ help: String
   ) async throws {
-    let folder = try TestWorkbook()
-    defer { folder.remove() }
-    #expect(await folder.run(line) == 2)
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    #expect(await workbook.run(line) == 2)
     #expect(
-      folder.errors.text == "\(message)\n  See 'swift run workbook \(help)' for more information.\n"
+      workbook.errors.text
+        == "\(message)\n  See 'swift run workbook \(help)' for more information.\n"
     )
-    #expect(folder.output.text == "")
+    #expect(workbook.output.text == "")
   }
 
   @Test func `an unknown chapter is reported with the list of chapters`() async throws {
-    let folder = try TestWorkbook()
-    defer { folder.remove() }
-    #expect(await folder.run("check 70") == 2)
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    #expect(await workbook.run("check 70") == 2)
     let chapters = Curriculum.chapters.map { "\($0.number) \($0.title)" }.joined(separator: ", ")
     #expect(
-      folder.errors.text.replacingOccurrences(of: "\n", with: " ")
+      workbook.errors.text.replacingOccurrences(of: "\n", with: " ")
         == "There is no chapter 70. Chapters: \(chapters).   See 'swift run workbook help check' "
         + "for more information. "
     )
   }
 
   @Test func `the overview lists every subcommand`() async throws {
-    let folder = try TestWorkbook()
-    defer { folder.remove() }
-    for line in ["help", "--help", "-h"] { #expect(await folder.run(line) == 0) }
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    for line in ["help", "--help", "-h"] { #expect(await workbook.run(line) == 0) }
     for command in Subcommand.all where !command.name.isEmpty {
-      #expect(folder.output.text.contains("\n  \(command.name) "))
-      #expect(folder.output.text.contains(command.summary))
+      #expect(workbook.output.text.contains("\n  \(command.name) "))
+      #expect(workbook.output.text.contains(command.summary))
     }
-    #expect(folder.errors.text == "")
+    #expect(workbook.errors.text == "")
   }
 
   @Test(arguments: Subcommand.all.map(\.name).filter { !$0.isEmpty })
   func `every subcommand has a help page`(_ name: String) async throws {
     for line in ["help \(name)", "\(name) --help", "\(name) -h", "--help \(name)"] {
-      let folder = try TestWorkbook()
-      defer { folder.remove() }
-      #expect(await folder.run(line) == 0)
-      #expect(folder.output.text.hasPrefix("OVERVIEW: "))
+      let workbook = try TestWorkbook()
+      defer { workbook.remove() }
+      #expect(await workbook.run(line) == 0)
+      #expect(workbook.output.text.hasPrefix("OVERVIEW: "))
       let parts = [
         "\nUSAGE: swift run workbook \(name)", "\nOPTIONS:\n",
         "\n  -h, --help              Show help information.\n", "\nEXAMPLES:\n", "\nEXIT CODES:\n",
       ]
       for part in parts {
-        #expect(folder.output.text.contains(part), "\(line) shows \(part)")
+        #expect(workbook.output.text.contains(part), "\(line) shows \(part)")
       }
     }
   }
@@ -153,20 +154,21 @@ import Testing
 
 @Suite(.concurrent) struct RootTests {
   @Test func `the root is found from a subfolder`() throws {
-    let folder = try TestWorkbook()
-    defer { folder.remove() }
-    let below = folder.url.appendingPathComponent("Chapters/01-Tasks")
-    #expect(try CommandContext.findRoot(from: below, executable: nil).path == folder.url.path)
-    #expect(try CommandContext.findRoot(from: folder.url, executable: nil).path == folder.url.path)
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let subfolder = workbook.url.appendingPathComponent("Chapters/01-Tasks")
+    #expect(try CommandContext.findRoot(from: subfolder, executable: nil).path == workbook.url.path)
+    #expect(
+      try CommandContext.findRoot(from: workbook.url, executable: nil).path == workbook.url.path)
   }
 
   @Test func `the root is found from the executable`() throws {
-    let folder = try TestWorkbook()
-    defer { folder.remove() }
-    let program = folder.url.appendingPathComponent(".build/debug/workbook")
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let program = workbook.url.appendingPathComponent(".build/debug/workbook")
     let elsewhere = URL(fileURLWithPath: "/")
     #expect(
-      try CommandContext.findRoot(from: elsewhere, executable: program).path == folder.url.path)
+      try CommandContext.findRoot(from: elsewhere, executable: program).path == workbook.url.path)
   }
 
   @Test func `running outside a workbook is an error`() {

@@ -27,14 +27,14 @@ import Testing
         guard let function = source.function(around: index) else { continue }
         var lines = source.lines
         lines.remove(at: index)
-        let braces = try #require(
+        let mismatch = try #require(
           BraceMismatch(in: lines.joined(separator: "\n"), comparedTo: text))
-        // A nested function counts as part of the one that encloses it.
+        // A nested function counts as part of its enclosing function.
         let name = function.hasPrefix("search(") ? "order" : function.prefix { $0 != "(" }
         #expect(
-          braces.message.contains(", in `\(name)`")
-            || braces.message.contains("ends `\(name)`"))
-        #expect(braces.line >= index)
+          mismatch.message.contains(", in `\(name)`")
+            || mismatch.message.contains("ends `\(name)`"))
+        #expect(mismatch.line >= index)
         removed += 1
       }
     }
@@ -43,20 +43,20 @@ import Testing
 
   /// Returns the error output for chapter 1 or 3, with `code` in place of a `todo`.
   private func errorLines(_ todo: String, _ code: String) async throws -> [String] {
-    let folder = try TestWorkbook()
-    defer { folder.remove() }
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
     let chapter = try #require(Curriculum.chapter(todo.first?.wholeNumberValue ?? 0))
-    let text = try folder.read(chapter.statePath)
+    let text = try workbook.read(chapter.statePath)
     let range = try #require(text.range(of: "todo(\"\(todo)"))
     let end = try #require(text[range.upperBound...].firstIndex(of: "\n"))
     let lines = code.split(separator: "\n").joined(separator: "\n    ")
-    try folder.write(
+    try workbook.write(
       text.replacingCharacters(in: range.lowerBound..<end, with: lines), to: chapter.statePath)
     let log = BuildLog(
       lines: try await TestCompiler().diagnostics(
-        for: [folder.url.appendingPathComponent(chapter.statePath)], module: "Chapter"),
-      root: folder.url)
-    let errors = CompileErrorAnalyzer(log: log, chapter: chapter, context: folder.context)
+        for: [workbook.url.appendingPathComponent(chapter.statePath)], module: "Chapter"),
+      root: workbook.url)
+    let errors = CompileErrorAnalyzer(log: log, chapter: chapter, context: workbook.context)
       .errors
     try #require(!errors.isEmpty)
     let problem = ChapterProblem.doesNotCompile(errors)

@@ -9,30 +9,31 @@ import Testing
   private let tasks = Curriculum.chapters[0]
 
   /// Returns a workbook with the given replacements made in its files.
-  private func folder(_ changes: [(path: String, old: String, new: String)]) throws -> TestWorkbook
+  private func folder(_ changes: [(path: String, old: String, new: String)]) throws
+    -> TestWorkbook
   {
-    let folder = try TestWorkbook()
+    let workbook = try TestWorkbook()
     try FileManager.default.createSymbolicLink(
-      at: folder.url.appendingPathComponent("Sources"),
+      at: workbook.url.appendingPathComponent("Sources"),
       withDestinationURL: TestWorkbook.repositoryRoot.appendingPathComponent("Sources"))
     for change in changes {
-      let text = try folder.read(change.path)
+      let text = try workbook.read(change.path)
       try #require(text.contains(change.old))
-      try folder.write(text.replacing(change.old, with: change.new), to: change.path)
+      try workbook.write(text.replacing(change.old, with: change.new), to: change.path)
     }
-    return folder
+    return workbook
   }
 
   /// Compiles a chapter's files and returns the error output.
   private func errorLines(
-    _ chapter: Chapter, _ folder: TestWorkbook, style: String = "swift"
+    _ chapter: Chapter, _ workbook: TestWorkbook, style: String = "swift"
   ) async throws -> [String] {
-    let files = folder.context.swiftFiles(in: "Chapters/\(chapter.folder)")
+    let files = workbook.context.swiftFiles(in: "Chapters/\(chapter.folder)")
     let lines = try await TestCompiler().diagnostics(
-      for: files.map { folder.url.appendingPathComponent($0) }, module: "Chapter", style: style)
-    // A build reports most things twice.
-    let log = BuildLog(lines: lines + lines, root: folder.url)
-    let errors = CompileErrorAnalyzer(log: log, chapter: chapter, context: folder.context)
+      for: files.map { workbook.url.appendingPathComponent($0) }, module: "Chapter", style: style)
+    // A build reports most diagnostics twice.
+    let log = BuildLog(lines: lines + lines, root: workbook.url)
+    let errors = CompileErrorAnalyzer(log: log, chapter: chapter, context: workbook.context)
       .errors
     try #require(!errors.isEmpty)
     let problem = ChapterProblem.doesNotCompile(errors)
@@ -40,11 +41,11 @@ import Testing
       .map { $0.trimmingCharacters(in: .whitespaces) }
   }
 
-  private func errors(_ log: String, in folder: TestWorkbook) -> [String] {
+  private func errors(_ log: String, in workbook: TestWorkbook) -> [String] {
     let lines = log.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
     return CompileErrorAnalyzer(
       log: BuildLog(lines: lines, root: URL(fileURLWithPath: "/home/me/workbook")),
-      chapter: tasks, context: folder.context
+      chapter: tasks, context: workbook.context
     ).errors.map { "\($0.position.line): \($0.message)" }
   }
 
@@ -67,23 +68,23 @@ import Testing
   func `a conformance error is reworded in either diagnostic style`(
     _ old: String, _ new: String, _ expected: String
   ) async throws {
-    let folder = try folder([(tasks.statePath, old, new)])
-    defer { folder.remove() }
+    let workbook = try folder([(tasks.statePath, old, new)])
+    defer { workbook.remove() }
     for style in ["swift", "llvm"] {
-      let lines = try await errorLines(tasks, folder, style: style)
+      let lines = try await errorLines(tasks, workbook, style: style)
       #expect(lines == ["\(tasks.statePath):\(expected)"])
     }
   }
 
   @Test func `other errors come before missing requirements`() async throws {
-    let folder = try folder([
+    let workbook = try folder([
       (tasks.statePath, "func readAtOnce", "func readTogether"),
       (tasks.statePath, "todo(\"1.3 Task groups\")", "return nil"),
     ])
-    defer { folder.remove() }
+    defer { workbook.remove() }
     for style in ["swift", "llvm"] {
       #expect(
-        try await errorLines(tasks, folder, style: style) == [
+        try await errorLines(tasks, workbook, style: style) == [
           "\(tasks.statePath):44: error: 'nil' is incompatible with return type '[String]'",
           "return nil", "^",
           "… and 1 more error, which may be caused by this one.",
@@ -94,9 +95,10 @@ import Testing
   @Test func `an async handler in an inherited file is reported in that file`() async throws {
     let chapter = Curriculum.chapters[3]
     let path = "Chapters/04-Replication/Elections.swift"
-    let folder = try folder([(path, "observe(_ term: Term) {", "observe(_ term: Term) async {")])
-    defer { folder.remove() }
-    let lines = try await errorLines(chapter, folder)
+    let workbook = try folder([(path, "observe(_ term: Term) {", "observe(_ term: Term) async {")]
+    )
+    defer { workbook.remove() }
+    let lines = try await errorLines(chapter, workbook)
     #expect(lines[0].hasPrefix("\(path):7: observe can't be `async`."))
   }
 
@@ -106,24 +108,24 @@ import Testing
     "'State' is inaccessible due to 'internal' protection level",
   ])
   func `an unusable State is reported with the required declaration`(_ message: String) throws {
-    let folder = try folder([])
-    defer { folder.remove() }
+    let workbook = try folder([])
+    defer { workbook.remove() }
     let runner = "Sources/Curriculum/01-Tasks/Runner.swift"
-    let lines = try folder.read(runner).split(separator: "\n", omittingEmptySubsequences: false)
+    let lines = try workbook.read(runner).split(separator: "\n", omittingEmptySubsequences: false)
     let line = try #require(lines.firstIndex { $0.contains("Chapter01.State") }) + 1
     let log = "/home/me/workbook/\(runner):\(line):47: error: \(message)"
     #expect(
-      errors(log, in: folder) == [
+      errors(log, in: workbook) == [
         "1: This file must declare `public actor State: TasksChapter` so that the graders can find "
           + "your code."
       ])
     let other = log.replacing("01-Tasks", with: "02-Counter").replacing("01", with: "02")
-    #expect(errors(other, in: folder) == [])
+    #expect(errors(other, in: workbook) == [])
   }
 
   @Test func `other chapters' errors are dropped, and each line gets one error`() throws {
-    let folder = try folder([])
-    defer { folder.remove() }
+    let workbook = try folder([])
+    defer { workbook.remove() }
     let log = """
       /home/me/workbook/Chapters/02-Counter/State.swift:9:1: error: something of another chapter
       /home/me/workbook/Chapters/01-Tasks/State.swift:42:12: error: another thing
@@ -134,17 +136,17 @@ import Testing
       error: emit-module command failed with exit code 1 (use -v to see invocation)
       /home/me/workbook/Chapters/01-Tasks/State.swift:40:1: warning: unused
       """
-    #expect(errors(log, in: folder) == ["32: error: one thing", "42: error: another thing"])
+    #expect(errors(log, in: workbook) == ["32: error: one thing", "42: error: another thing"])
   }
 
   // MARK: - Other files in the folder
 
   @Test(arguments: ["State copy.swift", "Tasks.swift"])
   func `a stray copy in the folder is reported`(_ name: String) async throws {
-    let folder = try folder([])
-    defer { folder.remove() }
-    try folder.write(try folder.read(tasks.statePath), to: "Chapters/01-Tasks/\(name)")
-    let lines = try await errorLines(tasks, folder)
+    let workbook = try folder([])
+    defer { workbook.remove() }
+    try workbook.write(try workbook.read(tasks.statePath), to: "Chapters/01-Tasks/\(name)")
+    let lines = try await errorLines(tasks, workbook)
     #expect(
       lines[0]
         == "Chapters/01-Tasks/\(name):4: `State` is declared both here and in State.swift. Swift "
@@ -153,24 +155,24 @@ import Testing
     )
   }
 
-  @Test func `an error in a file that the learner added is shown there`() async throws {
-    let folder = try folder([])
-    defer { folder.remove() }
-    try folder.write("func help() -> Int { nil }\n", to: "Chapters/01-Tasks/Helpers.swift")
-    let lines = try await errorLines(tasks, folder)
+  @Test func `an error in a file that the learner added is reported in that file`() async throws {
+    let workbook = try folder([])
+    defer { workbook.remove() }
+    try workbook.write("func help() -> Int { nil }\n", to: "Chapters/01-Tasks/Helpers.swift")
+    let lines = try await errorLines(tasks, workbook)
     #expect(lines[0].hasPrefix("Chapters/01-Tasks/Helpers.swift:1: error: 'nil' is incompatible"))
     #expect(lines[1] == "func help() -> Int { nil }")
   }
 
   @Test func `a renamed State file is detected`() throws {
-    let folder = try folder([])
-    defer { folder.remove() }
-    let text = try folder.read(tasks.statePath)
-    try FileManager.default.removeItem(at: folder.url.appendingPathComponent(tasks.statePath))
+    let workbook = try folder([])
+    defer { workbook.remove() }
+    let text = try workbook.read(tasks.statePath)
+    try FileManager.default.removeItem(at: workbook.url.appendingPathComponent(tasks.statePath))
     #expect(
-      try ChapterProblem.find(in: tasks, of: folder.context) == .missing(tasks.statePath))
-    try folder.write(text, to: "Chapters/01-Tasks/Tasks.swift")
-    let problem = try ChapterProblem.find(in: tasks, of: folder.context)
+      try ChapterProblem.find(in: tasks, of: workbook.context) == .missing(tasks.statePath))
+    try workbook.write(text, to: "Chapters/01-Tasks/Tasks.swift")
+    let problem = try ChapterProblem.find(in: tasks, of: workbook.context)
     #expect(problem == .renamed("Chapters/01-Tasks/Tasks.swift"))
     let board = ChapterBoard(chapter: tasks, result: .problem(try #require(problem)), style: .plain)
     #expect(board.nextSteps == ["Next: rename Tasks.swift to State.swift."])
@@ -178,22 +180,22 @@ import Testing
 
   @Test(arguments: [String.Encoding.utf16, .utf16LittleEndian, .isoLatin1])
   func `a file that isn't UTF-8 is reported`(_ encoding: String.Encoding) throws {
-    let folder = try folder([])
-    defer { folder.remove() }
+    let workbook = try folder([])
+    defer { workbook.remove() }
     let data = try #require("// one\n// größer\n".data(using: encoding))
     for name in ["State.swift", "Helpers.swift"] {
-      let file = folder.url.appendingPathComponent("Chapters/01-Tasks/\(name)")
+      let file = workbook.url.appendingPathComponent("Chapters/01-Tasks/\(name)")
       try data.write(to: file)
       defer { try? FileManager.default.removeItem(at: file) }
       #expect {
-        _ = try ChapterProblem.find(in: tasks, of: folder.context)
+        _ = try ChapterProblem.find(in: tasks, of: workbook.context)
       } throws: {
         "\($0)".hasPrefix(
           "Chapters/01-Tasks/\(name) isn't valid UTF-8 (see line "
             + "\(encoding == .isoLatin1 ? 2 : 1))."
         )
       }
-      try? folder.write("// nothing yet", to: "Chapters/01-Tasks/State.swift")
+      try? workbook.write("// nothing yet", to: "Chapters/01-Tasks/State.swift")
     }
   }
 

@@ -34,9 +34,9 @@ import Testing
   }
 
   /// Returns a file that declares a renamed copy of the chapter's function, with the entry's body.
-  private func source(_ mistake: Mistake, number: Int, in state: String) throws -> String {
-    let name = mistake.function[0]
-    let ordinal = mistake.function.count > 1 ? Int(mistake.function[1]) ?? 1 : 1
+  private func source(_ snippet: Mistake, number: Int, in state: String) throws -> String {
+    let name = snippet.function[0]
+    let ordinal = snippet.function.count > 1 ? Int(snippet.function[1]) ?? 1 : 1
     let lines = state.split(separator: "\n").map(String.init)
     // Consider only the functions that the learner implements.
     let candidates = lines.indices.filter { index in
@@ -52,43 +52,45 @@ import Testing
     let signature = lines[start...end].joined(separator: "\n")
       .replacingOccurrences(of: " func \(name)", with: " func \(name)\(number)")
     return
-      "import Contracts\nimport Raft\n\nextension \(type) {\n\(signature)\n\(mistake.code)\n  "
+      "import Contracts\nimport Raft\n\nextension \(type) {\n\(signature)\n\(snippet.code)\n  "
       + "}\n}\n"
   }
 
   @Test(arguments: Curriculum.chapters.map(\.number))
   func `code that doesn't compile is explained`(_ number: Int) async throws {
     let chapter = try #require(Curriculum.chapter(number))
-    let folder = try TestWorkbook()
-    defer { folder.remove() }
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
     try FileManager.default.createSymbolicLink(
-      at: folder.url.appendingPathComponent("Sources"),
+      at: workbook.url.appendingPathComponent("Sources"),
       withDestinationURL: TestWorkbook.repositoryRoot.appendingPathComponent("Sources"))
-    let mistakes = try mistakes(in: chapter)
-    #expect(mistakes.count > 2)
+    let entries = try mistakes(in: chapter)
+    #expect(entries.count > 2)
     var pending: [String: Mistake] = [:]
-    let state = try folder.read(chapter.statePath)
-    for (number, mistake) in mistakes.enumerated() {
+    let state = try workbook.read(chapter.statePath)
+    for (number, snippet) in entries.enumerated() {
       let path = "Chapters/\(chapter.folder)/Mistake\(number).swift"
-      try folder.write(try source(mistake, number: number, in: state), to: path)
-      pending[path] = mistake
+      try workbook.write(try source(snippet, number: number, in: state), to: path)
+      pending[path] = snippet
     }
     // Some errors appear only once the others are gone.
     for _ in 1...2 where !pending.isEmpty {
       let lines = try await TestCompiler().diagnostics(
-        for: (chapter.paths + pending.keys.sorted()).map { folder.url.appendingPathComponent($0) },
+        for: (chapter.paths + pending.keys.sorted()).map {
+          workbook.url.appendingPathComponent($0)
+        },
         module: "Chapter")
       let errors = CompileErrorAnalyzer(
-        log: BuildLog(lines: lines, root: folder.url), chapter: chapter,
-        context: folder.context
+        log: BuildLog(lines: lines, root: workbook.url), chapter: chapter,
+        context: workbook.context
       ).errors
-      for (path, mistake) in pending {
+      for (path, snippet) in pending {
         guard let error = errors.first(where: { $0.position.file == path }) else { continue }
         pending[path] = nil
         let explanation = (error.explanation ?? "").replacing(/\.swift:\d+/, with: ".swift")
         #expect(
-          explanation == mistake.explanation,
-          "\(mistake.function.joined(separator: " ")):\n\(mistake.code)\n\(error.message)")
+          explanation == snippet.explanation,
+          "\(snippet.function.joined(separator: " ")):\n\(snippet.code)\n\(error.message)")
       }
     }
     #expect(pending.values.map(\.code) == [], "These entries unexpectedly compile.")

@@ -19,12 +19,12 @@ import Testing
   }
 
   @Test func `the solution itself has no differences`() async throws {
-    let folder = try TestWorkbook()
-    defer { folder.remove() }
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
     for chapter in Curriculum.chapters {
-      try folder.write(
+      try workbook.write(
         try MarkedSource(try TestWorkbook.solution(of: chapter)).stripped, to: chapter.statePath)
-      #expect(await folder.run("diff \(chapter.number)") == 0)
+      #expect(await workbook.run("diff \(chapter.number)") == 0)
     }
     let lines = Curriculum.chapters.flatMap { chapter in
       chapter.steps.map { "\($0.heading): same" }
@@ -34,28 +34,28 @@ import Testing
           "  swift run workbook check \(chapter.number)   grade it",
         ]
     }
-    #expect(folder.output.text == lines.map { $0 + "\n" }.joined())
+    #expect(workbook.output.text == lines.map { $0 + "\n" }.joined())
   }
 
   @Test func `every step of a skeleton is unimplemented`() async throws {
-    let folder = try TestWorkbook()
-    defer { folder.remove() }
-    #expect(await folder.run("diff 1") == 0)
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    #expect(await workbook.run("diff 1") == 0)
     for step in tasks.steps {
-      #expect(folder.output.text.contains("\(step.heading): not implemented yet\n"))
+      #expect(workbook.output.text.contains("\(step.heading): not implemented yet\n"))
     }
-    #expect(folder.output.text.contains("\nElsewhere: same\n"))
+    #expect(workbook.output.text.contains("\nElsewhere: same\n"))
   }
 
   @Test func `a changed line is shown in its step`() async throws {
-    let folder = try TestWorkbook()
-    defer { folder.remove() }
-    try folder.write(
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    try workbook.write(
       try changed([("contents.append(try await files.read(name))", "contents += []")]),
       to: tasks.statePath)
-    #expect(await folder.run("diff 1.1") == 0)
+    #expect(await workbook.run("diff 1.1") == 0)
     #expect(
-      folder.output.text == """
+      workbook.output.text == """
         - Chapters/01-Tasks/State.swift   + Solutions/01-Tasks/State.swift
 
         1.1 Sequential awaits: differs
@@ -122,14 +122,14 @@ import Testing
   }
 
   @Test func `the JSON covers every step and the rest of the file`() async throws {
-    let folder = try TestWorkbook()
-    defer { folder.remove() }
-    try folder.write(
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    try workbook.write(
       try changed([("try Task.checkCancellation()", "// on and on")]), to: tasks.statePath)
-    #expect(await folder.run("diff 1 --json") == 0)
+    #expect(await workbook.run("diff 1 --json") == 0)
     let steps = tasks.steps.map { "{\"differs\":\($0.number == "1.5"),\"step\":\"\($0.number)\"}" }
     #expect(
-      folder.output.text
+      workbook.output.text
         == "{\"chapter\":1,\"elsewhere\":false,\"steps\":[\(steps.joined(separator: ","))]}\n")
   }
 
@@ -139,17 +139,17 @@ import Testing
   )
     async throws
   {
-    let folder = try TestWorkbook()
-    defer { folder.remove() }
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
     let path = try #require(Curriculum.chapter(chapter)).statePath
     if state == "empty" {
-      try folder.write("\n", to: path)
+      try workbook.write("\n", to: path)
     } else {
-      try FileManager.default.removeItem(at: folder.url.appendingPathComponent(path))
+      try FileManager.default.removeItem(at: workbook.url.appendingPathComponent(path))
     }
-    #expect(await folder.run("diff \(chapter)") == 1)
+    #expect(await workbook.run("diff \(chapter)") == 1)
     #expect(
-      folder.errors.text.replacingOccurrences(of: "\n", with: " ")
+      workbook.errors.text.replacingOccurrences(of: "\n", with: " ")
         == "\(path) is \(state). Run `swift run workbook reset \(chapter)` to restore the "
         + "skeleton. "
     )

@@ -93,7 +93,7 @@ import Testing
     #expect(report.lines(for: report.diagnoses[0], style: .plain).count == 1)
   }
 
-  @Test func `a wrong line is a warning, and a wrong status is an error`() {
+  @Test func `a wrong line number is a warning, and a wrong status is an error`() {
     let position = SourcePosition(file: "Chapters/01-Tasks/State.swift", line: 32)
     func state(_ status: StepResult.Status, _ line: Int?) -> Diagnosis.Status {
       let found = line.map { SourcePosition(file: position.file, line: $0) }

@@ -16,22 +16,22 @@ import Testing
   private func withBuiltWorkbook(
     omitting omitted: [String] = [], _ body: (TestWorkbook, CommandContext) async throws -> Void
   ) async throws {
-    let folder = try TestWorkbook()
-    defer { folder.remove() }
-    let context = try folder.withProducts(omitting: omitted)
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let context = try workbook.withProducts(omitting: omitted)
     _ = try await ChapterBuilder(context).runner(for: tasks).get()
-    try #require(folder.builds.count == 1)
-    try await body(folder, context)
+    try #require(workbook.builds.count == 1)
+    try await body(workbook, context)
   }
 
   /// Implements step 1.1 with `code`, and returns its position.
-  @discardableResult private func answer(_ code: String, in folder: TestWorkbook) throws
+  @discardableResult private func answer(_ code: String, in workbook: TestWorkbook) throws
     -> SourcePosition
   {
-    let skeleton = try folder.context.solution(of: tasks).skeleton
+    let skeleton = try workbook.context.solution(of: tasks).skeleton
     let index = try #require(
       skeleton.components(separatedBy: "\n").firstIndex { $0.contains(todo) })
-    try folder.write(skeleton.replacing(todo, with: code), to: tasks.statePath)
+    try workbook.write(skeleton.replacing(todo, with: code), to: tasks.statePath)
     return SourcePosition(file: tasks.statePath, line: index + 1)
   }
 
@@ -43,48 +43,48 @@ import Testing
     try await ChapterBuilder(context).build(Submission(of: tasks, in: context)).get()
   }
 
-  @Test func `the full build gets the caller's environment, so it isn't planned again`()
+  @Test func `the full build keeps the caller's environment, so SwiftPM doesn't replan`()
     async throws
   {
-    try await withBuiltWorkbook { folder, _ in #expect(folder.builds == ["[]"]) }
+    try await withBuiltWorkbook { workbook, _ in #expect(workbook.builds == ["[]"]) }
     #expect("\u{1B}[1;31merror: \u{1B}[0mno".withoutColorCodes == "error: no")
     #expect("[#\u{1B}]8;;a\u{1B}\\Name\u{1B}]8;;\u{1B}\\]".withoutColorCodes == "[#Name]")
   }
 
   @Test(arguments: ["Sources/Grading/New.swift", "Package.swift", "Solutions/01-Tasks/State.swift"])
   func `a change to the workbook itself needs a full build`(_ path: String) async throws {
-    try await withBuiltWorkbook { folder, context in
+    try await withBuiltWorkbook { workbook, context in
       _ = try await ChapterBuilder(context).runner(for: tasks)
-      #expect(folder.builds.count == 1)
-      try folder.write("// changed", to: path)
+      #expect(workbook.builds.count == 1)
+      try workbook.write("// changed", to: path)
       let program = try await build(context)
       #expect(program.plugin == nil)
-      #expect(folder.builds.count == 2)
+      #expect(workbook.builds.count == 2)
     }
   }
 
   @Test func `if the fast path is broken, the learner isn't blamed`() async throws {
-    try await withBuiltWorkbook(omitting: ["Modules", ".swiftmodule"]) { folder, context in
+    try await withBuiltWorkbook(omitting: ["Modules", ".swiftmodule"]) { workbook, context in
       let program = try await build(context)
       #expect(program.plugin == nil)
-      #expect(folder.builds.count == 2)
+      #expect(workbook.builds.count == 2)
     }
   }
 
   @Test func `an environment variable turns the fast path off`() async throws {
-    try await withBuiltWorkbook { folder, context in
+    try await withBuiltWorkbook { workbook, context in
       var context = context
       context.environment["WORKBOOK_FULL_BUILD"] = "1"
       let program = try await build(context)
       #expect(program.plugin == nil)
-      #expect(folder.builds.count == 2)
+      #expect(workbook.builds.count == 2)
     }
   }
 
   @Test func `an inaccessible State falls back to the full build`() async throws {
-    try await withBuiltWorkbook { folder, context in
-      let text = try folder.read(tasks.statePath).replacing("public actor", with: "actor")
-      try folder.write(text, to: tasks.statePath)
+    try await withBuiltWorkbook { workbook, context in
+      let text = try workbook.read(tasks.statePath).replacing("public actor", with: "actor")
+      try workbook.write(text, to: tasks.statePath)
       let program = try await build(context)
       #expect(program.plugin == nil)
     }
@@ -92,13 +92,13 @@ import Testing
 
   @Test(.fastPath) func `each edit is graded without a full build, and compiled once`() async throws
   {
-    try await withBuiltWorkbook { folder, context in
-      try answer("return []", in: folder)
-      let wrong = try #require(try await build(context).plugin)
-      let stamp = FileStamp.of(wrong.path)
+    try await withBuiltWorkbook { workbook, context in
+      try answer("return []", in: workbook)
+      let firstLibrary = try #require(try await build(context).plugin)
+      let stamp = FileStamp.of(firstLibrary.path)
       #expect(try await grade(context).stepResults.map(\.status) == [.failed])
-      try answer("try await inTurn(names)", in: folder)
-      try folder.write(
+      try answer("try await inTurn(names)", in: workbook)
+      try workbook.write(
         """
         extension State {
           func inTurn(_ names: [String]) async throws -> [String] {
@@ -108,10 +108,10 @@ import Testing
           }
         }
         """, to: "Chapters/01-Tasks/My helpers/In order.swift")
-      try folder.write("not Swift", to: "Chapters/01-Tasks/._State.swift")
+      try workbook.write("not Swift", to: "Chapters/01-Tasks/._State.swift")
       #expect(try await grade(context).stepResults.map(\.status) == [.passed])
-      #expect(stamp != nil && FileStamp.of(wrong.path) == stamp)
-      #expect(folder.builds.count == 1)
+      #expect(stamp != nil && FileStamp.of(firstLibrary.path) == stamp)
+      #expect(workbook.builds.count == 1)
     }
   }
 
@@ -125,8 +125,8 @@ import Testing
   func `a crash, timeout, or todo in a loaded chapter is reported at its line`(
     _ code: String, _ status: StepResult.Status
   ) async throws {
-    try await withBuiltWorkbook { folder, context in
-      let position = try answer(code, in: folder)
+    try await withBuiltWorkbook { workbook, context in
+      let position = try answer(code, in: workbook)
       let stepResult = try #require(try await grade(context).stepResults.first)
       // A loop can be interrupted at an instruction with no line number. The result then points to
       // its function.
@@ -134,32 +134,32 @@ import Testing
       #expect(stepResult.status == status)
       #expect(
         stepResult.position == position || status == .timeout && stepResult.position == function)
-      #expect(folder.builds.count == 1)
+      #expect(workbook.builds.count == 1)
     }
   }
 
-  @Test(.fastPath) func `another learner's compile error needs no copy of the workbook`()
+  @Test(.fastPath) func `another learner's compile error is reported without a scratch copy`()
     async throws
   {
-    try await withBuiltWorkbook { folder, context in
+    try await withBuiltWorkbook { workbook, context in
       let other = try TestWorkbook()
       defer { other.remove() }
       let position = try answer("return nonsense(3)", in: other)
       let before = other.list("")
-      #expect(await folder.run("check 1.1 --of \(other.url.path)", in: context) == 1)
-      #expect(folder.output.text.contains("\(position): error: cannot find 'nonsense' in scope"))
-      #expect(folder.builds.count == 1 && !folder.exists(".build/copy"))
+      #expect(await workbook.run("check 1.1 --of \(other.url.path)", in: context) == 1)
+      #expect(workbook.output.text.contains("\(position): error: cannot find 'nonsense' in scope"))
+      #expect(workbook.builds.count == 1 && !workbook.exists(".build/copy"))
       #expect(other.list("") == before)
     }
   }
 
   @Test(.fastPath) func `the cache of libraries is bounded`() async throws {
-    try await withBuiltWorkbook { folder, context in
+    try await withBuiltWorkbook { workbook, context in
       let cache = ".build/platform/debug/Submissions/learner/Runner01"
-      for number in 1...60 { try folder.write("", to: "\(cache)/\(number)/chapter.so") }
+      for number in 1...60 { try workbook.write("", to: "\(cache)/\(number)/chapter.so") }
       let library = try #require(try await build(context).plugin)
       #expect(FileManager.default.fileExists(atPath: library.path))
-      #expect(folder.list(cache).count { $0.hasSuffix("/chapter.so") } <= 50)
+      #expect(workbook.list(cache).count { $0.hasSuffix("/chapter.so") } <= 50)
     }
   }
 }

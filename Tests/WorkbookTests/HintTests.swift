@@ -35,9 +35,9 @@ import Testing
     """
 
   private func folder() throws -> TestWorkbook {
-    let folder = try TestWorkbook()
-    try folder.write(Self.book, to: "Chapters/01-Tasks/Hints.md")
-    return folder
+    let workbook = try TestWorkbook()
+    try workbook.write(Self.book, to: "Chapters/01-Tasks/Hints.md")
+    return workbook
   }
 
   private static let first = """
@@ -69,22 +69,22 @@ import Testing
     """
 
   @Test func `hints are shown one at a time, and then all together`() async throws {
-    let folder = try folder()
-    defer { folder.remove() }
-    for _ in 1...5 { #expect(await folder.run("hint 1.1") == 0) }
+    let workbook = try folder()
+    defer { workbook.remove() }
+    for _ in 1...5 { #expect(await workbook.run("hint 1.1") == 0) }
     let all = Self.first + Self.second + Self.third + Self.end
     #expect(
-      folder.output.text
+      workbook.output.text
         == Self.first + Self.more + Self.second + Self.more + Self.third + Self.end + all + all)
-    #expect(try folder.read(".workbook/hints.json") == "{\"1.1\":3}\n")
+    #expect(try workbook.read(".workbook/hints.json") == "{\"1.1\":3}\n")
   }
 
   @Test func `a specific level can be requested`() async throws {
-    let folder = try folder()
-    defer { folder.remove() }
-    #expect(await folder.run("hint 1.1 --level 2") == 0)
+    let workbook = try folder()
+    defer { workbook.remove() }
+    #expect(await workbook.run("hint 1.1 --level 2") == 0)
     #expect(
-      folder.output.text == Self.second + """
+      workbook.output.text == Self.second + """
         Still stuck?
           swift run workbook hint 1.1 --level 3   show the next hint
 
@@ -92,19 +92,19 @@ import Testing
   }
 
   @Test func `a chapter number selects its first unimplemented step`() async throws {
-    let folder = try folder()
-    defer { folder.remove() }
-    #expect(await folder.run("hint 1") == 0)
-    #expect(folder.output.text == Self.first + Self.more)
+    let workbook = try folder()
+    defer { workbook.remove() }
+    #expect(await workbook.run("hint 1") == 0)
+    #expect(workbook.output.text == Self.first + Self.more)
   }
 
   @Test func `a chapter with no todo left asks for a step number`() async throws {
-    let folder = try folder()
-    defer { folder.remove() }
-    try folder.write("public actor State {}", to: "Chapters/01-Tasks/State.swift")
-    #expect(await folder.run("hint 1") == 0)
+    let workbook = try folder()
+    defer { workbook.remove() }
+    try workbook.write("public actor State {}", to: "Chapters/01-Tasks/State.swift")
+    #expect(await workbook.run("hint 1") == 0)
     #expect(
-      folder.output.text == """
+      workbook.output.text == """
         You've started every step of chapter 1, so name the step that you need a hint for.
           swift run workbook check 1   find out which step is failing
 
@@ -112,13 +112,13 @@ import Testing
   }
 
   @Test func `a hint is shown even if progress can't be saved`() async throws {
-    let folder = try folder()
-    defer { folder.remove() }
-    // A file in the folder's place keeps even root from creating it.
-    try folder.write("", to: ".workbook")
-    #expect(await folder.run("hint 1.1") == 0)
+    let workbook = try folder()
+    defer { workbook.remove() }
+    // Putting a file at this path prevents even the root user from creating the folder.
+    try workbook.write("", to: ".workbook")
+    #expect(await workbook.run("hint 1.1") == 0)
     #expect(
-      folder.output.text == Self.first + """
+      workbook.output.text == Self.first + """
         Can't write .workbook/hints.json, so the workbook won't remember which hints you've seen.
           swift run workbook hint 1.1 --level 2   show the next hint
 
@@ -126,22 +126,22 @@ import Testing
   }
 
   @Test func `a step with fewer than three hints is an error`() async throws {
-    let folder = try folder()
-    defer { folder.remove() }
-    #expect(await folder.run("hint 1.2") == 1)
+    let workbook = try folder()
+    defer { workbook.remove() }
+    #expect(await workbook.run("hint 1.2") == 1)
     #expect(
-      folder.errors.text
+      workbook.errors.text
         == "Chapters/01-Tasks/Hints.md needs three hints for 1.2 Concurrent reads.\n")
   }
 
   @Test func `a missing file is reported with a way to restore it`() async throws {
-    let folder = try folder()
-    defer { folder.remove() }
+    let workbook = try folder()
+    defer { workbook.remove() }
     try FileManager.default.removeItem(
-      at: folder.url.appendingPathComponent("Chapters/01-Tasks/State.swift"))
-    #expect(await folder.run("hint 1") == 1)
+      at: workbook.url.appendingPathComponent("Chapters/01-Tasks/State.swift"))
+    #expect(await workbook.run("hint 1") == 1)
     #expect(
-      folder.errors.text
+      workbook.errors.text
         == "Chapters/01-Tasks/State.swift is missing. Run `swift run workbook reset 1` to restore "
         + "the skeleton.\n"
     )

@@ -12,18 +12,18 @@ import Tracing
 @Suite(.concurrent) struct LineEndingTests {
   /// Returns a workbook that also has the Markdown files and the mutant catalogs.
   private func folder() throws -> TestWorkbook {
-    let folder = try TestWorkbook()
+    let workbook = try TestWorkbook()
     for directory in ["Chapters", "Solutions", "Tests/Mutants"] {
       let source = TestWorkbook.repositoryRoot.appendingPathComponent(directory)
       let names = FileManager.default.enumerator(atPath: source.path)?.compactMap { $0 as? String }
       for name in names ?? []
       where name.hasSuffix(".md") || directory == "Tests/Mutants" && name.hasSuffix(".swift") {
         let text = try String(contentsOf: source.appendingPathComponent(name), encoding: .utf8)
-        try folder.write(text, to: "\(directory)/\(name)")
+        try workbook.write(text, to: "\(directory)/\(name)")
       }
     }
-    try folder.write("put color blue\n\n  get color\n", to: "play")
-    return folder
+    try workbook.write("put color blue\n\n  get color\n", to: "play")
+    return workbook
   }
 
   private func windowsData(_ text: String) -> Data {
@@ -31,7 +31,7 @@ import Tracing
     return Data([0xEF, 0xBB, 0xBF] + lines.joined(separator: "\r\n").utf8)
   }
 
-  /// Returns two copies of a workbook, the second saved as a Windows editor would save it.
+  /// Returns two copies of a workbook. The second has CRLF line endings and byte order marks.
   private func both() throws -> (TestWorkbook, TestWorkbook) {
     let (unix, windows) = (try folder(), try folder())
     for path in windows.list("") {
@@ -97,12 +97,12 @@ import Tracing
   }
 
   @Test func `a backup preserves every byte of the file`() async throws {
-    let folder = try TestWorkbook()
-    defer { folder.remove() }
-    let old = windowsData(try folder.read("Chapters/01-Tasks/State.swift") + "// mine\n")
-    try old.write(to: folder.url.appendingPathComponent("Chapters/01-Tasks/State.swift"))
-    #expect(await folder.run("reset 1") == 0)
-    let backup = "\(folder.url.path)/.workbook/backups/01-Tasks/State.2026-11-20T21-15-07.swift"
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let old = windowsData(try workbook.read("Chapters/01-Tasks/State.swift") + "// mine\n")
+    try old.write(to: workbook.url.appendingPathComponent("Chapters/01-Tasks/State.swift"))
+    #expect(await workbook.run("reset 1") == 0)
+    let backup = "\(workbook.url.path)/.workbook/backups/01-Tasks/State.2026-11-20T21-15-07.swift"
     #expect(FileManager.default.contents(atPath: backup) == old)
   }
 }

@@ -15,8 +15,7 @@ import Testing
     return text.split(separator: "\n").map(String.init)
   }
 
-  /// Each row links to a catalog entry that `certify` grades, so the rule that it names is
-  /// verified.
+  /// Each row links to a catalog entry, so `certify` verifies the rule that the row names.
   @Test func `every common mistake names the rule that catches it`() throws {
     var entries: [String: Mutant] = [:]
     for chapter in Curriculum.chapters {

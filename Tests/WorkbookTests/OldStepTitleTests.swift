@@ -13,11 +13,11 @@ import Testing
 
   /// Returns a workbook whose chapters have outdated titles in every `todo` and comment.
   private func outdatedWorkbook() throws -> TestWorkbook {
-    let folder = try TestWorkbook()
+    let workbook = try TestWorkbook()
     for path in Curriculum.chapters.flatMap(\.paths) {
-      try folder.write(outdated(try folder.read(path)), to: path)
+      try workbook.write(outdated(try workbook.read(path)), to: path)
     }
-    return folder
+    return workbook
   }
 
   private func outdated(_ source: String) -> String {
@@ -26,29 +26,29 @@ import Testing
   }
 
   @Test(.fastPath) func `check reports the step under its current title`() async throws {
-    let folder = try outdatedWorkbook()
-    defer { folder.remove() }
-    let context = try folder.withProducts()
+    let workbook = try outdatedWorkbook()
+    defer { workbook.remove() }
+    let context = try workbook.withProducts()
     _ = try await ChapterBuilder(context).runner(for: tasks).get()
-    #expect(await folder.run("check 1.1", in: context) == 1)
-    #expect(folder.output.text.contains("1.1  Sequential awaits: not implemented yet"))
-    #expect(folder.output.text.contains("Next: implement 1.1 Sequential awaits in "))
-    #expect(!folder.output.text.contains("An old title"))
+    #expect(await workbook.run("check 1.1", in: context) == 1)
+    #expect(workbook.output.text.contains("1.1  Sequential awaits: not implemented yet"))
+    #expect(workbook.output.text.contains("Next: implement 1.1 Sequential awaits in "))
+    #expect(!workbook.output.text.contains("An old title"))
   }
 
   @Test(.fastPath) func `a blocked step shows its prerequisite's current title`() async throws {
-    let folder = try outdatedWorkbook()
-    defer { folder.remove() }
-    let context = try folder.withProducts()
+    let workbook = try outdatedWorkbook()
+    defer { workbook.remove() }
+    let context = try workbook.withProducts()
     let elections = CarryFixture.elections
     _ = try await ChapterBuilder(context).runner(for: elections).get()
-    #expect(await folder.run("check 3.8 --json", in: context) == 1)
-    #expect(folder.output.text.contains("blocked until 3."))
-    #expect(!folder.output.text.contains("An old title"))
+    #expect(await workbook.run("check 3.8 --json", in: context) == 1)
+    #expect(workbook.output.text.contains("blocked until 3."))
+    #expect(!workbook.output.text.contains("An old title"))
   }
 
   @Test(arguments: [1, 4, 10])
-  func `diff gives the same output as for a current skeleton`(_ chapter: Int) async throws {
+  func `diff treats old and current skeletons the same`(_ chapter: Int) async throws {
     let (old, current) = (try outdatedWorkbook(), try TestWorkbook())
     defer { old.remove() }
     defer { current.remove() }
@@ -59,37 +59,37 @@ import Testing
   }
 
   @Test func `hint finds the first unimplemented step`() async throws {
-    let folder = try outdatedWorkbook()
-    defer { folder.remove() }
+    let workbook = try outdatedWorkbook()
+    defer { workbook.remove() }
     let hints = TestWorkbook.repositoryRoot.appendingPathComponent(tasks.hintsPath)
-    try folder.write(try String(contentsOf: hints, encoding: .utf8), to: tasks.hintsPath)
-    #expect(await folder.run("hint 1") == 0)
-    #expect(folder.output.text.hasPrefix("1.1 Sequential awaits: hint 1 of 3"))
+    try workbook.write(try String(contentsOf: hints, encoding: .utf8), to: tasks.hintsPath)
+    #expect(await workbook.run("hint 1") == 0)
+    #expect(workbook.output.text.hasPrefix("1.1 Sequential awaits: hint 1 of 3"))
   }
 
   @Test func `carry copies the implemented steps and skips the rest`() async throws {
-    let folder = try outdatedWorkbook()
-    defer { folder.remove() }
-    var source = SourceFile(try folder.read(CarryFixture.elections.statePath))
+    let workbook = try outdatedWorkbook()
+    defer { workbook.remove() }
+    var source = SourceFile(try workbook.read(CarryFixture.elections.statePath))
     source.replaceBody(of: "observe", with: ["    currentTerm = term  // mine"])
-    try folder.write(source.text, to: CarryFixture.elections.statePath)
-    #expect(await folder.run("carry 4") == 0)
-    #expect(folder.output.text.contains("\n  Elections.swift: 3.1\n"))
-    #expect(folder.output.text.contains("3.2, 3.3, 3.4, 3.5, 3.6 and 3.7: not implemented yet."))
-    let carried = try folder.read(CarryFixture.path)
+    try workbook.write(source.text, to: CarryFixture.elections.statePath)
+    #expect(await workbook.run("carry 4") == 0)
+    #expect(workbook.output.text.contains("\n  Elections.swift: 3.1\n"))
+    #expect(workbook.output.text.contains("3.2, 3.3, 3.4, 3.5, 3.6 and 3.7: not implemented yet."))
+    let carried = try workbook.read(CarryFixture.path)
     #expect(carried.contains("// mine") && !carried.contains("todo("))
   }
 
   @Test func `reset changes only a step that's implemented`() async throws {
-    let folder = try outdatedWorkbook()
-    defer { folder.remove() }
-    for step in ["1.1", "10.11"] { #expect(await folder.run("reset \(step)") == 0) }
-    #expect(!folder.exists(".workbook"))
+    let workbook = try outdatedWorkbook()
+    defer { workbook.remove() }
+    for step in ["1.1", "10.11"] { #expect(await workbook.run("reset \(step)") == 0) }
+    #expect(!workbook.exists(".workbook"))
     let (oldTodo, newTodo) = (#"todo("1.1 An old title")"#, #"todo("1.1 Sequential awaits")"#)
-    let before = try folder.read(tasks.statePath)
+    let before = try workbook.read(tasks.statePath)
     try #require(before.contains(oldTodo))
-    try folder.write(before.replacing(oldTodo, with: "return []"), to: tasks.statePath)
-    #expect(await folder.run("reset 1.1") == 0)
-    #expect(try folder.read(tasks.statePath) == before.replacing(oldTodo, with: newTodo))
+    try workbook.write(before.replacing(oldTodo, with: "return []"), to: tasks.statePath)
+    #expect(await workbook.run("reset 1.1") == 0)
+    #expect(try workbook.read(tasks.statePath) == before.replacing(oldTodo, with: newTodo))
   }
 }

@@ -10,16 +10,16 @@ import Testing
   private let backups = ".workbook/backups/01-Tasks"
 
   @Test func `a reset backs up the file and explains how to restore it`() async throws {
-    let folder = try TestWorkbook()
-    defer { folder.remove() }
-    let skeleton = try folder.read(tasks.statePath)
-    try folder.write("my own work", to: tasks.statePath)
-    #expect(await folder.run("reset 1") == 0)
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let skeleton = try workbook.read(tasks.statePath)
+    try workbook.write("my own work", to: tasks.statePath)
+    #expect(await workbook.run("reset 1") == 0)
     let backup = "\(backups)/State.2026-11-20T21-15-07.swift"
-    #expect(try folder.read(tasks.statePath) == skeleton)
-    #expect(try folder.read(backup) == "my own work")
+    #expect(try workbook.read(tasks.statePath) == skeleton)
+    #expect(try workbook.read(backup) == "my own work")
     #expect(
-      folder.output.text == """
+      workbook.output.text == """
         Reset Chapters/01-Tasks/State.swift to the skeleton.
         Your file is backed up in \(backup). To restore it:
           cp \(backup) Chapters/01-Tasks/State.swift
@@ -30,96 +30,96 @@ import Testing
   }
 
   @Test func `no backup is ever overwritten`() async throws {
-    let folder = try TestWorkbook()
-    defer { folder.remove() }
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
     for work in ["first", "second", "third"] {
-      try folder.write(work, to: tasks.statePath)
-      #expect(await folder.run("reset 1 --yes") == 0)
+      try workbook.write(work, to: tasks.statePath)
+      #expect(await workbook.run("reset 1 --yes") == 0)
     }
-    let names = folder.list(backups)
+    let names = workbook.list(backups)
     #expect(
       names == [
         "State.2026-11-20T21-15-07-2.swift", "State.2026-11-20T21-15-07-3.swift",
         "State.2026-11-20T21-15-07.swift",
       ])
-    #expect(try Set(names.map { try folder.read("\(backups)/\($0)") }).count == 3)
+    #expect(try Set(names.map { try workbook.read("\(backups)/\($0)") }).count == 3)
   }
 
   @Test func `a skeleton is left alone`() async throws {
-    let folder = try TestWorkbook()
-    defer { folder.remove() }
-    #expect(await folder.run("reset 1") == 0)
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    #expect(await workbook.run("reset 1") == 0)
     #expect(
-      folder.output.text == """
+      workbook.output.text == """
         Chapters/01-Tasks/State.swift already matches the skeleton. Nothing was changed.
         Next:
           swift run workbook check 1   check your work
 
         """)
-    #expect(!folder.exists(".workbook"))
+    #expect(!workbook.exists(".workbook"))
   }
 
   @Test func `a missing or empty file is restored without a backup`() async throws {
-    let folder = try TestWorkbook()
-    defer { folder.remove() }
-    let skeleton = try folder.read(tasks.statePath)
-    try FileManager.default.removeItem(at: folder.url.appendingPathComponent("Chapters/01-Tasks"))
-    #expect(await folder.run("reset 1") == 0)
-    #expect(try folder.read(tasks.statePath) == skeleton)
-    try folder.write("", to: tasks.statePath)
-    #expect(await folder.run("reset 1") == 0)
-    #expect(try folder.read(tasks.statePath) == skeleton)
-    #expect(!folder.exists(".workbook"))
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let skeleton = try workbook.read(tasks.statePath)
+    try FileManager.default.removeItem(at: workbook.url.appendingPathComponent("Chapters/01-Tasks"))
+    #expect(await workbook.run("reset 1") == 0)
+    #expect(try workbook.read(tasks.statePath) == skeleton)
+    try workbook.write("", to: tasks.statePath)
+    #expect(await workbook.run("reset 1") == 0)
+    #expect(try workbook.read(tasks.statePath) == skeleton)
+    #expect(!workbook.exists(".workbook"))
   }
 
   @Test func `resetting one step leaves the others alone`() async throws {
-    let folder = try TestWorkbook()
-    defer { folder.remove() }
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
     let solution = try MarkedSource(try TestWorkbook.solution(of: tasks)).stripped
-    try folder.write(solution, to: tasks.statePath)
-    #expect(await folder.run("reset 1.6") == 0)
-    let text = try folder.read(tasks.statePath)
+    try workbook.write(solution, to: tasks.statePath)
+    #expect(await workbook.run("reset 1.6") == 0)
+    let text = try workbook.read(tasks.statePath)
     #expect(text.components(separatedBy: "    todo(\"1.6 Continuations\")\n").count == 3)
     #expect(text.components(separatedBy: "todo(").count == 3)
     #expect(text.contains("contents.append(try await files.read(name))"))
-    #expect(try folder.read("\(backups)/State.2026-11-20T21-15-07.swift") == solution)
+    #expect(try workbook.read("\(backups)/State.2026-11-20T21-15-07.swift") == solution)
     #expect(
-      folder.output.text.hasPrefix(
+      workbook.output.text.hasPrefix(
         "Reset 1.6 Continuations in Chapters/01-Tasks/State.swift.\n"))
   }
 
   @Test func `resetting every step produces the skeleton`() async throws {
     for chapter in Curriculum.chapters {
-      let folder = try TestWorkbook()
-      defer { folder.remove() }
-      let skeleton = try folder.read(chapter.statePath)
-      try folder.write(
+      let workbook = try TestWorkbook()
+      defer { workbook.remove() }
+      let skeleton = try workbook.read(chapter.statePath)
+      try workbook.write(
         try MarkedSource(try TestWorkbook.solution(of: chapter)).stripped, to: chapter.statePath)
-      for step in chapter.steps { #expect(await folder.run("reset \(step.number)") == 0) }
-      #expect(try folder.read(chapter.statePath) == skeleton)
+      for step in chapter.steps { #expect(await workbook.run("reset \(step.number)") == 0) }
+      #expect(try workbook.read(chapter.statePath) == skeleton)
     }
   }
 
   @Test func `a step can't be reset if its function is missing`() async throws {
-    let folder = try TestWorkbook()
-    defer { folder.remove() }
-    try folder.write("public actor State {", to: tasks.statePath)
-    #expect(await folder.run("reset 1.1") == 1)
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    try workbook.write("public actor State {", to: tasks.statePath)
+    #expect(await workbook.run("reset 1.1") == 1)
     #expect(
-      folder.errors.text.split(separator: "\n").joined(separator: " ")
+      workbook.errors.text.split(separator: "\n").joined(separator: " ")
         == "Can't find the function readInTurn(_:) in Chapters/01-Tasks/State.swift. Run `swift "
         + "run workbook reset 1` to back up your file and restore the whole skeleton."
     )
-    #expect(try folder.read(tasks.statePath) == "public actor State {")
+    #expect(try workbook.read(tasks.statePath) == "public actor State {")
   }
 
-  @Test func `a solution with mismatched markers is reported with the line`() async throws {
-    let folder = try TestWorkbook()
-    defer { folder.remove() }
-    try folder.write("a\n// BEGIN 1.1 Sequential awaits\n// END 1.2\n", to: tasks.solutionPath)
-    #expect(await folder.run("reset 1") == 1)
+  @Test func `mismatched markers in a solution are reported by line number`() async throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    try workbook.write("a\n// BEGIN 1.1 Sequential awaits\n// END 1.2\n", to: tasks.solutionPath)
+    #expect(await workbook.run("reset 1") == 1)
     #expect(
-      folder.errors.text
+      workbook.errors.text
         == "Solutions/01-Tasks/State.swift, line 3: END 1.2 doesn't match BEGIN 1.1 on line 2\n")
   }
 }
@@ -177,12 +177,12 @@ import Testing
       "line 2: BEGIN 1.2 B is nested inside 1.1 A, which starts on line 1"
     ),
   ])
-  func `invalid markers are reported with their line`(_ text: String, _ problem: String) {
+  func `invalid markers are reported by line number`(_ text: String, _ problem: String) {
     let error = #expect(throws: WorkbookError.self) { try MarkedSource(text).skeleton }
     #expect(error?.description == problem)
   }
 
-  @Test func `every marked body is in a function, and every coding step has one`() throws {
+  @Test func `markers appear only in functions, and every coding step is marked`() throws {
     for chapter in Curriculum.chapters {
       let text = try TestWorkbook.solution(of: chapter)
       let source = try MarkedSource(text)

@@ -5,7 +5,7 @@ import Testing
 @testable import CLI
 @testable import tools
 
-/// A workbook that can grade for real, with the runners that were built for these tests.
+/// A workbook that can really grade code, using the runners that were built for these tests.
 ///
 /// A real `swift build` would wait for the lock that `swift test` holds, so a script stands in for
 /// it and records how it was called.
@@ -14,7 +14,7 @@ extension TestWorkbook {
 
   var products: URL { url.appendingPathComponent(".build/platform/debug") }
 
-  /// The environment of each `swift build` so far, as its value of `NO_COLOR` in brackets.
+  /// One entry for each `swift build` so far, holding the value of `NO_COLOR` in brackets.
   var builds: [String] { ((try? read("builds")) ?? "").split(separator: "\n").map(String.init) }
 
   /// Links the built products into this workbook, and returns a context that uses them.
@@ -50,8 +50,8 @@ extension TestWorkbook {
 }
 
 extension Trait where Self == ConditionTrait {
-  /// For tests that need the fast path. Elsewhere it's unverified, and falling back isn't a
-  /// failure.
+  /// For tests that need the fast path. It's verified only on Linux, so falling back to a full
+  /// build on other platforms isn't a failure.
   static var fastPath: Self {
     #if os(Linux)
       .enabled(if: true)

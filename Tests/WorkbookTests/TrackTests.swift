@@ -16,17 +16,17 @@ import Testing
     return ChapterBoard(chapter: chapter, result: .graded(stepResults), style: .plain)
   }
 
-  @Test func `the track is remembered until another one is chosen`() throws {
-    let folder = try TestWorkbook()
-    defer { folder.remove() }
-    #expect(folder.context.chapters == Curriculum.chapters)
-    try folder.context.setTrack(.short)
-    #expect(folder.context.chapters == Curriculum.shortTrack)
-    try folder.context.setTrack(.whole)
-    #expect(folder.context.chapters == Curriculum.chapters)
+  @Test func `the track is remembered until the learner switches tracks`() throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    #expect(workbook.context.chapters == Curriculum.chapters)
+    try workbook.context.setTrack(.short)
+    #expect(workbook.context.chapters == Curriculum.shortTrack)
+    try workbook.context.setTrack(.whole)
+    #expect(workbook.context.chapters == Curriculum.chapters)
   }
 
-  @Test func `the short track leads through its steps to chapter 3`() {
+  @Test func `the short track suggests only its own steps, and then chapter 3`() {
     let chapters = Curriculum.shortTrack
     #expect(
       board(chapters[0], passing: []).nextSteps[0].hasPrefix("Next: implement 1.6 Continuations."))
@@ -35,9 +35,9 @@ import Testing
     #expect(tasks.nextSteps[0].hasPrefix("Chapter 1 is done."))
     #expect(!tasks.nextSteps.contains { $0.contains("optional") })
     let counter = board(chapters[1], passing: ["2.2", "2.3", "2.7"])
-    let boards = [tasks, counter, board(chapters[2], passing: [])]
+    let scoreboards = [tasks, counter, board(chapters[2], passing: [])]
     #expect(
-      boards.lines(style: .plain).contains {
+      scoreboards.lines(style: .plain).contains {
         $0.hasPrefix("Next: implement 3.1 Adopting a higher term.")
       })
     let passed = ChapterBoard(
@@ -47,45 +47,45 @@ import Testing
     #expect(passed.nextSteps[0] == "Passed. The next step is 2.7 A counter per peer.")
   }
 
-  @Test func `a chapter's hint is for a step on the current track`() async throws {
-    let folder = try TestWorkbook()
-    defer { folder.remove() }
-    try folder.write(
+  @Test func `hint picks a step on the current track`() async throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    try workbook.write(
       try String(
         contentsOf: TestWorkbook.repositoryRoot.appendingPathComponent(
           Curriculum.chapters[0].hintsPath),
         encoding: .utf8), to: Curriculum.chapters[0].hintsPath)
-    try folder.context.setTrack(.short)
-    #expect(await folder.run("hint 1") == 0)
-    #expect(folder.output.text.hasPrefix("1.6 Continuations: hint 1 of 3"))
+    try workbook.context.setTrack(.short)
+    #expect(await workbook.run("hint 1") == 0)
+    #expect(workbook.output.text.hasPrefix("1.6 Continuations: hint 1 of 3"))
   }
 
   @Test(arguments: [3, 4, 7])
   func `an empty skeleton has the solution's public members without their bodies`(
     _ number: Int
   ) async throws {
-    let folder = try TestWorkbook()
-    defer { folder.remove() }
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
     let chapter = try #require(Curriculum.chapter(number))
-    let before = try folder.read(chapter.statePath)
-    #expect(await folder.run("reset \(number) --empty") == 0)
+    let before = try workbook.read(chapter.statePath)
+    #expect(await workbook.run("reset \(number) --empty") == 0)
     #expect(
-      folder.output.text.hasPrefix("Reset \(chapter.statePath) to an empty skeleton.\n"))
-    let backups = folder.list(".workbook/backups/\(chapter.folder)")
+      workbook.output.text.hasPrefix("Reset \(chapter.statePath) to an empty skeleton.\n"))
+    let backups = workbook.list(".workbook/backups/\(chapter.folder)")
     #expect(backups.count == chapter.paths.count)
     let backup = try #require(backups.first { $0.hasPrefix("State.") })
-    #expect(try folder.read(".workbook/backups/\(chapter.folder)/\(backup)") == before)
+    #expect(try workbook.read(".workbook/backups/\(chapter.folder)/\(backup)") == before)
     for (path, solution) in zip(chapter.paths, chapter.solutionPaths) {
-      let expected = try folder.read(solution).components(separatedBy: "\n")
+      let expected = try workbook.read(solution).components(separatedBy: "\n")
         .filter { $0.hasPrefix("  public ") }
-      let lines = try folder.read(path).components(separatedBy: "\n")
+      let lines = try workbook.read(path).components(separatedBy: "\n")
       let members = lines.filter { $0.hasPrefix("  public ") }
       #expect(members.count == expected.count)
       // Every body consists of just a `todo`.
       let bodies = lines.filter { $0.hasPrefix("    ") && !$0.hasPrefix("    _ ") }
       #expect(!bodies.isEmpty && bodies.allSatisfy { $0.hasPrefix("    todo(\"") })
     }
-    #expect(await folder.run("reset \(number) --empty") == 0)
-    #expect(folder.output.text.contains("already matches an empty skeleton."))
+    #expect(await workbook.run("reset \(number) --empty") == 0)
+    #expect(workbook.output.text.contains("already matches an empty skeleton."))
   }
 }

@@ -34,7 +34,7 @@ import Testing
     #expect(long[1] == "  ✗ 1.1  Sequential awaits")
     #expect(long.contains("  … `swift run workbook check 1` shows the rest."))
     #expect(long.last?.hasPrefix("Watching ") == true)
-    // If the terminal is too small for a useful board, nothing is truncated.
+    // If the terminal is too small for a useful scoreboard, nothing is truncated.
     #expect(try lines(stepResults(facts: 30), rows: 8).count > 40)
   }
 }

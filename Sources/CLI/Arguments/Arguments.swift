@@ -11,8 +11,8 @@ package struct Arguments: Hashable {
   /// - Throws: `UsageError` for an unknown option, a missing value, or an extra argument.
   init(_ arguments: [String], for command: Subcommand) throws {
     self.command = command.name
-    var rest = arguments[...]
-    while let argument = rest.popFirst() {
+    var remaining = arguments[...]
+    while let argument = remaining.popFirst() {
       guard argument.hasPrefix("-"), argument != "-" else {
         positionals.append(argument)
         continue
@@ -27,7 +27,7 @@ package struct Arguments: Hashable {
         flags.insert(option.name)
         continue
       }
-      guard let value = parts.count == 2 ? parts[1] : rest.popFirst() else {
+      guard let value = parts.count == 2 ? parts[1] : remaining.popFirst() else {
         throw UsageError("Missing value for '\(option.term)'.")
       }
       values[option.name] = value
@@ -44,7 +44,7 @@ package struct Arguments: Hashable {
 
   /// Returns the parsed value of `option`, or nil if the option is absent.
   ///
-  /// - Parameter expected: What the error should ask for if `parse` returns nil.
+  /// - Parameter expected: A description of the valid values, for the error message.
   func value<Value>(_ option: String, _ expected: String, parse: (String) -> Value?) throws
     -> Value?
   {

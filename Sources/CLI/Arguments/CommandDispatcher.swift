@@ -19,18 +19,19 @@ package struct CommandDispatcher {
       console.endProgress()
       console.endPanel()
     }
-    let current = URL(fileURLWithPath: FileManager.default.currentDirectoryPath)
+    let currentDirectory = URL(fileURLWithPath: FileManager.default.currentDirectoryPath)
     let executable = Bundle.main.executableURL?.realPath
     let dispatcher = CommandDispatcher(commands: commands, console: console)
     let code = await dispatcher.run(Array(CommandLine.arguments.dropFirst())) {
       CommandContext(
-        root: try CommandContext.findRoot(from: current, executable: executable), console: console,
+        root: try CommandContext.findRoot(from: currentDirectory, executable: executable),
+        console: console,
         environment: environment, executable: executable)
     }
     exit(code)
   }
 
-  /// Runs the subcommand named by the first word, or the default one, and returns the exit code.
+  /// Runs the named subcommand, or the default if none is named, and returns the exit code.
   package func run(
     _ words: [String], in makeContext: @Sendable () throws -> CommandContext
   ) async -> Int32 {
@@ -44,8 +45,8 @@ package struct CommandDispatcher {
         Array(words.dropFirst(command.name.isEmpty ? 0 : 1)), for: command)
       let context = try makeContext()
       do {
-        let learner = arguments.values[Subcommand.HelpEntry.learnerFolder.name]
-        return try await command.run(arguments, learner.map(context.forLearner) ?? context)
+        let learnerFolder = arguments.values[Subcommand.HelpEntry.learnerFolder.name]
+        return try await command.run(arguments, learnerFolder.map(context.forLearner) ?? context)
       } catch is ToolsRequired {
         try CurrentProcess.exec(try await Grader(context).tools(), words)
       }
@@ -74,7 +75,7 @@ package struct CommandDispatcher {
 
   private func command(named name: String) throws -> Subcommand {
     if let command = commands.first(where: { $0.name == name }) { return command }
-    let known = commands.map(\.name).filter { !$0.isEmpty } + ["help"]
-    throw UsageError("Unknown subcommand '\(name)'.\(name.suggestion(among: known))")
+    let knownNames = commands.map(\.name).filter { !$0.isEmpty } + ["help"]
+    throw UsageError("Unknown subcommand '\(name)'.\(name.suggestion(among: knownNames))")
   }
 }

@@ -24,7 +24,7 @@ extension Subcommand.HelpEntry {
 }
 
 extension [Subcommand.HelpEntry] {
-  /// The options with which `cluster`, `finale`, and `soak` record a run.
+  /// The options that `cluster`, `finale`, and `soak` use to record a run.
   static let traceOptions: Self = [
     .init("--trace <file>", "When the run ends, write every event as JSON Lines."),
     .init("--html <file>", "When the run ends, draw its last 50,000 events as a web page."),
@@ -36,6 +36,6 @@ extension [Subcommand.HelpEntry] {
 }
 
 extension Chapter {
-  /// The default chapter, which is the last one of the first weekend.
+  /// The default chapter, which is the last chapter of the first weekend.
   package static let defaultNumber = 4
 }

@@ -1,6 +1,6 @@
 package import Grading
 
-/// The options of `simulate` that determine a simulated cluster's run.
+/// The `simulate` options that determine what happens in a simulated cluster.
 package struct SimulationOptions {
   package let chapter: Chapter
   package let target: GradingTarget

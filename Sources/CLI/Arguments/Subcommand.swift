@@ -12,7 +12,6 @@ package struct Subcommand: Sendable {
       self.description = description
     }
 
-    /// An option's name, without its placeholder.
     var name: String { String(term.prefix { $0 != " " }) }
     var takesValue: Bool { term.contains(" ") }
   }
@@ -35,7 +34,6 @@ package struct Subcommand: Sendable {
 
   package typealias Action = @Sendable (Arguments, CommandContext) async throws -> Int32
 
-  /// Returns a copy of the subcommand with the given implementation.
   package func implemented(by run: @escaping Action) -> Subcommand {
     var command = self
     command.run = run
@@ -60,7 +58,7 @@ extension Subcommand {
   package static let all = groups.flatMap(\.commands)
 }
 
-/// A signal to hand the command line over to the `tools` executable.
+/// An error that tells the dispatcher to forward the command line to the `tools` executable.
 ///
 /// That executable is built on first use, which keeps a learner's first build short.
 struct ToolsRequired: Error {}

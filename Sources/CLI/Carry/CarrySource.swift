@@ -12,18 +12,18 @@ public struct CarrySource: Sendable {
   let additions: [Declaration]
   private let skeletonLines: [String]
 
-  /// Returns nil if the braces don't match, because then a function has no recognizable end.
+  /// Returns nil if the braces are unbalanced, because the ends of functions can't be found.
   public init?(_ text: String, skeleton: String) {
     file = SourceFile(text)
     guard file.hasBalancedBraces else { return nil }
     declarations = file.declarations
     let skeleton = SourceFile(skeleton)
     (self.skeleton, skeletonLines) = (skeleton.declarations, skeleton.lines)
-    let known = Set(self.skeleton.map(\.key))
-    additions = declarations.filter { !known.contains($0.key) }
+    let skeletonKeys = Set(self.skeleton.map(\.key))
+    additions = declarations.filter { !skeletonKeys.contains($0.key) }
   }
 
-  /// Returns the step in which a function is written, or nil if the skeleton provides it.
+  /// Returns the step that implements a function, or nil if the skeleton provides the function.
   func step(of key: String) -> StepID? {
     guard let function = skeleton.first(where: { $0.key == key }), function.isFunction else {
       return nil
@@ -43,19 +43,18 @@ public struct CarrySource: Sendable {
 
   /// Whether a type still has exactly the stored properties and nested types of the skeleton.
   func keepsLayout(of type: String) -> Bool {
-    let given = skeleton.filter { $0.owner == type && !$0.isFunction }
+    let skeletonMembers = skeleton.filter { $0.owner == type && !$0.isFunction }
     return !additions.contains { $0.owner == type && !$0.isMovable && !$0.isFunction }
-      && given.allSatisfy { member in
+      && skeletonMembers.allSatisfy { member in
         declarations.contains { $0.key == member.key && $0.code == member.code }
       }
   }
 
-  /// Returns a declaration and its comments, without the markers of a solution.
+  /// Returns a declaration and its comments, without any `BEGIN` and `END` markers.
   func lines(of declaration: Declaration) -> [String] {
     file.lines[declaration.lines].withoutMarkers
   }
 
-  /// The file's `import` lines.
   var imports: [String] { file.lines.filter { $0.hasPrefix("import ") } }
 }
 
@@ -73,7 +72,6 @@ extension InheritedFile {
 }
 
 extension SourceFile {
-  /// Whether every brace is matched.
   public var hasBalancedBraces: Bool {
     var depth = 0
     for token in tokens {
@@ -92,7 +90,7 @@ extension SourceFile {
     from sources: [CarrySource], to reference: SourceFile, _ inherited: InheritedFile
   ) -> (steps: [String], lines: [String]) {
     guard hasBalancedBraces else { return ([], lines) }
-    let solved = reference.declarations
+    let solutionDeclarations = reference.declarations
     var (steps, result) = ([StepID](), lines)
     for function in declarations.reversed() where function.isMovable {
       let key = inherited.earlierKey(of: function)
@@ -100,7 +98,7 @@ extension SourceFile {
         source.declarations.contains { $0.key == key && source.file.body($0) == body(function) }
       }
       guard let source else { continue }
-      guard let original = solved.first(where: { $0.key == function.key }) else {
+      guard let original = solutionDeclarations.first(where: { $0.key == function.key }) else {
         // Remove a carried helper, along with the blank line that was inserted before it.
         let start = function.lines.lowerBound
         result.removeSubrange(
@@ -117,8 +115,9 @@ extension SourceFile {
 
   /// Returns what follows a declaration's name, without indentation or markers.
   private func body(_ declaration: Declaration) -> [String] {
-    let all = lines[declaration.line - 1...declaration.lines.upperBound].withoutMarkers
-    return [String(all[0].drop { $0 != "(" && $0 != ":" })] + all.dropFirst().map(\.trimmed)
+    let bodyLines = lines[declaration.line - 1...declaration.lines.upperBound].withoutMarkers
+    return [String(bodyLines[0].drop { $0 != "(" && $0 != ":" })]
+      + bodyLines.dropFirst().map(\.trimmed)
   }
 }
 

@@ -10,7 +10,6 @@ struct CarrySummary {
 
   var hasCarriedFunctions: Bool { carrier.functions.contains { $0.reason == nil } }
 
-  /// The error message for when no function could be carried.
   var nothingCarried: String {
     (["Nothing could be carried, so nothing was changed."] + skippedLines).joined(separator: "\n")
   }
@@ -40,7 +39,7 @@ struct CarrySummary {
     return (rows + helpers).flatMap { style.wrapped($0, indent: 2, hanging: 4) }
   }
 
-  /// One paragraph for each reason, with the functions that it applies to.
+  /// One paragraph for each skip reason, listing the affected functions.
   private var skippedLines: [String] {
     let skipped = carrier.functions.compactMap { function in
       function.reason.map { (function: function, reason: describe($0, for: function)) }
@@ -51,7 +50,7 @@ struct CarrySummary {
     }
   }
 
-  /// Lists functions by step number, adding a function's name if only part of its step is listed.
+  /// Lists functions by step number. If only part of a step is listed, its functions are named too.
   private func titles(of functions: [FunctionCarrier.Function]) -> String {
     functions.sorted { $0.step < $1.step }
       .map { function in
@@ -72,7 +71,7 @@ struct CarrySummary {
     case .missing: return "\(sourcePath) has no function with the skeleton's signature."
     case .unimplemented: return "not implemented yet."
     case .changed:
-      return "\(destination) changes these. You can adapt your own versions with --adapt."
+      return "\(destination) changes this code. You can adapt your own version with --adapt."
     case .bypasses(let name):
       return "your version doesn't call `\(name)`, which \(destination) extends. Add the call and "
         + "carry again."

@@ -2,33 +2,32 @@ public import Grading
 internal import Platform
 internal import SwiftSource
 
-/// Copies a learner's functions from earlier chapters into the files of a later one.
+/// Copies a learner's functions from earlier chapters into a later chapter's files.
 ///
 /// The later chapter starts out with the solution's functions. Each is replaced by the learner's
 /// function with the same signature, along with the helpers that it calls. A function that wouldn't
 /// compile there is skipped, and the reason is recorded.
 public struct FunctionCarrier: Sendable {
-  /// A reason why a function wasn't carried.
+  /// The reason why a function wasn't carried.
   public enum SkipReason: Error, Hashable {
     case missing
     case unimplemented
-    /// It doesn't call a function that the earlier chapter provides and the later one rewrites.
+    /// The function doesn't call a provided function that the later chapter reimplements.
     case bypasses(String)
-    /// It needs a declaration that can't be moved: its name, line (from 1) and source text.
+    /// The function needs a declaration that can't be moved. The line number is one-based.
     case needs(String, line: Int, text: String)
-    /// It needs a helper whose name the later chapter uses for something else.
+    /// The function needs a helper whose name the later chapter uses for something else.
     case nameConflict(String, line: Int)
-    /// It uses a member of the earlier skeleton that the later chapter doesn't have.
+    /// The function uses a member of the earlier skeleton that the later chapter doesn't have.
     case uses(String)
-    /// Its type's stored properties differ from the skeleton's.
+    /// The enclosing type's stored properties differ from the skeleton's.
     case redesigned(String)
-    /// Another function of its type can't be carried, and they only work together.
+    /// Another function in the same type can't be carried, and the functions only work together.
     case incomplete(String)
-    /// The later chapter changes it, so the learner has to ask for it and adapt it.
+    /// The later chapter changes the function, so it's only copied with `--adapt`.
     case changed
   }
 
-  /// The outcome for one function.
   public struct Function: Sendable {
     public let file: String
     public let step: StepID
@@ -46,7 +45,7 @@ public struct FunctionCarrier: Sendable {
   private let sources: [Int: CarrySource]
   private let solved: [String: SourceFile]
   private let adaptedStep: StepID?
-  /// The keys of all the solution's declarations, and of just those in its `State.swift`.
+  /// The keys of the declarations in the whole solution, and in its `State.swift` alone.
   private let solutionKeys, solutionStateKeys: Set<String>
   /// The keys of the declarations in the learner's `State.swift` for the later chapter.
   private let learnerStateKeys: Set<String>
@@ -54,7 +53,7 @@ public struct FunctionCarrier: Sendable {
   private var placedHelpers: [(helper: Declaration, isPrivate: Bool)] = []
 
   /// - Parameters:
-  ///   - current: The learner's files by name, except for those that are missing or empty.
+  ///   - current: The learner's files by name, omitting missing and empty files.
   ///   - solved: The solution's files by name.
   ///   - sources: The learner's earlier chapters by number.
   ///   - adaptedStep: If given, only the changed functions of this step are carried.
@@ -80,7 +79,7 @@ public struct FunctionCarrier: Sendable {
     }
   }
 
-  /// A function to replace, and what replaces it.
+  /// A function to replace, and its replacement.
   private struct Move {
     let target: Declaration
     let source: CarrySource
@@ -191,21 +190,21 @@ public struct FunctionCarrier: Sendable {
     _ moves: [Move], to file: SourceFile, _ inherited: InheritedFile
   ) -> String {
     var lines = file.lines.map { [$0] }
-    func replace(_ range: ClosedRange<Int>, with new: [String]) {
+    func replace(_ range: ClosedRange<Int>, with newLines: [String]) {
       for index in range { lines[index] = [] }
-      lines[range.lowerBound] = new
+      lines[range.lowerBound] = newLines
     }
     for move in moves {
       let (target, function) = (move.target, move.function)
-      var new = move.source.lines(of: function)
+      var newLines = move.source.lines(of: function)
       guard !inherited.origins.isEmpty else {
-        replace(target.lines, with: new)
+        replace(target.lines, with: newLines)
         continue
       }
       // Keep this chapter's comment, which says what to change.
-      new.removeFirst(function.line - 1 - function.lines.lowerBound)
-      new[0] = new[0].replacing("func \(function.name)", with: "func \(target.name)")
-      replace(target.line - 1...target.lines.upperBound, with: new)
+      newLines.removeFirst(function.line - 1 - function.lines.lowerBound)
+      newLines[0] = newLines[0].replacing("func \(function.name)", with: "func \(target.name)")
+      replace(target.line - 1...target.lines.upperBound, with: newLines)
     }
     let declarations = file.declarations
     var seen: Set<String> = []
@@ -213,9 +212,9 @@ public struct FunctionCarrier: Sendable {
     for (helper, move) in needed.sorted(by: { $0.helper.line < $1.helper.line })
     where seen.insert(helper.key).inserted {
       helpers.append(helper.title)
-      let new = move.source.lines(of: helper)
+      let newLines = move.source.lines(of: helper)
       if let old = declarations.first(where: { $0.key == helper.key }) {
-        replace(old.lines, with: new)
+        replace(old.lines, with: newLines)
       } else if let last = declarations.last(where: { $0.block == move.target.block })
         .flatMap({ $0.owner == helper.owner ? $0 : nil })
         ?? declarations.last(where: { $0.owner == helper.owner })

@@ -24,15 +24,17 @@ extension Subcommand {
     ],
     notes: [
       "The learners' folders are never changed. Their code is graded by this workbook's graders, "
-        + "not by the ones in their own copies.",
+        + "not by the graders in their own copies.",
       "The live view shows chapters 1 to \(Chapter.defaultNumber) by default, and works best in a "
         + "large font. To see the details of a failure, use `check --of <folder>`.",
     ],
     maxPositionals: .max
   ) { arguments, context in
-    let chosen = try chapters(in: arguments, of: context.chapters)
+    let selectedChapters = try chapters(in: arguments, of: context.chapters)
     let isWatching = arguments.has("--watch")
-    guard !arguments.positionals.isEmpty || isWatching || arguments.has("--json") || chosen != nil
+    guard
+      !arguments.positionals.isEmpty || isWatching || arguments.has("--json")
+        || selectedChapters != nil
     else { return try await status.run(arguments, context) }
     let console = context.console
     let requested = arguments.positionals.isEmpty ? [context.root.path] : arguments.positionals
@@ -49,11 +51,12 @@ extension Subcommand {
       guard !arguments.has("--json") else {
         throw UsageError("--watch and --json can't be used together.")
       }
-      let chapters = chosen ?? context.chapters.filter { $0.number <= Chapter.defaultNumber }
+      let chapters =
+        selectedChapters ?? context.chapters.filter { $0.number <= Chapter.defaultNumber }
       try await Workshop(folders: folders, chapters: chapters, context: context).watch()
     }
     let workshop = Workshop(
-      folders: folders, chapters: chosen ?? context.chapters, context: context)
+      folders: folders, chapters: selectedChapters ?? context.chapters, context: context)
     try await workshop.refresh()
     if arguments.has("--json") {
       console.write(try ["learners": workshop.learners.map(LearnerReport.init)].json)
@@ -64,12 +67,14 @@ extension Subcommand {
   }
 
   /// Parses the value of `--chapters`, such as "2" or "1-4".
-  private static func chapters(in arguments: Arguments, of all: [Chapter]) throws -> [Chapter]? {
+  private static func chapters(in arguments: Arguments, of allChapters: [Chapter]) throws
+    -> [Chapter]?
+  {
     try arguments.value("--chapters", "a chapter or a range, such as 1-4") { text in
       let bounds = text.split(separator: "-", omittingEmptySubsequences: false).map { Int($0) }
       guard bounds.count <= 2, let first = bounds[0], let last = bounds[bounds.count - 1]
       else { return nil }
-      let chapters = all.filter { first <= $0.number && $0.number <= last }
+      let chapters = allChapters.filter { first <= $0.number && $0.number <= last }
       return chapters.isEmpty ? nil : chapters
     }
   }

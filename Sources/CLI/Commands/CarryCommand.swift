@@ -5,7 +5,7 @@ internal import SwiftSource
 
 extension Subcommand {
   static let carry = Subcommand(
-    name: "carry", summary: "Copy your code from earlier chapters into a later one.",
+    name: "carry", summary: "Copy your code from earlier chapters into a later chapter.",
     usage: ["<chapter>", "10 --adapt <step>", "<chapter> --solution"],
     arguments: [
       .init("<chapter>", "The chapter that should use your code instead of the solution's.")
@@ -32,10 +32,10 @@ extension Subcommand {
   ) { arguments, context in
     let chapter = try arguments.chapter()
     guard !chapter.inheritedFiles.isEmpty else {
-      let others = Curriculum.chapters.filter { $0.predecessor != nil }
+      let supportedChapters = Curriculum.chapters.filter { $0.predecessor != nil }
       throw UsageError(
         "Chapter \(chapter.number) doesn't build on earlier code. 'carry' works with "
-          + "\(others.listDescription).")
+          + "\(supportedChapters.listDescription).")
     }
     let requested = arguments.values["--adapt"]
     let step = requested.flatMap { StepID($0) }
@@ -56,7 +56,7 @@ extension Subcommand {
 }
 
 extension CommandContext {
-  /// Reads the learner's earlier chapters, with an error message for each one that can't be read.
+  /// Reads the learner's earlier chapters. Each unreadable chapter produces an error message.
   func carrySources(of chapter: Chapter) throws -> (sources: [Int: CarrySource], problems: [String])
   {
     var (sources, problems) = ([Int: CarrySource](), [String]())

@@ -41,11 +41,11 @@ extension Subcommand {
       "Results are cached by content in .build/certify, so an interrupted run resumes where it "
         + "stopped, and editing a comment doesn't invalidate the cache. To start over, delete "
         + "that folder.",
-      "Your own files are only read, but they have to compile. In the matrix, ✓ is a step that "
-        + "passed, ✗ one that failed, and · one that wasn't graded.",
-      "A generated mutant is killed if any step of its chapter rejects it. One that doesn't "
-        + "compile is stillborn and doesn't count. A survivor is shown with its change, unless "
-        + "Tests/Mutants/equivalent.md explains why it's correct.",
+      "Your own files aren't changed, but they have to compile. In the matrix, ✓ marks a passed "
+        + "step, ✗ a failed step, and · a step that wasn't graded.",
+      "A generated mutant is killed if any step of its chapter rejects it. A mutant that doesn't "
+        + "compile is stillborn and doesn't count. Each survivor is shown with its mutation, "
+        + "unless Tests/Mutants/equivalent.md explains why it's correct.",
     ]
   )
 }

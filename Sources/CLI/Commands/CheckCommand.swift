@@ -22,8 +22,8 @@ extension Subcommand {
       .usageError, .interrupted,
     ],
     notes: [
-      "The first failure is shown in full, and the rest get one line each. To see another one in "
-        + "full, check that step by itself.",
+      "The first failure is shown in full, and the rest get one line each. To see another failure "
+        + "in full, check its step by itself.",
       "A compile error in one chapter doesn't keep you from checking the others.",
     ]
   ) { arguments, context in
@@ -32,15 +32,15 @@ extension Subcommand {
     let result = try await Grader(context).grade(
       selection.chapter, step: selection.step, target: arguments.gradingTarget, extraRuns: runs)
     let console = context.console
-    let board = ChapterBoard(
+    let scoreboard = ChapterBoard(
       chapter: selection.chapter, result: result, style: console.style,
       isSingleStep: selection.step != nil)
     if arguments.has("--json") {
       console.write(try GradeReport(chapter: selection.chapter, result: result).json)
     } else {
-      console.write(board.lines + [""] + board.nextSteps)
+      console.write(scoreboard.lines + [""] + scoreboard.nextSteps)
     }
-    return board.isDone ? 0 : 1
+    return scoreboard.isDone ? 0 : 1
   }
 
   private static func extraRuns(in arguments: Arguments, for selection: ChapterSelection) throws
@@ -74,7 +74,7 @@ extension StepResult: Encodable {
     case step, title, extra, status, rule, section, message, file, line, picture
   }
 
-  /// Encodes every key, even if its value is nil, so that scripts needn't test for missing keys.
+  /// Encodes nil values as null, so that scripts don't have to test for missing keys.
   public func encode(to encoder: any Encoder) throws {
     var container = encoder.container(keyedBy: Key.self)
     try container.encode(step.number, forKey: .step)

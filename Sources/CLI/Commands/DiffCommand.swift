@@ -54,10 +54,10 @@ private func inheritedFiles(
   let files = chapter.inheritedFiles.filter { context.fileExists(chapter.path(of: $0)) }
   return try files.map { file in
     let reference = SourceFile(try context.read(chapter.solutionPath(of: file)))
-    let (steps, rest) = SourceFile(try context.read(chapter.path(of: file)))
+    let (steps, restoredLines) = SourceFile(try context.read(chapter.path(of: file)))
       .undoingCarry(from: file.sourceChapters.compactMap { sources[$0] }, to: reference, file)
     return ChapterDiff.InheritedFileDiff(
       name: file.file, carriedSteps: steps,
-      edits: LineDiff(ignoringCommentsFrom: rest, to: reference.lines))
+      edits: LineDiff(ignoringCommentsFrom: restoredLines, to: reference.lines))
   }
 }

@@ -13,7 +13,8 @@ extension Subcommand {
     arguments: [
       .init("2", "How a counter that reads, suspends, and then writes loses updates."),
       .init("2.2", "Your own counter from step 2.2, in the same situation."),
-      .init("6", "A history that one consistency model allows and the next stronger one forbids."),
+      .init(
+        "6", "A history that one consistency model allows and the next stronger model forbids."),
       .init("7", "A command that's applied twice because its client retried."),
     ],
     options: [

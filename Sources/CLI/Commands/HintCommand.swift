@@ -49,15 +49,15 @@ struct HintProvider {
     guard hints.count == Self.titles.count else {
       throw WorkbookError("\(chapter.hintsPath) needs three hints for \(step.heading).")
     }
-    var shown = savedProgress
-    let seenCount = shown[step.number, default: 0]
+    var seenCounts = savedProgress
+    let seenCount = seenCounts[step.number, default: 0]
     let levels = level.map { [$0] } ?? (seenCount >= 3 ? [1, 2, 3] : [seenCount + 1])
     let lines = levels.flatMap { level in
       [style.bold("\(step.heading): hint \(level) of 3, \(Self.titles[level - 1])")]
         + style.markdown(hints[level - 1], indent: 2) + [""]
     }
-    shown[step.number] = max(seenCount, levels.last ?? 0)
-    let isSaved = shown == savedProgress || saveProgress(shown)
+    seenCounts[step.number] = max(seenCount, levels.last ?? 0)
+    let isSaved = seenCounts == savedProgress || saveProgress(seenCounts)
     return lines
       + footer(levels.last ?? 3, of: step, isSaved: isSaved, isLevelExplicit: level != nil)
   }
@@ -82,15 +82,16 @@ struct HintProvider {
 
   private func footer(_ level: Int, of step: Step, isSaved: Bool, isLevelExplicit: Bool) -> [String]
   {
-    let next = "hint \(step.number)" + (isLevelExplicit || !isSaved ? " --level \(level + 1)" : "")
+    let nextCommand =
+      "hint \(step.number)" + (isLevelExplicit || !isSaved ? " --level \(level + 1)" : "")
     guard isSaved else {
       let warning =
         "Can't write \(Self.progressPath), so the workbook won't remember which hints you've seen."
       guard level < 3 else { return style.wrapped(warning, indent: 0) }
-      return style.advice(warning, then: [(next, "show the next hint")])
+      return style.advice(warning, then: [(nextCommand, "show the next hint")])
     }
     guard level >= 3 else {
-      return style.advice("Still stuck?", then: [(next, "show the next hint")])
+      return style.advice("Still stuck?", then: [(nextCommand, "show the next hint")])
     }
     let commands = [
       ("hint \(step.number)", "show all three again"), ("diff \(step.number)", "see the solution"),
@@ -98,7 +99,7 @@ struct HintProvider {
     return style.advice("That was the last hint.", then: commands)
   }
 
-  /// Returns the first step that still has a `todo`, preferring required steps to optional ones.
+  /// Returns the first step that still has a `todo`, checking required steps first.
   private func firstUnimplementedStep() throws -> Step? {
     let text: String
     do {
@@ -115,7 +116,7 @@ struct HintProvider {
     return (try? JSONDecoder().decode([String: Int].self, from: data)) ?? [:]
   }
 
-  private func saveProgress(_ shown: [String: Int]) -> Bool {
-    (try? context.write(try shown.json + "\n", to: Self.progressPath)) != nil
+  private func saveProgress(_ seenCounts: [String: Int]) -> Bool {
+    (try? context.write(try seenCounts.json + "\n", to: Self.progressPath)) != nil
   }
 }

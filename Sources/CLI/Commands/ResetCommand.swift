@@ -18,7 +18,7 @@ extension Subcommand {
     ],
     examples: [
       .init("reset 1", "Start chapter 1 over."), .init("reset 1.3", "Redo step 1.3."),
-      .init("reset 3 --empty", "Write chapter 3 with your own design."),
+      .init("reset 3 --empty", "Implement chapter 3 with your own design."),
     ],
     exitCodes: .standardExitCodes,
     notes: ["Each reset adds a backup to .workbook/backups. Backups are never overwritten."]
@@ -57,7 +57,7 @@ struct ChapterResetter {
     return try install(files)
   }
 
-  /// Strips the chapter's files, including the inherited ones, down to their public interface.
+  /// Strips the chapter's own and inherited files down to their public interface.
   func resetToEmpty() throws -> [String] {
     let predecessors = chapter.inheritedFiles.compactMap { $0.chapter.flatMap(Curriculum.chapter) }
     let skeleton = EmptySkeleton(of: chapter, try ([chapter] + predecessors).map(context.solution))

@@ -92,17 +92,17 @@ extension Subcommand {
       }
       return try await client.showParts(of: chapter, target: target)
     }
-    let count = try serverCount(servers, for: faults, of: chapter)
+    let clusterSize = try serverCount(servers, for: faults, of: chapter)
     if arguments.has("--keep"), faults != "random" {
       throw UsageError("--keep requires --faults random.")
     }
     let keepSyntax = "a seed and fault numbers, such as 7:2,5 or 7:none"
     let loseSyntax = "message numbers, such as 9,12-14"
     let options = SimulationOptions(
-      chapter: chapter, target: target, seed: seed ?? 1, serverCount: count, faults: faults,
+      chapter: chapter, target: target, seed: seed ?? 1, serverCount: clusterSize, faults: faults,
       keptFaults: try arguments.value("--keep", keepSyntax, parse: FaultSelection.init),
       droppedMessages: try arguments.value("--lose", loseSyntax, parse: DroppedMessages.init),
-      manualFaults: try manualFaults(in: arguments, servers: count))
+      manualFaults: try manualFaults(in: arguments, servers: clusterSize))
     if let port = try livePort(in: arguments) {
       try await live(options, port, arguments.has("--open"))
       return 1
@@ -114,8 +114,8 @@ extension Subcommand {
     var request = options.request
     request.options.merge(output)
     if checker != nil { request.options[.history] = history.path }
-    let code = try await client.show(request, target: target)
-    guard code == 0 else { return code }
+    let exitCode = try await client.show(request, target: target)
+    guard exitCode == 0 else { return exitCode }
     if let checker {
       context.console.write("")
       let request = RunnerRequest(.judge, checker.chapter, [.history: history.path])
@@ -125,7 +125,6 @@ extension Subcommand {
     return 0
   }
 
-  /// Rejects cluster options if the chapter has no cluster.
   private static func checkClusterOptions(_ arguments: Arguments, _ chapter: Chapter) throws {
     let options = ["--live", "--page", "--by-hand", "--lose"]
     if chapter.scenarios.isEmpty, let option = options.first(where: arguments.has) {
@@ -194,7 +193,7 @@ extension Subcommand {
     guard arguments.values["--svg"] != nil || (start == nil && end == nil) else {
       throw UsageError("--from and --to require --svg.")
     }
-    // The runner has the same working directory, but an absolute path makes a clearer error.
+    // The runner has the same working directory, but absolute paths are clearer in error messages.
     func path(_ option: String) -> String? {
       arguments.values[option].map { URL(fileURLWithPath: $0).path }
     }
@@ -209,7 +208,7 @@ extension Subcommand {
     return options
   }
 
-  /// Validates the number of servers, which defaults to 3 or the scenario's minimum if that's more.
+  /// Validates the number of servers. The default is 3, unless the scenario needs more.
   private static func serverCount(_ servers: Int?, for faults: String, of chapter: Chapter) throws
     -> Int
   {

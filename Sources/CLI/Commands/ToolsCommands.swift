@@ -16,7 +16,7 @@ extension Subcommand {
       .init("--keep", "Keep the logs from the previous run instead of starting empty."),
       .init("--page <port>", "The port for the web dashboard. (default: any free port)"),
       .init("--no-page", "Don't serve the web dashboard."),
-      .init("--script <file>", "Read commands from a file, stopping at the first one that fails."),
+      .init("--script <file>", "Read commands from a file, stopping at the first failure."),
       .init("--json", "Print one JSON object for each command."),
     ] + .traceOptions,
     examples: [

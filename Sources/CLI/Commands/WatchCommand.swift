@@ -33,21 +33,24 @@ extension Subcommand {
 }
 
 extension Console {
-  /// The board is never truncated to fewer rows than this.
+  /// The scoreboard is never truncated to fewer rows than this.
   private static let minBoardRows = 4
 
-  /// Returns the board, truncated to fit the terminal so that the first failure stays visible.
+  /// Returns the scoreboard, truncated so that the first failure stays visible in the terminal.
   func lines(watching selection: ChapterSelection, _ result: ChapterResult) -> [String] {
-    let board = ChapterBoard(
+    let scoreboard = ChapterBoard(
       chapter: selection.chapter, result: result, style: style, isSingleStep: selection.step != nil,
       isCompact: true)
-    let (lines, end) = (board.lines, [""] + board.nextSteps + footer(watching: selection))
+    let (lines, trailer) = (
+      scoreboard.lines, [""] + scoreboard.nextSteps + footer(watching: selection)
+    )
     // The cursor takes up the row below the last line.
-    guard let height = height(), lines.count + end.count + 1 > height,
-      height - end.count - 2 >= Self.minBoardRows
-    else { return lines + end }
-    let rest = "  … `\(Subcommand.invocation("check \(selection.number)"))` shows the rest."
-    return Array(lines.prefix(height - end.count - 2)) + [rest] + end
+    guard let height = height(), lines.count + trailer.count + 1 > height,
+      height - trailer.count - 2 >= Self.minBoardRows
+    else { return lines + trailer }
+    let truncationNotice =
+      "  … `\(Subcommand.invocation("check \(selection.number)"))` shows the rest."
+    return Array(lines.prefix(height - trailer.count - 2)) + [truncationNotice] + trailer
   }
 
   fileprivate func footer(watching selection: ChapterSelection) -> [String] {

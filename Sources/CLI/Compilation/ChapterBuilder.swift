@@ -4,8 +4,8 @@ internal import Platform
 
 /// Turns a submission into a program that can grade and run it, as quickly as possible.
 ///
-/// If the chapter's runner is up to date, only the submission is compiled. Otherwise, or if that
-/// fails for any reason but an error in the submission, `swift build` links it into the runner.
+/// If the chapter's runner is up to date, only the submission is compiled. `swift build` is the
+/// fallback if the runner is stale, or if compiling fails for a reason outside the submission.
 package struct ChapterBuilder: Sendable {
   private let context: CommandContext
   private let builder: PackageBuilder
@@ -17,7 +17,7 @@ package struct ChapterBuilder: Sendable {
       executable: context.executable)
   }
 
-  /// Returns a program that has the submission as the learner's code, or the compiler's errors.
+  /// Builds a program that runs the submission as the learner's code, or returns the errors.
   func build(_ submission: Submission) async throws -> Result<ChapterProgram, BuildLog> {
     let chapter = submission.chapter
     let isLocal = context.learnerRoot == nil
@@ -79,18 +79,17 @@ package struct ChapterBuilder: Sendable {
     try await build(chapter.runnerName, activity: "building chapter \(chapter.number)")
   }
 
-  /// Returns the chapter's runner if it doesn't need to be built.
   func upToDateRunner(for chapter: Chapter) -> URL? { upToDateProduct(chapter.runnerName) }
 
   // MARK: - Skipping `swift build`
 
   /// Builds a product, and records which sources it was built from.
   private func build(_ product: String, activity: String) async throws -> Result<URL, BuildLog> {
-    // Taken first, so that an edit during the build makes the product stale.
-    let stamp = sourceStamp
+    // Take the fingerprint first, so that an edit during the build makes the product stale.
+    let fingerprint = sourceStamp
     let result = try await builder.build(product, activity: activity)
     if case .success(let program) = result {
-      try? stamp.write(to: program.appendingPathExtension("sources"), options: .atomic)
+      try? fingerprint.write(to: program.appendingPathExtension("sources"), options: .atomic)
     }
     return result
   }
@@ -109,10 +108,10 @@ package struct ChapterBuilder: Sendable {
   /// The `Raft` module represents the toolchain, because `swift run` rebuilds it after an upgrade.
   private var sourceStamp: Data {
     let root = context.root.path
-    let raft = (builder.products?.path).map { SubmissionCompiler.stamps(of: "Raft", in: $0) }
+    let raftStamps = (builder.products?.path).map { SubmissionCompiler.stamps(of: "Raft", in: $0) }
     let stamps =
       FileStamp.ofFiles(in: "\(root)/Sources") + FileStamp.ofFiles(in: "\(root)/Solutions")
-      + [FileStamp.of("\(root)/Package.swift") ?? ""] + (raft ?? [])
+      + [FileStamp.of("\(root)/Package.swift") ?? ""] + (raftStamps ?? [])
     return Data(stamps.joined(separator: "\n").utf8)
   }
 }

@@ -11,15 +11,15 @@ enum ChapterProblem: Error, Hashable, Sendable {
 
   /// Returns any problem with the learner's files that can be found without building them.
   static func find(in chapter: Chapter, of context: CommandContext) throws -> ChapterProblem? {
-    let others = context.swiftFiles(in: "Chapters/\(chapter.folder)")
+    let otherPaths = context.swiftFiles(in: "Chapters/\(chapter.folder)")
       .filter { !chapter.paths.contains($0) }
     if !context.fileExists(chapter.statePath) {
-      for path in others where try context.read(path).line(declaring: "State") != nil {
+      for path in otherPaths where try context.read(path).line(declaring: "State") != nil {
         return .renamed(path)
       }
     }
     // The compiler reads these files too, and its error for a bad encoding is unhelpful.
-    for path in others { _ = try context.read(path) }
+    for path in otherPaths { _ = try context.read(path) }
     for path in chapter.paths where !isAbsentFromEdition(path, in: chapter, of: context) {
       guard context.fileExists(path) else { return .missing(path) }
       if try context.read(path).allSatisfy(\.isWhitespace) { return .empty(path) }
@@ -29,7 +29,7 @@ enum ChapterProblem: Error, Hashable, Sendable {
 
   /// Returns whether the learner's files come from an edition that didn't include this file.
   ///
-  /// Only the newer editions of Given.swift refer to the files that were added later.
+  /// Given.swift reveals the edition, because only its newer versions refer to the added files.
   private static func isAbsentFromEdition(
     _ path: String, in chapter: Chapter, of context: CommandContext
   ) -> Bool {
@@ -56,7 +56,6 @@ enum ChapterProblem: Error, Hashable, Sendable {
     }
   }
 
-  /// Returns the path of the affected file.
   func path(in chapter: Chapter) -> String {
     switch self {
     case .missing(let path), .empty(let path), .renamed(let path): path
@@ -92,9 +91,9 @@ enum ChapterProblem: Error, Hashable, Sendable {
       lines += excerpt.lines(width: style.width - 6).map { "      " + style.dim($0) }
     }
     if let explanation = error.explanation { lines += style.wrapped(explanation, indent: 4) }
-    let rest = errors.count - 1
-    if rest > 0 {
-      let errors = rest == 1 ? "1 more error" : "\(rest) more errors"
+    let remainingCount = errors.count - 1
+    if remainingCount > 0 {
+      let errors = remainingCount == 1 ? "1 more error" : "\(remainingCount) more errors"
       lines += style.wrapped("… and \(errors), which may be caused by this one.", indent: 4)
     }
     return lines

@@ -22,7 +22,7 @@ extension CommandContext {
       environment: environment, directory: folder ?? root)
   }
 
-  /// Prints a page's location, after trying to open it in a browser if `opening` is true.
+  /// Prints a page's location, and optionally tries to open it in a browser first.
   package func show(_ page: URL, opening: Bool) async {
     let path = page.path.trimmingPrefix(root.path + "/")
     let isOpen = opening && environment["CI"] == nil ? await open(page) : false

@@ -4,12 +4,11 @@ package import Grading
 package import Platform
 internal import Synchronization
 
-/// The result of grading a chapter.
 enum ChapterResult: Sendable {
   case graded([StepResult])
   case problem(ChapterProblem)
 
-  /// The steps' results, which are empty if the chapter couldn't be graded.
+  /// The result of each step, or an empty array if the chapter couldn't be graded.
   var stepResults: [StepResult] {
     if case .graded(let stepResults) = self { stepResults } else { [] }
   }
@@ -20,7 +19,7 @@ extension StepResult {
   var isFailure: Bool { status != .passed && status != .todo }
 }
 
-/// Builds and grades chapters independently, so that an error in one never hides another's results.
+/// Builds and grades each chapter separately, so that its errors can't affect other chapters.
 package struct Grader: Sendable {
   let context: CommandContext
   private let builder: ChapterBuilder

@@ -17,8 +17,8 @@ package struct PackageBuilder: Sendable {
   /// The options that make `swift build` use that folder.
   let options: [String]
 
-  /// - Parameter executable: The running program. Other products are built the same way and, if
-  ///   it's inside `root`, into the same folder, so that they share one set of build artifacts.
+  /// - Parameter executable: The running program. Other products are built the same way. If the
+  ///   program is inside `root`, they also go in its folder, so that build artifacts are shared.
   package init(root: URL, console: Console, environment: [String: String], executable: URL?) {
     self.root = root
     self.console = console
@@ -75,15 +75,14 @@ package struct PackageBuilder: Sendable {
       if part.hasPrefix("Another instance of SwiftPM"), part.hasSuffix("...") {
         console.writeError(part)
       }
-    } onLine: { colored in
-      let line = colored.withoutColorCodes
+    } onLine: { rawLine in
+      let line = rawLine.withoutColorCodes
       lines.withLock { $0.append(line) }
       if line.hasPrefix("[") { onProgress(line) }
     }
     return status == .exited(0) ? nil : BuildLog(lines: lines.withLock { $0 }, root: root)
   }
 
-  /// Returns the folder that holds the built executables.
   private func findProducts() async throws -> URL {
     if let products { return products }
     let (lines, status) = try await swiftBuild(["--show-bin-path"]).output()

@@ -18,8 +18,8 @@ package struct RunnerClient: Sendable {
     guard let chapter = Curriculum.chapter(request.chapter) else { fatalError("unknown chapter") }
     let runner = try await Grader(context).runner(for: chapter, target: target).get()
     let output = try await run(request, using: runner, target: target)
-    let check = step?.number ?? "\(request.chapter)"
-    context.console.write(format(output, suggesting: check, style: context.console.style))
+    let selection = step?.number ?? "\(request.chapter)"
+    context.console.write(format(output, suggesting: selection, style: context.console.style))
     return output.status == .exited(0) ? 0 : 1
   }
 
@@ -79,7 +79,7 @@ package struct RunnerClient: Sendable {
 
   /// Returns the runner's output, with an explanation if it didn't finish.
   ///
-  /// The runner explains exit codes 1 (a failure) and 74 (an unwritable file) itself.
+  /// The runner prints its own explanation for exit codes 1 (a failure) and 74 (a write error).
   ///
   /// - Parameter selection: The chapter or step to suggest grading after a crash.
   private func format(

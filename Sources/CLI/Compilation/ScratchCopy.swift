@@ -29,16 +29,16 @@ struct ScratchCopy: Sendable {
     let folders = (1...Self.maxCount).map { number in
       root.appendingPathComponent(".build/copy" + (number == 1 ? "" : "-\(number)"))
     }
-    let free = try folders.first { folder in
+    let freeFolder = try folders.first { folder in
       try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
       return FileLock.holdUntilExit(folder.appendingPathComponent("lock"))
     }
-    guard let free else {
+    guard let freeFolder else {
       throw WorkbookError(
         "\(Self.maxCount) other commands are already building learners' code in this workbook. "
           + "Stop one of them first.")
     }
-    folder = free
+    folder = freeFolder
   }
 
   /// Replaces the Swift files of the submission's chapter.
@@ -56,12 +56,12 @@ struct ScratchCopy: Sendable {
       ["Sources", "Solutions", "Chapters", "Tests"].flatMap { Self.files(in: $0, below: root) }
         .filter { !Self.isLearnerFile($0) }
     }
-    let wanted = Set(files(below: root) + ["Package.swift"])
-    for path in wanted {
+    let sourcePaths = Set(files(below: root) + ["Package.swift"])
+    for path in sourcePaths {
       try Data(contentsOf: root.appendingPathComponent(path))
         .writeIfChanged(to: folder.appendingPathComponent(path))
     }
-    for path in files(below: folder) where !wanted.contains(path) {
+    for path in files(below: folder) where !sourcePaths.contains(path) {
       try FileManager.default.removeItem(at: folder.appendingPathComponent(path))
     }
     // SwiftPM rejects a package in which any target has no source file.

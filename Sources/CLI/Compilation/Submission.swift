@@ -6,7 +6,7 @@ internal import SwiftSource
 /// A snapshot of the code to grade for one chapter: a learner's files, a mutant, or a solution.
 package struct Submission: Hashable, Sendable {
   package let chapter: Chapter
-  /// The Swift files, by their paths from the workbook's root.
+  /// The Swift files, keyed by their paths relative to the workbook's root.
   let files: [String: Data]
 
   package init(_ sources: [String: String], of chapter: Chapter) {
@@ -14,8 +14,8 @@ package struct Submission: Hashable, Sendable {
     files = sources.mapValues { Data($0.utf8) }
   }
 
-  /// Reads the files that the compiler would: all Swift files in the chapter's folder and its
-  /// subfolders, except hidden ones such as the `._State.swift` that macOS leaves on USB drives.
+  /// Reads every Swift file in the chapter's folder and its subfolders. Like the compiler, it skips
+  /// hidden files, such as the `._State.swift` that macOS leaves on USB drives.
   init(of chapter: Chapter, in context: CommandContext) {
     self.chapter = chapter
     let folder = "Chapters/\(chapter.folder)"
@@ -27,7 +27,6 @@ package struct Submission: Hashable, Sendable {
     self.files = files
   }
 
-  /// The files' contents as strings, by path.
   var sources: [String: String] { files.mapValues { String(decoding: $0, as: UTF8.self) } }
 
   /// Returns a hash of the files and of `context`.
@@ -41,14 +40,13 @@ package struct Submission: Hashable, Sendable {
     return hash.digest
   }
 
-  /// Writes the files below `root`.
   func write(below root: URL) throws {
     for (path, data) in files { try data.writeIfChanged(to: root.appendingPathComponent(path)) }
   }
 }
 
 extension Data {
-  /// Writes the file atomically, unless it already has this content, so builds stay incremental.
+  /// Writes the file atomically. An identical file is left alone, so that builds stay incremental.
   func writeIfChanged(to file: URL) throws {
     guard (try? Data(contentsOf: file)) != self else { return }
     try FileManager.default.createDirectory(

@@ -2,7 +2,7 @@ package import Foundation
 package import Grading
 internal import Platform
 
-/// The fast path: compiles only a submission's files, into a library that a built runner loads.
+/// The fast path, which compiles just a submission into a library for a prebuilt runner to load.
 ///
 /// Libraries are cached by content. This bypasses SwiftPM and depends on the toolchain's layout, so
 /// a library is used only after the runner has shown that it can load it.
@@ -51,33 +51,33 @@ package struct SubmissionCompiler: Sendable {
     }
     evictLeastRecentlyUsed()
     // Other processes may be compiling the same submission, so each works in its own folder.
-    let work = folder.appendingPathComponent(UUID().uuidString)
-    defer { try? manager.removeItem(at: work) }
-    try submission.write(below: work)
+    let workFolder = folder.appendingPathComponent(UUID().uuidString)
+    defer { try? manager.removeItem(at: workFolder) }
+    try submission.write(below: workFolder)
     try Data(Self.holder(for: submission.chapter).utf8)
-      .write(to: work.appendingPathComponent(Self.holderFile))
-    let built = work.appendingPathComponent(library.lastPathComponent)
-    let commands = toolchain.commands(compiling: arguments(for: submission), into: built)
+      .write(to: workFolder.appendingPathComponent(Self.holderFile))
+    let builtLibrary = workFolder.appendingPathComponent(library.lastPathComponent)
+    let commands = toolchain.commands(compiling: arguments(for: submission), into: builtLibrary)
     // The compiler driver leaves a temporary directory behind each time.
-    let environment = context.environment.merging(["TMPDIR": work.path]) { $1 }
+    let environment = context.environment.merging(["TMPDIR": workFolder.path]) { $1 }
     let children = commands.map {
       ChildProcess(
         executable: URL(fileURLWithPath: $0[0]), arguments: Array($0.dropFirst()),
-        environment: environment, directory: work)
+        environment: environment, directory: workFolder)
     }
-    let loadTest = ChapterProgram(executable: runner, plugin: built)
+    let loadTest = ChapterProgram(executable: runner, plugin: builtLibrary)
       .process([], environment: environment)
     for child in children + [loadTest] {
       let (lines, status) = try await child.output()
-      guard status == .exited(0) else { return .failure(BuildLog(lines: lines, root: work)) }
+      guard status == .exited(0) else { return .failure(BuildLog(lines: lines, root: workFolder)) }
     }
-    guard rename(built.path, library.path) == 0 else {
+    guard rename(builtLibrary.path, library.path) == 0 else {
       throw WorkbookError("Can't write \(library.path).")
     }
     return .success(program)
   }
 
-  /// The compiler's arguments, which match those that SwiftPM uses for a chapter in a debug build.
+  /// Returns the same compiler arguments that SwiftPM uses for a chapter in a debug build.
   ///
   /// The paths are relative, so that messages and backtraces name the learner's own files.
   private func arguments(for submission: Submission) -> [String] {
@@ -91,7 +91,7 @@ package struct SubmissionCompiler: Sendable {
       + submission.files.keys.sorted() + [Self.holderFile]
   }
 
-  /// Everything besides the submission that a library depends on. Graders aren't part of it.
+  /// A fingerprint of the modules that a submission depends on. The graders aren't among them.
   private var moduleStamps: String {
     ["Raft", "Contracts"].flatMap { Self.stamps(of: $0, in: products.path) }.joined()
   }
@@ -128,12 +128,12 @@ package struct SubmissionCompiler: Sendable {
     let manager = FileManager.default
     guard let names = try? manager.contentsOfDirectory(atPath: cache.path), names.count >= capacity
     else { return }
-    let dated = names.map { name -> (path: String, date: Date) in
+    let entries = names.map { name -> (path: String, date: Date) in
       let path = "\(cache.path)/\(name)"
       let date = (try? manager.attributesOfItem(atPath: path))?[.modificationDate] as? Date
       return (path, date ?? .distantPast)
     }
-    for old in dated.sorted(by: { $0.date > $1.date }).dropFirst(capacity * 4 / 5) {
+    for old in entries.sorted(by: { $0.date > $1.date }).dropFirst(capacity * 4 / 5) {
       try? manager.removeItem(atPath: old.path)
     }
   }

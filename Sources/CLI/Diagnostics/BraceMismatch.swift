@@ -3,8 +3,8 @@ internal import SwiftSource
 /// The location of a missing or extra brace.
 ///
 /// The compiler reports this error far below its cause, or blames the code that follows. But we
-/// know which functions a chapter declares, so the error must be just above the first one that's
-/// nested at the wrong depth.
+/// know which functions a chapter declares, so the error must be just above the first function
+/// that's nested at the wrong depth.
 struct BraceMismatch {
   /// The line where the mismatch becomes apparent.
   let line: Int
@@ -17,28 +17,30 @@ struct BraceMismatch {
   /// - Parameter reference: The solution, which declares the same functions.
   init?(in text: String, comparedTo reference: String) {
     let tokens = SourceFile(text).tokens
-    let declared = DeclarationHeader.all(in: tokens)
-    let known = Dictionary(
+    let headers = DeclarationHeader.all(in: tokens)
+    let expectedDepths = Dictionary(
       DeclarationHeader.all(in: SourceFile(reference).tokens).map { ($0.words, $0.depth) },
       uniquingKeysWith: { first, _ in first })
-    // A nested declaration can reuse a name, so ignore any that also appears at the right depth.
-    let correctlyNested = Set(declared.filter { known[$0.words] == $0.depth }.map(\.words))
-    let first = declared.first { declaration in
-      guard let depth = known[declaration.words] else { return false }
+    // A nested declaration can reuse a name, so ignore names that also appear at the right depth.
+    let correctlyNested = Set(headers.filter { expectedDepths[$0.words] == $0.depth }.map(\.words))
+    let misplaced = headers.first { declaration in
+      guard let depth = expectedDepths[declaration.words] else { return false }
       return declaration.depth != depth && !correctlyNested.contains(declaration.words)
     }
-    let end = first?.start ?? tokens.count
-    let depth = first.map { $0.depth - (known[$0.words] ?? 0) } ?? Self.depth(of: tokens)
+    let end = misplaced?.start ?? tokens.count
+    let depth =
+      misplaced.map { $0.depth - (expectedDepths[$0.words] ?? 0) } ?? Self.depth(of: tokens)
     guard depth != 0, let last = tokens.last else { return nil }
-    let above = declared.last { $0.start < end && $0.isFunction && $0.depth == 1 }
-    let type = declared.last { $0.start < above?.start ?? 0 && $0.depth == 0 }
-    functionLine = above?.line ?? first?.line ?? last.line
+    let precedingFunction = headers.last { $0.start < end && $0.isFunction && $0.depth == 1 }
+    let type = headers.last { $0.start < precedingFunction?.start ?? 0 && $0.depth == 0 }
+    functionLine = precedingFunction?.line ?? misplaced?.line ?? last.line
     if depth > 0 {
-      line = first?.line ?? last.line
-      message = Self.describeMissing(depth, in: above, of: type, tokens: tokens, end: end)
+      line = misplaced?.line ?? last.line
+      message = Self.describeMissing(
+        depth, in: precedingFunction, of: type, tokens: tokens, end: end)
     } else {
       (line, message) = Self.describeExtra(
-        -depth, in: above, of: type?.name ?? "State", tokens: tokens, end: end)
+        -depth, in: precedingFunction, of: type?.name ?? "State", tokens: tokens, end: end)
     }
   }
 

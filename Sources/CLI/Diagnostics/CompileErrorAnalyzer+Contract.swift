@@ -19,7 +19,6 @@ extension CompileErrorAnalyzer {
     return sortedByPosition(errors)
   }
 
-  /// The errors for missing declarations.
   var missingRequirements: [CompileError] {
     let functions = conformanceErrors.flatMap { error in
       let requirements = requirements(of: error)
@@ -40,7 +39,7 @@ extension CompileErrorAnalyzer {
     }
   }
 
-  /// The conformance errors, without duplicates that fail to name a requirement.
+  /// The conformance errors. Duplicates that don't name a requirement are omitted.
   private var conformanceErrors: [Diagnostic] {
     let all = log.errors.filter(isConformanceError)
     return all.filter { error in

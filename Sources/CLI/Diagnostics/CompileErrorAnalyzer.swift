@@ -29,7 +29,7 @@ struct CompileErrorAnalyzer {
     let syntax = diagnostics.filter(isSyntaxError)
     let others = diagnostics.filter { !isSyntaxError($0) }
     func explained(_ errors: [Diagnostic]) -> [CompileError] {
-      // If a line has several errors, prefer one that has an explanation.
+      // If a line has several errors, prefer the errors that have explanations.
       let all = errors.map { self.explained($0, among: diagnostics) }
       return all.filter { error in
         error.explanation != nil
@@ -64,7 +64,7 @@ struct CompileErrorAnalyzer {
 
   // MARK: - Syntax errors
 
-  /// Returns whether the error may have thrown the parser off track.
+  /// Returns whether the error may have caused the parser to misread the code that follows.
   private func isSyntaxError(_ error: Diagnostic) -> Bool {
     [
       "expected ", "unterminated ", "consecutive statements",
@@ -77,28 +77,28 @@ struct CompileErrorAnalyzer {
     for (path, solution) in zip(chapter.paths, chapter.solutionPaths) {
       guard log.errors.contains(where: { $0.file == path }), let text = try? context.read(path),
         let reference = try? context.read(solution),
-        let braces = BraceMismatch(in: text, comparedTo: reference)
+        let mismatch = BraceMismatch(in: text, comparedTo: reference)
       else { continue }
       let diagnostics = errors.filter { $0.file == path }
       // A syntax error in the same function may be the real cause. Ignore the errors above it: the
       // build parses types first, so it can blame a type's first line.
       let cause = diagnostics.first { error in
         error.message.hasPrefix("unterminated ")
-          || isSyntaxError(error) && (braces.functionLine..<braces.line).contains(error.line)
+          || isSyntaxError(error) && (mismatch.functionLine..<mismatch.line).contains(error.line)
       }
       if let cause { return [explained(cause, among: errors)] }
-      let position = SourcePosition(file: path, line: braces.line)
+      let position = SourcePosition(file: path, line: mismatch.line)
       let line = line(at: position)
       let indent = line.prefix(while: \.isWhitespace).utf8.count
       let excerpt = SourceExcerpt(line, column: indent + 1)
-      return [CompileError(position: position, message: braces.message, excerpt: excerpt)]
+      return [CompileError(position: position, message: mismatch.message, excerpt: excerpt)]
     }
     return []
   }
 
   // MARK: - Redeclarations
 
-  /// Returns an error if two files declare the same name, which suggests that one is a stray copy.
+  /// Returns an error if two files declare the same name, which suggests a stray copy of a file.
   private func redeclarationError(_ error: Diagnostic) -> CompileError? {
     guard let name = error.message.firstMatch(of: /invalid redeclaration of '(\w+)/)?.1 else {
       return nil

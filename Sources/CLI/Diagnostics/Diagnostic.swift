@@ -21,8 +21,8 @@ package struct Diagnostic: Hashable, Sendable {
 
 /// A build's output and the diagnostics parsed from it.
 ///
-/// The compiler has two diagnostic styles. One formats notes just like errors, and the other draws
-/// them below an excerpt of the source.
+/// The compiler has two diagnostic styles. The `llvm` style formats notes just like errors, and the
+/// `swift` style draws them below an excerpt of the source.
 package struct BuildLog: Error, Hashable {
   /// The unique errors and warnings, in order of appearance.
   let diagnostics: [Diagnostic]

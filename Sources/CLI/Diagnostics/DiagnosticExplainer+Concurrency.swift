@@ -36,7 +36,6 @@ extension DiagnosticExplainer {
       + "closure."
   }
 
-  /// Whether the call is also asynchronous.
   private var isAsync: Bool {
     let statement = precedingTokens.reversed().prefix { $0 != "{" && $0 != ";" }
     return statement.contains("await")

@@ -31,7 +31,6 @@ extension DiagnosticExplainer {
     "Promise": "To await several calls concurrently, use `async let` or a task group.",
   ].merging(keywordEquivalents.mapValues { "The Swift equivalent is `\($0)`." }) { $1 }
 
-  /// Whether the parser expected a different token, or found two statements on one line.
   private var isUnexpectedToken: Bool { message.hasPrefix("expected ") }
   private var isRunOnStatement: Bool { message.hasPrefix("consecutive statements") }
 
@@ -139,8 +138,8 @@ extension DiagnosticExplainer {
     if mentions("the 'do' keyword is used to specify a 'catch' region") {
       return "Write `do { … } catch { … }`, with `try` before each call that can throw."
     }
-    let ahead = tokens[index...].prefix(2).map(\.text)
-    if isRunOnStatement, ahead == [":", "="] {
+    let nextTokens = tokens[index...].prefix(2).map(\.text)
+    if isRunOnStatement, nextTokens == [":", "="] {
       return "Swift has no `:=`. Write `let name = …` or `var name = …`."
     }
     if mentions("for-in loop requires 'Int'") {
@@ -173,7 +172,9 @@ extension DiagnosticExplainer {
         return "Write `\(isSet ? "insert" : "append")(…)`."
       }
       if name == "pop" { return "Write `removeFirst()` or `removeLast()`." }
-      if isCollection, let other = Self.foreignMembers[name] { return "Write `\(other)`." }
+      if isCollection, let equivalent = Self.foreignMembers[name] {
+        return "Write `\(equivalent)`."
+      }
       if name.first?.isUppercase == true { return "Enum cases start with a lowercase letter." }
     }
     if mentions("missing argument label") {

@@ -54,7 +54,6 @@ extension DiagnosticExplainer {
       : "\(noConversion) Wrap this value in `\(expected)(…)`."
   }
 
-  /// Advice for a failed conversion between two types that the message names.
   var conversionAdvice: String? {
     if let type = quoted.first(where: { $0.hasSuffix(".Type") })?.split(separator: ".").dropLast()
       .last, !mentions("has no member")
@@ -174,7 +173,6 @@ extension DiagnosticExplainer {
       ? "Search with a predicate: `firstIndex { $0.… == … }`." : nil
   }
 
-  /// Advice for mutating a constant.
   var mutationAdvice: String? {
     guard mentions("is a 'let' constant") || mentions("is immutable"), !quoted.isEmpty else {
       return nil

@@ -3,7 +3,7 @@ internal import SwiftSource
 
 /// Explains what a compiler error means and how to fix it.
 ///
-/// Errors that are already clear get no explanation. Neither do ambiguous ones, since a wrong
+/// Errors that are already clear get no explanation. Neither do ambiguous errors, since a wrong
 /// explanation would send the learner in the wrong direction.
 struct DiagnosticExplainer {
   let message: String
@@ -13,7 +13,7 @@ struct DiagnosticExplainer {
   /// The source line that has the error, and its one-based number.
   let line: String
   let lineNumber: Int
-  /// The file's tokens, and the index of the first one at or after the error's position.
+  /// The file's tokens, and the index of the first token at or after the error's position.
   let tokens: [Token]
   let index: Int
   let chapter: Int
@@ -53,7 +53,6 @@ struct DiagnosticExplainer {
     message.replacing("n't", with: "nt").matches(of: /'([^']*)'/).map { String($0.1) }
   }
 
-  /// Returns whether the source line contains any of `words`.
   func lineContains(_ words: String...) -> Bool { !lineWords.isDisjoint(with: words) }
 
   var lineWords: Set<String> {
@@ -82,14 +81,15 @@ struct DiagnosticExplainer {
     tokens[..<index].reversed().prefix { $0.line == line }.map(\.text).reversed()
   }
 
-  /// For each enclosing closure, innermost first, the tokens that precede its `{` on that line.
+  /// The tokens before each enclosing closure's `{`, on the same line. Inner closures come first.
   var enclosingClosures: [[String]] {
-    var open: [Int] = []
+    var openBraces: [Int] = []
     for token in tokens.indices.prefix(index) {
-      if tokens[token].text == "{" { open.append(token) }
-      if tokens[token].text == "}" { _ = open.popLast() }
+      if tokens[token].text == "{" { openBraces.append(token) }
+      if tokens[token].text == "}" { _ = openBraces.popLast() }
     }
-    return open.reversed().map { tokens(before: $0, onLine: tokens[$0].line) }.filter { words in
+    return openBraces.reversed().map { tokens(before: $0, onLine: tokens[$0].line) }.filter {
+      words in
       // A closure follows a call or an operator. Any other block follows a keyword or the end of
       // a multiline signature.
       !words.contains { Self.blockKeywords.contains($0) } && words.first != ")" && !words.isEmpty
@@ -110,15 +110,15 @@ struct DiagnosticExplainer {
     for path in ["Sources/Contracts", "Sources/Raft"].flatMap(context.swiftFiles) {
       guard let text = try? context.read(path) else { continue }
       let tokens = SourceFile(text).tokens
-      var last = -1
+      var lastMatch = -1
       let isFound = name.split(separator: ".").allSatisfy { part in
-        let next = tokens.indices.dropFirst(last + 1).dropFirst().first {
+        let next = tokens.indices.dropFirst(lastMatch + 1).dropFirst().first {
           tokens[$0].text == part && Self.typeKeywords.contains(tokens[$0 - 1].text)
         }
-        last = next ?? last
+        lastMatch = next ?? lastMatch
         return next != nil
       }
-      if isFound { return SourcePosition(file: path, line: tokens[last].line) }
+      if isFound { return SourcePosition(file: path, line: tokens[lastMatch].line) }
     }
     return nil
   }

@@ -10,7 +10,6 @@ struct ChapterDiff {
 
     let step: Step
     let state: State
-    /// The functions that differ.
     let functions: [(name: String, diff: LineDiff, isMissing: Bool)]
   }
 
@@ -34,8 +33,8 @@ struct ChapterDiff {
   ) {
     self.chapter = chapter
     self.inherited = inherited
-    var learnerRest = SourceFile(learner)
-    let learnerSource = learnerRest
+    var learnerOutline = SourceFile(learner)
+    let learnerSource = learnerOutline
     steps = chapter.steps.map { step in
       let regions = solution.regions.filter { $0.step == step.number }
       let functions = regions.map { region in
@@ -53,11 +52,11 @@ struct ChapterDiff {
     }
     for region in solution.regions {
       guard let name = region.function else { continue }
-      learnerRest.replaceBody(of: name, with: [Self.placeholder(region)])
+      learnerOutline.replaceBody(of: name, with: [Self.placeholder(region)])
     }
-    let rest = solution.replacing { [Self.placeholder($0)] }
+    let solutionOutline = solution.replacing { [Self.placeholder($0)] }
     elsewhere = LineDiff(
-      ignoringCommentsFrom: learnerRest.lines, to: rest.components(separatedBy: "\n"))
+      ignoringCommentsFrom: learnerOutline.lines, to: solutionOutline.components(separatedBy: "\n"))
   }
 
   /// Returns the line that replaces a step's body when the rest of the file is compared.
@@ -67,16 +66,16 @@ struct ChapterDiff {
 
   // MARK: - Text output
 
-  func lines(of selected: Step?, style: TextStyle) -> [String] {
+  func lines(of selectedStep: Step?, style: TextStyle) -> [String] {
     var lines: [String] = []
-    let shown = steps.filter { selected == nil || $0.step == selected }
-    if shown.contains(where: { $0.state == .differs }) || (selected == nil && hasOtherEdits) {
+    let shown = steps.filter { selectedStep == nil || $0.step == selectedStep }
+    if shown.contains(where: { $0.state == .differs }) || (selectedStep == nil && hasOtherEdits) {
       let (minus, plus) = (style.failure("-"), style.success("+"))
       let legend = "\(minus) \(chapter.statePath)   \(plus) \(chapter.solutionPath)"
       lines += style.wrapped(legend, indent: 0) + [""]
     }
-    for step in shown { lines += self.lines(of: step, isAlone: selected != nil, style: style) }
-    guard selected == nil else { return lines }
+    for step in shown { lines += self.lines(of: step, isAlone: selectedStep != nil, style: style) }
+    guard selectedStep == nil else { return lines }
     lines += inherited.flatMap { self.lines(of: $0, style: style) }
     if elsewhere.isEmpty { return lines + ["Elsewhere: same"] }
     return lines + [style.bold("Elsewhere: differs")]
@@ -139,11 +138,11 @@ struct ChapterDiff {
     let edited: [String]?
   }
 
-  func report(of selected: Step?) -> Report {
+  func report(of selectedStep: Step?) -> Report {
     let edited = inherited.filter { !$0.edits.isEmpty }.map(\.name)
     return Report(
       chapter: chapter.number,
-      steps: steps.filter { selected == nil || $0.step == selected }
+      steps: steps.filter { selectedStep == nil || $0.step == selectedStep }
         .map { .init(step: $0.step.number, differs: $0.state != .same) },
       elsewhere: !elsewhere.isEmpty, edited: edited.isEmpty ? nil : edited)
   }

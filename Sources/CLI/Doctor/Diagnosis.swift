@@ -1,7 +1,7 @@
 internal import Foundation
 internal import Grading
 
-/// The result of one of `doctor`'s checks.
+/// The result of a single `doctor` check.
 struct Diagnosis: Hashable, Sendable {
   enum Status: Sendable {
     case ok
@@ -14,7 +14,6 @@ struct Diagnosis: Hashable, Sendable {
   let topic: String
   let status: Status
   let message: String
-  /// How to fix the problem.
   let remedy: String?
   /// Program output that may help a mentor.
   let details: [String]
@@ -56,7 +55,6 @@ struct DoctorReport {
       + (remedy ?? [])
   }
 
-  /// The contents of the report file.
   var text: String {
     let lines = diagnoses.flatMap { diagnosis in
       self.lines(for: diagnosis, style: .plain)

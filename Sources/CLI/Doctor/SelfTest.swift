@@ -76,8 +76,8 @@ struct SelfTest {
   private func checkErrorReporting(in chapter: Chapter, report: (Diagnosis) -> Void) async throws {
     let skeleton = try context.solution(of: chapter).skeleton
     let steps = chapter.steps.prefix(2)
-    // Both snippets compile in any function, whatever it returns. The loop needs a body to have a
-    // line number.
+    // Both snippets compile in any function, whatever it returns. The loop needs a body, because an
+    // empty loop has no line number.
     let bugs: [(topic: String, code: String, status: StepResult.Status)] = [
       ("crash", "_ = [Int]()[0]; fatalError()", .crashed),
       ("infinite loop", "var x = 1; while x != 0 { x |= 1 }; fatalError()", .timeout),
@@ -108,9 +108,10 @@ struct SelfTest {
   }
 
   static func diagnose(
-    _ topic: String, _ result: StepResult, expecting: StepResult.Status, at position: SourcePosition
+    _ topic: String, _ result: StepResult, expecting expectedStatus: StepResult.Status,
+    at position: SourcePosition
   ) -> Diagnosis {
-    guard result.status == expecting else {
+    guard result.status == expectedStatus else {
       return Diagnosis(
         topic, .error, "Misreported as “\(result.status.rawValue)”.",
         remedy: "Please send the report.", details: details(of: result))
@@ -118,7 +119,7 @@ struct SelfTest {
     // A loop can be interrupted at an instruction with no line number. The report then points to
     // its function.
     let functionStart = SourcePosition(file: position.file, line: position.line - 1)
-    if expecting == .timeout, result.position == functionStart {
+    if expectedStatus == .timeout, result.position == functionStart {
       return Diagnosis(topic, .ok, "Reported in the right function.")
     }
     guard result.position == position else {

@@ -86,21 +86,21 @@ extension SystemInfo {
   }
 
   private var compiler: Diagnosis {
-    let install =
+    let installAdvice =
       isMac
       ? "Install Xcode 26.4 or later, which requires macOS 26.2. On an earlier macOS, run "
         + "`xcode-select --install`, then install Swift from swift.org/install."
       : "Install Swift from swift.org/install."
     guard let match = swift?.firstMatch(of: /Swift version (\d+(?:\.\d+)*)/) else {
       return Diagnosis(
-        "Swift", .error, "`swift --version` failed.", remedy: install,
+        "Swift", .error, "`swift --version` failed.", remedy: installAdvice,
         details: swift.map { [$0] } ?? [])
     }
     let version = String(match.1)
     guard version.compare(requiredSwiftVersion, options: .numeric) != .orderedAscending else {
       return Diagnosis(
         "Swift", .error, "\(version) is too old. The workbook requires \(requiredSwiftVersion).",
-        remedy: install)
+        remedy: installAdvice)
     }
     let origin = developerFolder.map { ", with the tools in \($0)" } ?? ""
     guard isMac, developerFolder == nil else { return Diagnosis("Swift", .ok, version + origin) }
@@ -136,9 +136,10 @@ extension SystemInfo {
         "folder", .error, "Grading needs to build in \(root.path), which isn't writable.",
         remedy: "Copy the workbook to a folder that you own, and run the command there.")
     }
-    let cloud = ["Desktop", "Documents", "Library/Mobile Documents"]
+    let iCloudFolders = ["Desktop", "Documents", "Library/Mobile Documents"]
     let isInCloud =
-      isMac && cloud.contains { root.path.hasPrefix(home.appendingPathComponent($0).path + "/") }
+      isMac
+      && iCloudFolders.contains { root.path.hasPrefix(home.appendingPathComponent($0).path + "/") }
     guard isInCloud else { return Diagnosis("folder", .ok, root.path) }
     return Diagnosis(
       "folder", .warning, "\(root.path) may be synced with iCloud.",

@@ -20,11 +20,11 @@ extension Subcommand {
     if arguments.has("--short") { try context.setTrack(.short) }
     if arguments.has("--whole") { try context.setTrack(.whole) }
     let console = context.console
-    var chapters: [ChapterBoard] = []
+    var scoreboards: [ChapterBoard] = []
     try await Grader(context).gradeAll(context.chapters) { chapter, result in
-      chapters.append(ChapterBoard(chapter: chapter, result: result, style: console.style))
+      scoreboards.append(ChapterBoard(chapter: chapter, result: result, style: console.style))
     }
-    console.write(chapters.lines(style: console.style))
+    console.write(scoreboards.lines(style: console.style))
     if context.track == .short {
       let note =
         "You're on the short track, which needs only some of the steps in chapters 1 and 2."
@@ -36,7 +36,7 @@ extension Subcommand {
 }
 
 extension [ChapterBoard] {
-  /// Returns the current chapter as `check` shows it, and a one-line summary of each of the others.
+  /// Returns the current chapter in full, and a one-line summary of every other chapter.
   func lines(style: TextStyle) -> [String] {
     // A learner may skip ahead, so prefer a chapter that they've started.
     let current = firstIndex { $0.isStarted && !$0.isDone } ?? firstIndex { !$0.isDone }
@@ -71,7 +71,7 @@ struct ChapterBoard {
     return !stepResults.allSatisfy { $0.status == .todo }
   }
 
-  /// The unimplemented optional steps, excluding those that only the short track makes optional.
+  /// The optional steps that are still unimplemented. Steps that the short track skips don't count.
   var remainingOptionalSteps: [Step] {
     result.stepResults.filter { $0.isComplete && $0.status != .passed }.map(\.step)
       .filter { Curriculum.step($0.number)?.step.isOptional == true }
@@ -120,7 +120,7 @@ struct ChapterBoard {
     return rows
   }
 
-  /// Returns a note on how to see a passing step's output, which the chapter's board omits.
+  /// Returns a note on how to see a passing step's output, which the scoreboard omits.
   private func outputNotice(_ stepResults: [StepResult]) -> [String] {
     guard !isSingleStep,
       let step = stepResults.first(where: { $0.status == .passed && !$0.printed.isEmpty })?.step
@@ -146,7 +146,7 @@ struct ChapterBoard {
       + (optional > 0 ? ", \(optional) optional" : "")
   }
 
-  /// Returns a short row for a step that's blocked by another step on this board.
+  /// Returns a short row for a step that's blocked by another step on this scoreboard.
   private func blockedRow(_ stepResult: StepResult, among stepResults: [StepResult]) -> String? {
     guard stepResult.isBlockedByAnotherStep, let blocker = stepResult.unimplementedStepID,
       stepResults.contains(where: { $0.step.id == blocker })
@@ -158,8 +158,10 @@ struct ChapterBoard {
   /// Returns a failure on one line: the step, as much of the summary as fits, and the position.
   private func briefRow(_ stepResult: StepResult) -> String {
     let position = stepResult.position.map { " (\($0.file.fileName):\($0.line))" } ?? ""
-    let used = ResultFormatter.headline(for: stepResult).count + 2 + position.count
-    let summary = stepResult.violation.flatMap { truncated($0.summary, to: style.width - used) }
+    let usedWidth = ResultFormatter.headline(for: stepResult).count + 2 + position.count
+    let summary = stepResult.violation.flatMap {
+      truncated($0.summary, to: style.width - usedWidth)
+    }
     let headline = ResultFormatter.headline(for: stepResult, style: style)
     return headline + (summary.map { ": \($0)" } ?? "") + position
   }
@@ -198,26 +200,26 @@ struct ChapterBoard {
 
   private func advice(for stepResult: StepResult) -> [String] {
     let step = stepResult.step
-    // The step may be blocked by an earlier one. After `reset --empty`, that step can even belong
-    // to an earlier chapter.
+    // The step may be blocked by an earlier step. After `reset --empty`, the blocking step can even
+    // belong to an earlier chapter.
     let number = (stepResult.unimplementedStepID ?? step.id).description
-    let known = Curriculum.step(number)
-    let owner = known?.chapter ?? chapter
+    let target = Curriculum.step(number)
+    let owner = target?.chapter ?? chapter
     let stepToCheck = owner.number == chapter.number ? number : step.number
     let check = isSingleStep ? "check \(stepToCheck)" : "check \(chapter.number)"
     let hint = ("hint \(number)", "if you're stuck")
     if stepResult.status == .todo {
-      let heading = known?.step.heading ?? stepResult.unimplementedStep ?? step.heading
+      let heading = target?.step.heading ?? stepResult.unimplementedStep ?? step.heading
       let position = stepResult.position.map { " in \($0)" } ?? ""
       return style.advice(
         "Next: implement \(heading)\(position). Chapters/\(owner.folder)/README.md explains it.",
         then: [(check, "check your work"), hint])
     }
-    let next = result.stepResults.first { $0.isFailure && $0.step != step }
+    let nextFailure = result.stepResults.first { $0.isFailure && $0.step != step }
     return style.advice(
       "Next: fix \(step.heading).",
       then: [(check, "check your fix"), hint]
-        + (next.map { [("check \($0.step.number)", "see the next failure in full")] } ?? []))
+        + (nextFailure.map { [("check \($0.step.number)", "see the next failure in full")] } ?? []))
   }
 
   private var chapterDoneAdvice: [String] {
@@ -225,24 +227,26 @@ struct ChapterBoard {
     var commands =
       chapter.suggestions.map { ($0.command, $0.purpose) }
       + remainingOptionalSteps.map { ("hint \($0.number)", "optional: \($0.title)") }
-    let following = Curriculum.chapter(chapter.number + 1)
-    if let following {
-      commands.append(("check \(following.number)", "start the next chapter: \(following.title)"))
+    let nextChapter = Curriculum.chapter(chapter.number + 1)
+    if let nextChapter {
+      commands.append(
+        ("check \(nextChapter.number)", "start the next chapter: \(nextChapter.title)"))
     } else {
       commands.append(("", "see your overall progress"))
     }
-    let pointer = following.map { " Continue with Chapters/\($0.folder)/README.md." } ?? ""
+    let pointer = nextChapter.map { " Continue with Chapters/\($0.folder)/README.md." } ?? ""
     return style.advice("Chapter \(chapter.number) is done.\(pointer)", then: commands)
   }
 
   private var stepDoneAdvice: [String] {
-    let whole = ("check \(chapter.number)", "check the whole chapter")
-    let later = chapter.steps.drop { $0 != result.stepResults.last?.step }.dropFirst()
-    guard let next = later.first(where: { !$0.isOptional }) else {
-      return style.advice("Passed.", then: [whole])
+    let checkChapter = ("check \(chapter.number)", "check the whole chapter")
+    let laterSteps = chapter.steps.drop { $0 != result.stepResults.last?.step }.dropFirst()
+    guard let next = laterSteps.first(where: { !$0.isOptional }) else {
+      return style.advice("Passed.", then: [checkChapter])
     }
     let purpose = next.functions.isEmpty ? "it needs no new code" : "once you've implemented it"
     return style.advice(
-      "Passed. The next step is \(next.heading).", then: [("check \(next.number)", purpose), whole])
+      "Passed. The next step is \(next.heading).",
+      then: [("check \(next.number)", purpose), checkChapter])
   }
 }

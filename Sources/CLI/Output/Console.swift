@@ -8,7 +8,6 @@ package final class Console: Sendable {
 
   /// The style for results.
   package let style: TextStyle
-  /// The style for progress and errors.
   let errorStyle: TextStyle
   /// Whether results go to a terminal that can be redrawn.
   package let isInteractive: Bool
@@ -42,9 +41,9 @@ package final class Console: Sendable {
   }
 
   /// Returns a console whose suggested commands refer to the given learner's folder.
-  func forLearner(_ learner: String) -> Console {
+  func forLearner(_ folder: String) -> Console {
     var style = style
-    style.learner = learner
+    style.learner = folder
     return Console(
       style: style, errorStyle: errorStyle, isInteractive: isInteractive,
       hasStatusLine: hasStatusLine, height: height, output: output, errors: errors)
@@ -101,7 +100,7 @@ package final class Console: Sendable {
     output("\u{1B}[H" + lines.map { $0 + "\u{1B}[K\n" }.joined() + "\u{1B}[J")
   }
 
-  /// Updates the status line. If there is none, prints milestones on lines of their own.
+  /// Updates the status line. Without a status line, only milestones are printed.
   package func showProgress(_ text: String, isMilestone: Bool) {
     guard hasStatusLine else {
       if isMilestone { errors(text + "\n") }
@@ -162,11 +161,10 @@ extension Console {
     }
   }
 
-  /// Prompts for a line of input.
   package func prompt() { if isInteractive { output("> ") } }
 }
 
-/// Shows an activity on the status line or, if there is none, prints it after one second.
+/// Shows an activity on the status line. Without a status line, it's printed after one second.
 package struct ProgressIndicator: Sendable {
   private let console: Console
   private let delayedMessage: Task<Void, any Error>

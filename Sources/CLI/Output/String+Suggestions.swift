@@ -1,13 +1,13 @@
 extension String {
   /// Returns a sentence such as " Did you mean 'check'?", or an empty string if nothing is close.
-  package func suggestion(among known: [String]) -> String {
-    closestMatch(among: known).map { " Did you mean '\($0)'?" } ?? ""
+  package func suggestion(among candidates: [String]) -> String {
+    closestMatch(among: candidates).map { " Did you mean '\($0)'?" } ?? ""
   }
 
-  /// Returns the closest string in `known` that's at most two edits away, or one for a short word.
-  package func closestMatch(among known: [String]) -> String? {
+  /// Returns the closest candidate within two edits, or within one edit if this string is short.
+  package func closestMatch(among candidates: [String]) -> String? {
     let limit = Swift.min(2, Swift.max(1, count / 2))
-    return known.map { (word: $0, distance: Self.editDistance(self, $0)) }
+    return candidates.map { (word: $0, distance: Self.editDistance(self, $0)) }
       .filter { $0.distance <= limit }
       .min { $0.distance < $1.distance }?.word
   }

@@ -23,7 +23,6 @@ extension Subcommand {
     return page.lines + [""] + style.wrapped(footer, indent: 2)
   }
 
-  /// Returns this subcommand's help page.
   func help(style: TextStyle) -> [String] {
     var page = HelpPage(
       style: style, summary: summary, notes: notes,

@@ -27,7 +27,7 @@ extension TextStyle {
     }
   }
 
-  /// Returns the `--of` option that keeps `command` pointed at the learner being shown, if any.
+  /// Returns the `--of` option to append to `command` when showing another learner's results.
   private func learnerOption(for command: String) -> String {
     guard let learner else { return "" }
     let command = Subcommand.all.first { $0.name == command.prefix { $0 != " " } }

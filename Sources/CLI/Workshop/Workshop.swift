@@ -42,8 +42,8 @@ final class Workshop: Sendable {
     for folder in folders {
       guard let learnerContext = try? context.forLearner(in: folder) else { continue }
       let submissions = chapters.map { Submission(of: $0, in: learnerContext) }
-      let before = graded.withLock { $0[folder] }
-      if submissions.contains(where: { before?[$0.chapter.number]?.submission != $0 }) {
+      let previousResults = graded.withLock { $0[folder] }
+      if submissions.contains(where: { previousResults?[$0.chapter.number]?.submission != $0 }) {
         try await grade(submissions, of: folder, onUpdate)
       }
     }
@@ -54,7 +54,8 @@ final class Workshop: Sendable {
   ) async throws {
     let progress = ProgressIndicator("grading \(folder) …", on: context.console)
     defer { progress.end() }
-    let byChapter = Dictionary(uniqueKeysWithValues: submissions.map { ($0.chapter, $0) })
+    let submissionsByChapter = Dictionary(
+      uniqueKeysWithValues: submissions.map { ($0.chapter, $0) })
     // The learner may save during grading, so grade a snapshot of their folder.
     try await context.substituting(submissions) { snapshot in
       let grader = Grader(snapshot, drawsDiagrams: false) { chapter, stepResult in
@@ -62,9 +63,9 @@ final class Workshop: Sendable {
         onUpdate()
       }
       try await grader.gradeAll(chapters) { chapter in
-        byChapter[chapter].flatMap(cachedResult)
+        submissionsByChapter[chapter].flatMap(cachedResult)
       } _: { chapter, result in
-        let entry = GradedChapter(submission: byChapter[chapter], result: result)
+        let entry = GradedChapter(submission: submissionsByChapter[chapter], result: result)
         graded.withLock { $0[folder, default: [:]][chapter.number] = entry }
         onUpdate()
       }
@@ -92,13 +93,13 @@ final class Workshop: Sendable {
   /// Shows the projector view, and keeps it up to date until the process is stopped.
   func watch() async throws -> Never {
     let console = context.console
-    let shown = Mutex<[String]>([])
+    let shownLines = Mutex<[String]>([])
     let show: @Sendable () -> Void = {
-      shown.withLock { shown in
+      shownLines.withLock { shownLines in
         let board = WorkshopBoard(learners: self.learners, style: console.style)
         let lines = board.projectorView(of: self.chapters)
-        guard lines != shown else { return }
-        shown = lines
+        guard lines != shownLines else { return }
+        shownLines = lines
         console.redraw(with: lines)
       }
     }

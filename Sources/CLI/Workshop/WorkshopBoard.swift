@@ -2,7 +2,6 @@ internal import Foundation
 internal import Grading
 internal import Platform
 
-/// One learner's results.
 struct LearnerProgress: Sendable {
   /// The learner's folder, as the mentor entered it.
   let name: String
@@ -41,7 +40,7 @@ struct WorkshopBoard {
     return isUntouched ? "–" : "\(passed) of \(required.count)"
   }
 
-  /// Returns the learner's first problem and a command to inspect it, or else their next step.
+  /// Returns the learner's first problem and how to inspect it, or their next step otherwise.
   private func firstProblem(of learner: LearnerProgress) -> [String] {
     for (chapter, result) in learner.results {
       switch result {
@@ -68,7 +67,7 @@ struct WorkshopBoard {
       + style.wrapped(style.dim(invocation), indent: 4, hanging: 6)
   }
 
-  /// Returns a row for each learner with a mark for each step, and no details of their failures.
+  /// Returns one row per learner, with one mark per step. Failure details are omitted.
   func projectorView(of chapters: [Chapter]) -> [String] {
     let names: [String] = Self.shortNames(learners.map(\.name))
     let availableWidth: Int = style.width - chapters.map { width(of: $0) + 1 }.reduce(1, +)

@@ -29,7 +29,7 @@ public struct Chapter: Hashable, Sendable {
   public var paths: [String] { [statePath] + inheritedFiles.map(path(of:)) }
   /// The solution's counterparts of `paths`.
   public var solutionPaths: [String] { [solutionPath] + inheritedFiles.map(solutionPath(of:)) }
-  /// The number of the chapter that this one builds on, if any.
+  /// The number of the chapter that this chapter builds on, if any.
   public var predecessor: Int? { inheritedFiles.last?.chapter }
   public var requiredSteps: [Step] { steps.filter { !$0.isOptional } }
   /// The chapter's cluster scenarios; empty if it has no Raft cluster.
@@ -40,10 +40,10 @@ public struct Chapter: Hashable, Sendable {
   public enum Feature: Sendable {
     /// The servers can run as processes.
     case cluster
-    /// The learner writes the whole server, and not just its state machine.
+    /// The learner implements the whole server, not just its state machine.
     case ownServer
     case keyValueStore, readIndex, sessions, snapshots, membership
-    /// The servers write their own files.
+    /// The servers persist their own state.
     case ownDisk
   }
 
@@ -73,7 +73,7 @@ public struct Chapter: Hashable, Sendable {
     self.suggestions = suggestions
   }
 
-  /// Returns the step that contains the function with the given labels and types.
+  /// Returns the step that implements the function with the given signature.
   public func step(of signature: String) -> Step? {
     let name = String(signature.prefix { $0 != "(" })
     return steps.first { $0.functions.contains(signature) || $0.functions.contains(name) }
@@ -82,7 +82,7 @@ public struct Chapter: Hashable, Sendable {
   /// Returns the path of the learner's copy of an inherited file.
   public func path(of inherited: InheritedFile) -> String { "Chapters/\(folder)/\(inherited.file)" }
 
-  /// Returns the path of the original that the learner's copy is made from.
+  /// Returns the path of the solution's version of an inherited file.
   public func solutionPath(of inherited: InheritedFile) -> String {
     "Solutions/\(folder)/\(inherited.file)"
   }
@@ -91,7 +91,7 @@ public struct Chapter: Hashable, Sendable {
 /// A file with an earlier chapter's solution, which `carry` can replace with the learner's own.
 public struct InheritedFile: Hashable, Sendable {
   public let file: String
-  /// The chapter that its functions come from; nil if the whole file is provided code.
+  /// The chapter that the file's functions come from; nil if the whole file is provided code.
   public let chapter: Int?
   /// The earlier versions of a provided file's functions.
   public let origins: [Origin]
@@ -100,25 +100,24 @@ public struct InheritedFile: Hashable, Sendable {
   /// Whether the file was added after the chapter's first release, so older checkouts lack it.
   public let isAddedAfterRelease: Bool
 
-  /// The numbers of the chapters that its functions come from.
   public var sourceChapters: [Int] { chapter.map { [$0] } ?? origins.map(\.step.chapter).unique }
 
   /// The earlier version of a function.
   public struct Origin: Hashable, Sendable {
     public let function: String
-    /// The step in which the learner wrote it.
+    /// The step in which the learner implemented the function.
     public let step: StepID
-    /// Its name in that step, if it has been renamed.
+    /// The function's name in that step, if it has been renamed.
     public let formerName: String?
     /// Whether the learner's version has to be edited before it works in this chapter.
     public let needsAdapting: Bool
 
     public init(
-      _ function: String, from step: StepID, named: String? = nil, needsAdapting: Bool = true
+      _ function: String, from step: StepID, named name: String? = nil, needsAdapting: Bool = true
     ) {
       self.function = function
       self.step = step
-      formerName = named
+      formerName = name
       self.needsAdapting = needsAdapting
     }
   }
@@ -139,10 +138,10 @@ public struct InheritedFile: Hashable, Sendable {
 public struct Step: Hashable, Sendable {
   public let id: StepID
   public let title: String
-  /// The functions that the learner writes, by base name, with labels, or with labels and types.
+  /// The functions that the learner implements. Argument labels and types are optional.
   ///
-  /// Failure messages point to the first. The list can also include earlier functions that this
-  /// step extends, and functions that exist only in other designs. It's empty for a cluster step.
+  /// Failure messages point to the first function. The list can also include earlier functions that
+  /// this step extends, and functions from alternative designs. It's empty for a cluster step.
   public let functions: [String]
   /// Whether the chapter can be completed without this step.
   public package(set) var isOptional: Bool
@@ -167,10 +166,10 @@ public struct Step: Hashable, Sendable {
   public var heading: String { "\(number) \(title)" }
 }
 
-/// A cluster scenario, by the name that `simulate --faults` accepts.
+/// A cluster scenario that `simulate --faults` can select by name.
 public struct FaultScenario: Hashable, Sendable {
   public let name: String
-  /// The cluster sizes that it supports.
+  /// The cluster sizes that the scenario supports.
   public let servers: ClosedRange<Int>
 
   public init(_ name: String, servers: ClosedRange<Int>) {

@@ -1,19 +1,19 @@
 package import Contracts
 package import Tracing
 
-/// Grades a chapter's `State`. The protocols that refine this one add the other runner commands.
+/// Grades a chapter's `State`. Refinements of this protocol add the other runner commands.
 package protocol ChapterGrader {
   /// Returns a step's checks in order, with `extraRuns` additional runs for a cluster step.
   static func checks(for step: StepID, extraRuns: Int) -> [Check]
 }
 
 package protocol SimulationProvider: ChapterGrader {
-  /// Returns the run that `simulate` shows, or nil if the options select none.
+  /// Returns the run that `simulate` shows, or nil if the options don't select a run.
   static func simulate(_ options: RunOptions) throws -> RunOutput?
 }
 
 package protocol ExplorationProvider: ChapterGrader {
-  /// Returns the run that `explore` shows, or nil if the options select none.
+  /// Returns the run that `explore` shows, or nil if the options don't select a run.
   static func explore(_ options: RunOptions) throws -> RunOutput?
 }
 

@@ -1,12 +1,12 @@
 package import SwiftSource
 
 extension SourceFile {
-  /// Returns the line of the step's first function, or of its field if the functions were renamed.
+  /// Returns the line of the step's first function, falling back to a use of its `fallbackField`.
   package func line(of step: Step) -> Int? {
     step.functions.lazy.compactMap { line(of: $0) }.first ?? step.field.flatMap(line(ofField:))
   }
 
-  /// Returns the line of the step's function that was called, falling back to the step's own line.
+  /// Returns the line of whichever step function was called, falling back to the step's own line.
   ///
   /// - Parameter calls: Function names as a step lists them, or calls such as `stopTimer()`.
   package func line(of step: Step, calling calls: [String]) -> Int? {
@@ -25,11 +25,11 @@ extension SourceFile {
   /// optional step were deleted rather than renamed.
   package func isUnimplemented(_ step: Step) -> Bool {
     guard !step.functions.isEmpty else { return false }
-    let present = functions(of: step)
-    guard !present.isEmpty else {
+    let stepFunctions = functions(of: step)
+    guard !stepFunctions.isEmpty else {
       return step.isOptional && step.field.flatMap(line(ofField:)) == nil
     }
-    return present.allSatisfy { $0.tokens.contains { $0.text == "todo" } }
+    return stepFunctions.allSatisfy { $0.tokens.contains { $0.text == "todo" } }
   }
 
   private func functions(of step: Step) -> [Function] {

@@ -12,7 +12,7 @@ public struct Check: Sendable {
   /// Creates a check whose body throws a `RuleViolation` if the rule is broken.
   ///
   /// Any other error is attributed to the learner's code. If the process exits during the
-  /// preparation, the step passes "so far", so checks that have one must come last in their step.
+  /// preparation, the step passes "so far". A check with a preparation must therefore come last.
   package init(
     _ id: String, _ statement: String, section: String = "", calling call: String = "",
     preparing preparation: (@Sendable (CheckContext) throws -> Void)? = nil,
@@ -54,9 +54,9 @@ public struct Check: Sendable {
 
   /// Returns a check that reports every failure under its own rule.
   ///
-  /// A cluster run otherwise blames the rules of the chapter's cluster step.
+  /// Otherwise, a simulated cluster reports failures under the cluster step's rules.
   package func claimingFailures() -> Check {
-    @Sendable func claimed(_ violation: RuleViolation) -> RuleViolation {
+    @Sendable func reattributed(_ violation: RuleViolation) -> RuleViolation {
       var violation = violation
       violation.rule = rule
       return violation
@@ -65,8 +65,8 @@ public struct Check: Sendable {
       do {
         return try run()
       } catch let shrinkable as ShrinkableViolation {
-        throw ShrinkableViolation(violation: claimed(shrinkable.violation)) {
-          try shrinkable.shrink().map(claimed)
+        throw ShrinkableViolation(violation: reattributed(shrinkable.violation)) {
+          try shrinkable.shrink().map(reattributed)
         }
       }
     }
@@ -93,7 +93,7 @@ struct Advice: Error {
 }
 
 extension SimulationLimits {
-  /// The limits for a process that grades one step, and so may trap.
+  /// The limits for a grading process. It runs only one step, so it can safely trap.
   package static var grading: SimulationLimits {
     SimulationLimits(maxSteps: 200_000, trapsAtStepLimit: true, jobTimeout: 1)
   }
@@ -101,7 +101,7 @@ extension SimulationLimits {
 
 /// Runs `body` under `count` schedules: first in FIFO order, then in seeded random orders.
 ///
-/// A violation without a trace gets the trace of its run.
+/// If a violation has no trace, the simulation's trace is attached to it.
 package func runWithSeeds<Value: Sendable>(
   _ count: Int, _ body: @escaping @Sendable (Simulation) async throws -> Value
 ) throws {
@@ -118,7 +118,7 @@ package func runWithSeeds<Value: Sendable>(
   }
 }
 
-/// A violation from a long run, with a way to reproduce it in a shorter one.
+/// A violation from a long run, with a way to reproduce it in a shorter run.
 package struct ShrinkableViolation: Error {
   package let violation: RuleViolation
   /// Searches for a shorter run that violates the same rule; nil if its budget runs out first.

@@ -12,7 +12,7 @@ package struct CheckContext: Sendable {
     case violatesRule
     /// Reports a violation with this summary, and blames these functions if any are given.
     case violatesRuleBecause(String, in: [String] = [])
-    /// Another check of the step reports it.
+    /// Ignores the deadlock, because another check in the step reports it.
     case ignored
   }
 
@@ -35,7 +35,7 @@ package struct CheckContext: Sendable {
     if !condition { throw violation(summary(), facts(), expected: expected(), actual: actual()) }
   }
 
-  /// Throws a violation that lists the values that differ, if any do.
+  /// Throws a violation if any expected and actual values differ, and lists the differences.
   package func expect(
     _ summary: @autoclosure () -> String, _ facts: @autoclosure () -> [Fact] = [],
     equal values: ComparedValue...
@@ -47,11 +47,11 @@ package struct CheckContext: Sendable {
       actual: mismatches.map(\.actual).joined(separator: ", "))
   }
 
-  /// Runs `body` under every schedule, or under random ones if there are too many.
+  /// Runs `body` under every schedule, or under a random sample if there are too many.
   ///
   /// The solution needs at most 1,680 schedules, but code that suspends more often can need
   /// millions. A depth-first search that can't finish varies only the end of the run, so it's
-  /// abandoned early in favor of seeds, which vary all of it.
+  /// abandoned early in favor of random schedules, which vary the whole run.
   package func runEverySchedule(
     onDeadlock: DeadlockPolicy = .violatesRule,
     _ body: @escaping @Sendable (Simulation) async throws -> Void
@@ -126,10 +126,10 @@ package struct CheckContext: Sendable {
     guard let server = simulation.events.first?.server, let step = StepID(startOf: rule.id)
     else { return nil }
     // A server that isn't a peer still needs a lane if it was sent a message.
-    let last = simulation.events.compactMap(\.server).max() ?? server
+    let lastServer = simulation.events.compactMap(\.server).max() ?? server
     var trace = Trace(
       header: Trace.Header(
-        chapter: step.chapter, servers: last.number, seed: nil,
+        chapter: step.chapter, servers: lastServer.number, seed: nil,
         scenario: "\(call): \(server) runs your code, and its peers are scripted"),
       events: simulation.events)
     trace.fail(violation.rule.id, violation.summary, at: simulation.now, by: server)

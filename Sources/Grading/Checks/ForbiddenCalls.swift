@@ -6,7 +6,6 @@ package struct ForbiddenCalls: Sendable {
   let pattern: [String]
   let rule: Rule
 
-  /// One use of a forbidden call.
   package struct Call: Hashable, Sendable {
     let rule: Rule
     let spelling: String
@@ -129,20 +128,20 @@ package struct ForbiddenCalls: Sendable {
 }
 
 extension SourceFile {
-  /// Returns the forbidden calls in a step's functions, in the functions that they call, and
-  /// outside all functions, where they affect every step.
+  /// Returns the forbidden calls in a step's functions and their callees. Calls outside any
+  /// function are included too, because they affect every step.
   func violations(in step: Step) -> [ForbiddenCalls.Call] {
     let declared = Set(functions.map(\.name))
     let bodies = functions.map { $0.tokens.startIndex..<$0.tokens.endIndex }
-    let outside = tokens.indices.filter { index in !bodies.contains { $0.contains(index) } }
+    let outerIndices = tokens.indices.filter { index in !bodies.contains { $0.contains(index) } }
     var found = reachable(from: step.functions).flatMap { function in
       let signature = tokens[function.start..<function.tokens.startIndex]
       // Hash values are harmless within one process, but another process may read these bytes.
-      let makesBytes = signature.contains { $0.text == "UInt8" }
+      let handlesBytes = signature.contains { $0.text == "UInt8" }
       return ForbiddenCalls.calls(in: function.tokens, declared: declared)
-        .filter { makesBytes || !$0.isHash }
+        .filter { handlesBytes || !$0.isHash }
     }
-    found += ForbiddenCalls.calls(in: outside.map { tokens[$0] }, declared: declared)
+    found += ForbiddenCalls.calls(in: outerIndices.map { tokens[$0] }, declared: declared)
       .filter { !$0.isHash }
     return found.unique.sorted { $0.line < $1.line }
   }

@@ -2,7 +2,7 @@ internal import Foundation
 internal import Platform
 internal import Synchronization
 
-/// Keeps expensive values that depend only on the graders, such as generated test cases, on disk.
+/// An on-disk cache for expensive values that depend only on the graders, such as test cases.
 ///
 /// Each step is graded in a new process, which would otherwise compute them again. The values are
 /// stored beside the runner and expire when it's rebuilt. A cache that can't be read or written

@@ -9,7 +9,7 @@ extension [Check] {
   /// Runs the checks until one fails, appends the outcome to the report, and exits.
   ///
   /// - Parameters:
-  ///   - steps: The current steps. Their titles replace any outdated ones in a learner's `todo`.
+  ///   - steps: The current steps, whose titles replace outdated titles in a learner's `todo`.
   ///   - writePage: Writes the HTML page of a failed run, and returns its path.
   public func runAndExit(reportPath: String, steps: [Step], writePage: (Trace) -> String?) -> Never
   {
@@ -45,7 +45,7 @@ extension [Check] {
 
   /// Runs a check, and returns its failure or nil if it passes.
   ///
-  /// A violation is also reported before it's shrunk, in case the learner's code crashes then.
+  /// A violation is also reported before shrinking, which might crash the learner's code.
   private func outcome(
     of check: Check, _ report: (ReportLine) -> Void, _ writePage: (Trace) -> String?
   ) -> ReportLine? {
@@ -105,11 +105,11 @@ enum ReportLine: Codable, Hashable, Sendable {
   /// A check is calling handlers from later steps. Exiting here doesn't fail the step.
   case preparing
   case unimplemented(heading: String, path: String, line: Int)
-  /// A violation. A later one supersedes it with a shorter run.
+  /// A rule was violated. A later `failed` line, from a shorter run, supersedes this line.
   case failed(RuleViolation)
   /// The call can never return.
   case deadlocked(RuleViolation)
-  /// How much a passing check tested.
+  /// A summary of what a passing check covered.
   case coverage(String)
   /// Advice that doesn't affect the result.
   case note(String)

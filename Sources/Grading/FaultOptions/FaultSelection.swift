@@ -1,4 +1,4 @@
-/// A subset of a seed's random faults, identified by their numbers in its plan, such as "7:2,5".
+/// A seed and the numbers of the random faults to keep from its plan, written like "7:2,5".
 ///
 /// The recovery at the end of a plan is always included.
 public struct FaultSelection: Hashable, Sendable, CustomStringConvertible {

@@ -3,7 +3,7 @@ public import Raft
 /// Faults that a user schedules for a simulated cluster, in milliseconds of virtual time.
 ///
 /// For example: "179.5 kill 3; 400 restart 3; 500 cut 1,2; 600 heal; 700 put color blue". Until the
-/// first fault, the run is identical to the one that its seed produces.
+/// first fault, the run is identical to an ordinary run with the same seed.
 public struct ManualFaults: Hashable, Sendable, CustomStringConvertible {
   public enum Action: Hashable, Sendable {
     case kill(ServerID)
@@ -32,18 +32,18 @@ public struct ManualFaults: Hashable, Sendable, CustomStringConvertible {
     + "400 restart 3; 500 cut 1,2; 550 slow 3 100; 600 elect 3; 700 heal\"."
 
   private static let maxCount = 100
-  /// Each fault extends the run, so this limit keeps it finite.
+  /// The run continues past the last fault, so this limit caps its length.
   private static let maxTime = Duration.seconds(20)
   /// The maximum delay in milliseconds, which is the same as for real servers.
   private static let maxDelay = 10_000
 
   /// Parses the faults for `count` servers. Fails on a syntax error or an unknown server.
-  public init?(_ text: String, servers count: Int) {
+  public init?(_ text: String, servers serverCount: Int) {
     var entries: [ScheduledAction] = []
     for line in text.split(separator: ";") {
       let words = line.split(separator: " ").map(String.init)
       guard words.count > 1, let time = Self.parseTime(words[0]), time <= Self.maxTime,
-        let actions = Self.parseActions(words[1], Array(words.dropFirst(2)), servers: count)
+        let actions = Self.parseActions(words[1], Array(words.dropFirst(2)), servers: serverCount)
       else { return nil }
       entries += actions.map { ScheduledAction(time: time, action: $0) }
     }
@@ -65,24 +65,24 @@ public struct ManualFaults: Hashable, Sendable, CustomStringConvertible {
     return .milliseconds(whole) + .nanoseconds(Int64(nanoseconds))
   }
 
-  private static func parseActions(_ verb: String, _ words: [String], servers count: Int)
+  private static func parseActions(_ verb: String, _ words: [String], servers serverCount: Int)
     -> [Action]?
   {
     switch verb {
-    case "kill": return parseServers(words, count)?.map(Action.kill)
-    case "restart": return parseServers(words, count)?.map(Action.restart)
-    case "pause": return parseServers(words, count)?.map(Action.pause)
-    case "resume": return parseServers(words, count)?.map(Action.resume)
+    case "kill": return parseServers(words, serverCount)?.map(Action.kill)
+    case "restart": return parseServers(words, serverCount)?.map(Action.restart)
+    case "pause": return parseServers(words, serverCount)?.map(Action.pause)
+    case "resume": return parseServers(words, serverCount)?.map(Action.resume)
     case "cut":
-      guard let side = parseServers(words, count) else { return nil }
-      let others = (1...count).map { ServerID($0) }.filter { !side.contains($0) }
+      guard let side = parseServers(words, serverCount) else { return nil }
+      let others = (1...serverCount).map { ServerID($0) }.filter { !side.contains($0) }
       return [.partition(side, from: others)]
-    case "elect": return parseServers(words, count)?.map(Action.elect)
+    case "elect": return parseServers(words, serverCount)?.map(Action.elect)
     case "slow":
       guard words.count == 2, let delay = Int(words[1]), (0...maxDelay).contains(delay) else {
         return nil
       }
-      return parseServers([words[0]], count)?.map { .slow($0, by: .milliseconds(delay)) }
+      return parseServers([words[0]], serverCount)?.map { .slow($0, by: .milliseconds(delay)) }
     case "heal": return words.isEmpty ? [.heal] : nil
     case "put":
       let value = words.dropFirst().joined(separator: " ")
@@ -91,9 +91,9 @@ public struct ManualFaults: Hashable, Sendable, CustomStringConvertible {
     }
   }
 
-  private static func parseServers(_ words: [String], _ count: Int) -> [ServerID]? {
+  private static func parseServers(_ words: [String], _ serverCount: Int) -> [ServerID]? {
     let names = words.count == 1 ? words[0].split(separator: ",") : []
-    let numbers = names.compactMap { Int($0) }.filter { (1...count).contains($0) }
+    let numbers = names.compactMap { Int($0) }.filter { (1...serverCount).contains($0) }
     guard !numbers.isEmpty, numbers.count == names.count else { return nil }
     return numbers.map { ServerID($0) }
   }

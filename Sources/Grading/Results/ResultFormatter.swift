@@ -5,7 +5,7 @@ internal import Tracing
 
 /// Formats step results for the terminal and for test output.
 public enum ResultFormatter {
-  /// Describes a step that isn't implemented, or that depends on one that isn't.
+  /// Describes a step that's unimplemented or blocked by an unimplemented step.
   private static func unimplementedNote(_ result: StepResult) -> String {
     result.blockedDescription ?? (result.step.isOptional ? "optional, " : "")
       + "not implemented yet"
@@ -14,10 +14,10 @@ public enum ResultFormatter {
   /// Describes what a passing step tested, or what can't be tested yet.
   private static func coverageNote(of result: StepResult) -> String? {
     guard result.status == .passed else { return nil }
-    guard let later = result.unimplementedStepID?.description ?? result.unimplementedStep else {
+    guard let laterStep = result.unimplementedStepID?.description ?? result.unimplementedStep else {
       return result.coverage.isEmpty ? nil : result.coverage.joined(separator: ", ")
     }
-    return "so far (the remaining checks need \(later))"
+    return "so far (the remaining checks need \(laterStep))"
   }
 
   /// Formats a duration, such as "0 s", "250 ms" or "1.5 s".
@@ -66,25 +66,26 @@ public enum ResultFormatter {
     }
   }
 
-  /// Returns a result as the message of a test.
+  /// Formats a result as a test's message.
   public static func testOutput(for result: StepResult) -> String {
     let position = result.position.map { " — \($0)" } ?? ""
-    let first: String
+    let firstLine: String
     switch result.status {
     case .passed:
-      first = "\(result.step.heading): passed" + (coverageNote(of: result).map { " \($0)" } ?? "")
+      firstLine =
+        "\(result.step.heading): passed" + (coverageNote(of: result).map { " \($0)" } ?? "")
     case .todo where result.isBlockedByAnotherStep:
-      first = "\(result.step.number) \(unimplementedNote(result))\(position)"
+      firstLine = "\(result.step.number) \(unimplementedNote(result))\(position)"
     case .todo:
-      first = "\(result.step.heading): \(unimplementedNote(result))\(position)"
+      firstLine = "\(result.step.heading): \(unimplementedNote(result))\(position)"
     case .failed, .crashed, .timeout:
-      first = "\(result.step.heading): \(result.violation?.summary ?? "no result")\(position)"
+      firstLine = "\(result.step.heading): \(result.violation?.summary ?? "no result")\(position)"
     }
-    guard let violation = result.violation else { return first }
+    guard let violation = result.violation else { return firstLine }
     let rest =
       details(of: violation, for: result, style: .plain, includingSummary: false)
       + printed(by: result, style: .plain) + nextSteps(after: result)
-    return ([first] + rest).joined(separator: "\n")
+    return ([firstLine] + rest).joined(separator: "\n")
   }
 
   /// Returns a failure's summary, rule, facts and trace.
@@ -93,10 +94,10 @@ public enum ResultFormatter {
     includingSummary: Bool = true
   ) -> [String] {
     // After a crash or hang, the rule only gives context; it may not have been broken.
-    let lead = result.status == .failed ? "" : "The grader was checking this rule: "
+    let prefix = result.status == .failed ? "" : "The grader was checking this rule: "
     var lines = includingSummary ? style.wrapped(violation.summary, indent: 9) : []
     lines += style.wrapped(
-      "\(lead)\(violation.rule.statement) (\(violation.rule.section))", indent: 9)
+      "\(prefix)\(violation.rule.statement) (\(violation.rule.section))", indent: 9)
     lines += facts(of: violation, style: style)
     if !violation.trace.isEmpty {
       let table = TraceTable(violation.trace, width: style.width - 11)

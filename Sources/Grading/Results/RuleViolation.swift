@@ -46,17 +46,18 @@ public struct Mismatch: Hashable, Codable, Sendable {
 
 /// A named value to compare, which appears in a failure message only if it's wrong.
 package struct ComparedValue {
-  /// The name with each of the two values; nil if they're equal.
+  /// The expected and actual values, each prefixed with the name, or nil if they're equal.
   private(set) var mismatch: Mismatch?
 
   package init<Value: Equatable>(
     _ name: String, expected: Value, actual: Value, describe: (Value) -> String = { "\($0)" }
   ) {
     guard expected != actual else { return }
-    var texts = [expected, actual].map(describe)
+    var descriptions = [expected, actual].map(describe)
     // An abbreviated description can hide the difference.
-    if texts[0] == texts[1] { texts = ["\(expected)", "\(actual)"] }
-    mismatch = Mismatch(expected: "\(name) \(texts[0])", actual: "\(name) \(texts[1])")
+    if descriptions[0] == descriptions[1] { descriptions = ["\(expected)", "\(actual)"] }
+    mismatch = Mismatch(
+      expected: "\(name) \(descriptions[0])", actual: "\(name) \(descriptions[1])")
   }
 }
 
@@ -72,7 +73,7 @@ public struct RuleViolation: Error, Hashable, Codable, Sendable {
   public var functions: [String] = []
   /// The task events that led to the failure.
   public var trace: [TaskEvent] = []
-  /// The end of a cluster's run.
+  /// A sequence diagram of the last events in the run.
   public var diagram: SequenceDiagram?
   /// The HTML page that shows the run, relative to the workbook's root.
   public var pagePath: String?
@@ -80,7 +81,7 @@ public struct RuleViolation: Error, Hashable, Codable, Sendable {
   public var replayCommand: String?
 
   // These are used to draw the run, and aren't sent to the parent process.
-  /// The complete run.
+  /// The trace of the whole run.
   public var recording: Trace?
   /// When the rule was violated, if that was before the run ended.
   public var time: Duration?
@@ -99,7 +100,7 @@ public struct RuleViolation: Error, Hashable, Codable, Sendable {
     mismatch = Mismatch(expected: expected, actual: actual)
   }
 
-  /// Creates the report of a crash or hang that interrupted the check of a rule.
+  /// Creates a violation for a crash or hang that occurred while checking a rule.
   init(interrupting rule: Rule, _ summary: String) {
     self.rule = rule
     self.summary = summary

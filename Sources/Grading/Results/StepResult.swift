@@ -28,13 +28,12 @@ public struct StepResult: Hashable, Sendable {
   public let position: SourcePosition?
   /// The heading of the step whose `todo` was reached.
   ///
-  /// If the status is `passed`, it's a later step that the remaining checks need.
+  /// If the status is `passed`, this names a later step that the remaining checks need.
   public let unimplementedStep: String?
   /// The last lines that the learner's code printed.
   public let printed: [String]
-  /// How much the checks of a passing step tested, for those that report it.
+  /// Summaries of what a passing step's checks covered. Not every check reports coverage.
   public let coverage: [String]
-  /// Advice on a passing step.
   public let notes: [String]
   /// The peak memory use of a passing step, in bytes.
   public let peakMemory: Int?

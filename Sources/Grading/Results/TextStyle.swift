@@ -28,7 +28,7 @@ public struct TextStyle: Hashable, Sendable {
     var lines: [String] = []
     var line = ""
     var margin = indent
-    // Splitting at single spaces preserves columns that are aligned with several.
+    // Keep empty pieces, so that runs of spaces survive and columns stay aligned.
     for word in text.split(separator: " ", omittingEmptySubsequences: false) {
       if !line.isEmpty, margin + line.count + 1 + word.count > width {
         lines.append(String(repeating: " ", count: margin) + line)

@@ -5,7 +5,7 @@ public import Simulator
 public struct TraceTable: Sendable {
   private enum Row {
     case event(TaskEvent)
-    /// The preceding `events` rows repeated `times` more times, ending at `last`.
+    /// A summary that says how many more times the preceding events repeated, and until when.
     case repeated(events: Int, times: Int, last: Duration)
 
     var time: Duration {
@@ -15,7 +15,6 @@ public struct TraceTable: Sendable {
       }
     }
 
-    /// The number of events that this row represents.
     var count: Int {
       switch self {
       case .event: 1
@@ -44,16 +43,18 @@ public struct TraceTable: Sendable {
     let laneWidths = lanes.map { lane in
       max(lane.count, shown.compactMap { $0.text(in: lane)?.count }.max() ?? 0)
     }
-    let isInColumns = timeWidth + laneWidths.reduce(0, { $0 + $1 + 3 }) <= width
+    let fitsInColumns = timeWidth + laneWidths.reduce(0, { $0 + $1 + 3 }) <= width
     var lines: [String] = []
-    let earlier = events.count - shown.reduce(0) { $0 + $1.count }
-    if earlier > 0 { lines.append("… \(earlier) earlier \(earlier == 1 ? "event" : "events")") }
-    if isInColumns { lines.append(Self.row("time", timeWidth, Array(zip(lanes, laneWidths)))) }
+    let omittedCount = events.count - shown.reduce(0) { $0 + $1.count }
+    if omittedCount > 0 {
+      lines.append("… \(omittedCount) earlier \(omittedCount == 1 ? "event" : "events")")
+    }
+    if fitsInColumns { lines.append(Self.row("time", timeWidth, Array(zip(lanes, laneWidths)))) }
     // If the columns don't fit, each line names its task or server instead.
     let laneWidth = lanes.map(\.count).max() ?? 0
     for (row, time) in zip(shown, times) {
       switch row {
-      case .event where isInColumns:
+      case .event where fitsInColumns:
         let cells = lanes.map { row.text(in: $0) ?? "" }
         lines.append(Self.row(time, timeWidth, Array(zip(cells, laneWidths))))
       case .event(let event):

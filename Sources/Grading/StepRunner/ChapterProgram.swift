@@ -5,7 +5,7 @@ public import Platform
 public struct ChapterProgram: Hashable, Sendable {
   /// The module name of a submission that is compiled into a library.
   public static let pluginModule = "LoadedChapter"
-  /// The class by which the runner finds that library's `State`.
+  /// The class that the runner looks up to find that library's `State`.
   public static let holderClass = "LoadedStateHolder"
 
   public let executable: URL

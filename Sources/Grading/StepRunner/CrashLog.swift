@@ -8,7 +8,7 @@ public struct CrashLog: Sendable {
   public let reason: String
   /// The innermost frame in a chapter or solution.
   ///
-  /// If the backtrace has none, as in a macOS release build, it's the line in the error message.
+  /// If the backtrace has no such frame, as in macOS release builds, the error message is used.
   public let position: SourcePosition?
   /// The innermost frame, if the crash was in the grader's own code.
   let graderPosition: SourcePosition?
@@ -81,7 +81,7 @@ public struct CrashLog: Sendable {
     return SourcePosition(file: String(match.1), line: line)
   }
 
-  /// Returns the first position in one of `paths` that an error message names.
+  /// Returns the position from the first error message that refers to one of `paths`.
   private static func positionInErrorMessage(in text: String, among paths: [String])
     -> SourcePosition?
   {

@@ -57,7 +57,7 @@ struct FinishedProcess {
     let suspensions = source.suspensions(from: step.functions)
     let awaitPosition =
       suspensions.count == 1 ? SourcePosition(file: file, line: suspensions[0]) : stepPosition
-    var checking: (rule: Rule, call: String)?
+    var currentCheck: (rule: Rule, call: String)?
     var isPreparing = false
     var missingStep: String?
     var (coverage, notes) = ([String](), [String]())
@@ -65,7 +65,7 @@ struct FinishedProcess {
     for line in report {
       switch line {
       case .checking(let rule, let call):
-        checking = (rule, call)
+        currentCheck = (rule, call)
         isPreparing = false
       case .preparing: isPreparing = true
       case .coverage(let summary): coverage.append(summary)
@@ -81,7 +81,8 @@ struct FinishedProcess {
         return StepResult(step: step, status: .todo, position: position, unimplementedStep: heading)
       case .failed where line != lastFailure: break
       case .failed(let violation):
-        let functions = violation.functions.isEmpty ? [checking?.call ?? ""] : violation.functions
+        let functions =
+          violation.functions.isEmpty ? [currentCheck?.call ?? ""] : violation.functions
         let line = source.line(of: step, calling: functions)
         return StepResult(
           step: step, status: .failed, violation: violation,
@@ -96,12 +97,12 @@ struct FinishedProcess {
       return StepResult(
         step: step, status: .passed, unimplementedStep: missingStep, printed: printed)
     }
-    guard let checking else {
+    guard let currentCheck else {
       return StepResult(step: step, status: .crashed, position: stepPosition)
     }
     return crashResult(
       for: step, stepPosition: stepPosition, awaitPosition: awaitPosition, paths: paths,
-      rule: checking.rule, call: checking.call)
+      rule: currentCheck.rule, call: currentCheck.call)
   }
 
   private func crashResult(

@@ -44,7 +44,6 @@ package struct RunnerRequest: Sendable {
   }
 }
 
-/// The options of a runner request.
 package struct RunOptions: Sendable, ExpressibleByDictionaryLiteral {
   package enum Key: String, CaseIterable, Sendable {
     // Any command.

@@ -17,7 +17,6 @@ extension StepRunner {
     return StepRunner(program: program, root: root(file: file))
   }
 
-  /// The runner's executable.
   public var runner: URL { program.executable }
 
   /// Starts the runner with the given arguments, and returns what it prints.

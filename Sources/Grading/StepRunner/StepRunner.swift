@@ -74,7 +74,7 @@ public struct StepRunner: Sendable {
       prerequisites: chapter.requiredSteps)
   }
 
-  /// Deletes the step's previous page, and returns its folder if a new one is wanted.
+  /// Deletes the step's old page and returns its folder. Returns nil if pages are turned off.
   private func preparePageFolder(for step: Step, _ target: GradingTarget) -> URL? {
     guard writesPages, target == .learner else { return nil }
     let folder = root.appendingPathComponent(Self.pagesDirectory)
