@@ -2,17 +2,17 @@ public import Contracts
 public import Foundation
 internal import Tracing
 
-/// A self-contained HTML page that shows a client history as bars that the reader can drag.
+/// A self-contained HTML page that shows each operation in a client history as a draggable bar.
 public struct HistoryPage: Sendable {
   public let html: Data
 
   public init(_ history: [ClientOperation]) throws {
-    let script = [
+    let scripts = [
       PackageResources.elements_js, PackageResources.consistency_js, PackageResources.history_js,
     ]
     let values = [
       "style": Data(PackageResources.base_css + PackageResources.history_css),
-      "script": Data(script.joined()),
+      "script": Data(scripts.joined()),
       "history": TracePage.escapedForScript(try Self.json(history)),
     ]
     html = Data(template: PackageResources.history_html, values)

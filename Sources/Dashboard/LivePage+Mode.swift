@@ -6,31 +6,32 @@ extension LivePage {
     /// Servers that run as real processes. The page's state lists their status in `servers`.
     case cluster
     /// A finished simulation that the page plays back. The page's state holds the latest `run`
-    /// number and whether the last attempt to simulate failed.
+    /// number and whether the most recent simulation failed.
     case simulation
   }
 }
 
 extension LivePage.Mode {
-  /// The values for the placeholders in the page template.
   var templateValues: [String: Data] {
-    let shared = PackageResources.elements_js
-    let drawing = PackageResources.ring_js + PackageResources.logs_js + PackageResources.live_js
+    let sharedScript = PackageResources.elements_js
+    let drawingScript =
+      PackageResources.ring_js + PackageResources.logs_js + PackageResources.live_js
     var values = ["style": Data(PackageResources.base_css + PackageResources.live_css)]
     switch self {
     case .cluster:
       values["title"] = Data("Live Raft cluster".utf8)
       values["controls"] = Self.controls(PackageResources.cluster_html)
       values["form"] = Data(PackageResources.store_html)
-      values["script"] = Data(shared + drawing + PackageResources.cluster_js)
+      values["script"] = Data(sharedScript + drawingScript + PackageResources.cluster_js)
     case .simulation:
-      let playback = PackageResources.trace_js + PackageResources.playback_js
+      let playbackScript = PackageResources.trace_js + PackageResources.playback_js
       values["title"] = Data("Simulated Raft cluster".utf8)
       values["controls"] = Self.controls(PackageResources.simulation_html)
       values["form"] = Data(PackageResources.put_html)
       values["more"] = Data(PackageResources.events_html)
       values["script"] = Data(
-        shared + playback + drawing + PackageResources.frame_js + PackageResources.simulation_js)
+        sharedScript + playbackScript + drawingScript + PackageResources.frame_js
+          + PackageResources.simulation_js)
     }
     return values
   }

@@ -6,9 +6,9 @@ internal import Synchronization
 
 /// A local web server for the dashboard, which shows and controls a running cluster.
 ///
-/// It listens only on loopback, but any website open in a local browser can still send it requests.
-/// It therefore checks the `Host` and `Origin` headers, and commands require a token that only its
-/// own page knows. Mutable state is confined to the event loop's thread.
+/// The server listens only on loopback, but any website open in a local browser can still reach it.
+/// It therefore checks the `Host` and `Origin` headers, and commands require a token that only the
+/// dashboard knows. Mutable state is confined to the event loop's thread.
 public final class LivePage: @unchecked Sendable {
   /// The outcome of a command, with the lines to show the user.
   public struct CommandResult: Sendable {
@@ -51,7 +51,7 @@ public final class LivePage: @unchecked Sendable {
   ///
   /// - Parameters:
   ///   - port: The port to listen on, or 0 for any free port.
-  ///   - rng: The source of the token, so it must be unpredictable.
+  ///   - rng: Generates the token. The generator must be unpredictable.
   ///   - script: Extra JavaScript to run in the page. Tests use it to drive the page.
   ///   - commandTimeout: A command's time limit in seconds, including any wait for a leader.
   /// - Throws: An error for which `isAddressInUse` is true if the port is taken.
@@ -107,7 +107,7 @@ public final class LivePage: @unchecked Sendable {
     loop.stop()
   }
 
-  /// Returns a random 128-bit token as a hexadecimal string.
+  /// Returns a random 128-bit token in hexadecimal.
   private static func makeToken(using rng: inout any RandomNumberGenerator) -> String {
     (0..<2).map { _ in
       let digits = String(rng.next() as UInt64, radix: 16)

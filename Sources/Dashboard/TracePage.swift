@@ -8,13 +8,13 @@ public struct TracePage: Sendable {
   public let html: Data
 
   public init(of trace: Trace) {
-    let script = [
+    let scripts = [
       PackageResources.elements_js, PackageResources.trace_js, PackageResources.playback_js,
       PackageResources.diagram_js, PackageResources.panels_js,
     ]
     let values: [String: Data] = [
       "style": Data(PackageResources.base_css + PackageResources.trace_css),
-      "script": Data(script.joined()), "trace": Self.escapedForScript(trace.jsonLines),
+      "script": Data(scripts.joined()), "trace": Self.escapedForScript(trace.jsonLines),
     ]
     html = Data(template: PackageResources.trace_html, values)
   }

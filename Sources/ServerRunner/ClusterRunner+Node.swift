@@ -20,9 +20,9 @@ extension ClusterRunner {
 
   /// Runs one server of a cluster until the process is terminated.
   ///
-  /// The exit code is 0 after SIGINT or SIGTERM, 64 for invalid arguments, 69 if this build has no
-  /// such server, 71 if it can't start, 73 if a port is in use, 74 if the disk fails, and 75 if the
-  /// parent process has exited. `arguments` are the ones that follow `node`.
+  /// `arguments` excludes the `node` subcommand. The exit code is 0 after SIGINT or SIGTERM, 64 for
+  /// invalid arguments, 69 if this build has no such server, 71 if the server can't start, 73 if a
+  /// port is in use, 74 if the disk fails, and 75 if the parent process has exited.
   static func hostNode(_ arguments: [String]) -> Never {
     ProcessGuard.exitWhenOrphaned()
     ProcessGuard.limit(memory: 8 << 30, fileSize: 1 << 40)
@@ -63,18 +63,18 @@ extension ClusterRunner {
     _ server: Any, of chapter: Int, _ settings: NodeSettings, _ loop: EventLoop
   ) throws -> RaftNode? {
     func node<Server: RaftServer>(
-      _: Server.Type, _ commands: Commands<Server>?, _ saving: Saving<Server>?
+      _: Server.Type, _ commands: Commands<Server>?, _ persistence: Saving<Server>?
     ) throws -> RaftNode {
       let environment = try HostEnvironment(
-        settings, NodeLimits(), on: loop, chapter: chapter, managesOwnFiles: saving != nil,
+        settings, NodeLimits(), on: loop, chapter: chapter, managesOwnFiles: persistence != nil,
         rng: SystemRandomNumberGenerator(), log: logToStandardError,
         fail: { fail("\($0)", code: $0.exitCode) })
-      return try RaftNode(Server.self, of: chapter, commands, saving, in: environment) {
+      return try RaftNode(Server.self, of: chapter, commands, persistence, in: environment) {
         client, peer in
         print(#"{"ready":1,"client":"\#(client)","peer":"\#(peer)"}"#)
       }
     }
-    // `Commands` and `Saving` need the server's concrete type, so open it with generic functions.
+    // Generic functions open the existential, because the hooks need the server's concrete type.
     func makeDiskNode(_ type: (some DisksChapter).Type) throws -> RaftNode {
       try node(type, Commands(), Saving())
     }

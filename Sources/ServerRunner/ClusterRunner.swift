@@ -4,9 +4,9 @@ package import Foundation
 package import RunnerCore
 package import Tracing
 
-/// The runner for a chapter whose servers form a cluster. It can also host them and render traces.
+/// The runner for a chapter with a cluster. It can also host real servers and render trace pages.
 package protocol ClusterRunner: ChapterRunner {
-  /// Returns the server type that runs `state`, which is `state` itself if it's a whole server.
+  /// Returns the server type that wraps `state`, or `state` itself if it's already a server type.
   static func server(of state: Any) -> Any
 }
 

@@ -19,15 +19,15 @@ enum Browser {
     }.first { FileManager.default.isExecutableFile(atPath: $0.path) }
   }()
 
-  /// Runs `script` in a trace's page and returns the lines that it passed to `note`. The browser
-  /// uses virtual time, so timers fire immediately.
+  /// Runs `script` in a trace's page and returns the lines that the script passed to `note`. The
+  /// browser uses virtual time, so timers fire immediately.
   static func run(
     in trace: Trace, at fragment: String = "", dark: Bool = false, _ script: String
   ) async throws -> [String] {
     try await run(in: TracePage(of: trace).html, at: fragment, dark: dark, script)
   }
 
-  /// Runs `script` in any page and returns the lines that it passed to `note`.
+  /// Runs `script` in any page and returns the lines that the script passed to `note`.
   static func run(
     in html: Data, at fragment: String = "", dark: Bool = false, _ script: String
   ) async throws -> [String] {
@@ -47,13 +47,13 @@ enum Browser {
       </script></body>
       """
     // A headless browser doesn't schedule animation frames, so drive them from a timer.
-    let frames = """
+    let animationShim = """
       <head><script>
       window.requestAnimationFrame = (draw) => setTimeout(() => draw(performance.now()), 16);
       </script>
       """
     let page = String(decoding: html, as: UTF8.self)
-    try page.replacingOccurrences(of: "<head>", with: frames)
+    try page.replacingOccurrences(of: "<head>", with: animationShim)
       .replacingOccurrences(of: "</body>", with: driver)
       .write(to: file, atomically: true, encoding: .utf8)
     return try await dumpDOM(of: file.absoluteString + fragment, in: folder, dark: dark)

@@ -33,14 +33,16 @@ import Testing
     let histories =
       HistoryEnumerator.overlapping(upTo: 3)
       + HistoryEnumerator.serial(upTo: 3, isSingleWriter: false)
-    let pages = try histories.map { String(decoding: try HistoryPage.json($0), as: UTF8.self) }
+    let encodedHistories = try histories.map {
+      String(decoding: try HistoryPage.json($0), as: UTF8.self)
+    }
     let verdicts = histories.map {
       [ConsistencyOracle.isLinearizable($0), ConsistencyOracle.isSequential($0)]
     }
     let notes = try await Browser.run(
       in: HistoryPage(histories[0]).html,
       """
-      const histories = [\(pages.joined(separator: ","))];
+      const histories = [\(encodedHistories.joined(separator: ","))];
       const verdicts = \(verdicts);
       const wrong = histories.filter((history, index) =>
         (linearization(history) !== null) !== verdicts[index][0]

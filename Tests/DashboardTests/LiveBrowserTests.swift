@@ -66,14 +66,14 @@ import Testing
     let session = ClusterSession(cluster: cluster, style: .plain)
     let driver = try LivePageDriver(.cluster, Self.script) { await session.handle($0) }
     let monitor = ClusterMonitor(cluster, page: driver.page)
-    let seen = try await cluster.run {
+    let notes = try await cluster.run {
       monitor.start()
       return try await driver.run()
     }
     monitor.stop()
     driver.page.stop()
     #expect(
-      seen == [
+      notes == [
         "saw a leader", "saw the leader down", "saw a new leader", "saw a selection hint",
         "saw the write",
         "saw the store", "saw committed cells", "saw the value", "saw all five", "saw a partition",

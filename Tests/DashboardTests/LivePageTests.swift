@@ -23,8 +23,8 @@ import Testing
     try await body(page, port)
   }
 
-  /// Sends a request and returns everything received until the connection closes. It blocks a
-  /// separate thread, because the command handler needs the cooperative pool.
+  /// Sends a request and returns everything received until the connection closes. The blocking I/O
+  /// runs on a separate thread, because the command handler needs the cooperative pool.
   private func request(
     _ requestLine: String, _ headers: [String] = [], host: String? = nil, body: String = "",
     length: Int? = nil, port: Int
@@ -66,8 +66,8 @@ import Testing
     try await withPage(mode) { _, port in
       let page = try await request("GET /", port: port)
       #expect(page.hasPrefix("HTTP/1.1 200 OK\r\n"))
-      let marked = try #require(page.components(separatedBy: "<script nonce=\"").last)
-      let nonce = String(marked.prefix { $0 != "\"" })
+      let afterNonceAttribute = try #require(page.components(separatedBy: "<script nonce=\"").last)
+      let nonce = String(afterNonceAttribute.prefix { $0 != "\"" })
       #expect(nonce.count == 32)
       #expect(
         page.contains(
@@ -120,36 +120,37 @@ import Testing
       #expect(
         try await send("POST /command", [token], #"{"line":"bad"}"#).hasSuffix(
           #"{"ok":false,"said":["did bad"]}"# + "\n"))
-      for wrong in [[], ["X-Workbook-Token: \(String(repeating: "0", count: 32))"]] {
-        let response = try await send("POST /command", wrong, body)
+      for invalidHeaders in [[], ["X-Workbook-Token: \(String(repeating: "0", count: 32))"]] {
+        let response = try await send("POST /command", invalidHeaders, body)
         #expect(response.hasPrefix("HTTP/1.1 403 Forbidden\r\n"))
         #expect(response.contains("Reload the page"))
       }
-      let read = try await send("GET /command", [token], body)
-      #expect(read.hasPrefix("HTTP/1.1 405 Method Not Allowed\r\n"))
-      #expect(read.contains("Allow: POST\r\n"))
+      let getResponse = try await send("GET /command", [token], body)
+      #expect(getResponse.hasPrefix("HTTP/1.1 405 Method Not Allowed\r\n"))
+      #expect(getResponse.contains("Allow: POST\r\n"))
       #expect(try await send("POST /", [token], body).contains("Allow: GET\r\n"))
       #expect(
         try await send("POST /command", [token], "kill 3").hasPrefix("HTTP/1.1 400 Bad Request\r\n")
       )
       #expect(try await send("GET /else", [], "").hasPrefix("HTTP/1.1 404 Not Found\r\n"))
-      let long = try await request(
+      let oversizedResponse = try await request(
         "POST /command", [token], length: (64 << 10) + 1, port: port)
-      #expect(long.contains("The body is longer than 65536 bytes."))
+      #expect(oversizedResponse.contains("The body is longer than 65536 bytes."))
     }
   }
 
   /// Reads the next server-sent event.
-  private func nextEvent(_ connection: LoopbackConnection, _ rest: inout String) throws -> String {
+  private func nextEvent(_ connection: LoopbackConnection, _ buffer: inout String) throws -> String
+  {
     while true {
-      if let end = rest.firstRange(of: "\n\n") {
-        let event = String(rest[..<end.lowerBound])
-        rest = String(rest[end.upperBound...])
+      if let end = buffer.firstRange(of: "\n\n") {
+        let event = String(buffer[..<end.lowerBound])
+        buffer = String(buffer[end.upperBound...])
         return String(event.components(separatedBy: "data: ").last ?? "")
       }
       let chunk = try connection.receive(atMost: 64 << 10, until: Self.deadline)
       guard !chunk.isEmpty else { return "(the end)" }
-      rest += String(decoding: chunk, as: UTF8.self)
+      buffer += String(decoding: chunk, as: UTF8.self)
     }
   }
 
@@ -165,20 +166,20 @@ import Testing
     }
   }
 
-  @Test func `the state is sent on connection and after every change`() async throws {
+  @Test func `the state is sent when a page connects and after every change`() async throws {
     try await withPage { page, port in
       page.show(#"{"a":1}"#)
       let connection = try LoopbackConnection(port: port, until: Self.deadline)
       let request = "GET /events HTTP/1.1\r\nHost: 127.0.0.1:\(port)\r\n\r\n"
       try connection.send(Array(request.utf8), until: Self.deadline)
-      var rest = ""
-      #expect(try nextEvent(connection, &rest) == #"{"a":1}"#)
+      var buffer = ""
+      #expect(try nextEvent(connection, &buffer) == #"{"a":1}"#)
       #expect(page.hasViewers)
       page.show(#"{"a":1}"#)
       page.show(#"{"a":2}"#)
-      #expect(try nextEvent(connection, &rest) == #"{"a":2}"#)
+      #expect(try nextEvent(connection, &buffer) == #"{"a":2}"#)
       page.stop()
-      #expect(try nextEvent(connection, &rest) == "(the end)")
+      #expect(try nextEvent(connection, &buffer) == "(the end)")
     }
   }
 
@@ -188,13 +189,13 @@ import Testing
         let connection = try LoopbackConnection(port: port, until: Self.deadline)
         let request = "GET /events HTTP/1.1\r\nHost: 127.0.0.1:\(port)\r\n\r\n"
         try connection.send(Array(request.utf8), until: Self.deadline)
-        let first = try connection.receive(atMost: 64 << 10, until: Self.deadline)
-        return (connection, String(decoding: first, as: UTF8.self))
+        let firstChunk = try connection.receive(atMost: 64 << 10, until: Self.deadline)
+        return (connection, String(decoding: firstChunk, as: UTF8.self))
       }
-      var open = try (0..<16).map { _ in try listen() }
-      #expect(open.allSatisfy { $0.1.hasPrefix("HTTP/1.1 200 OK\r\n") })
+      var viewers = try (0..<16).map { _ in try listen() }
+      #expect(viewers.allSatisfy { $0.1.hasPrefix("HTTP/1.1 200 OK\r\n") })
       #expect(try listen().1.contains("16 pages are already open. Close one and retry."))
-      open.removeAll()
+      viewers.removeAll()
       let deadline = Self.deadline
       while page.hasViewers, MonotonicClock.nanoseconds < deadline { await Task.yield() }
       #expect(try listen().1.hasPrefix("HTTP/1.1 200 OK\r\n"))

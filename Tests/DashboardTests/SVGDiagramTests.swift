@@ -7,7 +7,7 @@ import Tracing
 
 /// Tests the SVG diagrams that appear in the chapters.
 @Suite(.concurrent) struct SVGDiagramTests {
-  /// If this fails, its message gives the command that regenerates the diagram.
+  /// If this test fails, the failure message shows the command that regenerates the diagram.
   @Test(arguments: [
     ("leader-killed", "simulate 3 --faults leader-killed --from 155 --to 375"),
     ("isolated-leader", "simulate 4 --faults isolated-leader --from 575 --to 632"),
@@ -26,10 +26,10 @@ import Tracing
     let status = try await child.run { _ in }
     #expect(status == .exited(0))
     let path = "Chapters/Pictures/\(name).svg"
-    let committed = try String(
+    let committedSVG = try String(
       contentsOf: StepRunner.root().appendingPathComponent(path), encoding: .utf8)
     #expect(
-      try String(contentsOf: file, encoding: .utf8) == committed,
+      try String(contentsOf: file, encoding: .utf8) == committedSVG,
       "swift run workbook \(command) --solution --svg \(path)")
   }
 
@@ -52,8 +52,9 @@ import Tracing
     let sent = try #require(trace.events.first { $0.kind == .sent && $0.number == lost.number })
     let svg = SVGDiagram(of: trace, between: sent.time...lost.time).svg
     #expect(svg.contains("class='cross'"))
-    let whole = SVGDiagram(of: trace, between: 0...trace.events[trace.events.count - 1].time).svg
-    #expect(whole.contains("ms later</text>"))
+    let fullDiagram = SVGDiagram(of: trace, between: 0...trace.events[trace.events.count - 1].time)
+      .svg
+    #expect(fullDiagram.contains("ms later</text>"))
     #expect(SVGDiagram(of: trace, between: 0...0).svg.contains(">S3</text>"))
   }
 }

@@ -91,14 +91,14 @@ import Testing
     await waitFor("a crash report", () => resultContains("✗ Your code crashed in this run."));
     """
 
-  @Test func `a run can be stepped through, played, and altered`() async throws {
+  @Test func `a run can be stepped through, played, and modified`() async throws {
     let simulation = FakeSimulation()
     let driver = try LivePageDriver(.simulation, Self.script) { simulation.execute($0) }
     try simulation.begin(on: driver.page)
-    let seen = try await driver.run()
+    let notes = try await driver.run()
     driver.page.stop()
     #expect(
-      seen == [
+      notes == [
         "saw the beginning", "saw a message at its sender", "saw another step",
         "saw the step before", "saw a lower speed", "saw a higher speed", "saw time pass",
         "saw time stand still", "saw the middle", "saw a timer", "saw a log", "saw a cross",
@@ -120,7 +120,7 @@ import Testing
     return #"{"servers":[\#(servers)],"store":[]\#(messages)}"#
   }
 
-  @Test func `each message is animated once, and a lost one ends in a cross`() async throws {
+  @Test func `each message is animated once, and a lost message ends in a cross`() async throws {
     let page = Mutex<LivePage?>(nil)
     @Sendable func stateWithMessages(upTo number: Int) -> String {
       state(
@@ -166,16 +166,16 @@ import Testing
     ) { line in
       let words = line.split(separator: " ")
       let messages = stateWithMessages(upTo: words.last.flatMap { Int($0) } ?? 0)
-      let later = messages.replacingOccurrences(of: #""left":1500"#, with: #""left":999"#)
-      page.withLock { $0?.show(words.first == "late" ? later : messages) }
+      let updatedState = messages.replacingOccurrences(of: #""left":1500"#, with: #""left":999"#)
+      page.withLock { $0?.show(words.first == "late" ? updatedState : messages) }
       return LivePage.CommandResult(succeeded: true, ["done"])
     }
     page.withLock { $0 = driver.page }
     driver.page.show(state(""))
-    let seen = try await driver.run()
+    let notes = try await driver.run()
     driver.page.stop()
     #expect(
-      seen == [
+      notes == [
         "saw no reported messages", "saw both kinds", "saw timers run", "saw a cross",
         "saw them fly", "saw an empty network", "saw no repeated animation",
         "saw the timers run out",
@@ -206,7 +206,7 @@ private final class FakeSimulation: Sendable {
     return LivePage.CommandResult(succeeded: true, ["done"])
   }
 
-  private func show(_ trace: Trace?, _ message: String, byHand: String = "") {
+  private func show(_ trace: Trace?, _ message: String, byHand faults: String = "") {
     state.withLock { state in
       if let trace {
         state.runs += 1
@@ -214,7 +214,7 @@ private final class FakeSimulation: Sendable {
       }
       state.page?.show(
         """
-        {"run":\(state.runs),"isTrouble":\(trace == nil),"said":"\(message)","byHand":"\(byHand)"}
+        {"run":\(state.runs),"isTrouble":\(trace == nil),"said":"\(message)","byHand":"\(faults)"}
         """)
     }
   }

@@ -44,7 +44,9 @@ import Tracing
       header: Trace.Header(chapter: 9, servers: 2, seed: 1, scenario: "none"), events: events)
   }
 
-  @Test func `the trace page shows a snapshot before the log once it's taken`() async throws {
+  @Test func `after compaction, the trace page shows the snapshot in front of the log`()
+    async throws
+  {
     let notes = try await Browser.run(
       in: trace,
       """
@@ -71,7 +73,7 @@ import Tracing
       ])
   }
 
-  @Test func `the simulation page shows snapshots and includes their keys in the store`()
+  @Test func `the simulation page shows snapshots and lists compacted keys in the store`()
     async throws
   {
     let driver = try LivePageDriver(
@@ -89,10 +91,10 @@ import Tracing
       """)
     driver.page.publish(trace: trace.jsonLines)
     driver.page.show(#"{"run":1}"#)
-    let seen = try await driver.run()
+    let notes = try await driver.run()
     driver.page.stop()
     #expect(
-      seen == [
+      notes == [
         "saw the beginning", "saw two snapshots", "saw the store", "saw the message",
         "saw no snapshot",
       ])

@@ -10,11 +10,11 @@ import Tracing
     var events: [Trace.Event] = []
     func add(
       _ milliseconds: Int64, _ kind: Trace.Kind, _ server: ServerID, peer: ServerID? = nil,
-      number: Int? = nil, _ change: (inout Trace.Event) -> Void = { _ in }
+      number: Int? = nil, _ configure: (inout Trace.Event) -> Void = { _ in }
     ) {
       var event = Trace.Event(
         at: milliseconds * 1_000_000, kind, server, peer: peer, number: number)
-      change(&event)
+      configure(&event)
       events.append(event)
     }
     func state(_ role: Role, _ term: Term, for candidate: ServerID? = nil) -> Trace.State {
@@ -103,7 +103,7 @@ import Tracing
       ])
   }
 
-  @Test func `the URL fragment selects a moment`() async throws {
+  @Test func `the URL fragment sets the playback position`() async throws {
     let notes = try await Browser.run(
       in: doubleVote, at: "#t=0.1005",
       """

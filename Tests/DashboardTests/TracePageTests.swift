@@ -80,8 +80,8 @@ private func page(of trace: Trace) -> String {
   }
 
   private func embeddedTrace(in page: String) throws -> Trace {
-    let mark = "<script type=\"application/json\" id=\"trace\">"
-    let rest = try #require(page.components(separatedBy: mark).last)
+    let openingTag = "<script type=\"application/json\" id=\"trace\">"
+    let rest = try #require(page.components(separatedBy: openingTag).last)
     return try Trace(jsonLines: Data(rest.components(separatedBy: "</script>")[0].utf8))
   }
 }

@@ -29,9 +29,9 @@ import Testing
     var reader = ByteReader(writer.bytes[...])
     for number in numbers { #expect(try reader.readInt() == number) }
     try reader.expectEnd()
-    var small = ByteWriter()
-    for number in [0, 1, -1, 63, -64] { small.put(number) }
-    #expect(small.count == 5)
+    var smallWriter = ByteWriter()
+    for number in [0, 1, -1, 63, -64] { smallWriter.put(number) }
+    #expect(smallWriter.count == 5)
   }
 
   @Test func `an integer that's too large is rejected`() {
@@ -41,22 +41,24 @@ import Testing
       var reader = ByteReader(writer.bytes[...])
       #expect(throws: MalformedDataError("integer is out of range")) { try reader.readInt() }
     }
-    var endless = ByteReader([UInt8](repeating: 0xFF, count: 30)[...])
-    #expect(throws: MalformedDataError("varint is too long")) { try endless.readInt() }
+    var overlongReader = ByteReader([UInt8](repeating: 0xFF, count: 30)[...])
+    #expect(throws: MalformedDataError("varint is too long")) { try overlongReader.readInt() }
   }
 
-  @Test func `any Unicode string survives a round trip, and invalid ones are rejected`() throws {
-    let texts = ["", "put x 1", "zwölf", "日本語", "👩‍👩‍👧", "a\0b"]
+  @Test func `any Unicode string survives a round trip, and invalid strings are rejected`() throws {
+    let strings = ["", "put x 1", "zwölf", "日本語", "👩‍👩‍👧", "a\0b"]
     var writer = ByteWriter()
-    for text in texts { writer.put(text) }
+    for text in strings { writer.put(text) }
     var reader = ByteReader(writer.bytes[...])
-    for text in texts { #expect(try reader.readString() == text) }
+    for text in strings { #expect(try reader.readString() == text) }
     try reader.expectEnd()
-    var broken = ByteReader([2, 0xC3, 0x28])
-    #expect(throws: MalformedDataError("string is not valid UTF-8")) { try broken.readString() }
-    var short = ByteReader([200, 1, 0x61])
+    var invalidReader = ByteReader([2, 0xC3, 0x28])
+    #expect(throws: MalformedDataError("string is not valid UTF-8")) {
+      try invalidReader.readString()
+    }
+    var truncatedReader = ByteReader([200, 1, 0x61])
     #expect(throws: MalformedDataError("length exceeds the remaining data")) {
-      try short.readString()
+      try truncatedReader.readString()
     }
   }
 }

@@ -28,7 +28,7 @@ import Testing
       if let parsed = try? ParsedLog(bytes, of: 1, path: "log") {
         #expect(parsed.validLength <= bytes.count)
       }
-      // Checksums stop most inputs before they reach the change decoder, so fuzz it directly too.
+      // Checksums keep most inputs from reaching the change decoder, so fuzz the decoder directly.
       let start = rng.pick(from: bytes.count + 1)
       _ = try? WALFrame.changes(in: bytes[start...].prefix(rng.pick(from: 80)))
     }

@@ -103,7 +103,7 @@ final class HTTPConnection: AcceptedClient, @unchecked Sendable {
   var onEnd: (() -> Void)?
   /// Takes over the connection, and the bytes received so far, if the client speaks Redis.
   ///
-  /// Nil if the port serves only HTTP or the client is already known to speak HTTP.
+  /// This is nil if the port serves only HTTP or the client is already known to speak HTTP.
   var onRedis: (([UInt8]) -> Void)?
   private var detector = ProtocolDetector()
   private let connection: Connection
@@ -161,7 +161,7 @@ final class HTTPConnection: AcceptedClient, @unchecked Sendable {
   /// Dispatches the next request if it's complete and the previous one has been answered.
   private func processNextRequest() {
     if case .awaitingResponse = phase {
-      // Pipelining is allowed, but only a limited amount is buffered.
+      // Pipelining is allowed, but the buffer's size is limited.
       connection.isReading = parser.count <= HTTPParser.maxHeadSize
       return
     }
@@ -177,10 +177,10 @@ final class HTTPConnection: AcceptedClient, @unchecked Sendable {
     }
   }
 
-  private func enter(_ next: Phase) {
-    // Trickling in more bytes must not extend a request's deadline.
-    if case .receiving = next, case .receiving = phase { return }
-    phase = next
+  private func enter(_ nextPhase: Phase) {
+    // A client must not be able to extend a request's deadline by sending bytes slowly.
+    if case .receiving = nextPhase, case .receiving = phase { return }
+    phase = nextPhase
     phaseStart = MonotonicClock.nanoseconds
   }
 

@@ -11,7 +11,7 @@ struct ProtocolDetector {
   /// Where the search for the end of the line resumes.
   private var scanOffset = 0
 
-  /// The longest first line to wait for. A longer one goes to the Redis parser, which rejects it.
+  /// The maximum length of the first line. A longer line is left for the Redis parser to reject.
   static let maxLineLength = 64 << 10
 
   /// Buffers more bytes and returns the protocol, or nil if it's still unknown.

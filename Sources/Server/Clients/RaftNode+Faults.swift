@@ -4,7 +4,7 @@ internal import Raft
 extension RaftNode {
   private static let maxDelayMilliseconds = 10_000
 
-  /// Injects a fault (a partition, a message delay, a stuck fsync, or an election) or heals one.
+  /// Injects a fault (a partition, a delay, a stuck fsync, or an election) or heals the network.
   func handleFault(_ request: HTTPRequest, _ respond: @escaping ResponseHandler)
     throws(HTTPResponse)
   {
@@ -43,7 +43,6 @@ extension RaftNode {
     }
   }
 
-  /// Decodes one field of a JSON object.
   private static func decodeField<Value: Decodable>(_ name: String, in body: [UInt8]) -> Value? {
     (try? JSONDecoder().decode([String: Value].self, from: Data(body)))?[name]
   }

@@ -87,12 +87,13 @@ extension RaftNode {
   /// Returns up to `count` entries starting at `from`, or the last entries if `from` is nil.
   private static func entries(of log: Log, count: Int?, from: Int?) -> JSON {
     let count = count ?? (from == nil ? 10 : maxStatusEntries)
-    let last = log.lastIndex.number
-    let first = max(log.baseIndex.number + 1, from ?? last - count + 1)
+    let lastIndex = log.lastIndex.number
+    let firstIndex = max(log.baseIndex.number + 1, from ?? lastIndex - count + 1)
     // Bound the response size, since clients can write very large values.
     var remainingBytes = 1 << 20
     var entries: [JSON] = []
-    for index in first..<max(first, min(last, first + count - 1) + 1) where remainingBytes > 0 {
+    for index in firstIndex..<max(firstIndex, min(lastIndex, firstIndex + count - 1) + 1)
+    where remainingBytes > 0 {
       guard let entry = log[LogIndex(index)] else { break }
       remainingBytes -= entry.command.text.utf8.count
       entries.append(
@@ -106,8 +107,9 @@ extension RaftNode {
 
   private var storageStatus: JSON {
     let statistics = environment.storage.statistics
-    let mean = statistics.fsyncs == 0 ? 0 : statistics.nanoseconds / Int64(statistics.fsyncs)
-    let timings = [("mean", mean), ("longest", statistics.longest)]
+    let meanDuration =
+      statistics.fsyncs == 0 ? 0 : statistics.nanoseconds / Int64(statistics.fsyncs)
+    let timings = [("mean", meanDuration), ("longest", statistics.longest)]
     return .object([
       ("fsyncs", .number(statistics.fsyncs)), ("saves", .number(environment.outbox.count)),
       ("fsyncMilliseconds", .object(timings.map { ($0, .milliseconds($1)) })),

@@ -1,7 +1,7 @@
 /// An incremental parser for the subset of HTTP/1.1 that `curl` uses.
 ///
-/// Any input, however it's split, yields either requests or a single error, and the limits on the
-/// head and body bound the memory used. Pipelined requests are returned one at a time.
+/// However the input is split, the parser yields either requests or a single error. Size limits on
+/// the head and body bound its memory use. Pipelined requests are returned one at a time.
 struct HTTPParser {
   /// The maximum combined size of the request line and headers.
   static let maxHeadSize = 16 << 10

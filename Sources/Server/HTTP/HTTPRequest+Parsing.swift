@@ -3,8 +3,8 @@ extension HTTPRequest {
   init(head: ArraySlice<UInt8>, bodyLimit: Int) throws(HTTPResponse) {
     let lines = head.split(separator: 10).map { $0.last == 13 ? $0.dropLast() : $0 }
       .filter { !$0.isEmpty }
-    guard let first = lines.first else { throw .error(.badRequest, "The request is empty.") }
-    let tokens = first.split(separator: 32, omittingEmptySubsequences: false)
+    guard let requestLine = lines.first else { throw .error(.badRequest, "The request is empty.") }
+    let tokens = requestLine.split(separator: 32, omittingEmptySubsequences: false)
     guard tokens.count == 3, let method = Self.parseToken(tokens[0]) else {
       throw .error(.badRequest, "Expected a request line like GET /status HTTP/1.1.")
     }
@@ -88,11 +88,11 @@ extension HTTPRequest {
       let isWhitespace: (UInt8) -> Bool = { $0 == 32 || $0 == 9 }
       let trimmed = parts[1].drop(while: isWhitespace).reversed().drop(while: isWhitespace)
       let value = String(decoding: trimmed.reversed(), as: UTF8.self)
-      if let earlier = headers[name], earlier != value {
+      if let existingValue = headers[name], existingValue != value {
         guard name != "content-length", name != "host" else {
           throw .error(.badRequest, "The request has conflicting \(name) headers.")
         }
-        headers[name] = earlier + ", " + value
+        headers[name] = existingValue + ", " + value
       } else {
         headers[name] = value
       }

@@ -1,4 +1,4 @@
-/// An HTTP response. It's also an `Error`, so a handler can reject a request by throwing one.
+/// An HTTP response. It conforms to `Error` so that a handler can throw it to reject a request.
 package struct HTTPResponse: Error {
   package enum Body {
     case json(JSON)
@@ -58,9 +58,9 @@ package enum JSON: Sendable, CustomStringConvertible {
   case array([JSON])
   case object([(String, JSON)])
 
-  /// Creates a number, or `null` from nil.
+  /// Creates a JSON number, or `null` if `number` is nil.
   package init(_ number: Int?) { self = number.map(JSON.number) ?? .null }
-  /// Creates a string, or `null` from nil.
+  /// Creates a JSON string, or `null` if `text` is nil.
   package init(_ text: String?) { self = text.map(JSON.string) ?? .null }
 
   package var description: String {

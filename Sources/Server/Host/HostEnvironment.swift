@@ -16,7 +16,6 @@ package final class HostEnvironment: Sendable {
   let tracer: NodeTracer?
   private let rng: Mutex<any RandomNumberGenerator & Sendable>
   private let log: @Sendable (String) -> Void
-  /// When each topic was last logged.
   private let lastLogTimes = Mutex<[String: Int64]>([:])
 
   /// Opens the server's storage and starts its trace.
@@ -64,7 +63,7 @@ package final class HostEnvironment: Sendable {
     rng.withLock { Int64.random(in: range, using: &$0) }
   }
 
-  /// Returns a timer's next duration in nanoseconds, which is random for the election timer.
+  /// Returns a timer's next duration in nanoseconds. The election timer's duration is random.
   func period(of timer: TimerKind) -> Int64 {
     if timer == .heartbeat { return Int64(settings.heartbeatInterval) * 1_000_000 }
     let timeout = settings.electionTimeout

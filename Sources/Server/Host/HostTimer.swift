@@ -6,18 +6,18 @@ internal import Tracing
 
 /// A server timer that runs on the real clock.
 ///
-/// Restarting, stopping, or firing the timer starts a new generation. An expiry takes effect only
-/// if its generation is still current by the time it reaches the server.
+/// Restarting, stopping, or firing the timer starts a new generation. An expiration takes effect
+/// only if its generation is still current when it reaches the server.
 final class HostTimer: RestartableTimer {
   private struct State {
     var generation = 0
     var due: Int64?
     /// The full duration in nanoseconds.
     var period: Int64 = 0
-    /// When the timer next checks whether it's due. One scheduled check covers many restarts.
+    /// The time of the next expiration check. Many restarts can share one scheduled check.
     var nextCheck = Int64.max
 
-    /// Cancels the pending expiry and returns the new generation.
+    /// Cancels the pending expiration and returns the new generation.
     @discardableResult mutating func invalidate() -> Int {
       generation += 1
       due = nil
@@ -91,7 +91,7 @@ final class HostTimer: RestartableTimer {
 
   private func checkExpiry(scheduledFor time: Int64) {
     let now = MonotonicClock.nanoseconds
-    let (expired, nextCheck) = state.withLock { state -> (Int?, Int64?) in
+    let (expiredGeneration, nextCheck) = state.withLock { state -> (Int?, Int64?) in
       // A restart may have scheduled an earlier check, which supersedes this one.
       guard state.nextCheck == time else { return (nil, nil) }
       state.nextCheck = .max
@@ -104,6 +104,6 @@ final class HostTimer: RestartableTimer {
       return (state.generation, nil)
     }
     if let nextCheck { scheduleCheck(at: nextCheck) }
-    if let expired { onExpiry(self, expired) }
+    if let expiredGeneration { onExpiry(self, expiredGeneration) }
   }
 }

@@ -146,10 +146,10 @@ extension NodeSettings {
       throw WorkbookError(
         "--election-timeout must be a range of milliseconds like 300-600, but got \(text).")
     }
-    let (low, high) = (try parseMilliseconds(parts[0]), try parseMilliseconds(parts[1]))
-    guard low <= high else {
-      throw WorkbookError("--election-timeout: \(low) is greater than \(high).")
+    let (minimum, maximum) = (try parseMilliseconds(parts[0]), try parseMilliseconds(parts[1]))
+    guard minimum <= maximum else {
+      throw WorkbookError("--election-timeout: \(minimum) is greater than \(maximum).")
     }
-    return low...high
+    return minimum...maximum
   }
 }

@@ -4,7 +4,6 @@ public import Raft
 
 /// A server's identity, its peers' addresses, and its options.
 public struct NodeSettings: Sendable {
-  /// The addresses of one server.
   public struct Addresses: Hashable, Sendable {
     /// The address that other servers connect to.
     public let peer: SocketAddress
@@ -34,7 +33,7 @@ public struct NodeSettings: Sendable {
   /// Whether a server that manages its own files loses unsynced writes when it restarts.
   public var simulatesPowerFailures = false
 
-  /// The trace file, which is overwritten, and the `MonotonicClock` reading that counts as time 0.
+  /// The trace file, which is overwritten, and the `MonotonicClock` reading to use as time 0.
   /// If `start` is nil, time 0 is when the server starts.
   public var trace: (file: URL, start: Int64?)?
 
@@ -61,15 +60,15 @@ package struct NodeLimits: Sendable {
   var replyTimeout: Int64 = 1_000_000_000
   /// The initial and maximum delay before reconnecting.
   var backoff: ClosedRange<Int64> = 10_000_000...1_000_000_000
-  /// How long a connection may take to open and send its hello.
+  /// The time limit for opening a connection and exchanging the hello message.
   var handshakeTimeout: Int64 = 3_000_000_000
-  /// How long the other side may go without reading any pending output.
+  /// How long the other side may leave pending output unread.
   var stallTimeout: Int64 = 5_000_000_000
   /// How many bytes may be buffered for a slow peer before messages to it are dropped.
   package var maxUnsentBytes = 4 << 20
   /// How many requests from one peer may be in flight.
   var maxInboundRequests = 64
-  /// How many connections may be open without having sent their hello.
+  /// How many connections may be in the middle of a handshake.
   var maxPendingHandshakes = 32
   /// How many RPCs to one peer may be awaiting a reply.
   var maxPendingRPCs = 4_096
@@ -85,7 +84,7 @@ package struct NodeLimits: Sendable {
   var unreachableTimeout: Int64 = 1_000_000_000
   /// How long a rejected command waits for a new leader.
   var leaderWaitTimeout: Int64 = 1_500_000_000
-  /// The rate limit for redirecting clients to a server that might not know the leader either.
+  /// The rate limit for blind redirects, which point to a server that might not know the leader.
   var maxBlindRedirectsPerSecond = 100
   /// How long a client may take to finish sending a request.
   var requestTimeout: Int64 = 10_000_000_000
@@ -93,7 +92,7 @@ package struct NodeLimits: Sendable {
   var idleTimeout: Int64 = 300_000_000_000
   /// How many commands may await their outcome, including those whose clients have given up.
   var maxPendingCommands = 65_536
-  /// How many commands one client may have in flight. The rest wait in its connection.
+  /// How many commands one client may have in flight. Further commands wait in the socket's buffer.
   var maxPipelineDepth = 256
   /// How many commands all clients together may have in flight.
   var maxCommandsInFlight = 2_048

@@ -4,9 +4,9 @@ internal import Synchronization
 
 /// Holds back a server's messages and responses until the state they depend on is durable.
 ///
-/// Everything produced in one turn of the event loop shares a save, and anything produced while the
-/// disk is busy waits for the next one, so many proposals share one fsync. A server that manages
-/// its own files has already persisted its state, so its messages go out immediately.
+/// All messages from one turn of the event loop share a save. While the disk is busy, new messages
+/// wait for the next save, so many proposals share one fsync. A server that manages its own files
+/// has already persisted its state, so its messages go out immediately.
 final class Outbox: Sendable {
   typealias SendAction = @Sendable () -> Void
 
@@ -33,8 +33,8 @@ final class Outbox: Sendable {
 
   /// Runs `action` on the event loop's thread once `state` is durable.
   ///
-  /// Call this without suspending after reading `state` on the server's actor. States then arrive
-  /// in order, so a newer one can safely supersede the older ones.
+  /// Don't suspend between reading `state` on the server's actor and calling this method. That way,
+  /// states arrive in order, and a newer state can safely supersede an older one.
   func send(afterPersisting state: PersistentState, _ action: @escaping SendAction) {
     if case .files(let folder) = storage {
       return loop.perform { [self] in
@@ -42,12 +42,12 @@ final class Outbox: Sendable {
         if !folder.hasFailed { release([action]) }
       }
     }
-    let isFirst = pendingBatch.withLock { batch in
+    let isNewBatch = pendingBatch.withLock { batch in
       if batch == nil { batch = CommitBatch(state: state) }
       batch?.add(action, for: state)
       return batch?.callbacks.count == 1
     }
-    guard isFirst else { return }
+    guard isNewBatch else { return }
     loop.perform { [self] in loop.atEndOfTurn { self.flush() } }
   }
 

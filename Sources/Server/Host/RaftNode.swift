@@ -9,8 +9,8 @@ internal import Raft
 /// is sent until the state it depends on is durable, and each timer or message is handled
 /// atomically.
 ///
-/// It serves its key-value store over the Redis protocol and its status over HTTP. After
-/// initialization, use it only on the event loop's thread.
+/// The node serves its key-value store over the Redis protocol and its status over HTTP. After
+/// initialization, use the node only on the event loop's thread.
 package final class RaftNode: @unchecked Sendable {
   let environment: HostEnvironment
   let chapter: Int
@@ -22,7 +22,7 @@ package final class RaftNode: @unchecked Sendable {
   /// Commands that never entered the log and are waiting for a redirect, oldest first.
   var rejectedCommands: [RejectedCommand] = []
   var isPollingForLeader = false
-  /// The number of redirects to a server that might not know the leader, and when counting began.
+  /// The number of blind redirects in the current rate-limiting window, and the window's start.
   var blindRedirects: (since: Int64, count: Int) = (0, 0)
   var configuration: ConfigurationTracker
   /// When this server last knew of a leader. Updated only if the configuration can change.
@@ -32,11 +32,11 @@ package final class RaftNode: @unchecked Sendable {
   ///
   /// - Parameters:
   ///   - commands: Nil if the server doesn't accept commands.
-  ///   - saving: Nil if the host persists the server's state.
+  ///   - persistence: Nil if the host persists the server's state.
   ///   - onReady: Called with the client and peer addresses once the server has recovered its state
   ///     and accepts requests.
   package init<Server: RaftServer>(
-    _: Server.Type, of chapter: Int, _ commands: Commands<Server>?, _ saving: Saving<Server>?,
+    _: Server.Type, of chapter: Int, _ commands: Commands<Server>?, _ persistence: Saving<Server>?,
     in environment: HostEnvironment,
     then onReady: @escaping @Sendable (SocketAddress, SocketAddress) -> Void
   ) throws(SystemError) {
@@ -50,7 +50,7 @@ package final class RaftNode: @unchecked Sendable {
     self.chapter = chapter
     configuration = ConfigurationTracker(founders: settings.founders)
     peers = PeerConnections(peerListener, environment)
-    host = ServerHost<Server>(environment, commands, saving) { [peers] in peers.sendRPC($0) }
+    host = ServerHost<Server>(environment, commands, persistence) { [peers] in peers.sendRPC($0) }
     port = ClientPort(clientListener, environment.limits) { [self] in
       execute($0, for: $1, then: $2)
     } handler: { [self] in

@@ -16,7 +16,7 @@ protocol AnyServerHost: AnyObject, Sendable {
   func deliver(
     _ request: AnyMessage, requestID: Int, from peer: ServerID,
     then completion: @escaping @Sendable (AnyMessage) -> Void)
-  /// Fires the election timer if it's running, and reports whether it was.
+  /// Fires the election timer if it's running, and passes `completion` whether the timer fired.
   func triggerElection(then completion: @escaping @Sendable (Bool) -> Void)
   /// Calls `completion` with the server's report once its persistent state is durable.
   func fetchReport(then completion: @escaping @Sendable (ServerReport) -> Void)
@@ -48,7 +48,7 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
   let electionTimer: HostTimer
   private let heartbeatTimer: HostTimer
   private let commands: Commands<Server>?
-  /// Nil if the host persists the server's state.
+  /// The server's persistence hooks, or nil if the host persists the server's state.
   private let saving: Saving<Server>?
   private let sendRPC: @Sendable (PendingRPC) -> Void
   private let selfReference: Locked<ServerHost?>
@@ -57,7 +57,7 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
 
   /// - Parameter sendRPC: Sends an RPC to its peer. Called on the event loop's thread.
   init(
-    _ environment: HostEnvironment, _ commands: Commands<Server>?, _ saving: Saving<Server>?,
+    _ environment: HostEnvironment, _ commands: Commands<Server>?, _ persistence: Saving<Server>?,
     sendRPC: @escaping @Sendable (PendingRPC) -> Void
   ) {
     let host = Locked<ServerHost?>(nil)
@@ -72,7 +72,7 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
     electionTimer = HostTimer(.election, environment, onExpiry: onExpiry)
     heartbeatTimer = HostTimer(.heartbeat, environment, onExpiry: onExpiry)
     self.commands = commands
-    self.saving = saving
+    self.saving = persistence
     self.sendRPC = sendRPC
     let network = PeerNetwork { rpc in
       guard let host = host.value else { return rpc.complete(with: .failure(CancellationError())) }
@@ -88,8 +88,8 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
         founders: founders, clock: environment.clock))
     host.withLock { $0 = self }
     if let commits = commands?.commits(server) {
-      // Clients get their responses from `submit`, so nothing needs the commit stream. Once its
-      // consumer is canceled, it buffers nothing, even when a restart reapplies the whole log.
+      // Clients get their responses from `submit`, so nothing needs the commit stream. Cancel its
+      // consumer so that the stream buffers nothing, even when a restart reapplies the whole log.
       Task(executorPreference: loop) { for await _ in commits {} }.cancel()
     }
   }
@@ -122,7 +122,7 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
   func stop() {
     electionTimer.stop()
     heartbeatTimer.stop()
-    // Break the retain cycle from the server through its network and host.
+    // Break the retain cycle between the server, its network, and this host.
     selfReference.withLock { $0 = nil }
   }
 
@@ -137,9 +137,9 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
           tracer?.observe(server.report)
           tracer?.delivered(request, messageID, from: peer)
         } then: { [self] server, reply in
-          let call = NodeTracer.HandledRequest(
+          let handledRequest = NodeTracer.HandledRequest(
             request: request, reply: reply, peer: peer, number: messageID)
-          tracer?.observe(server.report, after: call)
+          tracer?.observe(server.report, after: handledRequest)
           outbox.send(afterPersisting: server.report.persistent) { completion(reply) }
         }
       } catch {
@@ -216,7 +216,7 @@ extension ServerHost {
     scheduleTraceUpdate()
   }
 
-  /// Traces, after a short delay, any changes made by the server's `async` methods.
+  /// Schedules a trace update to record any changes made by the server's `async` methods.
   private func scheduleTraceUpdate() {
     guard let tracer else { return }
     loop.perform { [self] in

@@ -1,6 +1,6 @@
 internal import Raft
 
-/// Follows the cluster's configuration through a server's reports, reading each entry only once.
+/// Tracks the cluster's configuration as a server's log changes, reading each entry only once.
 struct ConfigurationTracker {
   private let founders: [ServerID]
   private(set) var servers: [ServerID]
@@ -14,7 +14,7 @@ struct ConfigurationTracker {
 
   mutating func update(with state: PersistentState) {
     let log = state.log
-    // By the Log Matching Property, if that entry is still there, so is everything before it.
+    // By the Log Matching Property, if the last scanned entry is unchanged, so are earlier entries.
     if log.term(at: lastScanned.index) != lastScanned.term {
       (servers, lastScanned.index) = (state.snapshot?.servers ?? founders, log.baseIndex)
     }

@@ -7,7 +7,7 @@ internal import Tracing
 /// A connection that another program opened to the peer port. Use only on the event loop's thread.
 final class IncomingLink: @unchecked Sendable {
   var onHello: ((Hello) -> Void)?
-  /// Called when the connection closes, with the other side's protocol violation, if any.
+  /// Called when the connection closes. The argument describes any protocol violation.
   var onEnd: ((String?) -> Void)?
   /// The server at the other end, once its hello has been accepted.
   private(set) var peer: ServerID?
@@ -61,7 +61,7 @@ final class IncomingLink: @unchecked Sendable {
 
   func flushDelayed() { queue.flushDelayed() }
 
-  /// Closes the connection, first sending the reason if the other side is a peer that can parse it.
+  /// Closes the connection. If the other side is a known peer, sends it the reason first.
   private func close(because reason: String) {
     if peer != nil { connection.send(PeerMessage.rejection(reason + ".").frame ?? []) }
     connection.closeAfterSending()
@@ -88,7 +88,7 @@ final class IncomingLink: @unchecked Sendable {
 
   /// Whether another request may be in flight.
   ///
-  /// A leader resends a snapshot that's slow to install, and the copies must not exhaust memory.
+  /// If a snapshot is slow to install, the leader resends it. Duplicates must not exhaust memory.
   private var hasCapacity: Bool {
     inFlight.count < limits.maxInboundRequests && inFlight.bytes < PeerMessage.maxSize
   }
@@ -130,7 +130,7 @@ final class IncomingLink: @unchecked Sendable {
     environment.traffic.recordSent(reply, requestID, to: peer, send(reply, to: requestID))
   }
 
-  /// Sends a reply and returns nil, or returns the reason it was lost.
+  /// Sends a reply. Returns the reason if the reply is lost, or nil otherwise.
   private func send(_ reply: AnyMessage, to requestID: Int) -> LossReason? {
     guard !isClosed else { return isPartitioned ? .cut : .down }
     guard !queue.isFull else {

@@ -7,8 +7,8 @@ internal import Tracing
 /// The connection that carries this server's requests to one peer.
 ///
 /// A request that can't be sent right away is dropped, as on any unreliable network, because a
-/// fresh request is more useful than a stale one. Its RPC doesn't fail until the reply timeout
-/// expires. Use only on the event loop's thread.
+/// fresh request is more useful than a stale one. The dropped request's RPC fails only when the
+/// reply timeout expires. Use only on the event loop's thread.
 final class OutgoingLink: @unchecked Sendable {
   /// The link's state, as reported by `/status`.
   enum State: String { case connected, connecting, cut }
@@ -22,7 +22,7 @@ final class OutgoingLink: @unchecked Sendable {
   private var isEstablished = false
   private var connectStart: Int64 = 0
   private var backoff: Int64
-  /// Identifies the current connection attempt, so callbacks from earlier ones can be ignored.
+  /// Identifies the current connection attempt, so that stale callbacks can be ignored.
   private var attempt = 0
   private var pendingRPCs: [Int: PendingRPC] = [:]
   /// The request ID of the snapshot in flight.
@@ -32,7 +32,7 @@ final class OutgoingLink: @unchecked Sendable {
   private var snapshotInFlight: Int?
   /// When the peer disconnected or stopped replying, or nil if it's reachable.
   private var unreachableSince: Int64? = MonotonicClock.nanoseconds
-  /// Whether the peer's address refuses connections, which means it's down rather than partitioned.
+  /// Whether connections are refused, which means that the peer is down rather than partitioned.
   private(set) var isDown = false
   private var isStopped = false
 
@@ -74,15 +74,15 @@ final class OutgoingLink: @unchecked Sendable {
     if isDuplicateSnapshot { sendHeartbeat(inPlaceOf: rpc.request) }
   }
 
-  /// Sends a heartbeat that matches any log, since installing a snapshot can outlast the follower's
-  /// election timeout.
+  /// Sends a heartbeat that matches any log. Otherwise, the follower's election timer could fire
+  /// while it's installing a snapshot.
   private func sendHeartbeat(inPlaceOf request: AnyMessage) {
     guard let leader = request.sender else { return }
     let heartbeat = AppendEntries(term: request.term, leaderID: leader)
     sendRPC(PendingRPC(AnyMessage(heartbeat), to: peer))
   }
 
-  /// Sends a request and returns nil, or returns the reason it was lost.
+  /// Sends a request. Returns the reason if the request is lost, or nil otherwise.
   private func transmit(_ request: AnyMessage, requestID: Int) -> LossReason? {
     guard isEstablished, let queue else { return isPartitioned ? .cut : .down }
     let isSnapshot = request.base is InstallSnapshot

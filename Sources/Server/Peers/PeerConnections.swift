@@ -9,9 +9,9 @@ final class PeerConnections: @unchecked Sendable {
   private var incoming: [ObjectIdentifier: IncomingLink] = [:]
   /// Whether this server has been unable to reach a quorum for a while.
   ///
-  /// If so, it can't commit or win an election, and the other servers may have a new leader.
+  /// Without a quorum, it can't commit or win an election, and another server may be the leader.
   private(set) var hasLostQuorum = false
-  /// The servers that count toward a quorum, as far as this one knows.
+  /// The servers that count toward a quorum, as far as this server knows.
   var members: [ServerID]
 
   init(_ listener: Listener, _ environment: HostEnvironment) {
@@ -39,10 +39,10 @@ final class PeerConnections: @unchecked Sendable {
 
   func isConnected(to peer: ServerID) -> Bool { links[peer]?.state == .connected }
 
-  /// The peers that may know a leader that this server doesn't know.
+  /// The peers to redirect clients to when this server doesn't know the leader.
   ///
-  /// Without a quorum, these are the members on the other side of a partition. If there are none,
-  /// this server's configuration may be out of date, so servers outside it are tried.
+  /// A server without a quorum prefers the members across the partition. If no member qualifies,
+  /// the configuration may be out of date, so the server falls back on connected nonmembers.
   var redirectCandidates: [ServerID] {
     let connected = links.keys.filter(isConnected).sorted()
     let unreachable = members.filter {
@@ -103,7 +103,7 @@ final class PeerConnections: @unchecked Sendable {
     link.start()
   }
 
-  /// Accepts a peer from this cluster, and rejects anything else with a reason.
+  /// Accepts a hello from a peer in this cluster, or rejects the hello and gives a reason.
   private func handleHello(_ link: IncomingLink, _ hello: Hello) {
     if let reason = rejectionReason(for: hello) { return link.reject(reason) }
     // During a partition, act as if the network lost the hello.
@@ -111,7 +111,7 @@ final class PeerConnections: @unchecked Sendable {
     // A peer that reconnects has lost its old connection, even if this side hasn't noticed yet.
     for other in incoming.values where other.peer == hello.from { other.close() }
     link.accept(hello.from)
-    // The peer is evidently up, so don't wait out the backoff.
+    // The peer must be up, so skip the rest of the backoff delay.
     links[hello.from]?.reconnectNow()
   }
 

@@ -31,7 +31,7 @@ final class SendQueue: @unchecked Sendable {
       delayed.count < environment.limits.maxPendingRPCs
     else { return false }
     let now = MonotonicClock.nanoseconds
-    // After a change of delay, no message may overtake an earlier one.
+    // Keep the frames in order even if the delay has changed.
     let due = max(now + delay, delayed.last?.due ?? 0)
     delayed.append((due, frame))
     delayedBytes += frame.count

@@ -13,14 +13,13 @@ final class TrafficRecorder: @unchecked Sendable {
     let kind: AnyMessage.Kind
     let term: Term
     let loss: LossReason?
-    /// The last index in the message's snapshot, if it carries one.
+    /// The snapshot's last included index, if the message carries a snapshot.
     let snapshotIndex: LogIndex?
   }
 
   /// The injected delay for outgoing messages, in nanoseconds.
   var delay: Int64 = 0
 
-  /// The number of recent messages to keep.
   static let capacity = 64
 
   private let id: ServerID
@@ -53,23 +52,24 @@ final class TrafficRecorder: @unchecked Sendable {
     (requestID &* 100 &+ requester.number) &* 2 &+ (isReply ? 1 : 0)
   }
 
-  /// Records an outgoing request or reply, along with the reason if it's already known to be lost.
+  /// Records an outgoing request or reply. `loss` is non-nil if the message couldn't be sent.
   func recordSent(_ message: AnyMessage, _ requestID: Int, to peer: ServerID, _ loss: LossReason?) {
     let kind = message.kind
     let requester = kind.isReply ? peer : id
-    let number = Self.messageID(requestID, from: requester, isReply: kind.isReply)
-    retain(message, number: number, to: peer, loss)
-    let request = kind.isReply ? Self.messageID(requestID, from: requester, isReply: false) : nil
-    tracer?.sent(message, number, to: peer, inReplyTo: request, loss)
+    let globalID = Self.messageID(requestID, from: requester, isReply: kind.isReply)
+    retain(message, number: globalID, to: peer, loss)
+    let requestMessageID =
+      kind.isReply ? Self.messageID(requestID, from: requester, isReply: false) : nil
+    tracer?.sent(message, globalID, to: peer, inReplyTo: requestMessageID, loss)
   }
 
   /// Records an incoming reply and whether its RPC was still waiting.
   func recordReceived(_ reply: AnyMessage, _ requestID: Int, from peer: ServerID, isAwaited: Bool) {
     guard let tracer else { return }
-    let number = Self.messageID(requestID, from: id, isReply: true)
-    guard isAwaited else { return tracer.lost(number, from: peer, to: id, .unawaited) }
+    let replyMessageID = Self.messageID(requestID, from: id, isReply: true)
+    guard isAwaited else { return tracer.lost(replyMessageID, from: peer, to: id, .unawaited) }
     let requestMessageID = Self.messageID(requestID, from: id, isReply: false)
-    tracer.delivered(reply, number, from: peer, inReplyTo: requestMessageID)
+    tracer.delivered(reply, replyMessageID, from: peer, inReplyTo: requestMessageID)
   }
 
   func recordTimeout(_ requestID: Int, to peer: ServerID) {

@@ -1,7 +1,7 @@
 /// Applies backpressure by limiting the commands in flight across all clients.
 ///
-/// Without it, a thousand clients could keep the leader too busy to send heartbeats. So could just
-/// four clients with large values, because heartbeats wait until the log is durable.
+/// Without a limit, a thousand clients could keep the leader too busy to send heartbeats. Just four
+/// clients with large values could do the same, because heartbeats wait until the log is durable.
 ///
 /// The limit is soft: an admitted client submits everything it has buffered, while the others wait
 /// their turn. Use only on the event loop's thread.
@@ -17,7 +17,7 @@ final class AdmissionLimiter {
 
   init(maxCount: Int) { self.maxCount = maxCount }
 
-  /// Whether there's capacity for another client and no one is ahead of it.
+  /// Whether there's capacity for another client and no waiting client would be skipped.
   var canAdmit: Bool {
     count < maxCount && !isAtByteLimit && (waitingClients.isEmpty || isAdmitting)
   }

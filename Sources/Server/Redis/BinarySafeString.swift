@@ -1,9 +1,9 @@
-/// A lossless encoding of Redis keys and values, which are bytes, as the strings the store holds.
+/// Losslessly converts Redis keys and values, which are bytes, to the strings that the store holds.
 ///
-/// Ordinary UTF-8 is stored unchanged. In anything else, each non-ASCII byte is escaped as a
-/// private-use scalar. That includes text that isn't in NFC: Swift considers both forms of "é"
-/// equal, but to Redis they're different keys. Two stored strings are therefore equal only if their
-/// original bytes were.
+/// Ordinary UTF-8 is stored unchanged. In any other data, each non-ASCII byte is escaped as a
+/// private-use scalar. Text that isn't in NFC is escaped too, because Swift considers both forms of
+/// "é" equal, whereas Redis treats them as different keys. Two stored strings are therefore equal
+/// only if their original bytes were equal.
 ///
 /// This code works on raw bytes for speed, because a leader sends no heartbeats while it runs.
 enum BinarySafeString {
@@ -15,8 +15,8 @@ enum BinarySafeString {
   static func encode(_ bytes: [UInt8]) -> String {
     if let text = String(validating: bytes, as: UTF8.self), canStoreVerbatim(text) { return text }
     let escaped = [UInt8](unsafeUninitializedCapacity: 4 * bytes.count) { escaped, count in
-      // Always store four bytes and let the next store overwrite the excess. On random data, a
-      // branch per byte is several times slower.
+      // Always write four bytes and let the next iteration overwrite the excess. On random data,
+      // branching on every byte is several times slower.
       let buffer = UnsafeMutableRawBufferPointer(escaped)
       for byte in bytes {
         let isASCII = byte < 0x80

@@ -6,7 +6,7 @@ enum HashSlot {
 
   static func slot(forKey key: [UInt8]) -> Int { Int(crc16(hashTag(of: key)) & 16_383) }
 
-  /// Returns the part of the key inside its first pair of braces, or the whole key if there's none.
+  /// Returns the key's hash tag (the bytes in its first pair of braces), or else the whole key.
   private static func hashTag(of key: [UInt8]) -> ArraySlice<UInt8> {
     guard let open = key.firstIndex(of: UInt8(ascii: "{")),
       let close = key[open...].firstIndex(of: UInt8(ascii: "}")), close > open + 1
@@ -16,9 +16,9 @@ enum HashSlot {
 
   /// Computes CRC-16/XMODEM.
   private static func crc16(_ bytes: ArraySlice<UInt8>) -> UInt16 {
-    bytes.reduce(into: 0) { sum, byte in
-      sum ^= UInt16(byte) << 8
-      for _ in 0..<8 { sum = sum & 0x8000 == 0 ? sum << 1 : sum << 1 ^ 0x1021 }
+    bytes.reduce(into: 0) { crc, byte in
+      crc ^= UInt16(byte) << 8
+      for _ in 0..<8 { crc = crc & 0x8000 == 0 ? crc << 1 : crc << 1 ^ 0x1021 }
     }
   }
 }

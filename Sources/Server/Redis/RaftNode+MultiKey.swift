@@ -3,7 +3,7 @@ internal import Contracts
 extension RaftNode {
   /// Submits one operation per key and responds with the number of keys that existed.
   ///
-  /// Unlike in Redis, the command isn't atomic: another client may observe it half done.
+  /// Unlike in Redis, the command isn't atomic: another client may see a partial result.
   func submitForEachKey(
     _ call: RedisCommand.Call,
     _ operation: (RedisCommand.Call) throws(RedisValue) -> KeyValue.Operation
@@ -60,8 +60,8 @@ private final class MultiKeyResponse: @unchecked Sendable {
     guard let error = errors.first else { return .integer(existingKeyCount) }
     // A read is always safe to retry. Retrying a partly applied write would return the wrong count.
     if RedisCommand.named(call.arguments[0])?.flags.contains("readonly") == true { return error }
-    let isPartlyDone =
+    let isPartiallyApplied =
       keyCount > 1 && (errors.count < keyCount || errors.contains(where: \.isUnknown))
-    return isPartlyDone ? .unknown("The command didn't complete for every key") : error
+    return isPartiallyApplied ? .unknown("The command didn't complete for every key") : error
   }
 }

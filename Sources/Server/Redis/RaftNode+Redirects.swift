@@ -12,7 +12,7 @@ struct RejectedCommand {
 }
 
 extension RaftNode {
-  /// Returns the leader in `report`, unless there's reason to think that it's out of date.
+  /// Returns the leader that `report` names, or nil if that information may be stale.
   ///
   /// A follower keeps reporting a dead leader until its election timer fires, and a leader without
   /// a quorum may not know that it has been replaced.
@@ -25,8 +25,8 @@ extension RaftNode {
 
   /// Redirects the client to the leader. The command must be safe to retry there.
   ///
-  /// If there's no leader, the response waits for one. Most clients retry a few times in quick
-  /// succession and would give up before an election finishes.
+  /// If there's no leader, the response is delayed until one is elected. Most clients retry only a
+  /// few times in quick succession and would give up before an election finishes.
   func redirect(_ call: RedisCommand.Call) {
     guard rejectedCommands.count < environment.limits.maxPendingCommands else {
       return call.respond(.noLeader)
@@ -53,10 +53,10 @@ extension RaftNode {
     }
   }
 
-  /// Where to redirect clients if this server is in a minority or was removed without knowing it.
+  /// The redirect target to use if this server is in a minority or may have been removed.
   ///
-  /// Every client follows redirects, but not all of them try another server on their own. These
-  /// redirects are rate limited, or clients would bounce forever if neither side had a quorum.
+  /// All clients follow redirects, but only some try another server on their own. Blind redirects
+  /// are rate limited, or clients would be redirected forever if neither side had a quorum.
   private var blindRedirectTarget: ServerID? {
     let now = MonotonicClock.nanoseconds
     let mayBeRemoved =
@@ -67,7 +67,7 @@ extension RaftNode {
     return blindRedirects.count > environment.limits.maxBlindRedirectsPerSecond ? nil : server
   }
 
-  /// A server that might know the leader. The choice rotates every second in case one is down.
+  /// A server that might know the leader. It changes every second in case a server is down.
   var redirectCandidate: ServerID? {
     let candidates = peers.redirectCandidates.filter {
       environment.settings.clientAddress(of: $0) != nil
@@ -83,7 +83,7 @@ extension RaftNode {
       return peers.hasLostQuorum || isOverdue ? .noLeader : nil
     }
     // Redirect to this server only if it has just become the leader. Otherwise, a server that
-    // wrongly claims to lead would send the client into an endless loop.
+    // wrongly claims to be the leader would cause a redirect loop.
     guard leader != environment.settings.id || command.hasWaited else { return .noLeader }
     guard let address = environment.settings.clientAddress(of: leader) else {
       return .error("CLUSTERDOWN \(leader) is the leader, but its client address is unknown.")

@@ -15,7 +15,7 @@ package final class RedisClient: AcceptedClient, @unchecked Sendable {
     var version: Int
     /// The total size of the arguments in bytes.
     let size: Int
-    /// Whether the command may modify the store. If not, it's safe to retry, here or elsewhere.
+    /// Whether the command may modify the store. A read-only command can be retried on any server.
     var mayWrite = false
     /// The command's arguments, which are cleared when it's retried.
     var arguments: [[UInt8]]
@@ -91,7 +91,7 @@ package final class RedisClient: AcceptedClient, @unchecked Sendable {
 
   func closeWhenDrained() { isClosing = true }
 
-  /// Returns whether the current read may bypass the log, and if so, blocks later commands.
+  /// Returns whether the current read may bypass the log. If it may, later commands wait for it.
   ///
   /// Only the log keeps a client's commands in order, so a read can bypass it only when it's the
   /// client's sole command in flight.
@@ -215,7 +215,7 @@ package final class RedisClient: AcceptedClient, @unchecked Sendable {
 extension RedisValue {
   /// Returns the error for a write whose outcome is unknown.
   ///
-  /// It avoids the standard error codes that clients retry, since a retry could apply it twice.
+  /// Clients retry on the standard error codes, which could apply the write twice, so avoid them.
   static func unknown(_ reason: String) -> RedisValue {
     .error("UNKNOWN \(reason). The command may or may not take effect.")
   }

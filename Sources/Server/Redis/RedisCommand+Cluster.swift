@@ -11,17 +11,17 @@ extension RedisCommand {
       let client = call.client
       client.version = try requestedVersion(in: call)
       let (id, version) = (client.id, client.version)
-      node.respondWithTopology(call) { cluster in
+      node.respondWithTopology(call) { topology in
         .map([
           .text("server"), .text("redis"), .text("version"), .text(RedisTopology.version),
           .text("proto"), .integer(version), .text("id"), .integer(id),
           .text("mode"), .text("cluster"), .text("role"),
-          .text(cluster.isMaster ? "master" : "replica"), .text("modules"), .array([]),
+          .text(topology.isMaster ? "master" : "replica"), .text("modules"), .array([]),
         ])
       }
     },
     RedisCommand("INFO [sections]", "loading") { node, call in
-      node.respondWithTopology(call) { cluster in
+      node.respondWithTopology(call) { topology in
         .text(
           """
           # Server\r
@@ -33,7 +33,7 @@ extension RedisCommand {
           # Persistence\r
           loading:0\r
           # Replication\r
-          role:\(cluster.isMaster ? "master" : "slave")\r
+          role:\(topology.isMaster ? "master" : "slave")\r
           # Cluster\r
           cluster_enabled:1\r
 
@@ -117,10 +117,10 @@ private struct RedisTopology {
     self.localID = localID
     term = report.currentTerm
     hasLeader = leader != nil
-    // Clients always expect a master. If this server knows of no leader, name one that might.
+    // Clients always expect a master. If the leader is unknown, name a server that might know it.
     let servers = node.servers(in: report)
-    let others = servers.filter { $0 != localID }
-    let candidates = [leader, node.redirectCandidate].compactMap { $0 } + others + [localID]
+    let otherServers = servers.filter { $0 != localID }
+    let candidates = [leader, node.redirectCandidate].compactMap { $0 } + otherServers + [localID]
     let master = candidates.first { settings.clientAddress(of: $0) != nil }
     // The master and this server are listed even if they aren't in the configuration.
     members =

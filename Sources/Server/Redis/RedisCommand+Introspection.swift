@@ -1,4 +1,4 @@
-/// Command metadata, which client libraries use to locate keys and `redis-cli` shows as help.
+/// Command metadata. Client libraries use it to locate keys, and `redis-cli` shows it as help.
 ///
 /// See redis.io/docs/latest/commands/command.
 extension RedisCommand {
@@ -29,14 +29,14 @@ extension RedisCommand {
     switch call.keyword(at: 1) {
     case "COUNT": call.respond(.integer(all.count))
     case "INFO":
-      let requested = names.map { named($0)?.commandInfo ?? .null }
-      call.respond(.array(names.isEmpty ? all.map(\.commandInfo) : requested))
+      let requestedInfo = names.map { named($0)?.commandInfo ?? .null }
+      call.respond(.array(names.isEmpty ? all.map(\.commandInfo) : requestedInfo))
     case "DOCS":
-      let all = groups.flatMap { group in
+      let docs = groups.flatMap { group in
         group.commands.filter { names.isEmpty || names.contains(where: $0.isNamed) }
           .flatMap { [.text($0.name.lowercased()), $0.documentation(in: group)] }
       }
-      call.respond(.map(all))
+      call.respond(.map(docs))
     case "GETKEYS": call.respond(.array(try keys(in: names).map(RedisValue.bytes)))
     default: throw unknownSubcommand(of: call)
     }
@@ -88,7 +88,7 @@ extension RedisCommand {
   }
 
   private func documentation(in group: Group) -> RedisValue {
-    // Report all optional arguments as one, so that they're displayed exactly as in `usage`.
+    // Report the optional arguments as a single argument, so they appear exactly as in `usage`.
     let parts = usage.split(separator: " [", maxSplits: 1)
     let required = parts[0].split(separator: " ").dropFirst().map { word -> RedisValue in
       let isKeyword = word == word.uppercased()

@@ -11,8 +11,8 @@ extension RedisCommand {
       if call.arguments.count == 1 { return node.respondWithServers(call) }
       let numbers = call.arguments.dropFirst().map { Int(String(decoding: $0, as: UTF8.self)) }
       let servers = numbers.compactMap { $0.map { ServerID($0) } }
-      let known = node.environment.settings.servers
-      guard servers.count == numbers.count, servers.allSatisfy({ known[$0] != nil }) else {
+      let knownServers = node.environment.settings.servers
+      guard servers.count == numbers.count, servers.allSatisfy({ knownServers[$0] != nil }) else {
         throw .error("ERR Each argument to SERVERS must be the number of a known server.")
       }
       try node.changeConfiguration(to: servers, call)
@@ -35,7 +35,6 @@ extension RaftNode {
     }
   }
 
-  /// Proposes a configuration that consists of `servers`.
   func changeConfiguration(to servers: [ServerID], _ call: RedisCommand.Call) throws(RedisValue) {
     let advice = "Change one server at a time, and let a new server catch up first."
     try checkCapacity()

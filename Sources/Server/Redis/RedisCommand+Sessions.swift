@@ -17,17 +17,17 @@ extension RedisCommand {
           "ERR ONCE requires three positive numbers: the client ID, the command number, and the "
             + "lowest command number still awaiting a response.")
       }
-      var inner = call
-      inner.arguments.removeFirst(4)
-      inner.attachSession = {
+      var innerCall = call
+      innerCall.arguments.removeFirst(4)
+      innerCall.attachSession = {
         NumberedCommand(client: numbers[0], number: numbers[1], firstAwaited: numbers[2], $0)
       }
-      let name = inner.keyword(at: 0)
+      let name = innerCall.keyword(at: 0)
       guard let command = store.first(where: { $0.name == name }) else {
         throw .error("ERR ONCE supports only \(store.map(\.name).joined(separator: ", "))")
       }
-      try command.checkArity(inner)
-      try command.run(node, inner)
+      try command.checkArity(innerCall)
+      try command.run(node, innerCall)
     },
   ]
 }

@@ -108,7 +108,7 @@ extension RaftNode {
     }
   }
 
-  /// Returns the error for an answer that isn't the kind the operation should produce.
+  /// Returns the error response for an answer that doesn't match its operation.
   static func errorResponse(for answer: KeyValue.Answer) -> RedisValue {
     switch answer {
     case .expired:

@@ -29,7 +29,7 @@ struct RedisCommand: Sendable {
   /// Responds to a call, immediately or later, or throws an error response.
   let run: @Sendable (RaftNode, Call) throws(RedisValue) -> Void
 
-  /// - Parameter usage: The name, then the required arguments, then any optional ones in brackets.
+  /// - Parameter usage: The name and required arguments, followed by bracketed optional arguments.
   init(
     _ usage: String, _ flags: String...,
     run: @escaping @Sendable (RaftNode, Call) throws(RedisValue) -> Void
@@ -76,8 +76,9 @@ extension RaftNode {
     let call = RedisCommand.Call(arguments: arguments, client: client, respond: respond)
     do throws(RedisValue) {
       guard let command = RedisCommand.named(arguments[0]) else {
-        let known = RedisCommand.all.map(\.name).joined(separator: ", ")
-        throw .error("ERR unknown command '\(call.keyword(at: 0))': this server supports \(known)")
+        let supportedNames = RedisCommand.all.map(\.name).joined(separator: ", ")
+        throw .error(
+          "ERR unknown command '\(call.keyword(at: 0))': this server supports \(supportedNames)")
       }
       try command.checkArity(call)
       try command.run(self, call)
@@ -90,7 +91,7 @@ extension RaftNode {
 // MARK: - Connection commands
 
 extension RedisCommand {
-  /// The commands that clients send when they connect, answered as a Redis Cluster node would.
+  /// The commands that clients send when they connect. The responses imitate a Redis Cluster node.
   static let connection = [
     RedisCommand("PING [text]", "fast") { _, call in
       call.respond(call.arguments.count > 1 ? .bytes(call.arguments[1]) : .simpleString("PONG"))
@@ -106,7 +107,7 @@ extension RedisCommand {
       }
       call.respond(.ok)
     },
-    // These are ignored, because the chapter determines how a server handles reads.
+    // These two commands have no effect, because the chapter determines how reads are handled.
     RedisCommand("READONLY", "fast") { _, call in call.respond(.ok) },
     RedisCommand("READWRITE", "fast") { _, call in call.respond(.ok) },
     RedisCommand("CLIENT word [words]", "noscript") { _, call throws(RedisValue) in

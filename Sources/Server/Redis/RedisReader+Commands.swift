@@ -3,11 +3,10 @@ package import Contracts
 /// The part of a command that has been parsed so far.
 struct PartialCommand {
   var arguments: [[UInt8]] = []
-  /// The number of arguments still to come.
   var remainingCount = 0
   /// The length of the next argument, once its header has been read.
   var nextLength: Int?
-  /// The total size of the arguments so far.
+  /// The total size, in bytes, of the arguments parsed so far.
   var size = 0
   /// Where the search for the end of the line resumes.
   var scanOffset = 0
@@ -50,8 +49,8 @@ extension RedisReader {
     if partial.nextLength == nil {
       guard count > 0 else { return nil }
       guard bytes[start] == UInt8(ascii: "$") else {
-        let other = Unicode.Scalar(bytes[start]).escaped(asASCII: true)
-        throw MalformedDataError("expected '$', got '\(other)'")
+        let foundCharacter = Unicode.Scalar(bytes[start]).escaped(asASCII: true)
+        throw MalformedDataError("expected '$', got '\(foundCharacter)'")
       }
       guard let line = try nextLine() else { return nil }
       let length = try Self.parseBulkLength(line)

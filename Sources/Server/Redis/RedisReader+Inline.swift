@@ -40,17 +40,17 @@ extension RedisReader {
   }
 
   private static func parseQuoted(
-    _ rest: inout ArraySlice<UInt8>, until end: UInt8
+    _ rest: inout ArraySlice<UInt8>, until delimiter: UInt8
   ) throws(MalformedDataError) -> [UInt8] {
     var text: [UInt8] = []
     while let byte = rest.popFirst() {
-      if byte == end {
+      if byte == delimiter {
         guard rest.first.map(isWhitespace) ?? true else { break }
         return text
       }
       if byte != backslash {
         text.append(byte)
-      } else if end == quote {
+      } else if delimiter == quote {
         text.append(parseEscape(&rest))
       } else if rest.first == apostrophe {
         text.append(rest.removeFirst())

@@ -63,14 +63,14 @@ package struct RedisReader {
       guard index + length - start <= Self.maxCommandSize else { throw Self.tooLong }
       return try bulkContent(at: &index, length).map(RedisValue.bytes)
     case "*":
-      let items = try Self.parseInteger(rest, "invalid multibulk length")
-      if items == -1 { return .null }
-      guard (0...Self.maxArrayCount).contains(items), depth < Self.maxDepth else {
+      let itemCount = try Self.parseInteger(rest, "invalid multibulk length")
+      if itemCount == -1 { return .null }
+      guard (0...Self.maxArrayCount).contains(itemCount), depth < Self.maxDepth else {
         throw Self.tooManyItems
       }
       var values: [RedisValue] = []
-      values.reserveCapacity(items)
-      for _ in 0..<items {
+      values.reserveCapacity(itemCount)
+      for _ in 0..<itemCount {
         guard let value = try value(at: &index, depth: depth + 1) else { return nil }
         values.append(value)
       }

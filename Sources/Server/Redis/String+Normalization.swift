@@ -17,18 +17,18 @@ extension String {
     var lastStarter = start
     var mayChange = false
     var previousClass: Unicode.CanonicalCombiningClass = .notReordered
-    for position in scalars[first...].indices {
-      let isStable = Self.isStable(scalars[position])
+    for index in scalars[first...].indices {
+      let isStable = Self.isStable(scalars[index])
       let combiningClass =
-        isStable ? .notReordered : scalars[position].properties.canonicalCombiningClass
+        isStable ? .notReordered : scalars[index].properties.canonicalCombiningClass
       if combiningClass == .notReordered {
-        if mayChange, utf8.distance(from: start, to: position) >= Self.chunkSize {
-          guard Self.isUnchangedByNFC(self[start..<position]) else { return false }
+        if mayChange, utf8.distance(from: start, to: index) >= Self.chunkSize {
+          guard Self.isUnchangedByNFC(self[start..<index]) else { return false }
           mayChange = false
         }
         // A starter can also compose with the previous starter.
         if !mayChange { start = lastStarter }
-        lastStarter = position
+        lastStarter = index
       } else if previousClass > combiningClass {
         return false
       }
@@ -42,7 +42,7 @@ extension String {
     text.precomposedStringWithCanonicalMapping.utf8.elementsEqual(text.utf8)
   }
 
-  /// Returns whether normalization leaves a scalar alone in any context, as it does most letters.
+  /// Returns whether normalization never changes a scalar, which is true of most letters.
   private static func isStable(_ scalar: Unicode.Scalar) -> Bool {
     switch scalar.value {
     // Latin, Greek, Cyrillic, and Latin Extended Additional (used for Vietnamese).

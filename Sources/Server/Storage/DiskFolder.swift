@@ -5,9 +5,9 @@ internal import Synchronization
 
 /// A `DataFolder` on a real disk, for a server that manages its own files.
 ///
-/// A single worker thread performs the operations in call order, and only it touches `files` and
-/// `journal`. After the first failure, the disk's contents are unknown, so every later operation
-/// fails too. Callers await their operations, so the host's own limits also bound the queue.
+/// A single worker thread performs the operations in call order. Only that thread accesses `files`
+/// and `journal`. After a failure, the disk's contents are unknown, so every later operation fails
+/// too. Callers await their operations, so the host's own limits also bound the queue.
 final class DiskFolder: DataFolder, @unchecked Sendable {
   /// The maximum number of files. All of them are kept open.
   static let maxFileCount = 64
@@ -23,7 +23,6 @@ final class DiskFolder: DataFolder, @unchecked Sendable {
   /// Keeps other processes out of the folder.
   private let lock: FileLock
   private let worker = BlockingWorker("raft files")
-  /// The open files, keyed by name.
   private var files: [String: DurableFile] = [:]
   /// Nil unless power failures are simulated.
   private let journal: UnsyncedWriteJournal?
@@ -35,9 +34,10 @@ final class DiskFolder: DataFolder, @unchecked Sendable {
   /// Opens and locks the folder for the server that `owner` identifies.
   ///
   /// - Parameters:
-  ///   - onDataLoss: If not nil, enables simulated power failures and reports the data they lose.
+  ///   - onDataLoss: If not nil, enables simulated power failures and is called when data is lost.
   ///   - onFailure: Called with the first failure, on any thread.
-  /// - Throws: `StorageError` if the folder is in use or another server's, or else `SystemError`.
+  /// - Throws: `StorageError` if the folder is in use or belongs to another server, or
+  ///   `SystemError` for any other failure.
   init(
     _ folder: URL, of owner: String, onDataLoss: ((String) -> Void)? = nil,
     onFailure: @escaping @Sendable (any Error) -> Void
@@ -62,7 +62,7 @@ final class DiskFolder: DataFolder, @unchecked Sendable {
     if let name = names.sorted().first(where: { !$0.hasPrefix(".") }) {
       throw StorageError.foreignFile(file: folder.appendingPathComponent(name).path, opener: owner)
     }
-    // Write it atomically, before the server creates any files of its own.
+    // Write the owner file atomically, before the server creates any files of its own.
     try DurableFile.replace(".owner", in: folder) { try $0.append(Array(owner.utf8)) }
   }
 
@@ -70,16 +70,16 @@ final class DiskFolder: DataFolder, @unchecked Sendable {
   var hasFailed: Bool { state.withLock { $0.failure != nil } }
   var lastReadSize: Int { state.withLock { $0.lastRead?.size ?? 0 } }
 
-  /// Makes all later operations fail, and reports the error if it's the first.
+  /// Makes all later operations fail. Only the first error is reported.
   func fail(_ error: any Error) {
-    let isFirst = state.withLock { state in
+    let isFirstFailure = state.withLock { state in
       defer { state.failure = state.failure ?? error }
       return state.failure == nil
     }
-    if isFirst { onFailure(addingFilePath(error)) }
+    if isFirstFailure { onFailure(addingFilePath(error)) }
   }
 
-  /// Adds the path to an error from the server's own code, which sees only bytes.
+  /// Adds the file's path to an error from the server's code, which doesn't know the path.
   private func addingFilePath(_ error: any Error) -> any Error {
     guard let path = state.withLock({ $0.lastRead?.path }) else { return error }
     return switch error {
@@ -90,7 +90,7 @@ final class DiskFolder: DataFolder, @unchecked Sendable {
     }
   }
 
-  /// Makes every later fsync hang, so that a power failure can strike in the middle of one.
+  /// Makes every later fsync hang, so that a power failure can interrupt an fsync.
   ///
   /// Anything that the server sends in the meantime isn't backed by durable state.
   func blockSyncs() { state.withLock { $0.areSyncsBlocked = true } }
@@ -136,14 +136,14 @@ final class DiskFolder: DataFolder, @unchecked Sendable {
 
   nonisolated(nonsending) func replace(_ file: String, with temporary: String) async throws {
     try await run { [self] in
-      guard let renamed = try existingFile(temporary) else {
+      guard let temporaryFile = try existingFile(temporary) else {
         throw StorageError.missing(file: try url(temporary).path)
       }
-      let (old, new) = (try url(temporary), try url(file))
+      let (source, destination) = (try url(temporary), try url(file))
       try journal?.willReplace(file, with: temporary)
-      try DurableFile.rename(old, to: new)
+      try DurableFile.rename(source, to: destination)
       files[temporary] = nil
-      files[file] = renamed
+      files[file] = temporaryFile
     }
   }
 
@@ -168,7 +168,7 @@ final class DiskFolder: DataFolder, @unchecked Sendable {
           if let failure = state.withLock({ $0.failure }) { throw failure }
           return try body()
         }
-        // Fail before resuming the server, so that nothing it does in response can be sent.
+        // Report the failure before resuming the server, so that it can't send any more messages.
         if case .failure(let error) = result { fail(error) }
         continuation.resume(with: result)
       }

@@ -12,23 +12,23 @@ extension DisksChapter {
   package static func listFiles(in folder: URL, _ output: @Sendable (String) -> Void) async throws
     -> Bool
   {
-    let files = ReadOnlyFolder(folder: folder)
+    let readOnlyFolder = ReadOnlyFolder(folder: folder)
     // The server only reads, so it needs no peers or timers.
     let server = Self(
       ServerSetup(
         id: 1, peers: [], network: NoNetwork(), electionTimer: NoTimer(), heartbeatTimer: NoTimer(),
-        folder: files))
+        folder: readOnlyFolder))
     var isIntact = true
     let names = try FileManager.default.contentsOfDirectory(atPath: folder.path)
-    let snapshotting = server as? any SnapshotsChapter
+    let snapshotServer = server as? any SnapshotsChapter
     // A compacted log can be read only after its snapshot. Any error shows up in the listing below.
-    if snapshotting != nil { try? await server.open() }
+    if snapshotServer != nil { try? await server.open() }
     for name in names.sorted() where !name.hasPrefix(".") {
-      let bytes = try await files.read(name) ?? []
+      let bytes = try await readOnlyFolder.read(name) ?? []
       output("\(name), \(bytes.count) bytes")
-      if snapshotting != nil, name.hasSuffix(".new") {
+      if snapshotServer != nil, name.hasSuffix(".new") {
         output("  An unfinished temporary file. The server ignores it.")
-      } else if let snapshot = try? await snapshotting?.snapshot(in: bytes) {
+      } else if let snapshot = try? await snapshotServer?.snapshot(in: bytes) {
         output(snapshot.summary)
       } else {
         isIntact = await server.visit { $0.listRecords(bytes, output) } && isIntact

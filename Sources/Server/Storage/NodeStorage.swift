@@ -20,8 +20,8 @@ enum NodeStorage: Sendable {
       guard managesOwnFiles else {
         let file = try WriteAheadLog(settings.folder, of: settings.id)
         if let notice = file.repairNotice { onRepair(notice) }
-        let saved = file.state
-        return .log(GroupCommitter(file), saved)
+        let recoveredState = file.state
+        return .log(GroupCommitter(file), recoveredState)
       }
       return .files(
         try DiskFolder(
@@ -39,7 +39,6 @@ enum NodeStorage: Sendable {
     }
   }
 
-  /// The state that the server starts with.
   var saved: PersistentState {
     if case .log(_, let state) = self { state } else { PersistentState() }
   }
@@ -52,7 +51,7 @@ enum NodeStorage: Sendable {
 /// Counts and timings of a server's fsyncs.
 struct DiskStatistics: Hashable, Sendable {
   private(set) var fsyncs = 0
-  /// The number of saves that those fsyncs covered.
+  /// The total number of saves that the fsyncs made durable.
   private(set) var saves = 0
   private(set) var nanoseconds: Int64 = 0
   private(set) var longest: Int64 = 0

@@ -5,7 +5,7 @@ internal import Raft
 
 /// The snapshot file that the host maintains: a checksum followed by the encoded snapshot.
 extension Snapshot {
-  /// Loads the snapshot from a server's folder, or returns nil if there is none.
+  /// Loads the snapshot from a server's folder, or returns nil if the folder has no snapshot.
   static func stored(in folder: URL) throws -> Snapshot? {
     let url = folder.appendingPathComponent("snapshot")
     guard let file = try DurableFile(existing: url) else { return nil }
@@ -18,7 +18,7 @@ extension Snapshot {
     return try Snapshot(bytes[4...])
   }
 
-  /// Atomically replaces the folder's snapshot with this one.
+  /// Atomically replaces the folder's snapshot with this snapshot.
   func store(in folder: URL) throws {
     let bytes = bytes
     try DurableFile.replace("snapshot", in: folder) { try $0.append(checksum(bytes).bytes + bytes) }

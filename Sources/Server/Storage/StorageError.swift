@@ -17,11 +17,11 @@ package enum StorageError: Error, Hashable, Sendable, CustomStringConvertible {
   /// Any other failure, such as an I/O error.
   case failed(String)
 
-  // These apply to servers that manage their own files.
+  // The remaining cases apply only to servers that manage their own files.
 
   /// The folder contains a file that this kind of server didn't create.
   case foreignFile(file: String, opener: String)
-  /// The server's own code rejected what it read.
+  /// The server's own code rejected the file's contents.
   case unusable(file: String, reason: String)
   case missing(file: String)
   case invalidFileName(String)

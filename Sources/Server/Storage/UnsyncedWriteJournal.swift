@@ -4,16 +4,15 @@ internal import Platform
 /// Tracks which writes to a folder are durable, so that a power failure can be simulated.
 ///
 /// Killing a process loses nothing, because the page cache survives. This journal records how much
-/// of each file has been fsynced and which directory entries haven't. When the server restarts, the
-/// folder is rolled back accordingly. Use it from one thread at a time.
+/// of each file has been fsynced and which directory entries aren't durable yet. When the server
+/// restarts, the folder is rolled back accordingly. This class isn't thread-safe.
 final class UnsyncedWriteJournal {
   private struct Record: Codable {
     /// How many times the server has started.
     var starts = 0
     /// The durable length of each file, keyed by inode.
     var synced: [Int: Int] = [:]
-    /// The names changed since the folder's last fsync, and whether each has a backup of its old
-    /// file.
+    /// Maps each name changed since the folder's last fsync to whether its old file has a backup.
     var changedNames: [String: Bool] = [:]
 
     private enum CodingKeys: String, CodingKey {
@@ -28,17 +27,17 @@ final class UnsyncedWriteJournal {
   private let file: DurableFile
   private let manager = FileManager.default
 
-  /// Opens the journal and applies the power failure that ended the server's last incarnation.
+  /// Opens the journal and simulates a power failure at the end of the server's previous run.
   ///
   /// - Parameter onDataLoss: Called with a message for each file that lost data.
   init(_ folder: URL, onDataLoss: (String) -> Void) throws {
     self.folder = folder
     file = try DurableFile(folder.appendingPathComponent(".synced"))
-    let last = try file.contents().split(separator: 10).reversed().lazy.compactMap { line in
+    let lastRecord = try file.contents().split(separator: 10).reversed().lazy.compactMap { line in
       try? JSONDecoder().decode(Record.self, from: Data(line))
     }.first
-    if let last {
-      record = last
+    if let lastRecord {
+      record = lastRecord
       try revertDirectoryChanges()
       try tearUnsyncedWrites(onDataLoss)
     }
@@ -50,9 +49,9 @@ final class UnsyncedWriteJournal {
     try write()
   }
 
-  /// Whether the server should rewrite its log, which it does at every other startup.
+  /// Whether the server should rewrite its log. This is true on every second startup.
   ///
-  /// A rewrite right after the first power failure would hide how it handled the torn write.
+  /// Rewriting right after the first power failure would hide how the server handled a torn write.
   var wantsRewrite: Bool { record.starts % 2 == 1 }
 
   // MARK: - Recording
@@ -117,9 +116,9 @@ final class UnsyncedWriteJournal {
   private func tearUnsyncedWrites(_ onDataLoss: (String) -> Void) throws {
     for name in try serverFileNames() {
       guard let file = try DurableFile(existing: url(name)) else { continue }
-      let (size, synced) = (try file.size, record.synced[try file.inode] ?? 0)
-      guard size > synced else { continue }
-      let newSize = synced + (size - synced) / 2
+      let (size, syncedSize) = (try file.size, record.synced[try file.inode] ?? 0)
+      guard size > syncedSize else { continue }
+      let newSize = syncedSize + (size - syncedSize) / 2
       try file.truncate(to: newSize)
       onDataLoss("A power failure lost \(size - newSize) unsynced bytes of \(name).")
     }

@@ -3,14 +3,12 @@ internal import Raft
 internal import Synchronization
 internal import Tracing
 
-/// Records a server's events in the simulator's trace format, logs its role changes, or both.
+/// Records a server's events in the simulator's trace format and logs its role changes.
 final class NodeTracer: Sendable {
   private struct State {
-    /// The most recently observed report.
     var report: ServerReport
-    /// The last message delivered to the server, or nil if a timer or command came after it.
+    /// The ID of the last message delivered, or nil if a timer or command has run since then.
     var lastMessageID: Int?
-    /// The durable state.
     var saved: Trace.State
     var clientCount = 0
     var received = ReceivedSnapshots()
@@ -31,7 +29,7 @@ final class NodeTracer: Sendable {
     tracked = Mutex(State(report: report, saved: Trace.State(report.persistent)))
   }
 
-  /// Records the start of an incarnation and the state that it recovered.
+  /// Records that the server has started, along with the state that it recovered.
   func begin(with report: ServerReport) {
     guard file != nil else { return }
     tracked.withLock { current in
@@ -43,7 +41,7 @@ final class NodeTracer: Sendable {
 
   private func add(_ event: @autoclosure () -> Trace.Event) { file?.add { event().at($0) } }
 
-  private func setLastMessageID(_ number: Int?) { tracked.withLock { $0.lastMessageID = number } }
+  private func setLastMessageID(_ id: Int?) { tracked.withLock { $0.lastMessageID = id } }
 
   // MARK: - State changes
 
@@ -52,18 +50,18 @@ final class NodeTracer: Sendable {
     let request: AnyMessage
     let reply: AnyMessage
     let peer: ServerID
-    /// The request's message ID.
     let number: Int
   }
 
-  /// Records what has changed since the last observation. Call it while isolated to the server.
+  /// Records the changes since the last observation. Call this method on the server's actor.
   ///
-  /// The changes are attributed to `call`, or else to the server's own `async` methods.
-  func observe(_ now: ServerReport, after call: HandledRequest? = nil) {
-    roleLogger?.observe(now)
+  /// The changes are attributed to `call`. If it's nil, the server's `async` methods made them.
+  func observe(_ report: ServerReport, after call: HandledRequest? = nil) {
+    roleLogger?.observe(report)
     guard file != nil else { return }
-    let before = tracked.withLock { exchange(&$0.report, with: now) }
-    var event = Trace.Event.changed(id, by: call?.request.kind.request, from: before, to: now)
+    let previousReport = tracked.withLock { exchange(&$0.report, with: report) }
+    var event = Trace.Event.changed(
+      id, by: call?.request.kind.request, from: previousReport, to: report)
     tracked.withLock { current in
       event.installedSnapshotIndex = current.received.process(event)?.lastIncludedIndex
       event.number = call?.number ?? current.lastMessageID
@@ -71,24 +69,26 @@ final class NodeTracer: Sendable {
     guard call != nil || event.after != nil || event.log != nil else { return }
     (event.peer, event.message) = (call?.peer, call.map { Trace.Message($0.reply.base) })
     add(event)
-    if let role = Trace.Event.role(id, from: before, to: now) { add(role) }
-    traceApplied(now, since: before)
+    if let role = Trace.Event.role(id, from: previousReport, to: report) { add(role) }
+    traceApplied(report, since: previousReport)
   }
 
-  private func traceApplied(_ now: ServerReport, since before: ServerReport) {
-    let (old, applied) = (before.lastApplied.number, now.lastApplied.number)
-    guard applied > old else { return }
-    for index in max(old, applied - Self.maxAppliedEvents) + 1...applied {
+  private func traceApplied(_ report: ServerReport, since previousReport: ServerReport) {
+    let (oldIndex, newIndex) = (previousReport.lastApplied.number, report.lastApplied.number)
+    guard newIndex > oldIndex else { return }
+    for index in max(oldIndex, newIndex - Self.maxAppliedEvents) + 1...lastApplied {
       // The entry may have been compacted, or may have arrived in a snapshot.
       let index = LogIndex(index)
-      guard let entry = now.log[index] ?? before.log[index] else { continue }
+      guard let entry = report.log[index] ?? previousReport.log[index] else { continue }
       add(.applied(id, entry.command, at: index))
     }
   }
 
   func saved(_ state: PersistentState) {
-    let now = Trace.State(state)
-    if tracked.withLock({ exchange(&$0.saved, with: now) }) != now { add(.saved(id, state)) }
+    let current = Trace.State(state)
+    if tracked.withLock({ exchange(&$0.saved, with: current) }) != current {
+      add(.saved(id, state))
+    }
   }
 
   // MARK: - Timers and clients
@@ -115,30 +115,30 @@ final class NodeTracer: Sendable {
 
   // MARK: - Messages
 
-  /// Records an outgoing message, and its loss if it couldn't be sent.
+  /// Records an outgoing message. If the message couldn't be sent, records the loss too.
   func sent(
-    _ message: AnyMessage, _ number: Int, to peer: ServerID, inReplyTo request: Int? = nil,
+    _ message: AnyMessage, _ messageID: Int, to peer: ServerID, inReplyTo request: Int? = nil,
     _ loss: LossReason?
   ) {
-    add(.sent(message, number, from: id, to: peer, answering: request))
-    if let loss { lost(number, from: id, to: peer, loss) }
+    add(.sent(message, messageID, from: id, to: peer, answering: request))
+    if let loss { lost(messageID, from: id, to: peer, loss) }
   }
 
-  func lost(_ number: Int, from sender: ServerID, to receiver: ServerID, _ loss: LossReason) {
-    add(.lost(number, from: sender, to: receiver, loss))
+  func lost(_ messageID: Int, from sender: ServerID, to receiver: ServerID, _ loss: LossReason) {
+    add(.lost(messageID, from: sender, to: receiver, loss))
   }
 
-  func timedOut(_ number: Int, to peer: ServerID) {
-    add(Trace.Event(.unreachable, id, peer: peer, number: number) { _ in })
+  func timedOut(_ messageID: Int, to peer: ServerID) {
+    add(Trace.Event(.unreachable, id, peer: peer, number: messageID) { _ in })
   }
 
-  /// Records an incoming message in full, since its sender may be killed before tracing it.
+  /// Records an incoming message in full, since the sender may be killed before writing its trace.
   func delivered(
-    _ message: AnyMessage, _ number: Int, from peer: ServerID, inReplyTo request: Int? = nil
+    _ message: AnyMessage, _ messageID: Int, from peer: ServerID, inReplyTo request: Int? = nil
   ) {
     guard file != nil else { return }
-    setLastMessageID(number)
-    let event = Trace.Event(.delivered, id, peer: peer, number: number) {
+    setLastMessageID(messageID)
+    let event = Trace.Event(.delivered, id, peer: peer, number: messageID) {
       ($0.message, $0.inReplyTo) = (Trace.Message(message.base), request)
     }
     tracked.withLock { _ = $0.received.process(event) }

@@ -2,7 +2,7 @@ internal import Raft
 internal import Synchronization
 internal import Tracing
 
-/// Logs one line each time a server's role, or the leader it follows, changes.
+/// Logs a line whenever a server changes its role or follows a new leader.
 final class RoleChangeLogger: Sendable {
   /// The relevant parts of a report. Keeping the whole report would retain the log.
   private struct RoleState: Hashable {
@@ -20,21 +20,21 @@ final class RoleChangeLogger: Sendable {
     self.log = log
   }
 
-  /// Logs any change. Call it while isolated to the server, so that changes arrive in order.
+  /// Logs any role change. Call this method on the server's actor, so that changes arrive in order.
   func observe(_ report: ServerReport) {
-    let now = RoleState(role: report.role, term: report.currentTerm, leader: report.leader)
-    let before = last.withLock { exchange(&$0, with: now) }
-    guard now != before else { return }
-    switch (now.role, now.leader) {
-    case (.follower, let leader?): log("\(id) follows \(leader) in term \(now.term)")
+    let current = RoleState(role: report.role, term: report.currentTerm, leader: report.leader)
+    let previous = last.withLock { exchange(&$0, with: current) }
+    guard current != previous else { return }
+    switch (current.role, current.leader) {
+    case (.follower, let leader?): log("\(id) follows \(leader) in term \(current.term)")
     // The follower has only adopted a higher term or granted a vote.
-    case (.follower, nil) where before.role == .follower: break
+    case (.follower, nil) where previous.role == .follower: break
     // A new leader may set `leader` a moment after its role, which isn't worth another line.
-    case (.leader, _) where before.role == .leader && before.term == now.term: break
-    case (.candidate, _) where before.role == .candidate && before.term == now.term: break
+    case (.leader, _) where previous.role == .leader && previous.term == current.term: break
+    case (.candidate, _) where previous.role == .candidate && previous.term == current.term: break
     default:
-      let votes = now.role == .leader ? report.votes.sorted() : []
-      log(Trace.describeRoleChange(id, now.role, now.term, before.role, votes))
+      let votes = current.role == .leader ? report.votes.sorted() : []
+      log(Trace.describeRoleChange(id, current.role, current.term, previous.role, votes))
     }
   }
 }

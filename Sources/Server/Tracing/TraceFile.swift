@@ -26,10 +26,10 @@ final class TraceFile: @unchecked Sendable {
   private let writer = Trace.LineWriter()
   private var size = 0
 
-  /// Creates the file. If a limit is reached, a final event says so and later events are dropped.
+  /// Creates the file. If a limit is reached, the trace ends with an event that gives the reason.
   ///
   /// - Parameters:
-  ///   - start: The `MonotonicClock` reading that counts as time 0.
+  ///   - start: The `MonotonicClock` reading to use as time 0.
   ///   - maxPendingEvents: How many events may be waiting to be written.
   init(
     _ url: URL, of id: ServerID, header: Trace.Header, since start: Int64,
@@ -50,12 +50,12 @@ final class TraceFile: @unchecked Sendable {
   }
 
   /// Adds an event with the current time. Events from any thread are written in time order.
-  func add(_ event: (_ time: Int64) -> Trace.Event) {
+  func add(_ makeEvent: (_ time: Int64) -> Trace.Event) {
     let shouldStartWriter = queue.withLock { queue -> Bool in
       guard !queue.isClosed else { return false }
       let time = MonotonicClock.nanoseconds - start
       if queue.pending.count < maxPendingEvents {
-        queue.pending.append(event(time))
+        queue.pending.append(makeEvent(time))
       } else {
         queue.pending.append(truncationEvent(time, "events arrive faster than they can be written"))
         queue.isClosed = true
@@ -71,15 +71,15 @@ final class TraceFile: @unchecked Sendable {
     return event
   }
 
-  /// Writes events until none are pending.
   private func write() {
     while let events = takePending() {
       var lines = Data()
       do {
         for event in events {
           guard size + lines.count < maxBytes else {
-            let last = truncationEvent(event.time, "it reached the limit of \(maxBytes) bytes")
-            try append(lines + writer.line(last))
+            let finalEvent = truncationEvent(
+              event.time, "it reached the limit of \(maxBytes) bytes")
+            try append(lines + writer.line(finalEvent))
             return close()
           }
           lines += writer.line(event)

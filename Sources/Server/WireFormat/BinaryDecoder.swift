@@ -48,7 +48,7 @@ extension ByteReader {
 private struct KeyedContainer<Key: CodingKey>: KeyedDecodingContainerProtocol {
   let decoder: BinaryDecoder
   var codingPath: [any CodingKey] { [] }
-  /// Keys aren't encoded. Only dictionaries need them, and no message contains one.
+  /// Keys aren't encoded. Only dictionaries need keys, and no message contains a dictionary.
   var allKeys: [Key] { [] }
 
   func contains(_: Key) -> Bool { true }

@@ -3,8 +3,8 @@ internal import Raft
 
 /// Encodes a value's fields in order, without their names.
 ///
-/// Both ends of a connection have the same types, so the order identifies each field, and the
-/// synthesized `Codable` conformance is all that a message needs. `BinaryDecoder` is the inverse.
+/// Both ends of a connection have the same types, so a field is identified by its position. A
+/// message needs only the synthesized `Codable` conformance. `BinaryDecoder` reverses the encoding.
 final class BinaryEncoder: Encoder, SingleValueEncodingContainer {
   fileprivate(set) var writer: ByteWriter
 

@@ -36,9 +36,9 @@ struct FrameReader {
       throw MalformedDataError("a message of \(length) bytes exceeds the limit of \(limit)")
     }
     guard count >= PeerMessage.lengthSize + length else { return nil }
-    let body = start + PeerMessage.lengthSize
-    let message = try PeerMessage(bytes[body..<body + length])
-    start = body + length
+    let bodyStart = start + PeerMessage.lengthSize
+    let message = try PeerMessage(bytes[bodyStart..<bodyStart + length])
+    start = bodyStart + length
     return message
   }
 }

@@ -10,7 +10,7 @@ extension PeerMessage {
     case welcome, rejection
   }
 
-  /// The kind of the first Raft message. The others follow in the order of `AnyMessage.kinds`.
+  /// The kind byte of the first Raft message type. The rest follow the order of `AnyMessage.kinds`.
   private static let firstRaftKind = 4
 
   /// The size of the largest message that's sent or accepted. A snapshot must fit in one message.
@@ -44,9 +44,9 @@ extension PeerMessage {
     case .rejection(let reason):
       writer.put(byte: Kind.rejection.rawValue)
       writer.put(reason)
-    case .raft(let number, let message):
+    case .raft(let requestID, let message):
       writer.put(byte: UInt8(Self.firstRaftKind + message.kind.number))
-      writer.put(number)
+      writer.put(requestID)
       writer.put(encoding: message.base)
     }
   }
@@ -77,9 +77,9 @@ extension PeerMessage {
       guard AnyMessage.kinds.indices.contains(index) else {
         throw MalformedDataError("unknown message kind")
       }
-      let number = try reader.readInt()
+      let requestID = try reader.readInt()
       let message = try reader.decode(AnyMessage.kinds[index].type)
-      self = .raft(number: number, AnyMessage(message))
+      self = .raft(number: requestID, AnyMessage(message))
     }
     try reader.expectEnd()
   }

@@ -2,8 +2,8 @@ internal import Raft
 
 /// A message between two servers.
 ///
-/// The server that opens a connection sends requests on it, and the other one replies. Each pair of
-/// servers therefore has two connections.
+/// The server that opens a connection sends requests on it, and the other server replies. Each pair
+/// of servers therefore has two connections.
 enum PeerMessage: Hashable {
   /// The first message on a connection, which names the sender and the intended receiver.
   case hello(Hello)
@@ -11,7 +11,7 @@ enum PeerMessage: Hashable {
   case welcome
   /// Explains why the connection is about to be closed.
   case rejection(String)
-  /// A Raft request or reply. A reply carries the same number as its request.
+  /// A Raft request or reply. A reply carries the same ID as its request.
   case raft(number: Int, AnyMessage)
 }
 

@@ -15,17 +15,15 @@ struct CommitBatch<Callback: Sendable> {
 
 /// Implements group commit, in which many saves share one fsync.
 ///
-/// Saves that arrive while the disk is busy all wait for the next fsync, so a slow disk makes the
-/// batches larger instead of the queue longer. Only the worker thread touches the file.
+/// Saves that arrive while the disk is busy all wait for the next fsync, so a slow disk produces
+/// larger batches rather than a longer queue. Only the worker thread accesses the file.
 final class GroupCommitter: @unchecked Sendable {
-  /// Receives nil once the state is durable, or the error that prevented it.
+  /// Called with nil once the state is durable, or with an error if the save fails.
   typealias Completion = @Sendable ((any Error)?) -> Void
 
   private struct Queue {
     var saved: PersistentState
-    /// The batch being written.
     var current: CommitBatch<Completion>?
-    /// The batch to write next.
     var next: CommitBatch<Completion>?
     var failure: (any Error)?
     var statistics = DiskStatistics()
@@ -44,8 +42,8 @@ final class GroupCommitter: @unchecked Sendable {
 
   /// Persists `state` and calls `completion` once it's durable, which may be immediately.
   ///
-  /// States must arrive in order, so don't suspend between reading `state` and calling this. A
-  /// newer state supersedes an older one that's still waiting, and completes its callbacks too.
+  /// States must arrive in order, so don't suspend between reading `state` and calling this method.
+  /// A newer state supersedes any state that's still waiting, and both saves complete together.
   func save(_ state: PersistentState, then completion: @escaping Completion) {
     let (isComplete, failure, startsWorker) = queue.withLock {
       queue -> (Bool, (any Error)?, Bool) in
@@ -70,7 +68,6 @@ final class GroupCommitter: @unchecked Sendable {
     if startsWorker { worker.run { [self] in writeBatches() } }
   }
 
-  /// Writes batches until none are left.
   private func writeBatches() {
     while let state = queue.withLock({ $0.current?.state }) {
       let start = MonotonicClock.nanoseconds

@@ -31,7 +31,7 @@ struct ParsedLog {
     let isNew = try Self.checkHeader(bytes, of: id, path: path)
     // The log is always created before the first snapshot, and only the log holds the vote.
     if isNew, snapshot != nil { throw .missing(file: path) }
-    var recovered = RecoveredState(after: snapshot)
+    var recoveredState = RecoveredState(after: snapshot)
     var end = isNew ? 0 : Self.headerSize
     var notice: String?
     while end < bytes.count, !isNew {
@@ -45,26 +45,26 @@ struct ParsedLog {
         break
       }
       do {
-        for change in try WALFrame.changes(in: payload) { try recovered.apply(change) }
+        for change in try WALFrame.changes(in: payload) { try recoveredState.apply(change) }
       } catch {
         throw .corrupt(file: path, offset: end, reason: error.description)
       }
       end += WALFrame.headerSize + payload.count
     }
-    state = recovered.state
+    state = recoveredState.state
     validLength = end
     repairNotice = notice
     isWorthRewriting = isNew || state.isWorthRewriting(fileSize: end)
   }
 
-  /// Validates the header and returns whether the file is new, or a crash interrupted its creation.
+  /// Validates the header. Returns true if the file is new or a crash interrupted its creation.
   private static func checkHeader(
     _ bytes: [UInt8], of id: ServerID, path: String
   ) throws(StorageError) -> Bool {
-    let expected = header(of: id)
-    if bytes.starts(with: expected) { return false }
+    let expectedHeader = header(of: id)
+    if bytes.starts(with: expectedHeader) { return false }
     if bytes.allSatisfy({ $0 == 0 }) && bytes.count <= headerSize { return true }
-    if bytes.count < headerSize && expected.starts(with: bytes) { return true }
+    if bytes.count < headerSize && expectedHeader.starts(with: bytes) { return true }
     guard bytes.starts(with: magic), bytes.count >= headerSize else { throw .notALog(file: path) }
     var reader = ByteReader(bytes[magic.count..<headerSize])
     guard let version = try? reader.readFixed(), let number = try? reader.readFixed(),

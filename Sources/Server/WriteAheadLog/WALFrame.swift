@@ -3,8 +3,9 @@ internal import Contracts
 /// A checksummed group of changes that one fsync makes durable.
 ///
 /// The header has three four-byte fields: the payload's length, the payload's checksum, and a
-/// checksum of those two and of the frame's offset in the file. A header is therefore valid only
-/// where it was written, so nothing in a client's command can be mistaken for one.
+/// header checksum. The header checksum covers the first two fields and the frame's offset in the
+/// file, so a header is valid only where it was written. A client's command therefore can't imitate
+/// a header.
 ///
 /// Each frame is durable before the next is written. A torn write can occur only at the end of the
 /// file, and invalid data anywhere else is corruption.
@@ -66,13 +67,13 @@ enum WALFrame {
 
   /// Returns whether a crash during the last write explains the invalid data at `offset`.
   ///
-  /// It does if no valid frame follows and the frame is either incomplete or has a sector of zeros
-  /// that was never written. A flipped bit produces neither.
+  /// A torn frame is incomplete or has a sector of zeros that was never written, and no valid frame
+  /// follows it. A flipped bit causes neither an incomplete frame nor a zeroed sector.
   static func isTornWrite(at offset: Int, in bytes: [UInt8]) -> Bool {
     let end: Int
     switch parse(at: offset, in: bytes) {
     case .valid: return false
-    case .invalidPayload(let expected): end = expected
+    case .invalidPayload(let declaredEnd): end = declaredEnd
     case .invalidHeader: end = bytes.count
     }
     let isIncomplete = end > bytes.count || bytes.count - offset < headerSize

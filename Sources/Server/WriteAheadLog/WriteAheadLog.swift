@@ -14,9 +14,8 @@ final class WriteAheadLog {
 
   /// The durable state.
   private(set) var state: PersistentState
-  /// A description of the torn write that was discarded on opening, if there was one.
+  /// A description of the torn write that was discarded during recovery, if any.
   let repairNotice: String?
-  /// The file's size in bytes.
   private(set) var size: Int
 
   private let lock: FileLock
@@ -27,22 +26,23 @@ final class WriteAheadLog {
 
   /// Opens the log of server `id` in `folder`, creating it if necessary.
   ///
-  /// - Throws: `StorageError` if the file is corrupt or another server's, or else `SystemError`.
+  /// - Throws: `StorageError` if the log is corrupt or belongs to another server, or `SystemError`
+  ///   for any other failure.
   init(_ folder: URL, of id: ServerID) throws {
     lock = try FileLock.lockingServerFolder(in: folder)
     self.id = id
     let snapshot = try Snapshot.stored(in: folder)
     let url = folder.appendingPathComponent("log")
-    let existing = try DurableFile(url)
-    let bytes = try existing.contents()
+    let existingFile = try DurableFile(url)
+    let bytes = try existingFile.contents()
     let parsed = try ParsedLog(bytes, of: id, path: url.path, after: snapshot)
     state = parsed.state
     repairNotice = parsed.repairNotice
-    // Don't append new entries after old ones that a snapshot has invalidated.
+    // A snapshot may have invalidated old entries, and new entries must not be appended after them.
     if parsed.isWorthRewriting || snapshot != nil {
       (file, size) = try Self.rewrite(state, of: id, in: folder)
     } else {
-      (file, size) = (existing, parsed.validLength)
+      (file, size) = (existingFile, parsed.validLength)
       if size < bytes.count {
         try file.truncate(to: size)
         try file.sync()
@@ -66,18 +66,18 @@ final class WriteAheadLog {
   /// Appends the changes since the last save and returns once they're durable.
   ///
   /// - Returns: Whether anything had changed.
-  /// - Throws: If the disk fails, and on every later call. After a failed fsync, the disk's
-  ///   contents are unknown, and a successful retry would prove nothing.
+  /// - Throws: An error if the disk fails. Every later call throws too, because after a failed
+  ///   fsync, the disk's contents are unknown and a successful retry would prove nothing.
   @discardableResult
-  func save(_ next: PersistentState) throws -> Bool {
+  func save(_ newState: PersistentState) throws -> Bool {
     if let failure { throw failure }
-    let snapshot = next.snapshot == state.snapshot ? nil : next.snapshot
-    let frames = snapshot == nil ? Self.frames(from: state, to: next) : []
+    let snapshot = newState.snapshot == state.snapshot ? nil : newState.snapshot
+    let frames = snapshot == nil ? Self.frames(from: state, to: newState) : []
     do {
       if let snapshot {
         let folder = URL(fileURLWithPath: file.path).deletingLastPathComponent()
         try snapshot.store(in: folder)
-        (file, size) = try Self.rewrite(next, of: id, in: folder)
+        (file, size) = try Self.rewrite(newState, of: id, in: folder)
       }
       for changes in frames {
         let frame = WALFrame.encode(changes, at: size)
@@ -90,7 +90,7 @@ final class WriteAheadLog {
       failure = error
       throw error
     }
-    state = next
+    state = newState
     return snapshot != nil || !frames.isEmpty
   }
 
@@ -101,10 +101,11 @@ final class WriteAheadLog {
     let header = ParsedLog.header(of: id)
     var size = header.count
     // Record the base index even if there are no entries, so a missing snapshot is detected.
-    let base: [[Change]] = state.snapshot == nil ? [] : [[.entries([], after: state.log.baseIndex)]]
+    let baseFrames: [[Change]] =
+      state.snapshot == nil ? [] : [[.entries([], after: state.log.baseIndex)]]
     let file = try DurableFile.replace("log", in: folder) { file in
       try file.append(header)
-      for changes in base + frames(from: PersistentState(), to: state) {
+      for changes in baseFrames + frames(from: PersistentState(), to: state) {
         let frame = WALFrame.encode(changes, at: size)
         try file.append(frame)
         size += frame.count
@@ -113,7 +114,7 @@ final class WriteAheadLog {
     return (file, size)
   }
 
-  /// Returns the frames that turn one state into another: usually one, or none if they're equal.
+  /// Returns the frames that turn one state into another. Equal states need no frames.
   static func frames(from before: PersistentState, to after: PersistentState) -> [[Change]] {
     var frames: [[Change]] = []
     var changes: [Change] = []
@@ -121,18 +122,20 @@ final class WriteAheadLog {
       changes.append(.promise(term: after.currentTerm, votedFor: after.votedFor))
     }
     let change = after.log.changes(since: before.log)
-    var (last, rest) = (change.kept, change.appended[...])
-    if rest.isEmpty, last < before.log.lastIndex { changes.append(.entries([], after: last)) }
-    while !rest.isEmpty {
+    var (lastIndex, remainingEntries) = (change.kept, change.appended[...])
+    if remainingEntries.isEmpty, lastIndex < before.log.lastIndex {
+      changes.append(.entries([], after: lastIndex))
+    }
+    while !remainingEntries.isEmpty {
       var size = 0
-      let entries = rest.prefix { entry in
+      let entries = remainingEntries.prefix { entry in
         defer { size += entry.command.text.utf8.count + 16 }
         return size < WALFrame.targetSize
       }
-      rest = rest.dropFirst(entries.count)
-      changes.append(.entries(Array(entries), after: last))
-      last = LogIndex(last.number + entries.count)
-      if !rest.isEmpty {
+      remainingEntries = remainingEntries.dropFirst(entries.count)
+      changes.append(.entries(Array(entries), after: lastIndex))
+      lastIndex = LogIndex(lastIndex.number + entries.count)
+      if !remainingEntries.isEmpty {
         frames.append(changes)
         changes = []
       }

@@ -35,7 +35,7 @@ import Testing
     #expect(requests[2].method == "DELETE" && !requests[2].isKeepAlive)
   }
 
-  @Test func `keep-alive follows the version and the Connection header`() throws {
+  @Test func `keep-alive depends on the version and the Connection header`() throws {
     let cases: [(String, Bool)] = [
       ("1.1\r\nHost: a", true), ("1.1\r\nHost: a\r\nConnection: Close", false),
       ("1.0", false), ("1.0\r\nConnection: Keep-Alive", true),
@@ -47,7 +47,7 @@ import Testing
 
   @Test func `a client that expects 100 Continue gets it exactly once`() throws {
     var parser = HTTPParser()
-    /// Feeds the parser, and returns any complete request and whether to send "100 Continue".
+    /// Feeds the parser. Returns the request, if complete, and whether to send "100 Continue".
     func feed(_ text: String) throws -> (HTTPRequest?, Bool) {
       parser.add(Array(text.utf8))
       return (try parser.next(), parser.takeContinue())
@@ -55,10 +55,10 @@ import Testing
     let head = "PUT /kv/x HTTP/1.1\r\nHost: a\r\nExpect: 100-continue\r\nContent-Length: 3\r\n\r\n"
     #expect(try feed(head) == (nil, true))
     #expect(try feed("ab") == (nil, false))
-    let (request, continuesAgain) = try feed("c")
-    #expect(request?.body == Array("abc".utf8) && !continuesAgain)
-    let (complete, continues) = try feed(head + "abc")
-    #expect(complete != nil && !continues)
+    let (request, sendsContinueAgain) = try feed("c")
+    #expect(request?.body == Array("abc".utf8) && !sendsContinueAgain)
+    let (completeRequest, sendsContinue) = try feed(head + "abc")
+    #expect(completeRequest != nil && !sendsContinue)
   }
 
   private static let invalidRequests: [(String, HTTPStatus)] = [

@@ -7,7 +7,7 @@ import Testing
     ("GET /status HTTP/1.1\r\n", .http), ("\r\n\nGET / HTTP/1.0\n", .http),
     // A web page controls the method and the path.
     ("SET /x HTTP/1.1\r\n", .http), ("PRI * HTTP/2.0\r\n", .http), ("GET / HTTP/1.1 \r\n", .http),
-    // The start of a TLS handshake, and of other binary protocols.
+    // The first bytes of a TLS handshake and other binary protocols.
     ("\u{16}\u{3}\u{1}", .http), ("\0", .http), ("\u{80}", .http),
     ("*1\r\n", .redis), ("\r\n\r\n*", .redis), ("PING\r\n", .redis), ("  ping \n", .redis),
     ("GET /status\r\n", .redis), ("SET x HTTP/1.1 NX\n", .redis), ("GET / HTTP/1.1", nil),
@@ -17,16 +17,16 @@ import Testing
   ]
 
   @Test(arguments: lines.indices)
-  func `HTTP and Redis are told apart regardless of chunk size`(_ index: Int) {
+  func `HTTP and Redis are distinguished regardless of chunk size`(_ index: Int) {
     let (text, expected) = Self.lines[index]
     let bytes = Array(text.utf8)
     for size in [1, 3, 100_000] {
       var detector = ProtocolDetector()
-      var found: ProtocolDetector.ClientProtocol?
-      for start in stride(from: 0, to: bytes.count, by: size) where found == nil {
-        found = detector.add(bytes[start..<min(start + size, bytes.count)])
+      var detectedProtocol: ProtocolDetector.ClientProtocol?
+      for start in stride(from: 0, to: bytes.count, by: size) where detectedProtocol == nil {
+        detectedProtocol = detector.add(bytes[start..<min(start + size, bytes.count)])
       }
-      #expect(found == expected, "\(text.prefix(40))")
+      #expect(detectedProtocol == expected, "\(text.prefix(40))")
     }
   }
 

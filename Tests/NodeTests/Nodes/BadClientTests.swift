@@ -65,8 +65,8 @@ import Testing
   @Test func `pipelined requests are answered in order`() async throws {
     let cluster = try await singleServerCluster()
     let client = try await RawClient(cluster.address(1))
-    let both = ["/status?entries=0", "/nothing"].map { "GET \($0) HTTP/1.1\r\nHost: a\r\n\r\n" }
-    client.send(String(repeating: both.joined(), count: 200))
+    let requests = ["/status?entries=0", "/nothing"].map { "GET \($0) HTTP/1.1\r\nHost: a\r\n\r\n" }
+    client.send(String(repeating: requests.joined(), count: 200))
     for _ in 1...200 {
       #expect(try await client.nextResponse().status == 200)
       #expect(try await client.nextResponse().status == 404)
@@ -88,9 +88,9 @@ import Testing
     let head = String(decoding: await client.readToEnd(), as: UTF8.self)
     #expect(head.hasPrefix("HTTP/1.1 200 ") && head.hasSuffix("\r\n\r\n"))
     #expect(head.contains("\r\nContent-Length: ") && !head.contains("\r\nContent-Length: 0\r\n"))
-    let other = try await RawClient(cluster.address(1))
-    other.send("OPTIONS /status HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n")
-    let response = String(decoding: await other.readToEnd(), as: UTF8.self)
+    let optionsClient = try await RawClient(cluster.address(1))
+    optionsClient.send("OPTIONS /status HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n")
+    let response = String(decoding: await optionsClient.readToEnd(), as: UTF8.self)
     #expect(response.hasPrefix("HTTP/1.1 405 ") && response.contains("\r\nAllow: GET, HEAD\r\n"))
   }
 
@@ -98,10 +98,10 @@ import Testing
     var limits = NodeLimits.relaxed
     limits.requestTimeout = 300_000_000
     let cluster = try await singleServerCluster(limits)
-    let slow = try await RawClient(cluster.address(1))
-    slow.send("PUT /status HTTP/1.1\r\nHost: a\r\nContent-Length: 100\r\n\r\nabc")
-    #expect(try await slow.nextResponse().status == 408)
-    #expect(await slow.readToEnd().isEmpty)
+    let slowClient = try await RawClient(cluster.address(1))
+    slowClient.send("PUT /status HTTP/1.1\r\nHost: a\r\nContent-Length: 100\r\n\r\nabc")
+    #expect(try await slowClient.nextResponse().status == 408)
+    #expect(await slowClient.readToEnd().isEmpty)
     #expect(try await cluster.get("x") == "1")
   }
 
@@ -110,8 +110,8 @@ import Testing
     // Long enough for the initial write of "x" to finish on a busy machine.
     limits.idleTimeout = 3_000_000_000
     let cluster = try await singleServerCluster(limits)
-    let idle = try await RawClient(cluster.address(1))
-    #expect(await idle.readToEnd().isEmpty)
+    let idleClient = try await RawClient(cluster.address(1))
+    #expect(await idleClient.readToEnd().isEmpty)
     #expect(try await cluster.get("x") == "1")
   }
 
@@ -133,15 +133,15 @@ import Testing
 
   @Test func `a hundred idle clients don't block other clients`() async throws {
     let cluster = try await singleServerCluster()
-    var idle: [RawClient] = []
+    var idleClients: [RawClient] = []
     // Both ends of each connection are in this process, which also spawns children. With more than
     // 1,350 open descriptors, Foundation in Swift 6.3 overreads a buffer while spawning and may
     // crash (swift-corelibs-foundation pull request 5472).
-    for _ in 0..<100 { idle.append(try await RawClient(cluster.address(1))) }
+    for _ in 0..<100 { idleClients.append(try await RawClient(cluster.address(1))) }
     try await cluster.put("y", "2")
     #expect(try await cluster.get("y") == "2")
-    #expect(try await idle[99].execute("GET", "y").text == "2")
-    for client in idle { client.close() }
+    #expect(try await idleClients[99].execute("GET", "y").text == "2")
+    for client in idleClients { client.close() }
   }
 
   @Test func `clients beyond the limit are rejected`() async throws {

@@ -25,7 +25,7 @@ import Testing
 
   private func expectHealthy(_ cluster: TestCluster) async throws {
     #expect(try await cluster.status(1)["server"] as? Int == 1)
-    try await eventually("a welcome") {
+    try await eventually("a welcome message") {
       let validPeer = try await client(of: cluster)
       validPeer.send(Self.hello)
       return try await validPeer.messages(1) == [.welcome] ? true : nil
@@ -46,9 +46,9 @@ import Testing
   @Test(arguments: rejectedHellos.indices)
   func `a hello from the wrong cluster is rejected with a reason`(_ index: Int) async throws {
     let (hello, reason) = Self.rejectedHellos[index]
-    let (cluster, stranger) = try await connectToPeerPort()
-    stranger.send(PeerMessage.hello(hello).frame!)
-    let bytes = await stranger.readToEnd()
+    let (cluster, unknownPeer) = try await connectToPeerPort()
+    unknownPeer.send(PeerMessage.hello(hello).frame!)
+    let bytes = await unknownPeer.readToEnd()
     #expect(bytes == PeerMessage.rejection(reason).frame)
     try await expectHealthy(cluster)
   }
@@ -67,9 +67,9 @@ import Testing
 
   @Test(arguments: invalidHandshakes.indices)
   func `an invalid handshake closes the connection`(_ index: Int) async throws {
-    let (cluster, stranger) = try await connectToPeerPort()
-    stranger.send(Self.invalidHandshakes[index].1)
-    #expect(await stranger.readToEnd().isEmpty, "\(Self.invalidHandshakes[index].0)")
+    let (cluster, unknownPeer) = try await connectToPeerPort()
+    unknownPeer.send(Self.invalidHandshakes[index].1)
+    #expect(await unknownPeer.readToEnd().isEmpty, "\(Self.invalidHandshakes[index].0)")
     try await expectHealthy(cluster)
   }
 
@@ -114,13 +114,13 @@ import Testing
     try await expectHealthy(cluster)
   }
 
-  @Test func `extreme values in a request are handled`() async throws {
+  @Test func `a request with extreme values gets a reply`() async throws {
     let (cluster, peer) = try await connectToPeerPort()
-    let largest = ByteReader.maxMagnitude
+    let maxValue = ByteReader.maxMagnitude
     let request = AppendEntries(
-      term: 0, leaderID: 2, prevLogIndex: LogIndex(largest), prevLogTerm: Term(largest),
-      leaderCommit: LogIndex(largest))
-    peer.send(Self.hello + PeerMessage.raft(number: largest, AnyMessage(request)).frame!)
+      term: 0, leaderID: 2, prevLogIndex: LogIndex(maxValue), prevLogTerm: Term(maxValue),
+      leaderCommit: LogIndex(maxValue))
+    peer.send(Self.hello + PeerMessage.raft(number: maxValue, AnyMessage(request)).frame!)
     #expect(try await peer.messages(2).count == 2)
     try await expectHealthy(cluster)
   }
@@ -130,11 +130,11 @@ import Testing
   {
     var limits = NodeLimits.relaxed
     limits.handshakeTimeout = 300_000_000
-    let (cluster, silent) = try await connectToPeerPort(limits)
-    let half = try await client(of: cluster)
-    half.send(Array(Self.hello.prefix(6)))
-    #expect(await silent.readToEnd().isEmpty)
-    #expect(await half.readToEnd().isEmpty)
+    let (cluster, silentClient) = try await connectToPeerPort(limits)
+    let partialHelloClient = try await client(of: cluster)
+    partialHelloClient.send(Array(Self.hello.prefix(6)))
+    #expect(await silentClient.readToEnd().isEmpty)
+    #expect(await partialHelloClient.readToEnd().isEmpty)
     try await expectHealthy(cluster)
   }
 
@@ -143,8 +143,8 @@ import Testing
     limits.maxPendingHandshakes = 3
     let (cluster, first) = try await connectToPeerPort(limits)
     let others = [try await client(of: cluster), try await client(of: cluster)]
-    let late = try await client(of: cluster)
-    #expect(await late.readToEnd().isEmpty)
+    let excessClient = try await client(of: cluster)
+    #expect(await excessClient.readToEnd().isEmpty)
     first.send(Self.hello)
     #expect(try await first.messages(1) == [.welcome])
     for other in others { other.close() }
@@ -173,7 +173,7 @@ import Testing
     peer.send(Self.hello)
     #expect(try await peer.messages(1) == [.welcome])
     peer.stopReading()
-    // At 11 bytes or more each, the replies overflow both the socket's buffer and the server's.
+    // Each reply is at least 11 bytes, so the replies overflow the socket and the server's buffer.
     let requests = Array(repeating: Self.vote, count: 5_000).flatMap { $0 }
     for _ in 0..<400 { peer.send(requests) }
     try await eventually("the connection to close") {

@@ -6,27 +6,27 @@ import Testing
 @testable import Platform
 
 @Suite(.concurrent) struct DNSResolverTests {
-  @Test func `a slow lookup blocks no others and is shared by its callers`() async throws {
-    let (slow, quick) = (SocketAddress("slow:1")!, SocketAddress("quick:1")!)
+  @Test func `callers share a slow lookup, which doesn't block other lookups`() async throws {
+    let (slowAddress, fastAddress) = (SocketAddress("slow:1")!, SocketAddress("quick:1")!)
     let gate = DispatchSemaphore(value: 0)
     let lookups = Mutex<[SocketAddress]>([])
     let resolver = DNSResolver { address in
       lookups.withLock { $0.append(address) }
-      if address == slow { gate.wait() }
+      if address == slowAddress { gate.wait() }
       return .failure(SystemError("finding \(address)", code: 7))
     }
     let (results, continuation) = AsyncStream<SocketAddress>.makeStream()
-    for _ in 1...50 { resolver.resolve(slow) { _ in continuation.yield(slow) } }
-    resolver.resolve(quick) { _ in continuation.yield(quick) }
+    for _ in 1...50 { resolver.resolve(slowAddress) { _ in continuation.yield(slowAddress) } }
+    resolver.resolve(fastAddress) { _ in continuation.yield(fastAddress) }
     var iterator = results.makeAsyncIterator()
-    #expect(await iterator.next() == quick)
+    #expect(await iterator.next() == fastAddress)
     gate.signal()
-    for _ in 1...50 { #expect(await iterator.next() == slow) }
+    for _ in 1...50 { #expect(await iterator.next() == slowAddress) }
     #expect(lookups.withLock { $0.count } == 2)
     // Results aren't cached, because the container may have come up in the meantime.
     gate.signal()
-    resolver.resolve(slow) { _ in continuation.yield(slow) }
-    #expect(await iterator.next() == slow)
+    resolver.resolve(slowAddress) { _ in continuation.yield(slowAddress) }
+    #expect(await iterator.next() == slowAddress)
     #expect(lookups.withLock { $0.count } == 3)
   }
 }

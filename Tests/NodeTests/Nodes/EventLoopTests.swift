@@ -6,7 +6,7 @@ import Testing
 
 /// Tests the event loop and its sockets.
 @Suite(.concurrent) struct EventLoopTests {
-  /// Runs `body` on a new loop and waits until it calls its completion handler.
+  /// Runs `body` on a new loop and waits until `body` calls its completion handler.
   private func run(
     _ body: @escaping @Sendable (EventLoop, @escaping @Sendable () -> Void) -> Void
   ) async throws {
@@ -19,7 +19,7 @@ import Testing
   }
 
   @Test(.exclusive)
-  func `timers fire in deadline order, with ties in the order they were set`() async throws {
+  func `timers fire in deadline order, and ties fire in scheduling order`() async throws {
     let order = Mutex<[Int]>([])
     try await run { loop, done in
       for (number, delay) in [40, 10, 30, 10, 20, 0, 40].enumerated() {
@@ -47,10 +47,10 @@ import Testing
     let loop = try EventLoop()
     loop.stop()
     loop.run()
-    var held: Held? = Held()
-    weak let reference = held
-    loop.execute { [held] in _ = held }
-    held = nil
+    var object: Held? = Held()
+    weak let reference = object
+    loop.execute { [object] in _ = object }
+    object = nil
     #expect(reference == nil)
   }
 

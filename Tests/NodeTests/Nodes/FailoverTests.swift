@@ -40,17 +40,17 @@ import Testing
     try await eventually("the server to notice that it has no quorum") {
       try await clusterState(cluster, reportedBy: 1) == "cluster_state:fail" ? true : nil
     }
-    let last = try #require(try await cluster.status(1)["lastIndex"] as? Int)
-    let others = cluster.ids.dropFirst().map { cluster.address($0) }
+    let lastIndex = try #require(try await cluster.status(1)["lastIndex"] as? Int)
+    let otherAddresses = cluster.ids.dropFirst().map { cluster.address($0) }
     for arguments in [["SET", "colour", "lost"], ["GET", "colour"]] {
       let client = try await RawClient(cluster.address(1))
       client.send(RedisValue.command(arguments.map { Array($0.utf8) }).bytes)
       let response = try await client.nextValue()
-      #expect(others.map { RedisValue.error("MOVED 9502 \($0)") }.contains(response))
+      #expect(otherAddresses.map { RedisValue.error("MOVED 9502 \($0)") }.contains(response))
     }
-    let named = try await masterPort(cluster, reportedBy: 1)
-    #expect(others.contains { named == .integer($0.port) })
-    #expect(try await cluster.status(1)["lastIndex"] as? Int == last)
+    let reportedPort = try await masterPort(cluster, reportedBy: 1)
+    #expect(otherAddresses.contains { reportedPort == .integer($0.port) })
+    #expect(try await cluster.status(1)["lastIndex"] as? Int == lastIndex)
     try await cluster.partition(1, from: [])
     try await eventually("the server to regain its quorum") {
       try await cluster.execute(1, "SET", "x", "after") == .ok ? true : nil
@@ -58,7 +58,7 @@ import Testing
     #expect(try await clusterState(cluster, reportedBy: 1) == "cluster_state:ok")
   }
 
-  @Test func `without a quorum on any side, redirects eventually stop`()
+  @Test func `redirects eventually stop if no side of a partition has a quorum`()
     async throws
   {
     var limits = Self.fastDetectionLimits
@@ -66,7 +66,7 @@ import Testing
     let cluster = try await TestCluster.withStableLeader(3, limits)
     for id in cluster.ids { try await cluster.partition(id, from: cluster.ids.filter { $0 != id }) }
     let client = try await RawClient(cluster.address(1))
-    try await eventually("an end to the redirects") {
+    try await eventually("the redirects to stop") {
       try await client.execute("GET", "x").code == "CLUSTERDOWN" ? true : nil
     }
   }
@@ -82,7 +82,7 @@ import Testing
         == .error("CLUSTERDOWN There is no known leader. Try again soon."))
   }
 
-  @Test func `when a leader loses its quorum, a pending write is unknown and a read is redirected`()
+  @Test func `after losing its quorum, a leader reports a write as unknown and redirects a read`()
     async throws
   {
     // Long enough for both commands to enter the log before the leader notices.
@@ -94,13 +94,13 @@ import Testing
       try await cluster.partition(1, from: [])
       try await cluster.put("x", "before", among: [1])
       try await cluster.partition(1, from: [2, 3])
-      let last = try await cluster.status(1)["lastIndex"] as? Int ?? 0
+      let lastIndex = try await cluster.status(1)["lastIndex"] as? Int ?? 0
       let address = cluster.address(1)
       async let write = RawClient(address).execute("SET", "x", "lost?")
       async let read = RawClient(address).execute("GET", "x")
       let codes = (try await write.code, try await read.code)
       // On a busy machine, the leader may notice the partition before a command arrives.
-      guard try await cluster.status(1)["lastIndex"] as? Int == last + 2 else { return nil }
+      guard try await cluster.status(1)["lastIndex"] as? Int == lastIndex + 2 else { return nil }
       #expect(codes.0 == "UNKNOWN")
       #expect(codes.1 == "MOVED")
       return true

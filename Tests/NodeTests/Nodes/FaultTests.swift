@@ -6,27 +6,27 @@ import Testing
 
 /// Tests that a real cluster keeps its guarantees under partitions, delays, and crashes.
 @Suite(.concurrent) struct FaultTests {
-  @Test func `the majority makes progress without an isolated leader`() async throws {
+  @Test func `the majority makes progress while the old leader is isolated`() async throws {
     var limits = NodeLimits.relaxed
     limits.responseTimeout = 300_000_000
     let cluster = try await TestCluster.withStableLeader(3, limits)
     try await cluster.put("x", "before")
-    let old = try await cluster.leader()
-    let others = cluster.ids.filter { $0 != old }
-    try await cluster.partition(old, from: others)
-    let status = try await cluster.status(old)
+    let oldLeader = try await cluster.leader()
+    let others = cluster.ids.filter { $0 != oldLeader }
+    try await cluster.partition(oldLeader, from: others)
+    let status = try await cluster.status(oldLeader)
     #expect(
       status["peers"] as? [String: String]
         == Dictionary(uniqueKeysWithValues: others.map { ("\($0.number)", "cut") }))
-    #expect(try await cluster.execute(old, "SET", "x", "lost").code == "UNKNOWN")
+    #expect(try await cluster.execute(oldLeader, "SET", "x", "lost").code == "UNKNOWN")
     #expect(try await cluster.elect(others[0]).status == 200)
     try await cluster.put("x", "after", among: others)
     #expect(try await cluster.get("x", among: others) == "after")
-    try await cluster.partition(old, from: [])
+    try await cluster.partition(oldLeader, from: [])
     let leader = try await cluster.leader()
-    #expect(leader != old)
+    #expect(leader != oldLeader)
     #expect(try await cluster.get("x") == "after")
-    try await eventually("the same log everywhere") {
+    try await eventually("the logs to converge") {
       var logs: Set<String> = []
       for id in cluster.ids {
         let status = try await cluster.status(id)
@@ -43,23 +43,23 @@ import Testing
     var limits = NodeLimits.relaxed
     limits.responseTimeout = 300_000_000_000
     let cluster = try await TestCluster.withStableLeader(3, limits)
-    let old = try await cluster.leader()
-    let others = cluster.ids.filter { $0 != old }
-    try await cluster.partition(old, from: others)
+    let oldLeader = try await cluster.leader()
+    let others = cluster.ids.filter { $0 != oldLeader }
+    try await cluster.partition(oldLeader, from: others)
     // The write can't reach a quorum. Its outcome becomes unknown when the old leader sees the
     // higher term.
-    let last = try #require(try await cluster.status(old)["lastIndex"] as? Int)
-    let waiting = Task { [address = cluster.address(old)] in
+    let lastIndex = try #require(try await cluster.status(oldLeader)["lastIndex"] as? Int)
+    let pendingWrite = Task { [address = cluster.address(oldLeader)] in
       try await RawClient(address).execute("SET", "x", "1")
     }
-    try await eventually("the write in the old leader's log") {
-      try await cluster.status(old)["lastIndex"] as? Int == last + 1 ? true : nil
+    try await eventually("the write to reach the old leader's log") {
+      try await cluster.status(oldLeader)["lastIndex"] as? Int == lastIndex + 1 ? true : nil
     }
     #expect(try await cluster.elect(others[0]).status == 200)
     try await cluster.put("y", "2", among: others)
-    try await cluster.partition(old, from: [])
+    try await cluster.partition(oldLeader, from: [])
     #expect(
-      try await waiting.value
+      try await pendingWrite.value
         == .error(
           "UNKNOWN The leader stepped down before confirming the commit. The command may or "
             + "may not take effect."))
@@ -70,14 +70,14 @@ import Testing
     let cluster = try TestCluster.replication(3)
     try cluster.start()
     let leader = try await cluster.leader()
-    let down = cluster.ids.first { $0 != leader }!
-    cluster.stop(down)
+    let follower = cluster.ids.first { $0 != leader }!
+    cluster.stop(follower)
     for number in 1...10 {
-      try await cluster.put("k\(number)", "v", among: cluster.ids.filter { $0 != down })
+      try await cluster.put("k\(number)", "v", among: cluster.ids.filter { $0 != follower })
     }
-    try await cluster.restart(down)
+    try await cluster.restart(follower)
     try await eventually("the follower to catch up") {
-      try await cluster.status(down)["lastApplied"] as? Int ?? 0 >= 10 ? true : nil
+      try await cluster.status(follower)["lastApplied"] as? Int ?? 0 >= 10 ? true : nil
     }
   }
 
@@ -86,15 +86,15 @@ import Testing
     // A heartbeat is always in flight, and it must not cancel the forced election.
     let cluster = try await TestCluster.withStableLeader(3, heartbeatInterval: 1)
     for _ in 1...100 {
-      let old = try await cluster.leader()
-      let term = try #require(try await cluster.status(old)["term"] as? Int)
-      let response = try await cluster.elect(old)
+      let oldLeader = try await cluster.leader()
+      let term = try #require(try await cluster.status(oldLeader)["term"] as? Int)
+      let response = try await cluster.elect(oldLeader)
       #expect(response.status == 409)
-      #expect(response.error == "\(old)'s election timer isn't running.")
-      let other = try #require(cluster.ids.first { $0 != old })
-      #expect(try await cluster.elect(other).status == 200)
+      #expect(response.error == "\(oldLeader)'s election timer isn't running.")
+      let follower = try #require(cluster.ids.first { $0 != oldLeader })
+      #expect(try await cluster.elect(follower).status == 200)
       try await eventually("a higher term") {
-        try await cluster.status(other)["term"] as? Int ?? 0 > term ? true : nil
+        try await cluster.status(follower)["term"] as? Int ?? 0 > term ? true : nil
       }
     }
     try await cluster.put("x", "1")
@@ -104,15 +104,15 @@ import Testing
   func `delayed messages arrive in order and none are lost`() async throws {
     let cluster = try await TestCluster.withStableLeader(2)
     let leader = try await cluster.leader()
-    func slow(_ milliseconds: Int) async throws {
+    func delayMessages(_ milliseconds: Int) async throws {
       let response = try await cluster.request(
         leader, "POST /faults/slow\r\nX-Workbook: cut", #"{"milliseconds":\#(milliseconds)}"#)
       #expect(response.status == 200)
     }
     let follower = cluster.ids.first { $0 != leader }!
     // The delay is long enough that nothing arrives until `heal` releases it.
-    try await slow(10_000)
-    let waiting = Task { [address = cluster.address(leader)] in
+    try await delayMessages(10_000)
+    let pendingWrite = Task { [address = cluster.address(leader)] in
       try await RawClient(address).execute("SET", "x", "late")
     }
     try await eventually("a pending write") {
@@ -121,7 +121,7 @@ import Testing
     #expect(try await cluster.status(follower)["lastIndex"] as? Int == 0)
     let response = try await cluster.request(leader, "POST /faults/heal\r\nX-Workbook: cut")
     #expect(response.status == 200)
-    #expect(try await waiting.value == .ok)
+    #expect(try await pendingWrite.value == .ok)
     try await cluster.put("x", "1")
     #expect(try await cluster.get("x") == "1")
   }

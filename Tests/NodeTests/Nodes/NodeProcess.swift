@@ -35,8 +35,8 @@ final class NodeProcess: Sendable {
       } ?? ChildProcess(executable: runner, arguments: arguments)
     running = Task { [child, lines, hasEnded] in
       defer { hasEnded.withLock { $0 = true } }
-      return try await program.run { started in
-        child.withLock { $0 = started }
+      return try await program.run { runningChild in
+        child.withLock { $0 = runningChild }
       } onLine: { line in
         lines.withLock { $0.append(line) }
       }
@@ -66,9 +66,9 @@ final class NodeProcess: Sendable {
 
   /// Sends SIGTERM and waits for the process to exit.
   func terminate() async throws -> ProcessExit {
-    let process = child.withLock { $0 }?.pid ?? 0
+    let pid = child.withLock { $0 }?.pid ?? 0
     _ = try await ChildProcess(
-      executable: URL(fileURLWithPath: "/bin/kill"), arguments: ["-TERM", "\(process)"]
+      executable: URL(fileURLWithPath: "/bin/kill"), arguments: ["-TERM", "\(pid)"]
     ).run { _ in }
     return try await running.value
   }

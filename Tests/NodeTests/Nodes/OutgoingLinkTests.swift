@@ -9,7 +9,8 @@ import Testing
 
 /// Tests what is sent to a peer that's slow to reply.
 @Suite(.concurrent) struct OutgoingLinkTests {
-  @Test func `a peer that's installing a snapshot gets heartbeats instead of copies`() async throws
+  @Test func `a peer that's installing a snapshot gets heartbeats instead of more snapshots`()
+    async throws
   {
     let scratch = try ScratchFolder()
     let loop = try EventLoop()
@@ -25,13 +26,13 @@ import Testing
     func send(_ request: some RaftRequest) {
       loop.perform { link.sendRPC(PendingRPC(AnyMessage(request), to: 2)) }
     }
-    func snapshot(upTo last: LogIndex) -> InstallSnapshot {
+    func snapshot(upTo lastIndex: LogIndex) -> InstallSnapshot {
       let snapshot = Snapshot(
-        lastIncludedIndex: last, lastIncludedTerm: 1, servers: [1, 2], contents: [1, 2, 3])
+        lastIncludedIndex: lastIndex, lastIncludedTerm: 1, servers: [1, 2], contents: [1, 2, 3])
       return InstallSnapshot(term: 1, leaderID: 1, snapshot: snapshot)
     }
     try await eventually("a connection") { peer.isEstablished.withLock { $0 } ? true : nil }
-    for last in [1, 2, 3] as [LogIndex] { send(snapshot(upTo: last)) }
+    for lastIndex in [1, 2, 3] as [LogIndex] { send(snapshot(upTo: lastIndex)) }
     try await eventually("two heartbeats") { peer.kinds.count == 3 ? true : nil }
     #expect(peer.kinds == ["InstallSnapshot", "AppendEntries", "AppendEntries"])
     loop.perform { peer.replyToSnapshot() }
@@ -77,16 +78,16 @@ private final class SlowPeer: @unchecked Sendable {
   var kinds: [String] { requests.withLock { $0.map { "\($0.1.kind)" } } }
 
   private func handle(_ message: PeerMessage) {
-    if case .raft(let number, let request) = message {
-      return requests.withLock { $0.append((number, request)) }
+    if case .raft(let requestID, let request) = message {
+      return requests.withLock { $0.append((requestID, request)) }
     }
     connection?.send(PeerMessage.welcome.frame ?? [])
     isEstablished.withLock { $0 = true }
   }
 
   func replyToSnapshot() {
-    guard let number = requests.withLock({ $0.first?.number }) else { return }
+    guard let requestID = requests.withLock({ $0.first?.number }) else { return }
     let reply = AnyMessage(InstallSnapshot.Reply(term: 1))
-    connection?.send(PeerMessage.raft(number: number, reply).frame ?? [])
+    connection?.send(PeerMessage.raft(number: requestID, reply).frame ?? [])
   }
 }

@@ -7,8 +7,8 @@ import Testing
 
 /// Tests servers that run as processes and can be killed.
 @Suite(.exclusive) struct ProcessTests {
-  /// Covers state persisted by the host, by the server itself, and by the server with power
-  /// failures.
+  /// Covers three cases: the host persists the state, the server persists it, and the server
+  /// persists it under simulated power failures.
   @Test(arguments: [(4, []), (5, []), (5, ["--power-cuts"])])
   func `acknowledged writes survive kill -9 of every server`(
     _ chapter: Int, _ options: [String]
@@ -54,12 +54,12 @@ import Testing
       try await node.waitUntilReady()
       return node
     }
-    let first = [try await start(1), try await start(2)]
+    let initialNodes = [try await start(1), try await start(2)]
     // Make the snapshot larger than the send buffer's limit.
-    let long = String(repeating: "x", count: 1_000_000)
-    for number in 1...5 { try await cluster.put("long\(number)", long, among: [1, 2]) }
+    let largeValue = String(repeating: "x", count: 1_000_000)
+    for number in 1...5 { try await cluster.put("long\(number)", largeValue, among: [1, 2]) }
     for number in 1...300 { try await cluster.put("key", "\(number)", among: [1, 2]) }
-    func slow(by milliseconds: Int) async throws {
+    func delayMessages(by milliseconds: Int) async throws {
       for id in cluster.ids.prefix(2) {
         let response = try await cluster.request(
           id, "POST /faults/slow\r\nX-Workbook: cut", #"{"milliseconds":\#(milliseconds)}"#)
@@ -67,23 +67,23 @@ import Testing
       }
     }
     for id in cluster.ids.prefix(2) { #expect(try await cluster.status(id)["snapshot"] != nil) }
-    try await slow(by: 100)
-    let late = try await start(3)
-    try await eventually("a snapshot for S3") { try await cluster.status(3)["snapshot"] }
-    try await slow(by: 0)
-    try await eventually("all entries at S3") {
-      let last = try #require(try await cluster.status(1)["lastIndex"] as? Int)
-      return try await cluster.status(3)["lastApplied"] as? Int == last ? true : nil
+    try await delayMessages(by: 100)
+    let lateNode = try await start(3)
+    try await eventually("S3 to install a snapshot") { try await cluster.status(3)["snapshot"] }
+    try await delayMessages(by: 0)
+    try await eventually("S3 to apply every entry") {
+      let lastIndex = try #require(try await cluster.status(1)["lastIndex"] as? Int)
+      return try await cluster.status(3)["lastApplied"] as? Int == lastIndex ? true : nil
     }
     // Make S3 the leader so that reads come from its own store.
-    try await eventually("S3 to lead") {
+    try await eventually("S3 to become the leader") {
       if try await cluster.leader() == 3 { return true }
       _ = try await cluster.elect(3)
       return nil
     }
     #expect(try await cluster.get("key", among: [3]) == "300")
-    #expect(try await cluster.get("long5", among: [3]) == long)
-    for node in first + [late] { try await node.kill() }
+    #expect(try await cluster.get("long5", among: [3]) == largeValue)
+    for node in initialNodes + [lateNode] { try await node.kill() }
     let folder = cluster.settings[3]!.folder
     let listing = NodeProcess(["records", "9", "--subject", "solution", "--in", folder.path])
     #expect(try await listing.exitStatus == .exited(0))
@@ -93,16 +93,16 @@ import Testing
     var bytes = try Data(contentsOf: snapshot)
     bytes[bytes.count / 2] ^= 1
     try bytes.write(to: snapshot)
-    let corrupted = NodeProcess(["records", "9", "--subject", "solution", "--in", folder.path])
-    #expect(try await corrupted.exitStatus == .exited(1))
-    #expect(corrupted.output.contains { $0.hasPrefix("         0  corrupt: ") })
+    let corruptListing = NodeProcess(["records", "9", "--subject", "solution", "--in", folder.path])
+    #expect(try await corruptListing.exitStatus == .exited(1))
+    #expect(corruptListing.output.contains { $0.hasPrefix("         0  corrupt: ") })
   }
 
   @Test func `startup errors have a clear message and exit code`() async throws {
     let cluster = try TestCluster.replication(1)
     let first = NodeProcess(cluster.arguments(for: 1))
     try await first.waitUntilReady()
-    // This one uses the same folder and ports.
+    // The second server uses the same folder and ports.
     let second = NodeProcess(cluster.arguments(for: 1))
     #expect(try await second.exitStatus == .exited(74))
     let folder = cluster.settings[1]!.folder.path
@@ -129,17 +129,17 @@ import Testing
     let log = cluster.settings[1]!.folder.appendingPathComponent("log")
     let bytes = try Data(contentsOf: log)
     try (bytes + [9, 9, 9]).write(to: log)
-    let torn = NodeProcess(cluster.arguments(for: 1))
-    try await torn.waitUntilReady()
-    #expect(torn.output.contains { $0.hasPrefix("Discarded a torn write of ") })
+    let recoveredNode = NodeProcess(cluster.arguments(for: 1))
+    try await recoveredNode.waitUntilReady()
+    #expect(recoveredNode.output.contains { $0.hasPrefix("Discarded a torn write of ") })
     #expect(try await cluster.get("k5") == "value")
-    try await torn.kill()
+    try await recoveredNode.kill()
     var corrupted = bytes
     corrupted[bytes.count / 2] ^= 1
     try corrupted.write(to: log)
-    let last = NodeProcess(cluster.arguments(for: 1))
-    #expect(try await last.exitStatus == .exited(74))
-    #expect(last.output.first?.contains("is corrupt at byte") == true)
+    let corruptNode = NodeProcess(cluster.arguments(for: 1))
+    #expect(try await corruptNode.exitStatus == .exited(74))
+    #expect(corruptNode.output.first?.contains("is corrupt at byte") == true)
   }
 
   @Test func `corruption found by the server's code is reported with the path, offset, and reason`()
@@ -165,15 +165,15 @@ import Testing
     #expect(listing.output.contains { $0.hasPrefix("         0  corrupt: ") })
     // Restore the log and append the start of an unfinished record.
     try Data(bytes + bytes[..<7]).write(to: log)
-    let torn = NodeProcess(["records", "5", "--subject", "solution", "--in", folder.path])
-    #expect(try await torn.exitStatus == .exited(0))
-    #expect(torn.output.contains { $0.hasSuffix("  after 4: put k5 value (term 1)") })
+    let tornListing = NodeProcess(["records", "5", "--subject", "solution", "--in", folder.path])
+    #expect(try await tornListing.exitStatus == .exited(0))
+    #expect(tornListing.output.contains { $0.hasSuffix("  after 4: put k5 value (term 1)") })
     #expect(
-      torn.output.contains {
+      tornListing.output.contains {
         $0.hasSuffix("\(bytes.count)  a torn write of 7 bytes, which `open` truncates")
       })
-    let other = NodeProcess(cluster.arguments(for: 1))
-    #expect(try await other.exitStatus == .exited(74))
+    let chapter4Node = NodeProcess(cluster.arguments(for: 1))
+    #expect(try await chapter4Node.exitStatus == .exited(74))
   }
 
   @Test func `a server exits at the file size limit without losing acknowledged writes`()
@@ -183,18 +183,18 @@ import Testing
     let node = NodeProcess(cluster.arguments(for: 1), fileSize: 40)
     try await node.waitUntilReady()
     try await cluster.put("k0", "value")
-    var acknowledged = 0
+    var acknowledgedCount = 0
     let value = String(repeating: "x", count: 1_000)
-    while let response = try? await cluster.execute(1, "SET", "k\(acknowledged + 1)", value) {
+    while let response = try? await cluster.execute(1, "SET", "k\(acknowledgedCount + 1)", value) {
       guard response == .ok else { continue }
-      acknowledged += 1
+      acknowledgedCount += 1
     }
     #expect(try await node.exitStatus == .exited(74))
     #expect(node.output.last?.hasPrefix("The file has reached its size limit") == true)
-    #expect(acknowledged > 5)
-    let again = NodeProcess(cluster.arguments(for: 1))
-    try await again.waitUntilReady()
-    for number in 1...acknowledged { #expect(try await cluster.get("k\(number)") == value) }
+    #expect(acknowledgedCount > 5)
+    let restartedNode = NodeProcess(cluster.arguments(for: 1))
+    try await restartedNode.waitUntilReady()
+    for number in 1...acknowledgedCount { #expect(try await cluster.get("k\(number)") == value) }
   }
 
   #if os(Linux)

@@ -3,11 +3,11 @@ import Networking
 
 @testable import Server
 
-/// A connection over which a test can send arbitrary bytes. The socket is used only on the event
-/// loop's thread, and the parsers only by the test's task.
+/// A connection over which a test can send arbitrary bytes. Only the event loop's thread uses the
+/// socket, and only the test's task uses the parsers.
 final class RawClient: @unchecked Sendable {
   private static let loop: EventLoop = {
-    guard let loop = try? EventLoop() else { fatalError("no descriptors are left") }
+    guard let loop = try? EventLoop() else { fatalError("out of file descriptors") }
     loop.start("test clients")
     return loop
   }()

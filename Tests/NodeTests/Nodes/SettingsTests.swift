@@ -110,9 +110,9 @@ import Testing
         == "S1 is open to other machines. There are no passwords, so anyone who can reach "
         + "0.0.0.0:8101 can read and write all data.")
     #expect(!settings.logsRoleChanges)
-    let named = try NodeSettings(
+    let hostnameSettings = try NodeSettings(
       arguments: arguments("--peers", "1=node-1:7101,2=node-2:7101") + ["--open", "--tell"])
-    #expect(named.logsRoleChanges)
-    #expect(named.servers[2]?.peer.description == "node-2:7101")
+    #expect(hostnameSettings.logsRoleChanges)
+    #expect(hostnameSettings.servers[2]?.peer.description == "node-2:7101")
   }
 }

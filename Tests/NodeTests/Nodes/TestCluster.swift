@@ -56,8 +56,8 @@ final class TestCluster {
     try TestCluster(servers, limits, chapter: 4)
   }
 
-  /// Starts a chapter 4 cluster and elects S1. The election timeout outlasts any test, so
-  /// leadership changes only when the test asks.
+  /// Starts a chapter 4 cluster and elects S1. The election timeout outlasts any test, so the
+  /// leader changes only when the test triggers an election.
   static func withStableLeader(
     _ servers: Int, _ limits: NodeLimits = .relaxed, heartbeatInterval: Int = 30
   ) async throws -> TestCluster {
@@ -67,7 +67,7 @@ final class TestCluster {
       cluster.settings[id]?.heartbeatInterval = heartbeatInterval
     }
     try cluster.start()
-    try await eventually("connections") {
+    try await eventually("the servers to connect") {
       let peers = try await cluster.status(1)["peers"] as? [String: String]
       return peers?.values.allSatisfy { $0 == "connected" } == true ? true : nil
     }
@@ -105,21 +105,21 @@ final class TestCluster {
 
   deinit { for id in ids { stop(id) } }
 
-  /// The next port to try, which is shared so that no two clusters get the same one.
+  /// The next port to try. It's shared so that no two clusters get the same port.
   private static let nextPort = Locked(Int.random(in: 10_000..<18_000))
 
-  /// Returns free ports below both the ephemeral range and the range that the `cluster` command
-  /// uses, so a restarted server finds its port still free.
+  /// Returns free ports. They're below the ephemeral range and the `cluster` command's range, so a
+  /// server's port is still free when the server restarts.
   private static func freePorts(_ count: Int) throws -> [SocketAddress] {
     let loop = try EventLoop()
     return nextPort.withLock { next in
-      var found: [SocketAddress] = []
-      while found.count < count {
+      var freeAddresses: [SocketAddress] = []
+      while freeAddresses.count < count {
         let address = SocketAddress("127.0.0.1:\(next)")!
-        if (try? Listener(at: address, on: loop)) != nil { found.append(address) }
+        if (try? Listener(at: address, on: loop)) != nil { freeAddresses.append(address) }
         next = next < 19_999 ? next + 1 : 10_000
       }
-      return found
+      return freeAddresses
     }
   }
 
@@ -142,7 +142,7 @@ final class TestCluster {
     }
   }
 
-  /// Stops a server's event loop, which is as close to a crash as one process can get.
+  /// Stops a server's event loop, which is the closest in-process equivalent of a crash.
   func stop(_ id: ServerID) {
     guard let (node, loop) = running.removeValue(forKey: id) else { return }
     node.stop()
@@ -176,7 +176,7 @@ final class TestCluster {
     try await request(id, "GET /status").object
   }
 
-  /// Waits until these servers agree on a leader, and returns it.
+  /// Waits until these servers agree on a leader, and returns the leader's ID.
   func leader(among ids: [ServerID]? = nil) async throws -> ServerID {
     try await eventually("a leader") {
       var roles: [(ServerID, role: String?, leader: Int?, term: Int?)] = []
@@ -218,7 +218,7 @@ final class TestCluster {
     try await request(id, "POST /faults/elect\r\nX-Workbook: cut")
   }
 
-  /// Partitions `id` from `peers` in both directions, or heals it if `peers` is empty.
+  /// Partitions `id` from `peers` in both directions, or heals the partition if `peers` is empty.
   func partition(_ id: ServerID, from peers: [ServerID]) async throws {
     let body = peers.isEmpty ? "" : #"{"peers":\#(peers.map(\.number))}"#
     let path = peers.isEmpty ? "heal" : "cut"

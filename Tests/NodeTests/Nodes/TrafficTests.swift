@@ -13,14 +13,14 @@ import Tracing
   @Test(arguments: [0, 123_456_789, 86_400_000_000_000])
   func `the most recent messages are kept in order`(_ start: Int64) {
     let traffic = TrafficRecorder(of: 1, since: start)
-    let first = traffic.lastSequence
+    let base = traffic.lastSequence
     for _ in 1...150 { traffic.recordSent(Self.vote, traffic.nextRequestID(), to: 2, nil) }
-    #expect(traffic.lastSequence == first + 150)
-    let all = traffic.messages(after: 0)
-    #expect(all.map(\.sequence) == Array(first + 87...first + 150))
-    #expect(Set(all.map(\.number)).count == TrafficRecorder.capacity)
-    #expect(traffic.messages(after: first + 148).map(\.sequence) == [first + 149, first + 150])
-    #expect(traffic.messages(after: first + 150).isEmpty)
+    #expect(traffic.lastSequence == base + 150)
+    let retainedMessages = traffic.messages(after: 0)
+    #expect(retainedMessages.map(\.sequence) == Array(base + 87...base + 150))
+    #expect(Set(retainedMessages.map(\.number)).count == TrafficRecorder.capacity)
+    #expect(traffic.messages(after: base + 148).map(\.sequence) == [base + 149, base + 150])
+    #expect(traffic.messages(after: base + 150).isEmpty)
   }
 
   @Test func `both ends compute the same message ID, and a reply has a distinct ID`() {
@@ -36,8 +36,8 @@ import Tracing
     let sentReply = responder.messages(after: 0)[0]
     #expect(sentReply.number == TrafficRecorder.messageID(7, from: 1, isReply: true))
     #expect(sentReply.loss == nil && sentReply.kind.isReply && sentReply.term == 3)
-    let later = TrafficRecorder(of: 1, since: 1_000_000_000)
-    #expect(later.nextRequestID() > 7)
+    let restartedRecorder = TrafficRecorder(of: 1, since: 1_000_000_000)
+    #expect(restartedRecorder.nextRequestID() > 7)
   }
 
   @Test func `the status lists sent and lost messages`() async throws {
@@ -50,9 +50,9 @@ import Tracing
         ?? []
     }
     #expect(try await messages("").isEmpty)
-    let sent = try #require(try await cluster.status(leader)["sent"] as? Int)
-    try await eventually("heartbeats to both") {
-      let messages = try await messages("?since=\(sent)")
+    let lastSequence = try #require(try await cluster.status(leader)["sent"] as? Int)
+    try await eventually("heartbeats to both followers") {
+      let messages = try await messages("?since=\(lastSequence)")
       let heartbeats = messages.filter { $0["kind"] as? String == "AppendEntries" }
       #expect(messages.allSatisfy { $0["from"] as? Int == leader.number })
       let peers = Set(heartbeats.compactMap { $0["to"] as? Int })
@@ -60,8 +60,8 @@ import Tracing
     }
     #expect(try await messages("?since=0").count <= 64)
     try await cluster.partition(leader, from: [others[0]])
-    try await eventually("a message that is lost") {
-      try await messages("?since=\(sent)").contains { message in
+    try await eventually("a lost message") {
+      try await messages("?since=\(lastSequence)").contains { message in
         message["to"] as? Int == others[0].number && message["lost"] as? Bool == true
       } ? true : nil
     }
@@ -72,8 +72,8 @@ import Tracing
   @Test func `the status includes the election timer only while it's running`() async throws {
     let cluster = try TestCluster.replication(3)
     try cluster.start()
-    try await eventually("followers with a timer, and a leader without") {
-      var kinds: [String] = []
+    try await eventually("only the followers to have election timers") {
+      var timerStates: [String] = []
       for id in cluster.ids {
         let status = try await cluster.status(id)
         let timer = status["timer"] as? [String: Int]
@@ -83,9 +83,9 @@ import Tracing
           #expect((300_000_000...600_000_000).contains(period))
           #expect(due <= MonotonicClock.nanoseconds + Int64(period))
         }
-        kinds.append("\(status["role"] ?? "") \(timer == nil ? "stopped" : "running")")
+        timerStates.append("\(status["role"] ?? "") \(timer == nil ? "stopped" : "running")")
       }
-      return kinds.sorted() == ["follower running", "follower running", "leader stopped"]
+      return timerStates.sorted() == ["follower running", "follower running", "leader stopped"]
         ? true : nil
     }
   }

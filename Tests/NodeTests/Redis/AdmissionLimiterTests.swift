@@ -11,13 +11,13 @@ import Testing
     let loop = try EventLoop()
     let listener = try Listener(at: #require(SocketAddress("127.0.0.1:0")), on: loop)
     let limiter = AdmissionLimiter(maxCount: 1_000)
-    let accepted = Locked<[(Connection, RedisClient)]>([])
-    let pending = Locked<[RedisClient.ResponseHandler]>([])
+    let acceptedClients = Locked<[(Connection, RedisClient)]>([])
+    let pendingResponses = Locked<[RedisClient.ResponseHandler]>([])
     listener.onConnection = { connection in
       let client = RedisClient(connection, .relaxed, limiter) { _, _, respond in
-        pending.withLock { $0.append(respond) }
+        pendingResponses.withLock { $0.append(respond) }
       }
-      accepted.withLock { $0.append((connection, client)) }
+      acceptedClients.withLock { $0.append((connection, client)) }
       client.onEnd = {}
       client.start()
     }
@@ -27,21 +27,25 @@ import Testing
     let command = RedisValue.command([[1], [UInt8](repeating: 0, count: 1 << 20)]).bytes
     let first = try await RawClient(listener.address)
     first.send(command)
-    try await eventually("the first command") { pending.withLock { $0.count == 1 ? true : nil } }
+    try await eventually("the first command") {
+      pendingResponses.withLock { $0.count == 1 ? true : nil }
+    }
     let second = try await RawClient(listener.address)
     second.send(command)
     // The server stops reading from a client that's waiting for admission.
     try await eventually("reading to pause for the second client") {
       await withCheckedContinuation { continuation in
         loop.execute {
-          let isReading = accepted.withLock { $0.count < 2 || $0[1].0.isReading }
+          let isReading = acceptedClients.withLock { $0.count < 2 || $0[1].0.isReading }
           continuation.resume(returning: isReading ? nil : true)
         }
       }
     }
-    #expect(pending.withLock { $0.count } == 1)
-    loop.execute { pending.withLock { $0[0] }(.ok) }
+    #expect(pendingResponses.withLock { $0.count } == 1)
+    loop.execute { pendingResponses.withLock { $0[0] }(.ok) }
     #expect(try await first.nextValue() == .ok)
-    try await eventually("the second command") { pending.withLock { $0.count == 2 ? true : nil } }
+    try await eventually("the second command") {
+      pendingResponses.withLock { $0.count == 2 ? true : nil }
+    }
   }
 }

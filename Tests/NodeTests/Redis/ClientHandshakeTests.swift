@@ -69,17 +69,18 @@ import Testing
     #expect(try await cluster.get("x") == "a b")
   }
 
-  /// Client libraries parse these responses on connecting, and some fail if a field is missing.
+  /// Client libraries parse these responses when they connect. Some fail if a field is missing.
   @Test func `HELLO and COMMAND return the same fields as Redis 7`() async throws {
     let cluster = try await singleServerCluster()
     let client = try await RawClient(cluster.address(1))
-    guard case .array(let greeting) = try await client.execute("HELLO", "2", "SETNAME", "me") else {
-      throw TestFailure(description: "no greeting")
+    guard case .array(let helloFields) = try await client.execute("HELLO", "2", "SETNAME", "me")
+    else {
+      throw TestFailure(description: "HELLO didn't return an array")
     }
     let names = ["server", "version", "proto", "id", "mode", "role", "modules"]
-    #expect(stride(from: 0, to: greeting.count, by: 2).map { greeting[$0].text } == names)
-    #expect(try await client.execute("CLIENT", "ID") == greeting[7])
-    #expect(greeting[11] == .text("master"))
+    #expect(stride(from: 0, to: helloFields.count, by: 2).map { helloFields[$0].text } == names)
+    #expect(try await client.execute("CLIENT", "ID") == helloFields[7])
+    #expect(helloFields[11] == .text("master"))
     #expect(
       try await client.execute("COMMAND", "INFO", "del")
         == .array([
@@ -107,9 +108,9 @@ import Testing
             ]), .array([]),
           ])
         ]))
-    guard case .array(let all) = try await client.execute("COMMAND", "DOCS") else {
-      throw TestFailure(description: "no descriptions")
+    guard case .array(let docs) = try await client.execute("COMMAND", "DOCS") else {
+      throw TestFailure(description: "COMMAND DOCS didn't return an array")
     }
-    #expect(all.count == 2 * RedisCommand.all.count)
+    #expect(docs.count == 2 * RedisCommand.all.count)
   }
 }

@@ -35,20 +35,20 @@ import Testing
 
   private static func randomArgument(_ rng: inout SeededGenerator) -> [UInt8] {
     let size = rng.pick(from: 50) == 0 ? 3_000 : rng.pick(from: 12)
-    let letters = Array(#"ab "'\x4n$*"#.utf8) + [0, 9, 10, 13, 200]
-    return (0..<size).map { _ in letters[rng.pick(from: letters.count)] }
+    let alphabet = Array(#"ab "'\x4n$*"#.utf8) + [0, 9, 10, 13, 200]
+    return (0..<size).map { _ in alphabet[rng.pick(from: alphabet.count)] }
   }
 
   /// Returns an argument as it would be typed in an inline command.
   private static func inlineForm(_ argument: [UInt8], _ rng: inout SeededGenerator) -> [UInt8] {
-    let special = Array(#" "'\"#.utf8) + [0, 9, 10, 13]
+    let specialBytes = Array(#" "'\"#.utf8) + [0, 9, 10, 13]
     // A leading asterisk would start an array.
     let isPlain =
-      !argument.isEmpty && argument[0] != 42 && !argument.contains(where: special.contains)
+      !argument.isEmpty && argument[0] != 42 && !argument.contains(where: specialBytes.contains)
     if isPlain, rng.pick(from: 2) == 0 { return argument }
     var text = Array("\"".utf8)
     for byte in argument {
-      if byte == 10 || special.contains(byte) || rng.pick(from: 8) == 0 {
+      if byte == 10 || specialBytes.contains(byte) || rng.pick(from: 8) == 0 {
         let digits = String(byte, radix: 16)
         text += Array("\\x\(digits.count == 1 ? "0" : "")\(digits)".utf8)
       } else {
@@ -59,7 +59,9 @@ import Testing
   }
 
   @Test(arguments: 1...8 as ClosedRange<UInt64>)
-  func `random commands survive a round trip in either form and any chunking`(_ seed: UInt64) {
+  func `random commands survive a round trip in either form, regardless of chunk size`(
+    _ seed: UInt64
+  ) {
     var rng = SeededGenerator(seed: seed)
     for _ in 0..<Fuzz.inputs / 400 {
       var bytes: [UInt8] = []
@@ -88,14 +90,15 @@ import Testing
   @Test(arguments: 1...8 as ClosedRange<UInt64>)
   func `chunking doesn't affect how arbitrary bytes are parsed`(_ seed: UInt64) {
     var rng = SeededGenerator(seed: seed)
-    let start = RedisValue.command([Array("SET".utf8), [], [0, 13, 10, 255]]).bytes
-    let valid = start + Array("set a \"b\\x00\" 'c'\r\n\r\n*1\r\n$4\r\nPING\r\n".utf8) + start
+    let setCommand = RedisValue.command([Array("SET".utf8), [], [0, 13, 10, 255]]).bytes
+    let validInput =
+      setCommand + Array("set a \"b\\x00\" 'c'\r\n\r\n*1\r\n$4\r\nPING\r\n".utf8) + setCommand
     for _ in 0..<Fuzz.inputs / 8 {
-      let bytes = FuzzTests.mutate(valid, &rng) + FuzzTests.mutate(valid, &rng)
-      var (chunking, none): (SeededGenerator?, SeededGenerator?) = (
+      let bytes = FuzzTests.mutate(validInput, &rng) + FuzzTests.mutate(validInput, &rng)
+      var (chunking, noChunking): (SeededGenerator?, SeededGenerator?) = (
         SeededGenerator(seed: seed), nil
       )
-      #expect(Self.read(bytes, chunking: &chunking) == Self.read(bytes, chunking: &none))
+      #expect(Self.read(bytes, chunking: &chunking) == Self.read(bytes, chunking: &noChunking))
     }
   }
 
@@ -132,23 +135,25 @@ import Testing
   @Test(arguments: invalidInputs.indices)
   func `a malformed command produces one error`(_ index: Int) {
     let (text, reason) = Self.invalidInputs[index]
-    var (chunking, none): (SeededGenerator?, SeededGenerator?) = (SeededGenerator(seed: 1), nil)
+    var (chunking, noChunking): (SeededGenerator?, SeededGenerator?) = (
+      SeededGenerator(seed: 1), nil
+    )
     let outcome = Outcome(error: MalformedDataError(reason))
     #expect(Self.read(Array(text.utf8), chunking: &chunking) == outcome)
-    #expect(Self.read(Array(text.utf8), chunking: &none) == outcome)
+    #expect(Self.read(Array(text.utf8), chunking: &noChunking) == outcome)
   }
 
-  @Test func `a command can hold a key and two large values, but not three`() throws {
-    let large = [UInt8](repeating: 32, count: 1 << 20)
+  @Test func `a command can hold a key and two large values, but not a third`() throws {
+    let largeValue = [UInt8](repeating: 32, count: 1 << 20)
     var reader = RedisReader()
-    reader.add(RedisValue.command([[1], large, large]).bytes)
-    #expect(try reader.nextCommand() == [[1], large, large])
+    reader.add(RedisValue.command([[1], largeValue, largeValue]).bytes)
+    #expect(try reader.nextCommand() == [[1], largeValue, largeValue])
     #expect(reader.count == 0)
-    // The third value is rejected from its header alone.
-    reader.add(RedisValue.command([large, large]).bytes)
-    reader.add(Array("*3\r\n$1048576\r\n".utf8) + large + [13, 10])
-    reader.add(Array("$1048576\r\n".utf8) + large + Array("\r\n$1048576\r\n".utf8))
-    #expect(try reader.nextCommand() == [large, large])
+    // The third value is rejected as soon as its header is read.
+    reader.add(RedisValue.command([largeValue, largeValue]).bytes)
+    reader.add(Array("*3\r\n$1048576\r\n".utf8) + largeValue + [13, 10])
+    reader.add(Array("$1048576\r\n".utf8) + largeValue + Array("\r\n$1048576\r\n".utf8))
+    #expect(try reader.nextCommand() == [largeValue, largeValue])
     #expect(throws: RedisReader.tooLong) { try reader.nextCommand() }
   }
 }

@@ -71,7 +71,7 @@ import Testing
     return try await run("python3", ["-c", "import redis.cluster"]).0 == .exited(0)
   }
 
-  /// The start of both programs: a cluster client and a retry helper.
+  /// The setup code for both Python programs: a cluster client and a retry helper.
   private static let preamble = """
     import redis, sys, time
     from redis.cluster import ClusterNode, RedisCluster
@@ -104,7 +104,7 @@ import Testing
     print("done", flush=True)
     """
 
-  /// Increments a counter inside a session, which must end up correct despite retries.
+  /// Increments a counter inside a session. The final count must be correct despite retries.
   private static let counterProgram = """
     def register():
         for port in sys.argv[1:]:

@@ -49,8 +49,8 @@ import Testing
     for (line, response) in Self.storeCommands {
       #expect(try await client.nextValue() == response, "\(line.prefix(40))")
     }
-    let unknown = try await client.execute("INCR", "x")
-    guard case .error(let text) = unknown else { return #expect(unknown.code != nil) }
+    let rejection = try await client.execute("INCR", "x")
+    guard case .error(let text) = rejection else { return #expect(rejection.code != nil) }
     #expect(text.hasPrefix("ERR unknown command 'INCR': this server supports GET, SET, DEL, "))
   }
 
@@ -91,7 +91,7 @@ import Testing
     try await node.kill()
   }
 
-  @Test func `a server without sessions points to chapter 7`() async throws {
+  @Test func `a server without sessions refers the client to chapter 7`() async throws {
     let cluster = try await singleServerCluster()
     let client = try await RawClient(cluster.address(1))
     let response = RedisValue.error(
@@ -117,13 +117,13 @@ import Testing
     let cluster = try await singleServerCluster(limits)
     let address = cluster.address(1)
     try await withThrowingTaskGroup(of: Void.self) { group in
-      for name in 1...20 {
+      for key in 1...20 {
         group.addTask {
           let client = try await RawClient(address)
           client.send(
-            (1...300).flatMap { Self.bytes("SET \(name) \($0)") + Self.bytes("GET \(name)") })
+            (1...300).flatMap { Self.bytes("SET \(key) \($0)") + Self.bytes("GET \(key)") })
           // A client that disconnects must release its capacity.
-          if name % 4 == 0 { return client.close() }
+          if key % 4 == 0 { return client.close() }
           for number in 1...300 {
             #expect(try await client.nextValue() == .ok)
             #expect(try await client.nextValue() == .text("\(number)"))
@@ -217,13 +217,13 @@ import Testing
       client.send(RedisValue.command([Array("SET".utf8), key, key + [37, 0]]).bytes)
       #expect(try await client.nextValue() == .ok)
     }
-    // Their encoding in the log must survive a restart.
+    // The encoded keys and values must survive a restart.
     try await cluster.restart(1)
     #expect(try await cluster.get("x") == "1")
-    let again = try await RawClient(cluster.address(1))
+    let newClient = try await RawClient(cluster.address(1))
     for key in keys {
-      again.send(RedisValue.command([Array("GET".utf8), key]).bytes)
-      #expect(try await again.nextValue() == .bytes(key + [37, 0]))
+      newClient.send(RedisValue.command([Array("GET".utf8), key]).bytes)
+      #expect(try await newClient.nextValue() == .bytes(key + [37, 0]))
     }
   }
 
@@ -243,7 +243,7 @@ import Testing
     }
   }
 
-  @Test func `a protocol error follows the earlier responses and closes the connection`()
+  @Test func `a protocol error is sent after earlier responses, and the connection closes`()
     async throws
   {
     let cluster = try await singleServerCluster()
@@ -253,7 +253,7 @@ import Testing
     #expect(output == "$1\r\n1\r\n-ERR Protocol error: expected '$', got ':'\r\n")
   }
 
-  @Test func `QUIT closes the connection after the earlier responses`() async throws {
+  @Test func `QUIT closes the connection after earlier responses are sent`() async throws {
     let cluster = try await singleServerCluster()
     let client = try await RawClient(cluster.address(1))
     client.send(Self.bytes("GET x") + Self.bytes("QUIT") + Self.bytes("GET x"))
@@ -272,7 +272,7 @@ import Testing
     for id in cluster.ids {
       guard case .array(let ranges) = try await cluster.execute(id, "CLUSTER", "SLOTS"),
         case .array(let range) = try #require(ranges.first), case .array(let master) = range[2]
-      else { throw TestFailure(description: "no slots") }
+      else { throw TestFailure(description: "no slot range") }
       #expect(ranges.count == 1 && range.count == 5)
       #expect(Array(range[..<2]) == [.integer(0), .integer(16_383)])
       #expect(Array(master[..<2]) == [.text("127.0.0.1"), .integer(leader.port)])

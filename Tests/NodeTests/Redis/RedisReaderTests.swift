@@ -55,15 +55,15 @@ import Testing
     }
   }
 
-  @Test func `a command can hold a key and two large values, but not three`() throws {
-    let large = [UInt8](repeating: 32, count: 1 << 20)
-    let command = RedisValue.command([[1], large, large])
+  @Test func `a command can hold a key and two large values, but not a third`() throws {
+    let largeValue = [UInt8](repeating: 32, count: 1 << 20)
+    let command = RedisValue.command([[1], largeValue, largeValue])
     var reader = RedisReader()
     for start in stride(from: 0, to: command.bytes.count, by: 1 << 18) {
       reader.add(command.bytes[start...].prefix(1 << 18))
     }
     #expect(try reader.next() == command)
-    reader.add(RedisValue.command([large, large, large]).bytes)
+    reader.add(RedisValue.command([largeValue, largeValue, largeValue]).bytes)
     #expect(throws: MalformedDataError("invalid bulk length: a command can't exceed 2162688 bytes"))
     {
       try reader.next()
@@ -138,8 +138,8 @@ import Testing
   func `random bytes survive a round trip`(_ seed: UInt64) {
     var rng = SeededGenerator(seed: seed)
     for _ in 0..<Fuzz.inputs / 80 {
-      let start = Self.distinctKeys[rng.pick(from: Self.distinctKeys.count)]
-      let bytes = start + (0..<rng.pick(from: 6)).map { _ in UInt8(rng.pick(from: 256)) }
+      let prefix = Self.distinctKeys[rng.pick(from: Self.distinctKeys.count)]
+      let bytes = prefix + (0..<rng.pick(from: 6)).map { _ in UInt8(rng.pick(from: 256)) }
       #expect(BinarySafeString.decode(BinarySafeString.encode(bytes)) == bytes)
     }
   }

@@ -12,7 +12,7 @@ import Testing
 
   private func open() throws -> WriteAheadLog { try WriteAheadLog(scratch.folder, of: 1) }
 
-  /// Returns a state with entries of these terms, after a term 2 snapshot unless `base` is 0.
+  /// Returns a state with one entry per term. If `base` isn't 0, a term 2 snapshot precedes them.
   private func state(after base: LogIndex, _ terms: [Term]) -> PersistentState {
     let entries = terms.map { LogEntry(term: $0, command: "put x 1") }
     let snapshot = Snapshot(
@@ -35,14 +35,14 @@ import Testing
   }
 
   @Test(arguments: [([1, 2, 3], [3]), ([1, 1, 1], []), ([1], [])] as [([Term], [Term])])
-  func `after a crash between the two writes, only entries that match the snapshot remain`(
-    old: [Term], left remaining: [Term]
+  func `a crash before the log is rewritten leaves only entries that match the snapshot`(
+    old oldTerms: [Term], left remainingTerms: [Term]
   ) throws {
-    try open().save(state(after: 0, old))
+    try open().save(state(after: 0, oldTerms))
     try state(after: 2, []).snapshot?.store(in: scratch.folder)
-    #expect(try open().state == state(after: 2, remaining))
-    try open().save(state(after: 2, remaining + [4]))
-    #expect(try open().state == state(after: 2, remaining + [4]))
+    #expect(try open().state == state(after: 2, remainingTerms))
+    try open().save(state(after: 2, remainingTerms + [4]))
+    #expect(try open().state == state(after: 2, remainingTerms + [4]))
   }
 
   @Test(arguments: ["snapshot", "log"], [true, false])

@@ -23,8 +23,8 @@ import Testing
 
   /// Returns the state that was durable when the file had this size.
   private func state(at size: Int) -> PersistentState {
-    let saves = ends.prefix { $0 <= size }.count
-    return saves == 0 ? PersistentState() : history.states[saves - 1]
+    let saveCount = ends.prefix { $0 <= size }.count
+    return saveCount == 0 ? PersistentState() : history.states[saveCount - 1]
   }
 
   @Test func `a file truncated at any byte keeps every completed save`() throws {
@@ -60,21 +60,21 @@ import Testing
   @Test func `an unwritten sector in the last frame counts as a torn write`() throws {
     var state = PersistentState(currentTerm: 3, votedFor: 1)
     state.log.append(contentsOf: entries(3, "before"))
-    let long = Command(String(repeating: "abcdefgh", count: 500))
-    let (before, after): (Int, [UInt8])
+    let longCommand = Command(String(repeating: "abcdefgh", count: 500))
+    let (sizeBefore, bytesAfter): (Int, [UInt8])
     do {
       let scratch = try ScratchFolder()
       let file = try WriteAheadLog(scratch.folder, of: 1)
       try file.save(state)
-      before = file.size
+      sizeBefore = file.size
       var next = state
-      next.log.append(LogEntry(term: 3, command: long))
+      next.log.append(LogEntry(term: 3, command: longCommand))
       try file.save(next)
-      after = try scratch.bytes()
+      bytesAfter = try scratch.bytes()
     }
-    for sector in 0...(after.count / 512) {
-      let range = max(before, sector * 512)..<min(after.count, (sector + 1) * 512)
-      var torn = after
+    for sector in 0...(bytesAfter.count / 512) {
+      let range = max(sizeBefore, sector * 512)..<min(bytesAfter.count, (sector + 1) * 512)
+      var torn = bytesAfter
       for offset in range { torn[offset] = 0 }
       try scratch.write(torn)
       let file = try WriteAheadLog(scratch.folder, of: 1)
@@ -118,25 +118,25 @@ import Testing
 
   @Test func `invalid changes are rejected even if their checksums match`() throws {
     let header = ParsedLog.header(of: 1)
-    let nonsense: [[Change]] = [
+    let invalidFrames: [[Change]] = [
       [.entries([], after: 1)], [.entries([], after: -1)], [.entries(entries(1, "a"), after: 1)],
     ]
-    for changes in nonsense {
+    for changes in invalidFrames {
       let bytes = header + WALFrame.encode(changes, at: header.count)
       #expect(throws: StorageError.self) { try ParsedLog(bytes, of: 1, path: "log") }
     }
   }
 
   @Test func `a client's command can't be mistaken for a frame`() throws {
-    // A frame embedded in a command ends up at a different offset than it was encoded for.
-    let inner = WALFrame.encode([.entries([], after: 0)], at: 0)
-    #expect(inner.count < 40)
-    guard case .valid = WALFrame.parse(at: 0, in: inner) else {
+    // A frame embedded in a command is stored at the wrong offset for its header checksum.
+    let embeddedFrame = WALFrame.encode([.entries([], after: 0)], at: 0)
+    #expect(embeddedFrame.count < 40)
+    guard case .valid = WALFrame.parse(at: 0, in: embeddedFrame) else {
       Issue.record("a frame must be valid at its own offset")
       return
     }
-    let moved = [0] + inner
-    guard case .invalidHeader = WALFrame.parse(at: 1, in: moved) else {
+    let shiftedBytes = [0] + embeddedFrame
+    guard case .invalidHeader = WALFrame.parse(at: 1, in: shiftedBytes) else {
       Issue.record("a frame must be invalid at any other offset")
       return
     }

@@ -68,7 +68,7 @@ import Testing
     #expect(folder.statistics.fsyncs == 1)
   }
 
-  /// Issues appends without waiting for earlier ones, as a server may.
+  /// Issues appends without waiting for earlier appends to finish, as a server might.
   private actor Caller {
     var calls: UInt8 = 0
 
@@ -134,13 +134,13 @@ import Testing
     await #expect(
       throws: StorageError.wrongOwner(path: scratch.folder.path, owner: "S1", opener: "S2")
     ) { try await reopen("S2") }
-    let other = try ScratchFolder()
-    _ = try WriteAheadLog(other.folder, of: 1)
-    let bytes = try other.bytes()
-    #expect(throws: StorageError.foreignFile(file: other.log.path, opener: "S1")) {
-      try DiskFolder(other.folder, of: "S1") { _ in }
+    let otherScratch = try ScratchFolder()
+    _ = try WriteAheadLog(otherScratch.folder, of: 1)
+    let bytes = try otherScratch.bytes()
+    #expect(throws: StorageError.foreignFile(file: otherScratch.log.path, opener: "S1")) {
+      try DiskFolder(otherScratch.folder, of: "S1") { _ in }
     }
-    #expect(try other.bytes() == bytes)
+    #expect(try otherScratch.bytes() == bytes)
   }
 
   @Test(arguments: [
@@ -154,13 +154,15 @@ import Testing
     try await folder.append([1], to: "log")
     _ = try await folder.read("log")
     folder.fail(error)
-    let logged = try #require(failures.withLock { $0.first })
-    #expect(logged.contains(scratch.log.path) && logged.contains(message), "\(logged)")
+    let loggedMessage = try #require(failures.withLock { $0.first })
+    #expect(
+      loggedMessage.contains(scratch.log.path) && loggedMessage.contains(message),
+      "\(loggedMessage)")
   }
 
   // MARK: - Power failures
 
-  @Test func `a power failure keeps synced data and tears the rest`() async throws {
+  @Test func `a power failure keeps synced data and tears unsynced writes`() async throws {
     let files = try await filesAfterPowerFailure { folder in
       try await folder.append(Array("synced".utf8), to: "log")
       try await folder.sync("log")

@@ -40,25 +40,25 @@ import Testing
     #expect(isDone.withLock { $0 })
   }
 
-  @Test func `concurrent saves share fsyncs, and each is durable when it completes`() async throws {
+  @Test func `concurrent saves share fsyncs and are durable when they complete`() async throws {
     let committer = try makeCommitter()
     let count = 2_000
-    let states = Locked(PersistentState(currentTerm: 1))
+    let sharedState = Locked(PersistentState(currentTerm: 1))
     let path = scratch.log.path
     await withTaskGroup(of: Void.self) { group in
       for number in 1...count {
         group.addTask {
           await withCheckedContinuation { (continuation: CheckedContinuation<Void, Never>) in
             // The lock stands in for the server's actor isolation, which keeps saves in order.
-            states.withLock { state in
+            sharedState.withLock { state in
               state.log.append(LogEntry(term: 1, command: Command("\(number)")))
-              let last = state.log.lastIndex
+              let lastIndex = state.log.lastIndex
               committer.save(state) { error in
                 #expect(error == nil)
                 if number % 200 == 0 {
                   let bytes = FileManager.default.contents(atPath: path).map(Array.init) ?? []
-                  let saved = try? ParsedLog(bytes, of: 1, path: path).state.log.lastIndex
-                  #expect(saved ?? 0 >= last)
+                  let persistedIndex = try? ParsedLog(bytes, of: 1, path: path).state.log.lastIndex
+                  #expect(persistedIndex ?? 0 >= lastIndex)
                 }
                 continuation.resume()
               }

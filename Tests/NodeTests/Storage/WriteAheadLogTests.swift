@@ -64,9 +64,9 @@ import Testing
   }
 
   @Test func `a large save is split into several frames`() throws {
-    let long = Command(String(repeating: "x", count: 1_500_000))
+    let longCommand = Command(String(repeating: "x", count: 1_500_000))
     var state = PersistentState(currentTerm: 1)
-    state.log.append(contentsOf: (0..<9).map { _ in LogEntry(term: 1, command: long) })
+    state.log.append(contentsOf: (0..<9).map { _ in LogEntry(term: 1, command: longCommand) })
     state.log.append(contentsOf: entries(1, "the last"))
     #expect(WriteAheadLog.frames(from: PersistentState(), to: state).count > 2)
     try open().save(state)
@@ -75,12 +75,12 @@ import Testing
 
   @Test func `a file that's mostly obsolete is rewritten`() throws {
     var state = PersistentState(currentTerm: 1)
-    let long = Command(String(repeating: "x", count: 1_000_000))
+    let longCommand = Command(String(repeating: "x", count: 1_000_000))
     do {
       let file = try open()
       for term in 1...10 {
         state.log.truncate(after: 0)
-        state.log.append(LogEntry(term: Term(term), command: long))
+        state.log.append(LogEntry(term: Term(term), command: longCommand))
         try file.save(state)
       }
       #expect(file.size > 10_000_000)
@@ -122,7 +122,7 @@ import Testing
     #expect(throws: StorageError.notALog(file: scratch.log.path)) { try open() }
   }
 
-  @Test func `a folder that can't be created gets a clear error`() throws {
+  @Test func `failing to create the folder produces a clear error`() throws {
     try scratch.write([])
     let folder = scratch.log.appendingPathComponent("below")
     let error = #expect(throws: (any Error).self) { try WriteAheadLog(folder, of: 1) }

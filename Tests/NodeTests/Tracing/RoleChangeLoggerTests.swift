@@ -41,17 +41,17 @@ import Testing
     cluster.enableRoleLogging()
     try cluster.start()
     try await cluster.put("x", "1")
-    let logged = try await eventually("a leader and two followers") {
+    let loggedLines = try await eventually("a leader and two followers") {
       let leader = try await cluster.leader()
-      let logged = cluster.notices.withLock { $0 }
+      let loggedLines = cluster.notices.withLock { $0 }
       let others = cluster.ids.filter { $0 != leader }
       let isComplete =
-        logged.contains { $0.hasPrefix("\(leader) wins term ") }
+        loggedLines.contains { $0.hasPrefix("\(leader) wins term ") }
         && others.allSatisfy { id in
-          logged.contains { $0.hasPrefix("\(id) follows \(leader) in term ") }
+          loggedLines.contains { $0.hasPrefix("\(id) follows \(leader) in term ") }
         }
-      return isComplete ? logged : nil
+      return isComplete ? loggedLines : nil
     }
-    #expect(Set(logged).count == logged.count)
+    #expect(Set(loggedLines).count == loggedLines.count)
   }
 }

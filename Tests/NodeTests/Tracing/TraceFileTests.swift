@@ -34,11 +34,11 @@ import Tracing
   @Test func `a trace that reaches its size limit ends with a notice`() async throws {
     let file = try TraceFile(url, of: 2, header: header, since: 0, maxBytes: 1_000)
     for _ in 1...100 { file.add { Trace.Event(at: $0, .crashed, 2) } }
-    let last = try await eventually("the final event") {
+    let finalEvent = try await eventually("the final event") {
       let trace = try Trace(jsonLines: try Data(contentsOf: url))
       return trace.events.last.flatMap { $0.kind == .untold ? $0 : nil }
     }
-    #expect(last.sentence == "S2's trace ends here: it reached the limit of 1000 bytes")
+    #expect(finalEvent.sentence == "S2's trace ends here: it reached the limit of 1000 bytes")
     #expect(try Data(contentsOf: url).count < 1_200)
   }
 
@@ -53,12 +53,12 @@ import Tracing
   }
 
   @Test func `an unwritable trace file is an error`() {
-    let nowhere = URL(fileURLWithPath: "/nowhere/trace")
+    let unwritableURL = URL(fileURLWithPath: "/nowhere/trace")
     #expect(
       throws: StorageError.failed(
         "Couldn't write the trace /nowhere/trace. "
           + "The folder may be missing or the disk may be full."
       )
-    ) { try TraceFile(nowhere, of: 2, header: header, since: 0) }
+    ) { try TraceFile(unwritableURL, of: 2, header: header, since: 0) }
   }
 }

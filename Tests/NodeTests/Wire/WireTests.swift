@@ -51,12 +51,12 @@ import Testing
   @Test(arguments: 1...64)
   func `messages are parsed regardless of chunk size`(_ size: Int) throws {
     var reader = FrameReader()
-    var arrived: [PeerMessage] = []
+    var parsedMessages: [PeerMessage] = []
     for start in stride(from: 0, to: Self.stream.count, by: size) {
       reader.add(Self.stream[start..<min(start + size, Self.stream.count)])
-      while let message = try reader.next() { arrived.append(message) }
+      while let message = try reader.next() { parsedMessages.append(message) }
     }
-    #expect(arrived == Self.messages)
+    #expect(parsedMessages == Self.messages)
     #expect(reader.count == 0)
   }
 
@@ -108,17 +108,17 @@ import Testing
   @Test func `an oversized length is rejected before the body arrives`() throws {
     var reader = FrameReader(limit: PeerMessage.maxHelloSize)
     reader.add([1, 1, 0])
-    let unfinished = try reader.next()
-    #expect(unfinished == nil)
+    let incompleteMessage = try reader.next()
+    #expect(incompleteMessage == nil)
     reader.add([0])
     #expect(throws: MalformedDataError("a message of 257 bytes exceeds the limit of 256")) {
       try reader.next()
     }
   }
 
-  @Test func `an oversized message has no frame`() {
-    let long = Self.snapshot([UInt8](repeating: 7, count: PeerMessage.maxSize))
-    #expect(PeerMessage.raft(number: 1, long).frame == nil)
+  @Test func `an oversized message can't be encoded`() {
+    let oversizedMessage = Self.snapshot([UInt8](repeating: 7, count: PeerMessage.maxSize))
+    #expect(PeerMessage.raft(number: 1, oversizedMessage).frame == nil)
   }
 
   @Test func `a snapshot adds only a few bytes of overhead`() throws {
@@ -133,7 +133,7 @@ import Testing
     #expect(try reader.next() == message)
   }
 
-  @Test func `only the version is decoded from another version's hello`() throws {
+  @Test func `if a hello has a different version, only the version is decoded`() throws {
     var frame = PeerMessage.hello(Hello(version: 9, from: 1, to: 2, serverCount: 3)).frame!
     frame += [1, 2, 3]
     #expect(
@@ -144,11 +144,11 @@ import Testing
     }
   }
 
-  @Test func `an impossible entry count is rejected before allocating`() {
+  @Test func `an impossible entry count is rejected before memory is allocated`() {
     // The kind, five small integers, and a count of 2^60.
-    let claim: [UInt8] = [6, 0, 0, 0, 0, 0] + [UInt8](repeating: 0x80, count: 8) + [0x10]
+    let messageBytes: [UInt8] = [6, 0, 0, 0, 0, 0] + [UInt8](repeating: 0x80, count: 8) + [0x10]
     #expect(throws: MalformedDataError("length exceeds the remaining data")) {
-      try PeerMessage(claim[...])
+      try PeerMessage(messageBytes[...])
     }
   }
 

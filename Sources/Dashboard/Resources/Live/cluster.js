@@ -3,7 +3,7 @@
 Object.assign(actions, serverActions(sendCommand), { l: () => sendCommand("kill leader") });
 addListeners();
 
-// Commands are split at whitespace, as in the terminal, so a key can't contain any.
+// Commands are split at whitespace, as in the terminal, so a key can't contain whitespace.
 function submitStoreCommand(verb) {
   const [key, value] = [byId("key").value.trim(), byId("value").value.trim()];
   if (!key || (verb === "put" && !value)) {

@@ -85,7 +85,7 @@ function serversAt(run, index, now) {
   });
 }
 
-// Returns the store's contents, newest first, according to the server with the highest commit index.
+// Returns the store's contents, newest first, as of the highest commit index on any server.
 function storeAt(run, index) {
   const furthest = run.servers.map((server) => stateAt(server, index))
     .reduce((max, state) => ((state.commit || 0) > (max.commit || 0) ? state : max));

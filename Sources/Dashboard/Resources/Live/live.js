@@ -40,7 +40,7 @@ function showResult(succeeded, text) {
   byId("result").textContent = (succeeded ? "✓ " : "✗ ") + text;
 }
 
-// Sends a command line to the workbook. `label` describes it in the status area.
+// Sends a command line to the workbook. `label` describes the command in the status area.
 async function sendCommand(line, label = line) {
   byId("result").className = "";
   byId("result").textContent = "… " + label;
@@ -61,7 +61,7 @@ function applyToSelection(verb, execute, suffix = "") {
   return showResult(false, "Select servers first by clicking them or pressing their numbers.");
 }
 
-// Maps each key to its action. Buttons refer to these through their `data-key` attribute.
+// Maps each key to its action. A button names its key in the `data-key` attribute.
 const actions = {
   Escape: () => { selected.clear(); draw(); },
   "/": () => byId("key").focus(),

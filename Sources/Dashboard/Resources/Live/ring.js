@@ -111,8 +111,8 @@ const SNAPSHOT_LEGEND = "A wide box labeled ≤12 is a leader's snapshot through
 const CROSS = "M-7 -7 L7 7 M-7 7 L7 -7";
 const messageElements = new Map();
 
-// Shows exactly these messages. Each has a unique `key` and a `progress` from 0 to 1. A lost message
-// turns into a cross once it `isFinished`.
+// Replaces the visible messages. Each message has a unique `key` and a `progress` from 0 to 1.
+// A lost message turns into a cross once `isFinished` is true.
 function drawMessages(messages) {
   const keys = new Set(messages.map((message) => message.key));
   for (const [key, parts] of messageElements) {

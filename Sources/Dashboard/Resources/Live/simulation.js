@@ -121,7 +121,7 @@ async function loadRun(run) {
   shownRun = run;
   renderedIndex = -1;
   renderRun();
-  // Stay at the same time when the run changes, which makes the two runs easy to compare.
+  // Keep the cursor's time when the run changes, so that the two runs are easy to compare.
   if (!isFirst) goToTime(view.now);
   else if (!goToURLPosition()) goToStart();
 }

@@ -68,7 +68,7 @@ function updateURL() {
 
 const withURLUpdate = (action) => () => { action(); updateURL(); };
 
-// Moves to the position in the URL, and returns whether the URL has one.
+// Moves to the position in the URL. Returns false if the URL has no position.
 function goToURLPosition() {
   const parameters = new URLSearchParams(location.hash.slice(1));
   if (parameters.has("e")) goTo(Number(parameters.get("e")) || 0);
@@ -93,7 +93,7 @@ function renderFailure() {
   byId("failure-text").append(failure.sentence + " ");
 }
 
-// Lists the steps around the current one.
+// Lists the steps before and after the current step.
 function renderNearbySteps() {
   const box = byId("nearby");
   box.replaceChildren();

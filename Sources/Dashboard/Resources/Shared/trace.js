@@ -25,7 +25,7 @@ function readTrace(text) {
   const failureIndex = events.findIndex((event) => event.kind === "failed");
   return {
     header, events, servers, messages, arrows, end, failureIndex,
-    // Chapter 3 has no logs, so its pages hide everything related to them.
+    // Chapter 3 has no logs, so its pages hide all log details.
     hasLogs: events.some((event) => event.log && event.log.appended.length > 0),
     hasSnapshots: events.some((event) => event.after && event.after.baseIndex),
     violationIndex: firstViolation < 0 ? failureIndex : firstViolation,
@@ -60,7 +60,7 @@ function trackServer(server, event, index) {
 
 const emptyLog = () => ({ entries: [], count: 0, base: 0 });
 
-// Returns `log` with `change` applied. Two logs share an array while one is a prefix of the other.
+// Returns `log` with `change` applied. Two logs share an array if one is a prefix of the other.
 // The entry with index 1 is at offset 0. The array may have holes, both for compacted entries (up
 // to `base`) and for entries that are missing because only the end of the trace was kept.
 function applyLogChange(log, change, base = 0) {
@@ -194,9 +194,9 @@ function messageTooltip(arrow) {
   return lines.join("\n");
 }
 
-// Each of these returns the last index of a snapshot that the event produced, or 0 if there's none:
-// any snapshot, one installed from the leader, or one the server took itself. When a check calls a
-// handler directly, the event records only the handler's name.
+// These functions return the last index of an event's snapshot, or 0 if it has no snapshot. In
+// order, they cover any snapshot, a snapshot from the leader, and a snapshot that the server took.
+// When a check calls a handler directly, the event records only the handler's name.
 const newSnapshot = ({ before = {}, after = {} }) =>
   ((after.baseIndex || 0) > (before.baseIndex || 0) ? after.baseIndex : 0);
 const installedSnapshot = (event) =>

@@ -198,8 +198,8 @@ function arrowStyle(message) {
   return { color: view.colors[message.body.kind.startsWith("RequestVote") ? "vote" : "append"], width: 1.8 };
 }
 
-// Returns an arrow's endpoints. A message that's lost immediately still gets a short arrow, and one
-// that's in flight when the run ends stops short of its receiver.
+// Returns an arrow's endpoints. A message that's lost immediately still gets a short arrow. If a
+// message is in flight when the run ends, its arrow stops before reaching the receiver.
 function arrowLine(arrow) {
   const { message } = arrow;
   const [y1, y2] = [laneY(message.from), laneY(message.to)];

@@ -45,7 +45,7 @@ function renderDisk(row, state) {
   renderLog(row, disk.log, 0);
 }
 
-// Shows the tail of a log. Committed entries have a solid border, and a bar marks the last one.
+// Shows the tail of a log. Committed entries have a solid border, and a bar marks the commit index.
 function renderLog(row, { entries, count, base }, commit) {
   if (!count) return;
   const box = addElement("div", row, "log");
