@@ -110,7 +110,7 @@ public actor State: TasksChapter {
     // END 1.6
   }
 
-  /// Counts down from `start` to 0. The first number is immediate, then one comes per `interval`.
+  /// Counts down to 0, yielding `start` immediately and then one number per `interval`.
   public func countdown(from start: Int, every interval: Duration) -> AsyncStream<Int> {
     // BEGIN 1.7 Async streams
     let clock = clock

@@ -152,7 +152,7 @@ public actor State: CounterChapter {
     // END 2.7
   }
 
-  /// Records a peer's count unless a higher one is already known, and replies with this server's
+  /// Records a peer's count unless a higher count is already known, and replies with this server's
   /// own count, which doesn't change.
   public func receive(_ request: Count) -> Count.Reply {
     // BEGIN 2.7 A counter per peer
@@ -161,7 +161,7 @@ public actor State: CounterChapter {
     // END 2.7
   }
 
-  /// Records the count in a peer's reply unless a higher one is already known.
+  /// Records the count in a peer's reply unless a higher count is already known.
   public func receive(_ reply: Count.Reply, from peer: ServerID) {
     // BEGIN 2.7 A counter per peer
     counters[peer] = max(counters[peer] ?? 0, reply.value)

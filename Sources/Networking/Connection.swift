@@ -15,8 +15,8 @@ public final class Connection: Pollable, @unchecked Sendable {
   public var onBytes: ((UnsafeRawBufferPointer) -> Void)?
   /// Called when the connection ends for any reason other than `close()`.
   ///
-  /// The error is nil if the peer has finished sending. It may still be reading, so the connection
-  /// stays open until you call `closeAfterSending()` or `close()`.
+  /// The error is nil if the peer has finished sending. The peer may still be reading, so the
+  /// connection stays open until you call `closeAfterSending()` or `close()`.
   public var onEnd: ((SystemError?) -> Void)?
 
   let descriptor: Int32
@@ -63,9 +63,9 @@ public final class Connection: Pollable, @unchecked Sendable {
     if phase != .closed { Foundation.close(descriptor) }
   }
 
-  /// Returns whether buffered bytes have made no progress for more than `time` nanoseconds.
-  public func isStalled(for time: Int64, at now: Int64) -> Bool {
-    unsentByteCount > 0 && now - lastProgressTime > time
+  /// Returns whether sending has made no progress for more than `timeout` nanoseconds.
+  public func isStalled(for timeout: Int64, at now: Int64) -> Bool {
+    unsentByteCount > 0 && now - lastProgressTime > timeout
   }
 
   /// Queues `bytes` to be sent at the end of the turn.
@@ -80,7 +80,7 @@ public final class Connection: Pollable, @unchecked Sendable {
     scheduleWrite()
   }
 
-  /// Flushes the buffer, then closes when the peer does or after one second.
+  /// Flushes the buffer, then closes the connection once the peer closes it or one second passes.
   ///
   /// Incoming bytes are read and discarded in the meantime. Closing with unread bytes would reset
   /// the connection, and the peer could lose the last bytes sent to it.
@@ -123,7 +123,7 @@ extension Connection {
     if phase == .connecting { return finishConnecting() }
     if writable { write() }
     guard readable, phase != .closed else { return }
-    // A read event that wasn't requested means that the peer has closed the connection completely.
+    // An unrequested read event means that the peer has closed the connection completely.
     if wantsToRead { read() } else { fail(with: SystemError("reading", code: ECONNRESET)) }
   }
 

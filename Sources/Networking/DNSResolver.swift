@@ -4,7 +4,7 @@ internal import Synchronization
 
 /// Resolves host names in the background.
 ///
-/// A lookup can take half a minute, such as for a container that's down, so each name gets its own
+/// A lookup can take half a minute (if a container is down, for example), so each name gets its own
 /// thread. Concurrent requests for one name share a lookup, so there's at most one thread per name.
 final class DNSResolver: Sendable {
   typealias Resolution = Result<SocketAddress.Resolved, SystemError>

@@ -47,7 +47,7 @@ public final class EventLoop: TaskExecutor, @unchecked Sendable {
     Self.current.value = self
     isRunning = true
     while isRunning { turn(mayWait: true) }
-    // Run or release, in order, the work that has already arrived. Later work is dropped.
+    // Run one last turn for the work that's already queued. Any work left after that is dropped.
     turn(mayWait: false)
     // Any remaining sockets and timers refer to this loop and would keep it alive forever.
     poller.removeAll()
@@ -57,7 +57,6 @@ public final class EventLoop: TaskExecutor, @unchecked Sendable {
     _ = inbox.withLock { $0.take() }
   }
 
-  /// Runs the loop on a new thread.
   public func start(_ name: String) {
     let thread = Thread { self.run() }
     thread.name = name
@@ -82,7 +81,7 @@ public final class EventLoop: TaskExecutor, @unchecked Sendable {
   private func add(_ work: Work) {
     if isCurrent { return ready.append(work) }
     let needsWakeup = inbox.withLock { inbox in
-      // A finished loop must not retain work, which would keep the loop and its open files alive.
+      // A finished loop drops new work. Retaining it would keep the loop and its files alive.
       inbox?.append(work)
       // Only the first item needs to wake the loop.
       return inbox?.count == 1
@@ -134,7 +133,7 @@ extension EventLoop {
   }
 
   private func runDueTimers() {
-    // Collect them first, so that a timer added by a callback waits for the next turn.
+    // Collect the due timers first, so that a timer added by a callback waits for the next turn.
     let now = MonotonicClock.nanoseconds
     var due: [() -> Void] = []
     while let timer = timers.first, timer.due <= now {
@@ -171,15 +170,15 @@ extension EventLoop {
 
   private func runEndOfTurnCallbacks() {
     guard !endOfTurnCallbacks.isEmpty else { return }
-    let due = endOfTurnCallbacks
+    let callbacks = endOfTurnCallbacks
     endOfTurnCallbacks = []
-    for body in due { body() }
+    for body in callbacks { body() }
   }
 
   private func flushWrites() {
     guard !pendingWriters.isEmpty else { return }
-    let due = pendingWriters
+    let connections = pendingWriters
     pendingWriters = []
-    for connection in due { connection.write() }
+    for connection in connections { connection.write() }
   }
 }

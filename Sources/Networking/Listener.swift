@@ -3,7 +3,7 @@ public import Platform
 
 /// A listening socket owned by an event loop. After creating it, use it only on the loop's thread.
 public final class Listener: Pollable, @unchecked Sendable {
-  /// The bound address. If port 0 was requested, this has the port that the system assigned.
+  /// The bound address. If port 0 was requested, the system chooses the actual port.
   public let address: SocketAddress
   public var onConnection: ((Connection) -> Void)?
   let descriptor: Int32
@@ -41,7 +41,7 @@ public final class Listener: Pollable, @unchecked Sendable {
     Foundation.close(descriptor)
   }
 
-  /// Accepts a batch of pending connections. The loop calls again if there are more.
+  /// Accepts a batch of pending connections. The loop calls this method again if any remain.
   func handleReadiness(readable: Bool, writable: Bool) {
     do {
       for _ in 0..<128 where !isClosed {

@@ -4,7 +4,7 @@ internal import Synchronization
 
 /// A blocking connection to a local port, with a deadline on every call.
 ///
-/// It suits one thread that sends a request and waits for the response. To serve many connections
+/// Use it when a thread sends a request and waits for the response. To serve many connections
 /// at once, use an `EventLoop`.
 public final class LoopbackConnection: Sendable {
   /// A failure, classified by whether the request could have been delivered.
@@ -82,14 +82,14 @@ public final class LoopbackConnection: Sendable {
 
 /// Allocates local ports for child processes.
 public enum LoopbackPort {
-  /// The ports already handed out, which their recipients may not have bound yet.
+  /// The ports that have been allocated. Their processes may not have bound them yet.
   private static let allocated = Mutex<Set<Int>>([])
 
-  /// Returns `count` free ports, starting from a random one, or nil if there aren't enough.
+  /// Returns `count` free ports, or nil if there aren't enough. The search starts at random.
   ///
-  /// No port is returned twice. They're all below the ephemeral range, because otherwise a
-  /// restarting server could find its port taken, and a client dialing a server that's down could
-  /// be assigned that server's port and connect to itself.
+  /// No port is returned twice, and all ports are below the ephemeral range. Within that range, a
+  /// restarting server could find its port taken. A client could also be assigned the port of a
+  /// server that's down, and end up connecting to itself.
   public static func allocate(_ count: Int, using rng: inout some RandomNumberGenerator) -> [Int]? {
     let range = 20_000..<32_000
     let start = Int.random(in: range, using: &rng)

@@ -54,7 +54,7 @@ struct Poller {
     return pollfd(fd: events == 0 ? -1 : pollable.descriptor, events: events, revents: 0)
   }
 
-  /// Waits up to the given time, or indefinitely if it's nil, and returns the ready objects.
+  /// Waits for events and returns the ready objects. If `nanoseconds` is nil, there's no timeout.
   mutating func wait(nanoseconds: Int64?) -> [(any Pollable, Int16)] {
     // Round up, so that the timer is due when the wait ends.
     let milliseconds = nanoseconds.map { Int32(clamping: ($0 + 999_999) / 1_000_000) } ?? -1
@@ -70,7 +70,7 @@ struct Poller {
     return ready
   }
 
-  /// Notifies an object that `wait` returned, unless it has been removed since.
+  /// Notifies a ready object of its events, unless the object was removed after `wait` returned.
   static func dispatch(_ pollable: any Pollable, _ events: Int16) {
     guard pollable.pollIndex != nil else { return }
     let hasFailed = events & Int16(POLLERR | POLLHUP | POLLNVAL) != 0

@@ -25,7 +25,7 @@ public struct SocketAddress: Hashable, Sendable, CustomStringConvertible {
     self.port = Int(port)
   }
 
-  /// Whether the host is ::1 or in 127.0.0.0/8. Names don't count, as they can resolve anywhere.
+  /// Whether the host is ::1 or in 127.0.0.0/8. False for host names, which can resolve anywhere.
   public var isLoopback: Bool {
     let parts = host.split(separator: ".", omittingEmptySubsequences: false)
     return host == "::1"

@@ -1,4 +1,4 @@
-/// A 128-bit FNV-1a hash that names cached results by their inputs.
+/// A 128-bit FNV-1a hash for deriving cache keys from inputs.
 ///
 /// It's the same in every process and on every machine, unlike `Hasher`. It isn't cryptographic.
 public struct ContentHash: Sendable {
@@ -21,7 +21,6 @@ public struct ContentHash: Sendable {
   /// The hash in hexadecimal.
   public var digest: String { String(state, radix: 16) }
 
-  /// Returns the digest of a list of strings.
   public static func digest(of strings: [String]) -> String {
     var hash = ContentHash()
     for string in strings { hash.add(Array(string.utf8)) }

@@ -2,7 +2,6 @@ extension StringProtocol {
   /// The string without leading or trailing whitespace.
   package var trimmed: String { String(trimmedEnd.drop(while: \.isWhitespace)) }
 
-  /// The string without trailing whitespace.
   package var trimmedEnd: String {
     var text = self[...]
     while text.last?.isWhitespace == true { text.removeLast() }

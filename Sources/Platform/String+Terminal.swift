@@ -4,7 +4,7 @@ extension String {
     utf8.contains(0x1B) ? replacing(#/\x{1B}\[[0-9;]*m/#, with: "") : self
   }
 
-  /// The string with its control characters escaped, so that it can't drive a terminal.
+  /// The string with its control characters escaped, so that it's safe to print to a terminal.
   package var escapingControlCharacters: String {
     unicodeScalars.map {
       [.control, .format].contains($0.properties.generalCategory) && $0 != "\u{200D}"

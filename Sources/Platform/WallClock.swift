@@ -6,7 +6,7 @@ public struct WallClock: Sendable {
 
   public static let system = WallClock { Date() }
 
-  /// Returns a clock that always reads `date`, for tests.
+  /// Returns a clock that always returns `date`, for tests.
   public static func fixed(at date: Date) -> WallClock { WallClock { date } }
 
   public var now: Date { read() }

@@ -1,4 +1,4 @@
-/// An error with a message for the user. A command that throws one exits with status 1.
+/// An error with a message for the user. A command that throws this error exits with status 1.
 public struct WorkbookError: Error, Hashable, CustomStringConvertible {
   public let description: String
 

@@ -1,7 +1,7 @@
 internal import Platform
 
 extension Actor {
-  /// Whether the calling code is running on this actor, or nil if the runtime can't say.
+  /// Whether the calling code is running on this actor, or nil if the runtime can't determine that.
   ///
   /// On the simulator's single thread, code behaves the same on and off an actor, because no other
   /// task can run between two lines. This property detects code that would race on real threads.

@@ -4,9 +4,9 @@ internal import Platform
 /// Redirects jobs from `Task {}`, `Task.detached`, and the main actor into the simulation.
 ///
 /// These jobs bypass the task executor, but the runtime enqueues them through exported function
-/// pointers called hooks. The replacements capture a job if the current thread is running a
-/// simulation, and call the original otherwise. Hooks are looked up by name at run time. If one is
-/// missing, any job that escapes is reported as a leak when it returns.
+/// pointers called hooks. Each replacement hook captures the job if the current thread is running a
+/// simulation, and calls the original function otherwise. Hooks are looked up by name at run time.
+/// If a hook is missing, an escaped job is reported as a leak when it reenters the simulation.
 enum RuntimeHooks {
   private typealias Enqueue = @convention(thin) (UnownedJob) -> Void
   private typealias EnqueueHook = @convention(thin) (UnownedJob, Enqueue) -> Void

@@ -15,8 +15,8 @@ public struct Decision: Hashable, Sendable {
 }
 
 extension [Decision] {
-  /// The estimated fraction of all schedules that a depth-first search has covered once it reaches
-  /// this one. Knuth's estimate assumes that all subtrees of a decision are the same size.
+  /// The estimated fraction of all schedules that a depth-first search has covered, up to and
+  /// including this schedule. Knuth's estimate assumes that sibling subtrees are the same size.
   package var exploredFraction: Double {
     reversed().reduce(1) { (Double($1.pick) + $0) / Double($1.count) }
   }
@@ -77,7 +77,7 @@ extension Simulation {
     return Coverage(schedules: schedules, isComplete: false)
   }
 
-  /// Returns the choices that lead to the next unexplored branch, or nil if there isn't one.
+  /// Returns the choices that lead to the next unexplored branch, or nil if the search is complete.
   private static func nextPrefix(after decisions: [Decision], maxDelays bound: Int) -> [Int]? {
     var delays = decisions.reduce(0) { $0 + $1.pick }
     for index in decisions.indices.reversed() {

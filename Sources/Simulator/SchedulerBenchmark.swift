@@ -19,7 +19,7 @@ public enum SchedulerBenchmark {
     return simulation.steps
   }
 
-  /// Explores every schedule of `tasks` tasks that each increment a counter atomically.
+  /// Explores every schedule for the given number of concurrent atomic increments.
   public static func schedules(tasks: Int) throws -> Coverage {
     try Simulation.explore(
       { _ in

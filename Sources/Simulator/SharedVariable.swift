@@ -2,7 +2,7 @@ internal import Synchronization
 
 /// A variable that the tasks of one simulation share.
 ///
-/// They all run on one thread, so `value += 1` can't race. Use `Locked` for real threads.
+/// The tasks all run on one thread, so `value += 1` can't race. Use `Locked` for real threads.
 public final class SharedVariable<Value: Sendable>: Sendable {
   private let stored: Mutex<Value>
 

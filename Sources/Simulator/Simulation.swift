@@ -4,7 +4,7 @@ internal import Synchronization
 /// A deterministic simulation that runs ordinary Swift concurrency on one thread, in virtual time.
 ///
 /// Tasks, actors, groups, streams, and sleeps inside `run` all become jobs in one queue, and the
-/// schedule chooses among the ready ones. When no job is ready, the clock jumps to the next sleeper
+/// schedule picks among the ready jobs. When no job is ready, the clock jumps to the next deadline
 /// instead of waiting. A run depends only on its schedule, so any failure can be replayed.
 ///
 /// The mutable state is confined to the thread that calls `run`, which is where every job runs.
@@ -16,7 +16,7 @@ public final class Simulation: @unchecked Sendable {
   private let limits: SimulationLimits
   private let inbox = Mutex<[ReadyJob]>([])
   private let hasForeignJobs = Atomic(false)
-  /// This is atomic because the watchdog reads it from its own thread.
+  /// The count is atomic because the watchdog reads it from its own thread.
   private let stepCount = Atomic(0)
   private var ready: ContiguousArray<ReadyJob> = []
   private(set) var taskExecutor: SimulatedTaskExecutor!
@@ -25,7 +25,7 @@ public final class Simulation: @unchecked Sendable {
   var sleepers = SleepQueue()
   package internal(set) var nanoseconds: Int64 = 0
   var isInsideJob = false
-  /// Whether the run has ended and its leftover tasks are being canceled, which isn't traced.
+  /// Whether the run has ended and its leftover tasks are being canceled. Tracing is off by then.
   private var isShuttingDown = false
 
   /// The source of randomness for injected dependencies, such as network delays.
@@ -36,7 +36,7 @@ public final class Simulation: @unchecked Sendable {
   /// The number of jobs run so far.
   public var steps: Int { stepCount.load(ordering: .relaxed) }
 
-  /// The scheduling decisions so far. Pass their picks to `Schedule.replay` to repeat them.
+  /// The scheduling decisions so far. To repeat the run, pass each `pick` to `Schedule.replay`.
   public private(set) var decisions: [Decision] = []
 
   /// The ways in which the code escaped the simulation or tried to, without duplicates.
@@ -65,7 +65,7 @@ public final class Simulation: @unchecked Sendable {
 
   public var sleepingTaskCount: Int { sleepers.count }
 
-  /// The earliest virtual time at which another task can run, which is now if one is ready.
+  /// The earliest virtual time at which another task can run, or `now` if a task is ready.
   package var nextActivity: Duration { ready.isEmpty ? .nanoseconds(sleepers.nextDue) : now }
 
   /// Adds an event to the trace. `lane` names the event's owner, such as "task 1" or "S2".
@@ -226,8 +226,8 @@ private final class ResultBox<Value>: @unchecked Sendable {
 /// The executor for a simulation's default actors and nonisolated code.
 ///
 /// It's separate from the serial executor because the runtime's main-actor checks compare executors
-/// by identity. The reference is weak because another thread may wake a task after the simulation
-/// is gone.
+/// by identity. `simulation` is weak because another thread may wake a task after the simulation
+/// has been deallocated.
 final class SimulatedTaskExecutor: TaskExecutor {
   private weak let simulation: Simulation?
 

@@ -22,7 +22,7 @@ public struct SimulationLimits: Hashable, Sendable {
 
 /// A reason why a run couldn't finish.
 public enum SimulationError: Error, Hashable, Sendable, CustomStringConvertible {
-  /// The body is suspended but no task is ready or sleeping: a deadlock or a leaked continuation.
+  /// No task is ready or sleeping, because of a deadlock or a continuation that's never resumed.
   case deadlock(after: Duration)
   /// The code keeps suspending and resuming without ever finishing.
   case stepLimitExceeded(after: Int)

@@ -11,7 +11,7 @@ struct SleepQueue {
   /// The number of sleepers that haven't been canceled.
   var count: Int { heap.count - canceled.count }
 
-  /// When the next sleeper is due, or `Int64.max` if there isn't one.
+  /// When the next sleeper is due, or `Int64.max` if the queue is empty.
   private(set) var nextDue = Int64.max
 
   /// Adds a sleeper and returns an ID for canceling it.
@@ -26,7 +26,7 @@ struct SleepQueue {
     return heap.popFirst()?.action
   }
 
-  /// Removes a sleeper and returns it to be woken, or returns nil if it has already been woken.
+  /// Removes and returns a sleeper for the caller to wake. Returns nil if it already woke up.
   mutating func cancel(_ id: Int) -> Sleeper? {
     guard !canceled.contains(id), let element = heap.element(withID: id) else { return nil }
     canceled.insert(id)
@@ -34,7 +34,7 @@ struct SleepQueue {
     return element.action
   }
 
-  /// Discards canceled sleepers at the top of the heap, so the clock never jumps to one of them.
+  /// Discards canceled sleepers at the top of the heap, so the clock skips their deadlines.
   private mutating func updateNextDue() {
     while let top = heap.first, canceled.remove(top.id) != nil { _ = heap.popFirst() }
     nextDue = heap.first?.due ?? .max

@@ -41,8 +41,8 @@ final class Watchdog: @unchecked Sendable {
 
 /// Decides from periodic samples whether one job has held the simulation's thread for too long.
 ///
-/// It counts samples instead of reading a clock, because a clock keeps running while the machine is
-/// asleep and the job doesn't.
+/// It counts samples instead of reading a clock, because a clock keeps advancing while the machine
+/// is asleep, even though the job isn't running.
 struct HangDetector {
   /// A kind of hang. The watchdog prints the raw value so that the crash report can identify it.
   enum Hang: String {
@@ -59,7 +59,7 @@ struct HangDetector {
   /// The number of seconds between samples.
   var sampleInterval: Double { seconds / 4 }
 
-  /// The multiple of `seconds` allowed in real time, since a blocked job uses no CPU time.
+  /// The real-time limit, as a multiple of `cpuLimit`. It catches blocked jobs, which use no CPU.
   private static let blockedTimeoutFactor = 4.0
 
   /// The CPU utilization below which a thread counts as blocked.

@@ -49,14 +49,17 @@ import Testing
     #expect(counts.unknown > 20)
   }
 
-  @Test func `operations fail without a quorum, and each client runs one at a time`() throws {
+  @Test func `operations fail without a quorum, and each client runs one operation at a time`()
+    throws
+  {
     let plan = FaultPlan([(.zero, .crash(2)), (.zero, .crash(3))])
     let history = try history(3, seed: 2, plan: plan)
     #expect(history.operations.allSatisfy { $0.ending == .failed })
     for client in 1...3 {
-      let own = history.operations.filter { $0.client == client }
-      #expect(own.count > 1)
-      #expect(zip(own, own.dropFirst()).allSatisfy { $0.returned <= $1.called })
+      let clientOperations = history.operations.filter { $0.client == client }
+      #expect(clientOperations.count > 1)
+      #expect(
+        zip(clientOperations, clientOperations.dropFirst()).allSatisfy { $0.returned <= $1.called })
     }
   }
 

@@ -76,7 +76,7 @@ func isEverywhere(_ index: LogIndex) -> @Sendable (Cluster) -> Bool {
     }
   }
 
-  @Test func `a client times out on schedule and is notified of a crash`() throws {
+  @Test func `a request fails when its timeout expires or its server crashes`() throws {
     _ = try run(3) { cluster in
       let leader = try await Self.leader(cluster)
       cluster.apply(.isolate(leader))
@@ -89,7 +89,7 @@ func isEverywhere(_ index: LogIndex) -> @Sendable (Cluster) -> Bool {
     }
   }
 
-  @Test func `a client of a paused leader learns that it lost leadership`() throws {
+  @Test func `a paused leader tells its client that it's no longer the leader`() throws {
     _ = try run(3) { cluster in
       let leader = try await Self.leader(cluster)
       cluster.apply(.pause(leader))
@@ -97,12 +97,12 @@ func isEverywhere(_ index: LogIndex) -> @Sendable (Cluster) -> Bool {
       let start = cluster.now
       let result = await cluster.submit("x", at: leader)
       #expect(cluster.now - start >= .seconds(2))
-      let new = cluster.liveness.agreement?.leader
-      #expect([.answered(.unknown), .answered(.refused(leader: new))].contains(result))
+      let newLeader = cluster.liveness.agreement?.leader
+      #expect([.answered(.unknown), .answered(.refused(leader: newLeader))].contains(result))
     }
   }
 
-  @Test func `a blocked consumer delays no server and loses no commits`() throws {
+  @Test func `a blocked consumer doesn't delay servers or lose commits`() throws {
     let outcome = try run(3) { cluster in
       let leader = try await Self.leader(cluster)
       for id in cluster.servers { cluster.apply(.blockConsumer(id)) }
@@ -134,7 +134,7 @@ func isEverywhere(_ index: LogIndex) -> @Sendable (Cluster) -> Bool {
     }
   }
 
-  @Test func `servers start from their initial disks`() throws {
+  @Test func `servers start from the state on their disks`() throws {
     let log = Log([LogEntry(term: 1, command: "a"), LogEntry(term: 2, command: "b")])
     let disk = PersistentState(currentTerm: 3, votedFor: nil, log: log)
     _ = try run(3, disks: [disk, disk]) { cluster in

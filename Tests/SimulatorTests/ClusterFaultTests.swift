@@ -24,61 +24,61 @@ import Tracing
 
   /// Waits until the servers agree on a leader.
   @Sendable private static func leader(_ cluster: Cluster) async throws -> ServerID {
-    let agrees = await cluster.wait(atMost: electionTimeLimit) { $0.liveness.agreement != nil }
-    #expect(agrees)
+    let hasAgreed = await cluster.wait(atMost: electionTimeLimit) { $0.liveness.agreement != nil }
+    #expect(hasAgreed)
     return try #require(cluster.liveness.agreement?.leader)
   }
 
   @Test(arguments: 3...5)
   func `a crashed leader is replaced and restarts as a follower`(_ count: Int) throws {
     _ = try run(count) { cluster in
-      let first = try await Self.leader(cluster)
-      cluster.apply(.crash(first))
-      #expect(cluster.state(of: first) == nil)
-      let second = try await Self.leader(cluster)
-      #expect(second != first)
-      let saved = cluster.disk(of: first)
-      cluster.apply(.restart(first))
-      #expect(cluster.state(of: first)?.persistent == saved)
-      #expect(cluster.state(of: first)?.role == .follower)
+      let oldLeader = try await Self.leader(cluster)
+      cluster.apply(.crash(oldLeader))
+      #expect(cluster.state(of: oldLeader) == nil)
+      let newLeader = try await Self.leader(cluster)
+      #expect(newLeader != oldLeader)
+      let persisted = cluster.disk(of: oldLeader)
+      cluster.apply(.restart(oldLeader))
+      #expect(cluster.state(of: oldLeader)?.persistent == persisted)
+      #expect(cluster.state(of: oldLeader)?.role == .follower)
       await cluster.run(for: .seconds(1))
-      #expect(cluster.liveness.agreement?.leader == second)
+      #expect(cluster.liveness.agreement?.leader == newLeader)
     }
   }
 
   @Test func `a paused leader is replaced and steps down when it resumes`() throws {
     _ = try run(3) { cluster in
-      let first = try await Self.leader(cluster)
-      cluster.apply(.pause(first))
-      let before = cluster.state(of: first)
-      let second = try await Self.leader(cluster)
-      #expect(second != first)
-      #expect(cluster.state(of: first) == before)
-      cluster.apply(.resume(first))
+      let oldLeader = try await Self.leader(cluster)
+      cluster.apply(.pause(oldLeader))
+      let before = cluster.state(of: oldLeader)
+      let newLeader = try await Self.leader(cluster)
+      #expect(newLeader != oldLeader)
+      #expect(cluster.state(of: oldLeader) == before)
+      cluster.apply(.resume(oldLeader))
       await cluster.run(for: .milliseconds(500))
-      #expect(cluster.state(of: first)?.role == .follower)
+      #expect(cluster.state(of: oldLeader)?.role == .follower)
     }
   }
 
   @Test func `an isolated leader is replaced and steps down when the network heals`() throws {
     _ = try run(5) { cluster in
-      let first = try await Self.leader(cluster)
-      cluster.apply(.isolate(first))
-      let second = try await Self.leader(cluster)
-      #expect(second != first)
-      #expect(cluster.state(of: first)?.role == .leader)
+      let oldLeader = try await Self.leader(cluster)
+      cluster.apply(.isolate(oldLeader))
+      let newLeader = try await Self.leader(cluster)
+      #expect(newLeader != oldLeader)
+      #expect(cluster.state(of: oldLeader)?.role == .leader)
       cluster.apply(.heal)
       #expect(cluster.liveness.agreement == nil)
-      #expect(try await Self.leader(cluster) == second)
-      #expect(cluster.state(of: first)?.role == .follower)
+      #expect(try await Self.leader(cluster) == newLeader)
+      #expect(cluster.state(of: oldLeader)?.role == .follower)
     }
   }
 
-  @Test func `a partition with no quorum prevents an election until it heals`() throws {
+  @Test func `no leader is elected while a partition leaves no group with a quorum`() throws {
     _ = try run(5) { cluster in
-      let first = try await Self.leader(cluster)
+      let oldLeader = try await Self.leader(cluster)
       cluster.apply(.partition([[1, 2], [3, 4], [5]]))
-      cluster.apply(.crash(first))
+      cluster.apply(.crash(oldLeader))
       await cluster.run(for: .seconds(3))
       #expect(cluster.liveness.agreement == nil)
       cluster.apply(.heal)

@@ -67,14 +67,14 @@ import Tracing
   @Test func `nothing is delivered to a crashed or paused server`() throws {
     var eventsDuringOutage = 0
     for seed in 0..<10 as Range<UInt64> {
-      var absent: Set<ServerID?> = []
+      var unavailable: Set<ServerID?> = []
       for event in try Self.events(seed) {
         switch event.kind {
-        case .crashed, .paused: absent.insert(event.server)
-        case .started, .resumed: absent.remove(event.server)
+        case .crashed, .paused: unavailable.insert(event.server)
+        case .started, .resumed: unavailable.remove(event.server)
         case .delivered, .timerElapsed, .called, .unreachable:
-          #expect(!absent.contains(event.server))
-          if !absent.isEmpty { eventsDuringOutage += 1 }
+          #expect(!unavailable.contains(event.server))
+          if !unavailable.isEmpty { eventsDuringOutage += 1 }
         default: break
         }
       }
@@ -83,7 +83,7 @@ import Tracing
   }
 
   @Test func `a reply to an earlier incarnation is dropped`() throws {
-    var unawaited = 0
+    var droppedCount = 0
     for seed in 0..<20 as Range<UInt64> {
       var requesters: [Int?: ServerID] = [:]
       for event in try Self.events(seed) {
@@ -92,12 +92,12 @@ import Tracing
         case .crashed: requesters = requesters.filter { $0.value != event.server }
         case .delivered where event.inReplyTo != nil:
           #expect(requesters[event.inReplyTo] == event.server)
-        case .lost where event.detail == "unawaited": unawaited += 1
+        case .lost where event.detail == "unawaited": droppedCount += 1
         default: break
         }
       }
     }
-    #expect(unawaited > 0)
+    #expect(droppedCount > 0)
   }
 
   @Test func `a timer fires only when it's due, and never after it's stopped`() throws {
@@ -121,22 +121,22 @@ import Tracing
   }
 
   @Test func `replies from old elections still arrive`() throws {
-    var stale = 0
+    var staleCount = 0
     for seed in 0..<20 as Range<UInt64> {
       var terms: [ServerID?: Term] = [:]
       for event in try Self.events(seed) {
         if let after = event.after { terms[event.server] = after.term }
         guard event.kind == .delivered, let reply = event.message?.base as? RequestVote.Reply
         else { continue }
-        if reply.term < terms[event.server] ?? 0 { stale += 1 }
+        if reply.term < terms[event.server] ?? 0 { staleCount += 1 }
       }
     }
-    #expect(stale > 0)
+    #expect(staleCount > 0)
   }
 
-  @Test func `each restart picks a new election timeout`() throws {
-    let set = try Self.events(1).filter { $0.kind == .timerSet && $0.timer == .election }
-    let timeouts = Set(set.map { ($0.due ?? 0) - $0.time })
+  @Test func `each timer reset picks a new election timeout`() throws {
+    let timerEvents = try Self.events(1).filter { $0.kind == .timerSet && $0.timer == .election }
+    let timeouts = Set(timerEvents.map { ($0.due ?? 0) - $0.time })
     #expect(timeouts.allSatisfy { (150_000_000...300_000_000).contains($0) })
     #expect(timeouts.count > 50)
   }
@@ -166,8 +166,8 @@ import Tracing
     _ = try run.outcome { cluster in
       await cluster.wait(atMost: .seconds(3)) { $0.liveness.agreement != nil }
       let leader = try #require(cluster.liveness.agreement?.leader)
-      let answer = await cluster.propose("x = 4", at: leader)
-      #expect(answer == .accepted(index: 1, term: cluster.liveness.highestTerm))
+      let response = await cluster.propose("x = 4", at: leader)
+      #expect(response == .accepted(index: 1, term: cluster.liveness.highestTerm))
       #expect(cluster.disk(of: leader)?.log.lastIndex == 1)
       cluster.apply(.crash(leader))
       #expect(await cluster.propose("x = 5", at: leader) == nil)

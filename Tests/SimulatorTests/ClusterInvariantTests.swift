@@ -11,9 +11,10 @@ extension InvariantViolation {
   var message: String { "\(summary) expected: \(expected); actual: \(actual)" }
 }
 
-/// Returns the violations in faulty runs of one type of server, across several seeds.
+/// Runs one type of server under injected faults, once per seed, and returns the violations.
 private func violations(
-  by kind: (some RaftServer).Type, _ count: Int, saving: Bool = true, seeds: Range<UInt64> = 0..<40
+  by serverType: (some RaftServer).Type, _ count: Int, saving: Bool = true,
+  seeds: Range<UInt64> = 0..<40
 ) throws -> [InvariantViolation] {
   var options = ClusterOptions()
   options.conditions = .unreliable
@@ -21,7 +22,7 @@ private func violations(
   options.stopsAtFirstFailure = false
   return try seeds.flatMap { seed in
     try ClusterRun(
-      Array(repeating: kind, count: count), seed: seed,
+      Array(repeating: serverType, count: count), seed: seed,
       plan: .seeded(seed, servers: count, until: .seconds(4)), duration: .seconds(5),
       options: options
     ).outcome().violations
@@ -36,74 +37,78 @@ private func violations(
   }
 
   @Test func `detects a server that votes twice`() throws {
-    let found = try violations(by: VariantNode<VotesTwice>.self, 5)
-    #expect(Set(found.map(\.number)).isSuperset(of: [1, 7, 11]))
-    #expect(found.contains { $0.summary.contains(" both became leader in term ") })
-    #expect(found.contains { $0.summary.contains(" voted twice in term ") })
-    #expect(found.contains { $0.summary.contains(", although it had already voted for ") })
+    let detected = try violations(by: VariantNode<VotesTwice>.self, 5)
+    #expect(Set(detected.map(\.number)).isSuperset(of: [1, 7, 11]))
+    #expect(detected.contains { $0.summary.contains(" both became leader in term ") })
+    #expect(detected.contains { $0.summary.contains(" voted twice in term ") })
+    #expect(detected.contains { $0.summary.contains(", although it had already voted for ") })
   }
 
   @Test func `detects a vote that isn't recorded`() throws {
-    let found = try violations(by: VariantNode<ForgetsItsVote>.self, 5)
-    #expect(Set(found.map(\.number)).isSuperset(of: [7, 10]))
-    #expect(found.contains { $0.summary.contains("without persisting the vote") })
+    let detected = try violations(by: VariantNode<ForgetsItsVote>.self, 5)
+    #expect(Set(detected.map(\.number)).isSuperset(of: [7, 10]))
+    #expect(detected.contains { $0.summary.contains("without persisting the vote") })
   }
 
   @Test func `detects a leader elected with half of the votes`() throws {
-    let found = try violations(by: VariantNode<WinsWithHalf>.self, 4)
+    let detected = try violations(by: VariantNode<WinsWithHalf>.self, 4)
     #expect(
-      found.contains {
+      detected.contains {
         $0.number == 1 && $0.expected == "votes from at least 3 of 4 servers"
           && $0.actual == "votes from 2 of 4 servers"
       })
   }
 
-  @Test func `an odd-sized cluster hides the half-of-the-votes bug`() throws {
+  @Test func `accepting half of the votes goes undetected in an odd-sized cluster`() throws {
     #expect(try violations(by: VariantNode<WinsWithHalf>.self, 5) == [])
   }
 
   @Test func `detects a term that decreases`() throws {
-    let found = try violations(by: VariantNode<AdoptsLowerTerm>.self, 3)
-    #expect(found.contains { $0.number == 6 && $0.summary.contains(" back to term ") })
+    let detected = try violations(by: VariantNode<AdoptsLowerTerm>.self, 3)
+    #expect(detected.contains { $0.number == 6 && $0.summary.contains(" back to term ") })
   }
 
   @Test func `detects a term that's lost in a restart`() throws {
-    let found = try violations(by: VariantNode<IgnoresTheDisk>.self, 3)
-    #expect(Set(found.map(\.number)).isSuperset(of: [6, 7]))
+    let detected = try violations(by: VariantNode<IgnoresTheDisk>.self, 3)
+    #expect(Set(detected.map(\.number)).isSuperset(of: [6, 7]))
   }
 
   @Test func `detects a candidate that sends heartbeats`() throws {
-    let found = try violations(by: VariantNode<SendsHeartbeatsAsCandidate>.self, 3)
-    #expect(found.contains { $0.number == 12 && $0.summary.contains("wasn't that term's leader") })
+    let detected = try violations(by: VariantNode<SendsHeartbeatsAsCandidate>.self, 3)
+    #expect(
+      detected.contains { $0.number == 12 && $0.summary.contains("wasn't that term's leader") })
   }
 
   @Test func `detects a message with a higher term than its sender's`() throws {
-    let found = try violations(by: VariantNode<RequestsVotesInHigherTerm>.self, 3)
-    #expect(found.contains { $0.number == 12 && $0.summary.contains("while it was in term") })
+    let detected = try violations(by: VariantNode<RequestsVotesInHigherTerm>.self, 3)
+    #expect(detected.contains { $0.number == 12 && $0.summary.contains("while it was in term") })
   }
 
   @Test func `detects a request with another server's ID`() throws {
-    let asking = try violations(by: VariantNode<SendsWrongCandidateID>.self, 3)
-    #expect(asking.contains { $0.number == 12 && $0.summary.contains("another server's ID") })
-    let leading = try violations(by: VariantNode<SendsWrongLeaderID>.self, 3)
-    #expect(leading.contains { $0.number == 12 && $0.summary.contains("another server's ID") })
+    let candidateViolations = try violations(by: VariantNode<SendsWrongCandidateID>.self, 3)
+    #expect(
+      candidateViolations.contains { $0.number == 12 && $0.summary.contains("another server's ID") }
+    )
+    let leaderViolations = try violations(by: VariantNode<SendsWrongLeaderID>.self, 3)
+    #expect(
+      leaderViolations.contains { $0.number == 12 && $0.summary.contains("another server's ID") })
   }
 
   @Test func `detects a duplicate message that changes state`() throws {
-    let found = try violations(by: VariantNode<RaisesItsTermWhenAsked>.self, 3)
-    #expect(found.contains { $0.number == 13 })
+    let detected = try violations(by: VariantNode<RaisesItsTermWhenAsked>.self, 3)
+    #expect(detected.contains { $0.number == 13 })
   }
 
   @Test func `detects a vote granted in a stale term`() throws {
-    let found = try violations(by: VariantNode<GrantsStaleRequests>.self, 3)
-    #expect(found.contains { $0.number == 11 && $0.summary.contains("was already in term") })
+    let detected = try violations(by: VariantNode<GrantsStaleRequests>.self, 3)
+    #expect(detected.contains { $0.number == 11 && $0.summary.contains("was already in term") })
   }
 
   @Test func `detects a host that doesn't persist votes`() throws {
-    let found = try violations(by: ModelNode.self, 3, saving: false)
-    #expect(Set(found.map(\.number)).isSuperset(of: [6, 7, 10]))
-    #expect(found.contains { $0.number == 7 && $0.summary.contains(" voted twice in term ") })
-    #expect(found.contains { $0.number == 10 && $0.actual == "currentTerm 0 on disk" })
+    let detected = try violations(by: ModelNode.self, 3, saving: false)
+    #expect(Set(detected.map(\.number)).isSuperset(of: [6, 7, 10]))
+    #expect(detected.contains { $0.number == 7 && $0.summary.contains(" voted twice in term ") })
+    #expect(detected.contains { $0.number == 10 && $0.actual == "currentTerm 0 on disk" })
   }
 
   @Test func `a run stops at its first violation`() throws {

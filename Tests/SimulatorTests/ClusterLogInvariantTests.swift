@@ -28,11 +28,11 @@ import Testing
   }
 }
 
-/// Runs one type of server under load and faults for each seed, calling `end` at the end of each
-/// run.
-private func outcomes(
-  of kind: (some RaftServer).Type, _ count: Int, seeds: Range<UInt64>, _ options: ClusterOptions,
-  end: @escaping @Sendable (Cluster) async throws -> Void = { _ in }
+/// Runs one type of server under load and faults, once per seed.
+/// Each run ends by calling `finish`.
+  of serverType: (some RaftServer).Type, _ count: Int, seeds: Range<UInt64>,
+  _ options: ClusterOptions,
+  end finish: @escaping @Sendable (Cluster) async throws -> Void = { _ in }
 ) throws -> [ClusterOutcome] {
   try seeds.map { seed in
     let faultsEnd = Duration.seconds(4)
@@ -40,11 +40,11 @@ private func outcomes(
       seed, servers: count, until: faultsEnd,
       kinds: seed.isMultiple(of: 2) ? .all : FaultPlan.Kinds.all.union(.consumers))
     return try ClusterRun(
-      Array(repeating: kind, count: count), seed: seed, plan: plan, duration: .zero,
+      Array(repeating: serverType, count: count), seed: seed, plan: plan, duration: .zero,
       options: options
     ).outcome { cluster in
       await load(cluster, until: faultsEnd + .seconds(1))
-      try await end(cluster)
+      try await finish(cluster)
     }
   }
 }
@@ -58,15 +58,15 @@ private var unreliableOptions: ClusterOptions {
 /// Tests that correct servers commit and apply commands without violating any invariant.
 @Suite(.concurrent) struct CorrectLogVariantTests {
   private func expectNoViolations(
-    _ kind: (some RaftServer).Type, _ count: Int, seeds: Range<UInt64> = 0..<6
+    _ serverType: (some RaftServer).Type, _ count: Int, seeds: Range<UInt64> = 0..<6
   ) throws {
-    let outcomes = try outcomes(of: kind, count, seeds: seeds, unreliableOptions) { cluster in
+    let outcomes = try outcomes(of: serverType, count, seeds: seeds, unreliableOptions) { cluster in
       #expect(await cluster.wait(atMost: .seconds(3)) { $0.liveness.agreement != nil })
       guard let leader = cluster.liveness.agreement?.leader else { return }
       await cluster.propose("the last", at: leader)
-      let last = cluster.state(of: leader)?.log.lastIndex ?? 0
-      let isApplied = await cluster.wait(atMost: .seconds(60), until: isEverywhere(last))
-      #expect(isApplied && cluster.commitIndex >= last)
+      let lastIndex = cluster.state(of: leader)?.log.lastIndex ?? 0
+      let isApplied = await cluster.wait(atMost: .seconds(60), until: isEverywhere(lastIndex))
+      #expect(isApplied && cluster.commitIndex >= lastIndex)
     }
     for outcome in outcomes {
       #expect(outcome.violations == [])
@@ -101,24 +101,25 @@ private var unreliableOptions: ClusterOptions {
 /// Tests that the log invariants catch buggy servers.
 @Suite(.concurrent) struct ClusterLogInvariantTests {
   private func violations(
-    by kind: (some RaftServer).Type, persists: Bool = true, seeds: Range<UInt64> = 0..<6
+    by serverType: (some RaftServer).Type, persists: Bool = true, seeds: Range<UInt64> = 0..<6
   ) throws -> [InvariantViolation] {
     var options = unreliableOptions
     options.persistsBeforeSending = persists
     options.stopsAtFirstFailure = false
-    return try outcomes(of: kind, 3, seeds: seeds, options).flatMap(\.violations)
+    return try outcomes(of: serverType, 3, seeds: seeds, options).flatMap(\.violations)
   }
 
-  /// Expects `kind` to violate the numbered invariant with a message that contains `fragment`.
+  /// Expects a violation of invariant `number` with a message that contains `fragment`.
   private func expectViolation(
-    _ number: Int, _ kind: (some RaftServer).Type, saying fragment: String, persists: Bool = true,
+    _ number: Int, _ serverType: (some RaftServer).Type, saying fragment: String,
+    persists: Bool = true,
     location: SourceLocation = #_sourceLocation
   ) throws {
-    let found = try violations(by: kind, persists: persists)
+    let detected = try violations(by: serverType, persists: persists)
     #expect(
-      found.contains { $0.number == number && $0.message.contains(fragment) },
-      "\(found.map { "\($0.number) \($0.message)" })", sourceLocation: location)
-    #expect(found.filter { $0.expected == $0.actual } == [], sourceLocation: location)
+      detected.contains { $0.number == number && $0.message.contains(fragment) },
+      "\(detected.map { "\($0.number) \($0.message)" })", sourceLocation: location)
+    #expect(detected.filter { $0.expected == $0.actual } == [], sourceLocation: location)
   }
 
   @Test func `detects a leader that changes its own log`() throws {
@@ -150,7 +151,7 @@ private var unreliableOptions: ClusterOptions {
       saying: #" applied the wrong command at index 1. expected: ""#)
   }
 
-  @Test func `detects indexes that decrease or run ahead`() throws {
+  @Test func `detects indexes that decrease or exceed their bounds`() throws {
     try expectViolation(
       6, VariantNode<LowersCommitIndex>.self, saying: " decreased its commitIndex.")
     try expectViolation(6, VariantNode<CommitsPastTheEnd>.self, saying: ", but its log is empty.")
@@ -193,7 +194,7 @@ private var unreliableOptions: ClusterOptions {
       12, VariantNode<SendsWrongPrevLogTerm>.self, saying: "prevLogTerm that don't match its log.")
   }
 
-  @Test func `detects a duplicate request that appends again`() throws {
+  @Test func `detects a duplicate request that appends its entries twice`() throws {
     try expectViolation(13, VariantNode<AppendsBlindly>.self, saying: " the same message from ")
   }
 
@@ -204,7 +205,7 @@ private var unreliableOptions: ClusterOptions {
     try expectViolation(10, VariantNode<IgnoresSnapshots>.self, saying: " acknowledged index ")
   }
 
-  @Test func `a server that loses its first snapshot in a crash regains its configurations`() {
+  @Test func `configurations are restored when a server loses its first snapshot in a crash`() {
     let log = Log([LogEntry(term: 1, command: "a"), LogEntry(term: 1, command: "servers 1 2")])
     var history = LogHistory(servers: 3, initialMembers: [1, 2, 3])
     _ = history.update(1, to: log) { _, _, _ in }
@@ -223,7 +224,7 @@ private var unreliableOptions: ClusterOptions {
     try expectViolation(14, VariantNode<AppliesTooEarly>.self, saying: " first.")
   }
 
-  /// Figure 8, starting at (c): the entry from term 2 is on a quorum, but none from term 4 is.
+  /// Starts at Figure 8(c), where a quorum has the term 2 entry but no entry from term 4.
   @Test func `an earlier term's entry isn't committed just by being on a quorum`() throws {
     func log(_ terms: Term...) -> PersistentState {
       let entries = terms.map { LogEntry(term: $0, command: Command("of term \($0)")) }
@@ -231,9 +232,9 @@ private var unreliableOptions: ClusterOptions {
     }
     var options = ClusterOptions()
     options.disks = [log(1, 2), log(1, 2), log(1), log(1), log(1, 3)]
-    func run(_ kind: (some RaftServer).Type) throws -> ClusterOutcome {
+    func run(_ serverType: (some RaftServer).Type) throws -> ClusterOutcome {
       try ClusterRun(
-        Array(repeating: kind, count: 5), seed: 1, duration: .zero, options: options
+        Array(repeating: serverType, count: 5), seed: 1, duration: .zero, options: options
       ).outcome { cluster in
         cluster.apply(.partition([[1, 2, 3], [4], [5]]))
         await cluster.run(for: .seconds(2))

@@ -18,10 +18,10 @@ import Testing
         await cluster.run(for: .milliseconds(200))
         let proposal = await cluster.propose(Command(servers: servers), at: leader)
         guard case .accepted(let index, let term)? = proposal else { continue }
-        let isDone = await cluster.wait(atMost: .seconds(2)) {
+        let isCommitted = await cluster.wait(atMost: .seconds(2)) {
           $0.commitIndex >= index && $0.state(of: leader)?.currentTerm == term
         }
-        if isDone, cluster.state(of: leader)?.log.term(at: index) == term { return }
+        if isCommitted, cluster.state(of: leader)?.log.term(at: index) == term { return }
       }
       await cluster.run(for: .milliseconds(50))
     }
@@ -37,33 +37,34 @@ import Testing
     let outcome = try ClusterRun(members, seed: seed, duration: .zero, options: options).outcome {
       cluster in
       for (old, new) in [(ServerID(1), ServerID(4)), (2, 5), (3, 6)] {
-        let before = (old.number..<new.number).map { ServerID($0) }
-        await change(cluster, to: before + [new])
-        await change(cluster, to: before.dropFirst() + [new])
+        let oldServers = (old.number..<new.number).map { ServerID($0) }
+        await change(cluster, to: oldServers + [new])
+        await change(cluster, to: oldServers.dropFirst() + [new])
         cluster.apply(.crash(old))
       }
-      // A new leader commits earlier entries along with the first one from its own term.
+      // A new leader commits earlier entries along with the first entry from its own term.
       cluster.apply(.conditions(.reliable))
       #expect(await cluster.wait(atMost: .seconds(5)) { $0.liveness.agreement != nil })
       let leader = try #require(cluster.liveness.agreement?.leader)
       await cluster.propose("the last", at: leader)
-      let last = try #require(cluster.state(of: leader)?.log.lastIndex)
-      let isEverywhere = await cluster.wait(atMost: .seconds(5)) { cluster in
-        [4, 5, 6].allSatisfy { cluster.lastApplied(by: $0) ?? 0 >= last }
+      let lastIndex = try #require(cluster.state(of: leader)?.log.lastIndex)
+      let isAppliedEverywhere = await cluster.wait(atMost: .seconds(5)) { cluster in
+        [4, 5, 6].allSatisfy { cluster.lastApplied(by: $0) ?? 0 >= lastIndex }
       }
-      #expect(isEverywhere && last > 12)
+      #expect(isAppliedEverywhere && lastIndex > 12)
     }
     #expect(outcome.violations == [])
     #expect(outcome.misuses == [])
   }
 
-  /// S1 adds S5 but reaches only S5. S2 then commits the removal of S1. S1 is reelected under its
-  /// five-server configuration.
-  private func runMembershipBugOf2015(_ kind: (some RaftServer).Type) throws -> [InvariantViolation]
+  /// Reproduces the 2015 membership bug. S1 adds S5, but only S5 receives the entry. S2 then
+  /// commits the removal of S1. Finally, S1 is reelected under its five-server configuration.
+  private func runMembershipBugOf2015(_ serverType: (some RaftServer).Type) throws
+    -> [InvariantViolation]
   {
     var options = ClusterOptions()
     options.initialMemberCount = 4
-    let members = Array(repeating: kind, count: 5)
+    let members = Array(repeating: serverType, count: 5)
     return try ClusterRun(members, seed: 1, duration: .zero, options: options).outcome { cluster in
       func elect(_ id: ServerID, among groups: [[ServerID]]) async {
         cluster.apply(.partition(groups))

@@ -36,7 +36,7 @@ import Tracing
       ])
   }
 
-  @Test func `links blocked at the same moment share a line`() throws {
+  @Test func `links blocked at the same moment are reported on one line`() throws {
     let lines = try narration(
       3, seed: 7,
       [

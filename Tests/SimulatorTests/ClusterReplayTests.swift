@@ -39,12 +39,12 @@ import Tracing
       ).outcome { await load($0, until: end) }
     }
     let first = try runUnderLoad()
-    let applied = first.events.count { if case .applied = $0.kind { true } else { false } }
-    #expect(applied > 100)
+    let appliedCount = first.events.count { if case .applied = $0.kind { true } else { false } }
+    #expect(appliedCount > 100)
     for _ in 0..<5 { #expect(try runUnderLoad() == first) }
   }
 
-  @Test func `dropping one message doesn't change the random choices for others`() throws {
+  @Test func `dropping one message doesn't change the random choices for other messages`() throws {
     func events(dropping lost: Set<Int>) throws -> [Trace.Event] {
       var options = ClusterOptions()
       options.conditions = .unreliable
@@ -53,14 +53,14 @@ import Tracing
       return try ClusterRun(modelNodes(5), seed: 3, duration: .seconds(1), options: options)
         .outcome().events
     }
-    let plain = try events(dropping: [])
+    let baseline = try events(dropping: [])
     for number in [1, 6, 20] {
-      let other = try events(dropping: [number])
-      #expect(other.filter { $0.isLost(number) }.count == 1)
-      #expect(!other.contains { $0.arrival == number })
-      let arrival = try #require(plain.first { $0.arrival == number }).time
-      let before = other.filter { $0.time < arrival && !$0.isLost(number) }
-      #expect(before == plain.filter { $0.time < arrival })
+      let withDrop = try events(dropping: [number])
+      #expect(withDrop.filter { $0.isLost(number) }.count == 1)
+      #expect(!withDrop.contains { $0.arrival == number })
+      let arrival = try #require(baseline.first { $0.arrival == number }).time
+      let before = withDrop.filter { $0.time < arrival && !$0.isLost(number) }
+      #expect(before == baseline.filter { $0.time < arrival })
     }
   }
 
@@ -93,9 +93,9 @@ import Tracing
       let cluster = Cluster(modelNodes(5), in: simulation, seed: 1)
       defer { cluster.shutDown() }
       await cluster.run(for: .seconds(10))
-      let early = simulation.sleepers.count
+      let initialCount = simulation.sleepers.count
       await cluster.run(for: .seconds(100))
-      #expect(simulation.sleepers.count < early + 50)
+      #expect(simulation.sleepers.count < initialCount + 50)
     }
   }
 
@@ -115,7 +115,7 @@ import Tracing
   }
 }
 
-/// Written on the simulation's thread, and read only after the simulation has ended.
+/// A weak reference that's set on the simulation's thread and read only after the run ends.
 private final class WeakCluster: @unchecked Sendable {
   weak var cluster: Cluster?
   init(_ cluster: Cluster) { self.cluster = cluster }

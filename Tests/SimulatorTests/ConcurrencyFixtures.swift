@@ -6,9 +6,9 @@ actor RacyCounter {
   private(set) var value = 0
 
   func increment() async {
-    let read = value
+    let oldValue = value
     await Task.yield()
-    value = read + 1
+    value = oldValue + 1
   }
 
   func set(_ value: Int) { self.value = value }
@@ -29,8 +29,8 @@ actor Counter {
   await withDiscardingTaskGroup { group in
     for _ in 0..<tasks {
       group.addTask {
-        let read = await counter.value
-        await counter.set(read + 1)
+        let oldValue = await counter.value
+        await counter.set(oldValue + 1)
       }
     }
   }
@@ -46,7 +46,7 @@ actor Counter {
   return await counter.value
 }
 
-/// Uses every concurrency construct that learners do, tracing each step.
+/// Uses every concurrency construct that learners use, tracing each step.
 @Sendable func exerciseAllConstructs(_ simulation: Simulation) async throws {
   let counter = RacyCounter()
   let (stream, numbers) = AsyncStream<Int>.makeStream()
@@ -60,7 +60,7 @@ actor Counter {
     }
   }
   let detached = Task.detached { await counter.increment() }
-  let victim = Task {
+  let canceledTask = Task {
     do { try await simulation.clock.sleep(for: .seconds(9)) } catch {
       simulation.record("victim", "cancelled")
     }
@@ -75,10 +75,10 @@ actor Counter {
     }
     for await number in group { simulation.record("group", "\(number)") }
   }
-  victim.cancel()
+  canceledTask.cancel()
   for task in unstructured { await task.value }
   await detached.value
-  await victim.value
+  await canceledTask.value
   await MainActor.run { simulation.record("main", "here") }
   numbers.finish()
   await consumer

@@ -19,7 +19,7 @@ import Testing
   }
 
   @Test(arguments: [1, 2, 3])
-  func `a racy counter can end anywhere from one to the number of tasks`(_ tasks: Int)
+  func `a racy counter can end at any value from 1 through the task count`(_ tasks: Int)
     throws
   {
     let (values, coverage) = try outcomes { _ in await race(tasks) }
@@ -74,15 +74,15 @@ import Testing
   }
 
   @Test func `a failing schedule can be replayed`() throws {
-    var failing: [Int]?
+    var failingSchedule: [Int]?
     _ = try Simulation.explore(
       { _ in await race(2) },
       shouldContinue: { simulation, result in
         guard try result.get() == 1 else { return true }
-        failing = simulation.decisions.map(\.pick)
+        failingSchedule = simulation.decisions.map(\.pick)
         return false
       })
-    let replayed = Simulation(schedule: .replay(try #require(failing)))
+    let replayed = Simulation(schedule: .replay(try #require(failingSchedule)))
     #expect(try replayed.run { _ in await race(2) } == 1)
   }
 
@@ -104,8 +104,8 @@ import Testing
   }
 }
 
-/// Nondeterminism that no seed controls: each flip differs from the last. Runs use it one at a
-/// time.
+/// A source of nondeterminism that no seed controls. Each flip differs from the previous flip. Only
+/// one run uses the coin at a time.
 private let coin = Coin()
 private final class Coin: @unchecked Sendable {
   private var flips = 0

@@ -28,7 +28,8 @@ import Testing
     #expect(try leaks { _ in try await Task.sleep(nanoseconds: 5_000_000) } == [.realSleep])
   }
 
-  @Test func `yielding in an actor called from an unstructured task doesn't leak`() throws {
+  @Test func `an unstructured task stays in the simulation when it yields inside an actor`() throws
+  {
     #expect(
       try leaks { _ in
         let counter = RacyCounter()
@@ -47,14 +48,14 @@ import Testing
   @Test func `a canceled task still yields`() throws {
     let simulation = Simulation(schedule: .inOrder)
     try simulation.run { simulation in
-      let cancelled = Task {
+      let canceledTask = Task {
         while !Task.isCancelled { await Task.yield() }
         await Task.yield()
         simulation.record("cancelled", "continues")
       }
-      cancelled.cancel()
+      canceledTask.cancel()
       let other = Task { simulation.record("other", "runs") }
-      await cancelled.value
+      await canceledTask.value
       await other.value
     }
     #expect(simulation.trace.map(\.lane) == ["other", "cancelled"])
@@ -62,7 +63,7 @@ import Testing
 
   @Test func `a wake-up by a real thread is reported`() throws {
     let leaks = try leaks { simulation in
-      // Keep the body runnable, so that the simulation is still going when the thread resumes it.
+      // Keep the body runnable, so that the simulation is still running when the gate opens.
       let gate = Gate()
       Thread { gate.open() }.start()
       await gate.wait(yieldingOn: simulation)
@@ -104,7 +105,7 @@ private final class Gate: @unchecked Sendable {
           waiter = continuation
           return self.isOpen
         }
-        // The thread ran before the waiter was set, so resume from another one.
+        // The thread ran before the waiter was set, so resume from a new thread.
         if isOpen { Thread { continuation.resume() }.start() }
       }
       lock.withLock { isThrough = true }

@@ -23,18 +23,20 @@ import Testing
     #expect(resultCounts.values.allSatisfy { $0 > 2_000 }, "\(resultCounts)")
   }
 
-  /// Returns whether the named operations can't be ordered, whatever the others' outcomes. Earlier
-  /// operations may be omitted, in which case the key can start with any value.
-  private func isCounterexample(_ named: [ClientOperation], in history: ClientHistory) -> Bool {
-    let others = history.operations.filter { !named.contains($0) }
+  /// Returns whether the reported operations have no valid order, regardless of how the other
+  /// operations ended. If earlier operations are omitted, the key can start with any value.
+  private func isCounterexample(_ reported: [ClientOperation], in history: ClientHistory) -> Bool {
+    let others = history.operations.filter { !reported.contains($0) }
     func hasNoOrder(from start: Int64, _ values: [String?]) -> Bool {
-      let remaining = (others + named.filter { $0.called < start })
+      let remaining = (others + reported.filter { $0.called < start })
         .filter { $0.ending == .unknown || $0.returned >= start }.map(\.unanswered)
-      let certain = named.filter { $0.called >= start }
-      return values.allSatisfy { !BruteForceChecker.isLinearizable(certain + remaining, from: $0) }
+      let completed = reported.filter { $0.called >= start }
+      return values.allSatisfy {
+        !BruteForceChecker.isLinearizable(completed + remaining, from: $0)
+      }
     }
     return hasNoOrder(from: .min, [nil])
-      || named.contains { hasNoOrder(from: $0.called, [nil, "0", "1", "2"]) }
+      || reported.contains { hasNoOrder(from: $0.called, [nil, "0", "1", "2"]) }
   }
 
   @Test func `handles thousands of operations from forty clients, with many unknown outcomes`()
@@ -48,7 +50,7 @@ import Testing
     let last = history.operations.map(\.returned).max() ?? 0
     let put = try #require(
       history.operations.first { $0.operation.key == "x" && $0.ending == .ok(.done) })
-    guard case .put(_, let old) = put.operation else {
+    guard case .put(_, let oldValue) = put.operation else {
       Issue.record("Expected a put, found \(put.operation).")
       return
     }
@@ -58,21 +60,21 @@ import Testing
         client: 41, .put(key: "x", value: "last"), called: last + 1, returned: last + 2,
         ending: .ok(.done)),
       ClientOperation(
-        client: 42, read, called: last + 3, returned: last + 4, ending: .ok(.value(old))),
+        client: 42, read, called: last + 3, returned: last + 4, ending: .ok(.value(oldValue))),
     ]
     guard case .violated(let violation) = LinearizabilityChecker.result(for: history) else {
       Issue.record("The stale read wasn't detected.")
       return
     }
     #expect(
-      violation.summary == "Client 42 read \"\(old)\" at key \"x\", even though client "
-        + "\(put.client) had put \"\(old)\", and then client 41 had put \"last\".")
+      violation.summary == "Client 42 read \"\(oldValue)\" at key \"x\", even though client "
+        + "\(put.client) had put \"\(oldValue)\", and then client 41 had put \"last\".")
   }
 }
 
 extension ClientOperation {
-  /// The same operation with its response removed. One that was known to change nothing counts as
-  /// failed.
+  /// The same operation with its response removed. If the response showed that nothing changed, the
+  /// operation counts as failed.
   fileprivate var unanswered: ClientOperation {
     let hadNoEffect =
       ending == .failed || ending == .ok(.swapped(false)) || ending == .ok(.deleted(false))
@@ -91,20 +93,20 @@ private enum BruteForceChecker {
   }
 
   private static func canOrder(_ remaining: [ClientOperation], _ store: KeyValue.Store) -> Bool {
-    let certain = remaining.filter { $0.ending != .unknown }
-    if certain.isEmpty { return true }
-    for (number, next) in remaining.enumerated() {
-      // An operation can't go next if another one returned before it was called.
-      if certain.contains(where: { $0.returned < next.called }) { continue }
+    let completed = remaining.filter { $0.ending != .unknown }
+    if completed.isEmpty { return true }
+    for (index, next) in remaining.enumerated() {
+      // An operation can't go next if another operation returned before it was called.
+      if completed.contains(where: { $0.returned < next.called }) { continue }
       var after = store
-      let answer = after.apply(next.operation)
-      // Like the real checker, constrain a delete only if it found nothing.
-      let isExplained =
-        next.ending == .unknown || next.ending == .ok(answer)
+      let response = after.apply(next.operation)
+      // Like the real checker, check a delete's result only if the delete found nothing.
+      let isConsistent =
+        next.ending == .unknown || next.ending == .ok(response)
         || next.ending == .ok(.deleted(true))
-      guard isExplained else { continue }
+      guard isConsistent else { continue }
       var rest = remaining
-      rest.remove(at: number)
+      rest.remove(at: index)
       if canOrder(rest, after) { return true }
     }
     return false

@@ -7,7 +7,7 @@ import Tracing
 
 /// Parses an operation such as "put 1" or "swap 1 2".
 func operation(
-  _ client: Int, _ words: String, _ time: ClosedRange<Int64>, _ ending: ClientOperation.Ending,
+  _ client: Int, _ words: String, _ time: ClosedRange<Int64>, _ outcome: ClientOperation.Ending,
   key: String = "x"
 ) -> ClientOperation {
   let words = words.split(separator: " ").map(String.init)
@@ -21,13 +21,13 @@ func operation(
     }
   return ClientOperation(
     client: client, operation, called: time.lowerBound, returned: time.upperBound,
-    ending: ending)
+    ending: outcome)
 }
 
 func done(_ client: Int, _ words: String, _ time: ClosedRange<Int64>) -> ClientOperation {
-  let answer: KeyValue.Answer =
+  let response: KeyValue.Answer =
     words.hasPrefix("swap") ? .swapped(true) : words == "delete" ? .deleted(true) : .done
-  return operation(client, words, time, .ok(answer))
+  return operation(client, words, time, .ok(response))
 }
 
 func read(_ client: Int, _ value: String?, _ time: ClosedRange<Int64>) -> ClientOperation {
@@ -113,9 +113,9 @@ func read(_ client: Int, _ value: String?, _ time: ClosedRange<Int64>) -> Client
     (.failed, "get x → rejected"), (.unknown, "get x → no response"),
   ])
   func `an operation's summary includes its result`(
-    _ ending: ClientOperation.Ending, _ text: String
+    _ outcome: ClientOperation.Ending, _ text: String
   ) {
-    #expect(operation(1, "get", 0...1, ending).summary == text)
+    #expect(operation(1, "get", 0...1, outcome).summary == text)
   }
 
   @Test func `detects a lost write`() {
@@ -128,7 +128,7 @@ func read(_ client: Int, _ value: String?, _ time: ClosedRange<Int64>) -> Client
         == (#"Client 2 found nothing at key "x", even though client 1 had put "1"."#, 2))
   }
 
-  @Test func `detects a value that no client wrote`() {
+  @Test func `detects a read of a value that no client wrote`() {
     #expect(
       violation(done(1, "put 1", 0...1), read(2, "7", 2...3))
         == (#"Client 2 read "7" at key "x", but no client had written that value."#, 1))
@@ -189,32 +189,32 @@ func read(_ client: Int, _ value: String?, _ time: ClosedRange<Int64>) -> Client
     LinearizabilityChecker.result(for: ClientHistory(operations)) == .linearizable
   }
 
-  @Test func `an unknown put may take effect late or never`() {
+  @Test func `a put with an unknown outcome may take effect late or never`() {
     let put = operation(1, "put 1", 0...1, .unknown)
     #expect(isLinearizable(put, read(2, nil, 2...3), read(2, "1", 50...51)))
     #expect(isLinearizable(put, read(2, nil, 2...3), read(2, nil, 50...51)))
     #expect(isLinearizable(put, done(2, "put 2", 2...3), read(2, "1", 4...5)))
   }
 
-  @Test func `an unknown put takes effect at most once`() {
+  @Test func `a put with an unknown outcome takes effect at most once`() {
     let put = operation(1, "put 1", 0...1, .unknown)
     #expect(!isLinearizable(put, read(2, "1", 2...3), read(2, nil, 4...5)))
     #expect(
       !isLinearizable(
         put, read(2, "1", 2...3), done(2, "put 2", 4...5), read(2, "2", 6...7), read(2, "1", 8...9))
     )
-    // Two such puts can take effect twice.
+    // With two such puts, the value can reappear.
     #expect(
       isLinearizable(
         put, operation(3, "put 1", 0...1, .unknown), read(2, "1", 2...3), done(2, "put 2", 4...5),
         read(2, "2", 6...7), read(2, "1", 8...9)))
   }
 
-  @Test func `an unknown put can't take effect before it's called`() {
+  @Test func `a put with an unknown outcome can't take effect before it's called`() {
     #expect(!isLinearizable(read(2, "1", 0...1), operation(1, "put 1", 2...3, .unknown)))
   }
 
-  @Test func `unknown swaps and deletes may take effect`() {
+  @Test func `swaps and deletes with unknown outcomes may take effect`() {
     #expect(
       isLinearizable(
         done(1, "put 1", 0...1), operation(2, "swap 1 2", 2...3, .unknown), read(1, "2", 9...10)))
@@ -226,7 +226,7 @@ func read(_ client: Int, _ value: String?, _ time: ClosedRange<Int64>) -> Client
         done(1, "put 1", 0...1), operation(2, "delete", 2...3, .unknown), read(1, nil, 9...10)))
   }
 
-  @Test func `an unknown delete lets a swap follow a put that returns later`() {
+  @Test func `an unanswered delete can clear the key between a put and an overlapping swap`() {
     #expect(
       isLinearizable(
         done(1, "swap nothing 0", 1...6), done(2, "put 2", 2...8),

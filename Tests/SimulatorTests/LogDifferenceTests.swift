@@ -21,7 +21,7 @@ import Testing
     #expect(actual == "[1:a 1:b 1:c … 1:g] (7 entries), where entry 5 is 1:x")
   }
 
-  @Test func `a log is compared with the acceptable alternative that resembles it`() {
+  @Test func `a log is compared with the most similar acceptable log`() {
     #expect(describeDifference([log("a"), log("ab")], log("ax")) == ("[1:a 1:b]", "[1:a 1:x]"))
   }
 }

@@ -17,7 +17,7 @@ import Testing
       .outcome(body)
   }
 
-  @Test func `narrates commands from the leader to every log`() throws {
+  @Test func `narrates how commands are replicated to every log`() throws {
     let outcome = try outcome(3, seed: 7) { cluster in
       await cluster.run(for: .milliseconds(205))
       await cluster.propose("put x 1", at: 3)
@@ -92,7 +92,7 @@ import Testing
     #expect(lines.last == "S1 installs S3's snapshot up to index 3")
   }
 
-  @Test func `the table shows the ends of long logs, and logs that lag`() {
+  @Test func `the table shows the tails of long logs and summarizes lagging logs`() {
     func log(_ count: Int, _ term: (Int) -> Int) -> Log {
       Log((1...count).map { LogEntry(term: Term(term($0)), command: Command("\($0)")) })
     }

@@ -24,13 +24,13 @@ import Testing
     #expect(decisions.count == 100)
   }
 
-  @Test func `recorded decisions replay the run`() throws {
+  @Test func `replaying the recorded decisions reproduces the run`() throws {
     let first = Simulation(schedule: .seeded(7))
     try first.run(exerciseAllConstructs)
-    let again = Simulation(schedule: .replay(first.decisions.map(\.pick)))
-    try again.run(exerciseAllConstructs)
-    #expect(again.trace == first.trace)
-    #expect(again.decisions == first.decisions)
+    let replayed = Simulation(schedule: .replay(first.decisions.map(\.pick)))
+    try replayed.run(exerciseAllConstructs)
+    #expect(replayed.trace == first.trace)
+    #expect(replayed.decisions == first.decisions)
   }
 
   @Test func `simulations on different threads don't interfere`() async throws {

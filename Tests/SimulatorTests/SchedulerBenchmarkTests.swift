@@ -1,7 +1,7 @@
 import Simulator
 import Testing
 
-/// Tests that `bench` measures the work that it claims to.
+/// Tests that `bench` performs the work that it reports.
 @Suite(.concurrent) struct SchedulerBenchmarkTests {
   @Test func `each actor call takes at least one job`() throws {
     #expect(try SchedulerBenchmark.jobs(calls: 1000) > 1000)

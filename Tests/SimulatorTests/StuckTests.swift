@@ -5,21 +5,21 @@ import Testing
 
 /// Tests code that never finishes, because it deadlocks or loops forever.
 @Suite(.concurrent) struct StuckTests {
-  @Test func `a continuation that is never resumed is a deadlock`() throws {
+  @Test func `a continuation that is never resumed causes a deadlock`() throws {
     let simulation = Simulation(schedule: .inOrder)
     let error = #expect(throws: SimulationError.self) {
       try simulation.run { simulation in
         try await simulation.clock.sleep(for: .seconds(2))
         let (stream, _) = AsyncStream<Int>.makeStream()
-        let held = stream
-        for await _ in held {}
+        let retainedStream = stream
+        for await _ in retainedStream {}
         await withUnsafeContinuation { (_: UnsafeContinuation<Void, Never>) in }
       }
     }
     #expect(error == .deadlock(after: .seconds(2)))
   }
 
-  @Test func `two tasks that wait for each other are a deadlock`() throws {
+  @Test func `two tasks that wait for each other cause a deadlock`() throws {
     actor Pair {
       var first: Task<Void, Never>?
       func set(_ task: Task<Void, Never>) { first = task }
@@ -46,20 +46,20 @@ import Testing
   }
 
   @Test func `a busy loop is distinguished from a blocked thread`() throws {
-    /// Returns the hang detected in a job with this share of a CPU, and the sample that showed it.
-    func diagnose(_ share: Double) -> (sample: Int, hang: HangDetector.Hang)? {
+    /// Simulates a job with the given CPU utilization. Returns the hang and when it was detected.
+    func diagnose(_ utilization: Double) -> (sample: Int, hang: HangDetector.Hang)? {
       var detector = HangDetector(seconds: 1)
       for sample in 0...99 {
         // The thread had already used five seconds before this job started.
-        let used = 5 + Double(sample) * detector.sampleInterval * share
-        if let hang = detector.sample(step: 7, cpuSeconds: used) { return (sample, hang) }
+        let cpuTime = 5 + Double(sample) * detector.sampleInterval * utilization
+        if let hang = detector.sample(step: 7, cpuSeconds: cpuTime) { return (sample, hang) }
       }
       return nil
     }
     #expect(try #require(diagnose(1)) == (4, .loop))
     #expect(try #require(diagnose(0.1)) == (16, .loop))
     #expect(try #require(diagnose(0)) == (16, .blocked))
-    // Jobs that finish are never a hang, however long they take in total.
+    // Jobs that finish are never reported as hung, however long they take in total.
     var detector = HangDetector(seconds: 1)
     for sample in 0...99 {
       #expect(detector.sample(step: sample / 4, cpuSeconds: Double(sample) / 4) == nil)

@@ -6,10 +6,10 @@ import Testing
 @Suite(.concurrent) struct TimeTests {
   @Test func `sleeping for an hour advances only the virtual clock, by exactly one hour`() throws {
     let simulation = Simulation(schedule: .inOrder)
-    let slept = try simulation.run { simulation in
+    let elapsed = try simulation.run { simulation in
       try await simulation.clock.measure { try await simulation.clock.sleep(for: .seconds(3600)) }
     }
-    #expect(slept == .seconds(3600))
+    #expect(elapsed == .seconds(3600))
     #expect(simulation.now == .seconds(3600))
   }
 
@@ -44,7 +44,7 @@ import Testing
     #expect(simulation.now == .seconds(1))
   }
 
-  @Test func `canceling a sleep doesn't wake another one early`() throws {
+  @Test func `canceling one sleeper doesn't wake another sleeper early`() throws {
     let simulation = Simulation(schedule: .inOrder)
     try simulation.run { simulation in
       await withDiscardingTaskGroup { group in
@@ -56,9 +56,9 @@ import Testing
         }
         // This task has the same deadline as the first sleeper, and is canceled while that sleeper
         // is next to wake.
-        let cancelled = Task { try await simulation.clock.sleep(for: .seconds(3)) }
+        let canceledTask = Task { try await simulation.clock.sleep(for: .seconds(3)) }
         try? await simulation.clock.sleep(for: .seconds(1))
-        cancelled.cancel()
+        canceledTask.cancel()
       }
     }
     #expect(simulation.trace.map(\.time) == [.seconds(3), .seconds(9)])

@@ -10,26 +10,26 @@ import Tracing
 
 /// Returns the trace of a run with faults, and its first violation.
 private func run(
-  _ kind: (some RaftServer).Type, _ count: Int, seed: UInt64
+  _ serverType: (some RaftServer).Type, _ count: Int, seed: UInt64
 ) throws -> (trace: Trace, violation: InvariantViolation?) {
   var options = ClusterOptions()
   options.conditions = .unreliable
   options.isTraced = true
   let end = Duration.seconds(4)
   let outcome = try ClusterRun(
-    Array(repeating: kind, count: count), seed: seed,
+    Array(repeating: serverType, count: count), seed: seed,
     plan: .seeded(seed, servers: count, until: end), duration: .zero, options: options
   ).outcome { await load($0, until: end) }
   let header = Trace.Header(chapter: 4, servers: count, seed: seed, scenario: "test")
   return (Trace(header: header, events: outcome.events), outcome.violations.first)
 }
 
-/// Returns the first run whose first violation is of the named invariant.
+/// Returns the first run that violates the named invariant before any other invariant.
 private func violatingRun(
-  _ kind: (some RaftServer).Type, _ count: Int, _ name: String
+  _ serverType: (some RaftServer).Type, _ count: Int, _ name: String
 ) throws -> (trace: Trace, event: Trace.Event, violation: InvariantViolation) {
   for seed in 0..<200 as Range<UInt64> {
-    let (trace, violation) = try run(kind, count, seed: seed)
+    let (trace, violation) = try run(serverType, count, seed: seed)
     guard let violation, violation.name == name else { continue }
     return (trace, try #require(trace.events.first { $0.kind == .broken }), violation)
   }
@@ -108,7 +108,7 @@ private struct NotFound: Error {
 
   @Test func `compacted logs can be reconstructed from a trace`() throws {
     var lastIndices: [ServerID: Int] = [:]
-    var compacted = 0
+    var compactedCount = 0
     for event in try run(VariantNode<TakesSnapshots>.self, 3, seed: 3).trace.events {
       guard [.started, .called, .changed].contains(event.kind), let id = event.server,
         let after = event.after ?? event.before
@@ -119,12 +119,14 @@ private struct NotFound: Error {
         event.log.map { $0.kept.number + $0.appended.count }
         ?? max(lastIndices[id, default: 0], base)
       #expect(lastIndices[id] == after.lastIndex.number)
-      if base > 0 { compacted += 1 }
+      if base > 0 { compactedCount += 1 }
     }
-    #expect(compacted > 0)
+    #expect(compactedCount > 0)
   }
 
-  @Test func `the failure comes last and is attributed to the violation's server`() throws {
+  @Test func `the failure is the last event and names the server that violated the invariant`()
+    throws
+  {
     var (trace, event, _) = try violatingRun(
       VariantNode<VotesTwice>.self, 5, "only valid votes are granted")
     trace.fail("3.8.safe", "Something broke.", at: .zero)

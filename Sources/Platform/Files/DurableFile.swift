@@ -3,8 +3,8 @@ public import Foundation
 /// An append-only file with explicit control over durability.
 ///
 /// Use it from one thread at a time. After an error, the end of the file is in an unknown state, so
-/// reopen it before trusting it. In particular, retrying a failed fsync can succeed even though the
-/// dirty pages have been lost.
+/// reopen the file before using it again. In particular, retrying a failed fsync can succeed even
+/// though the dirty pages have been lost.
 public final class DurableFile: Sendable {
   public let path: String
   private let descriptor: Int32
@@ -17,7 +17,7 @@ public final class DurableFile: Sendable {
     guard descriptor >= 0 else { throw .last("opening \(path)") }
   }
 
-  /// Opens an existing file, or returns nil if there isn't one.
+  /// Opens an existing file, or returns nil if the file doesn't exist.
   public init?(existing file: URL) throws(SystemError) {
     path = file.path
     descriptor = open(path, O_RDWR | O_APPEND | O_CLOEXEC)
@@ -90,7 +90,7 @@ public final class DurableFile: Sendable {
     let descriptor = open(directory.path, O_RDONLY | O_CLOEXEC)
     guard descriptor >= 0 else { throw .last("opening \(directory.path)") }
     defer { close(descriptor) }
-    // Some file systems don't support syncing a directory, because they don't need it.
+    // Some file systems don't need a directory to be synced, and reject the call.
     guard flush(descriptor, includingMetadata: true) || errno == EINVAL || errno == ENOTSUP else {
       throw .last("syncing \(directory.path)")
     }
@@ -100,9 +100,9 @@ public final class DurableFile: Sendable {
   private static func flush(_ descriptor: Int32, includingMetadata: Bool) -> Bool {
     repeat {
       #if canImport(Darwin)
-        // On macOS, only F_FULLFSYNC flushes the drive's own cache. Fall back to fsync if it's
-        // unsupported (ENOTTY on external drives, ENOTSUP on network volumes), but never after a
-        // data error, when a second attempt could succeed even though the data is lost.
+        // On macOS, only F_FULLFSYNC flushes the drive's own cache. Fall back to fsync where
+        // F_FULLFSYNC is unsupported (ENOTTY on external drives, ENOTSUP on network volumes). Never
+        // fall back after a data error, because fsync could succeed even though the data is lost.
         if fcntl(descriptor, F_FULLFSYNC) == 0 { return true }
         if ![EINTR, EIO, ENOSPC, EDQUOT].contains(errno), fsync(descriptor) == 0 { return true }
       #else
@@ -124,7 +124,7 @@ public final class DurableFile: Sendable {
     }
     guard isCreated || errno == EEXIST else { throw .last("creating directory \(directory.path)") }
     // Sync even if the directory already existed, because its creator may have crashed before this
-    // point. A parent that this process can't read can't be synced.
+    // point. Skip an unreadable parent, which can't be synced.
     if access(parent.path, R_OK) == 0 { try sync(directory: parent) }
   }
 

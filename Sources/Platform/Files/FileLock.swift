@@ -16,12 +16,12 @@ public final class FileLock: Sendable {
 
   deinit {
     // Unlock explicitly. A child between fork and exec has a copy of every descriptor, so closing
-    // this one might not release the lock.
+    // this descriptor might not release the lock.
     flock(descriptor, LOCK_UN)
     close(descriptor)
   }
 
-  /// Acquires the lock for the rest of the process's life.
+  /// Acquires the lock and holds it until the process exits.
   ///
   /// - Returns: False if another process holds the lock or the file can't be created.
   public static func holdUntilExit(_ file: URL) -> Bool {

@@ -1,9 +1,9 @@
 public import Foundation
 
-/// Reports when any of a few files is saved.
+/// Reports when any of the given files is saved.
 ///
-/// It polls twenty times a second, which works on every platform and file system, and with editors
-/// that write in place as well as those that replace the file.
+/// It polls twenty times a second. Polling works on every platform and file system, whether the
+/// editor writes in place or replaces the file.
 public struct FileWatcher: Sendable {
   private let files: [URL]
 
@@ -12,18 +12,18 @@ public struct FileWatcher: Sendable {
   /// A stream with one element per save. Saves in quick succession are coalesced.
   public var changes: AsyncStream<Void> {
     let (changes, continuation) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
-    var seen = stamps
+    var previous = stamps
     let poller = Task {
       while true {
         try await Task.sleep(for: .milliseconds(50))
-        var now = stamps
-        guard now != seen else { continue }
+        var current = stamps
+        guard current != previous else { continue }
         // A save can take several writes, so wait until the file stops changing.
         repeat {
-          seen = now
+          previous = current
           try await Task.sleep(for: .milliseconds(40))
-          now = stamps
-        } while now != seen
+          current = stamps
+        } while current != previous
         continuation.yield()
       }
     }

@@ -84,15 +84,15 @@ public struct ChildProcess: Sendable {
     process.standardOutput = output
     process.standardError = output
     // The child watches this pipe, which closes when this process exits for any reason.
-    let lifeline = ChildRegistry.makePipe()
-    process.standardInput = lifeline
+    let livenessPipe = ChildRegistry.makePipe()
+    process.standardInput = livenessPipe
     let timedOut = Locked(false)
     let (completion, continuation) = AsyncStream<Void>.makeStream()
     process.terminationHandler = { _ in continuation.finish() }
     let child = try ChildRegistry.start(process)
     defer { ChildRegistry.remove(child) }
     onStart(RunningChild(pid: child))
-    let killer = timeout.map { timeout in
+    let timeoutTask = timeout.map { timeout in
       Task {
         try await Task.sleep(for: timeout)
         timedOut.withLock { $0 = true }
@@ -104,8 +104,8 @@ public struct ChildProcess: Sendable {
     } onCancel: {
       ChildRegistry.killTree(of: child)
     }
-    killer?.cancel()
-    try? lifeline.fileHandleForWriting.close()
+    timeoutTask?.cancel()
+    try? livenessPipe.fileHandleForWriting.close()
     // The process may have exited on its own just before the timeout.
     if process.terminationReason == .exit { return .exited(process.terminationStatus) }
     return timedOut.value ? .timedOut : .signaled(process.terminationStatus)
@@ -134,7 +134,7 @@ public struct RunningChild: Hashable, Sendable {
 
 /// Tracks the running child processes, so that an interrupted command leaves none behind.
 public enum ChildRegistry {
-  /// The running children's PIDs, or nil once this process is exiting and may not start any more.
+  /// The running children's PIDs, or nil once this process is exiting and can't start new children.
   private static let running = Mutex<Set<Int32>?>([])
 
   /// Starts and registers a process in one atomic step.
@@ -149,8 +149,8 @@ public enum ChildRegistry {
 
   /// Creates a pipe while no other child is being started.
   ///
-  /// Otherwise, that child could inherit the pipe and hold it open, and the reader wouldn't see end
-  /// of file until both children had exited.
+  /// A child that started at the same moment could inherit the pipe and hold it open. The reader
+  /// then wouldn't see end of file until both children had exited.
   static func makePipe() -> Pipe { running.withLock { _ in Pipe() } }
 
   static func remove(_ child: Int32) { running.withLock { _ = $0?.remove(child) } }

@@ -8,7 +8,7 @@ extension ChildRegistry {
   /// Kills a process and all its descendants.
   ///
   /// A build starts compilers in separate process groups, so no single signal reaches them all.
-  /// Every process is stopped before any is killed, so none can start a child that would be missed.
+  /// The whole tree is stopped first, so that no process can start a child that would be missed.
   static func killTree(of root: Int32) {
     var stopped: Set<Int32> = []
     var discovered: Set<Int32> = [root]

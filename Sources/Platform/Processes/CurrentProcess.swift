@@ -1,6 +1,5 @@
 public import Foundation
 
-/// Operations on the current process.
 public enum CurrentProcess {
   /// Replaces this process with another program, keeping the terminal, directory, and environment.
   ///

@@ -2,14 +2,14 @@ internal import Foundation
 
 /// The dynamic loader.
 public enum DynamicLibrary {
-  /// Why a library couldn't be loaded, in the loader's words.
+  /// The loader's error message for a library that couldn't be loaded.
   public struct LoadError: Error, CustomStringConvertible {
     public let description: String
   }
 
-  /// Loads a library for the rest of the process's life.
+  /// Loads a library and keeps it loaded until the process exits.
   ///
-  /// All symbols are bound at once, so a missing one is an error here and not a crash later.
+  /// All symbols are bound immediately, so a missing symbol throws now instead of crashing later.
   public static func load(_ path: String) throws(LoadError) {
     guard dlopen(path, RTLD_NOW | RTLD_LOCAL) == nil else { return }
     throw LoadError(description: dlerror().map { String(cString: $0) } ?? "can't load \(path)")

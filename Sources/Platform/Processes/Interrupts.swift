@@ -8,7 +8,7 @@ public enum Interrupts {
 
   /// Makes the next signal call `handler` instead of exiting, so that work can finish first.
   ///
-  /// The signal after that exits immediately. Pass nil to remove the handler.
+  /// A second signal ends the process immediately. Pass nil to remove the handler.
   public static func interceptNext(_ handler: (@Sendable () -> Void)?) {
     nextSignalHandler.withLock { $0 = handler }
   }

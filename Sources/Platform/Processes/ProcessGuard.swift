@@ -11,8 +11,8 @@ public enum ProcessGuard {
 
   /// Limits the process's memory and the size of each file it writes, in bytes.
   ///
-  /// Memory use is polled, because macOS doesn't enforce a limit itself. Exceeding it traps on the
-  /// thread that called this method, so the backtrace shows the responsible code.
+  /// Memory use is polled, because macOS doesn't enforce memory limits. Exceeding the limit traps
+  /// on the thread that called this method, so the backtrace shows the responsible code.
   public static func limit(memory: Int, fileSize: Int) {
     let thread = WatchedThread.current
     Thread {
@@ -78,7 +78,7 @@ public enum ProcessGuard {
     #if os(Linux)
       limit.rlim_cur = min(limit.rlim_max, 65_536)
     #else
-      // macOS reports an unlimited maximum, but the real one is OPEN_MAX.
+      // macOS reports an unlimited maximum, but the real maximum is OPEN_MAX.
       limit.rlim_cur = min(limit.rlim_max, rlim_t(OPEN_MAX))
     #endif
     setrlimit(resource, &limit)

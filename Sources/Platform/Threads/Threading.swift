@@ -62,14 +62,14 @@ public struct WatchedThread: @unchecked Sendable {
   /// Terminates the process with a trap on this thread, so the backtrace shows what it was running.
   ///
   /// This takes two signals, because the runtime's handler prints the backtrace and then lets the
-  /// thread continue. The second is sent once the thread is using CPU time again, or after three
-  /// seconds if it's blocked.
+  /// thread continue. The second signal is sent once the thread is using CPU time again, or after
+  /// three seconds if it's blocked.
   public func trap() {
-    let before = cpuSeconds
+    let initialCPUSeconds = cpuSeconds
     pthread_kill(thread, SIGTRAP)
     for _ in 0..<30 {
       usleep(100_000)
-      if cpuSeconds - before > 0.15 { break }
+      if cpuSeconds - initialCPUSeconds > 0.15 { break }
     }
     pthread_kill(thread, SIGTRAP)
   }

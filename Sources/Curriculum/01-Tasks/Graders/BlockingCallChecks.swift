@@ -11,11 +11,11 @@ extension TasksChecks {
       check in
       try runWithSeeds(5) { simulation in
         let env = TasksEnvironment(simulation)
-        let beats = TimedValues<Int>(env)
+        let heartbeats = TimedValues<Int>(env)
         let period = Duration.milliseconds(100)
         let heartbeat = Task {
           for beat in 1... {
-            beats.add(beat)
+            heartbeats.add(beat)
             env.record("heartbeat", "beats")
             try await env.clock.sleep(for: period)
           }
@@ -24,7 +24,7 @@ extension TasksChecks {
         _ = await env.outcome { try await env.makeState(State.self).load("a") }
         await env.settle()
         heartbeat.cancel()
-        for (previous, next) in zip(beats.times, beats.times.dropFirst())
+        for (previous, next) in zip(heartbeats.times, heartbeats.times.dropFirst())
         where next - previous > period {
           throw check.violation(
             "The disk read blocked a thread in the cooperative pool. A 100 ms heartbeat was late.",
@@ -68,7 +68,7 @@ extension TasksChecks {
     }
 
     Check(
-      "1.4.side-by-side", "Loads don't wait for each other. Each one runs on its own thread.",
+      "1.4.side-by-side", "Loads don't wait for each other. Each load runs on its own thread.",
       calling: "load(name), called many times concurrently,"
     ) { check in
       // Three loads give a readable trace, and forty expose any concurrency limit.

@@ -12,13 +12,13 @@ extension TasksChecks {
     ) { check in
       try runScenario(seeds: 3) { state, env in
         let result = try await state.readAtOnce("a", "b", "c")
-        let read = env.reads.map(\.name).sorted()
+        let namesRead = env.reads.map(\.name).sorted()
         try check.expect(
-          read == ["a", "b", "c"], "readAtOnce didn't read each file exactly once.",
-          expected: "reads \(files(["a", "b", "c"]))", actual: "reads \(files(read))")
+          namesRead == ["a", "b", "c"], "readAtOnce didn't read each file exactly once.",
+          expected: "reads \(files(["a", "b", "c"]))", actual: "reads \(files(namesRead))")
         try check.expect(
-          result.sorted() == contents(of: read), "readAtOnce returned the wrong contents.",
-          expected: "returns \(contents(of: read))", actual: "returns \(result)")
+          result.sorted() == contents(of: namesRead), "readAtOnce returned the wrong contents.",
+          expected: "returns \(contents(of: namesRead))", actual: "returns \(result)")
       }
       try runScenario(seeds: 1) { state, _ in
         try check.expectReturned(
@@ -27,7 +27,7 @@ extension TasksChecks {
       }
     }
 
-    Check("1.2.at-once", "The reads run concurrently, so the call takes as long as the slowest.") {
+    Check("1.2.at-once", "The reads overlap, so the call takes as long as the slowest read.") {
       check in
       try runScenario(seeds: 5, durations: ["a": .seconds(1), "b": .seconds(3), "c": .seconds(2)]) {
         state, env in
@@ -79,14 +79,14 @@ extension TasksChecks {
     }
   }
 
-  /// Checks that every read started at 0 s, and that the call ended with the slowest one.
+  /// Checks that every read started at 0 s, and that the call ended when the slowest read did.
   static func expectConcurrentReads(
     in env: TasksEnvironment, taking slowest: Duration, _ check: CheckContext
   ) throws {
-    if let late = env.reads.first(where: { $0.start > .zero }) {
+    if let lateRead = env.reads.first(where: { $0.start > .zero }) {
       throw check.violation(
-        "The read of file \(late.name) didn't start until \(format(late.start)).",
-        expected: "starts at 0 s", actual: "starts at \(format(late.start))")
+        "The read of file \(lateRead.name) didn't start until \(format(lateRead.start)).",
+        expected: "starts at 0 s", actual: "starts at \(format(lateRead.start))")
     }
     try check.expect(
       env.now == slowest, "The call didn't end when its slowest read finished.",
@@ -121,17 +121,16 @@ extension TasksChecks {
         await env.outcome { try await read(state) }
       }
       await env.settle()
-      if let survivor = env.reads.first(where: { !$0.wasCanceled }) {
+      if let running = env.reads.first(where: { !$0.wasCanceled }) {
         throw check.violation(
-          "The caller was canceled at 500 ms, but the read of file \(survivor.name) kept running.",
+          "The caller was canceled at 500 ms, but the read of file \(running.name) kept running.",
           expected: "read is canceled", actual: "read keeps running")
       }
       try check.expectCancellationError(
-        outcome, "The reads were canceled at 500 ms, but the call didn't report that.")
+        outcome, "The reads were canceled at 500 ms, but the call didn't throw CancellationError.")
     }
   }
 
-  /// Returns read durations that make the files finish in the given order, one second apart.
   static func durations(finishingInOrder order: [String]) -> [String: Duration] {
     Dictionary(uniqueKeysWithValues: order.enumerated().map { ($1, .seconds($0 + 1)) })
   }

@@ -10,7 +10,7 @@ extension TasksChecks {
       "1.6.set-before", "Once the value is set, value() returns it immediately.",
       calling: "value(), called after the value was set,"
     ) { check in
-      // Catches code that uses 0 or -1 to mean "not set."
+      // These values catch code that uses 0 or -1 to mean "not set."
       for number in [7, 0, -1] {
         try runScenario(seeds: 3) { state, env in
           env.record("setter", "fulfill(with: \(number))")
@@ -33,19 +33,19 @@ extension TasksChecks {
       calling: "value()"
     ) { check in
       try runScenario(seeds: 3) { state, env in
-        let resumed = startWaiters(1, on: state, in: env)
-        // An irregular time, so that polling every millisecond can't hit it by luck.
+        let received = startWaiters(1, on: state, in: env)
+        // Use an irregular time, so that code that polls every millisecond can't pass by luck.
         try await env.clock.sleep(for: .microseconds(1_234_567))
         let setTime = env.now
         env.record("setter", "fulfill(with: 7)")
         _ = await state.fulfill(with: 7)
         try await env.clock.sleep(for: .seconds(1))
         try check.expect(
-          resumed.values == [7] && resumed.times == [setTime],
-          resumed.values.isEmpty
+          received.values == [7] && received.times == [setTime],
+          received.values.isEmpty
             ? "The value was set to 7, but the task waiting for it never resumed."
             : "The waiting task didn't receive the value at the moment it was set.",
-          expected: "returns 7 at \(format(setTime))", actual: describeFirst(of: resumed))
+          expected: "returns 7 at \(format(setTime))", actual: describeFirst(of: received))
       }
     }
 
@@ -54,14 +54,14 @@ extension TasksChecks {
       calling: "value(), called by three tasks,"
     ) { check in
       try runScenario(seeds: 5) { state, env in
-        let resumed = startWaiters(3, on: state, in: env)
+        let received = startWaiters(3, on: state, in: env)
         try await env.clock.sleep(for: .seconds(1))
         env.record("setter", "fulfill(with: 7)")
         _ = await state.fulfill(with: 7)
         try await env.clock.sleep(for: .seconds(1))
         try check.expect(
           "Three tasks were waiting when the value was set to 7, but not all of them received it.",
-          equal: ComparedValue("received", expected: [7, 7, 7], actual: resumed.values))
+          equal: ComparedValue("received", expected: [7, 7, 7], actual: received.values))
       }
     }
 
@@ -92,11 +92,11 @@ extension TasksChecks {
       // The task is canceled either while it's waiting or before it calls value().
       for callTime in [Duration.zero, .milliseconds(1500)] {
         try runScenario(seeds: 3) { state, env in
-          let resumed = TimedValues<Int>(env)
+          let received = TimedValues<Int>(env)
           let waiter = Task {
             await env.sleepIgnoringCancellation(callTime)
             env.record("waiter", "value()")
-            resumed.add(await state.value())
+            received.add(await state.value())
           }
           try await env.clock.sleep(for: .seconds(1))
           env.record("waiter", "is canceled")
@@ -106,9 +106,9 @@ extension TasksChecks {
           _ = await state.fulfill(with: 7)
           try await env.clock.sleep(for: .seconds(1))
           try check.expect(
-            resumed.values == [7] && resumed.times == [.seconds(2)],
+            received.values == [7] && received.times == [.seconds(2)],
             "A canceled task that called value() at \(format(callTime)) didn't get the value.",
-            expected: "returns 7 at 2 s", actual: describeFirst(of: resumed))
+            expected: "returns 7 at 2 s", actual: describeFirst(of: received))
         }
       }
     }
@@ -125,8 +125,8 @@ extension TasksChecks {
     }
   }
 
-  private static func describeFirst(of resumed: TimedValues<Int>) -> String {
-    resumed.first.map { "returns \($0.value) at \(format($0.time))" } ?? "still waiting"
+  private static func describeFirst(of received: TimedValues<Int>) -> String {
+    received.first.map { "returns \($0.value) at \(format($0.time))" } ?? "still waiting"
   }
 
   /// Starts waiters and setters at the same time, and checks that they all agree on the value.
@@ -134,7 +134,7 @@ extension TasksChecks {
     waiters: Int, setters: [Int], in env: TasksEnvironment, _ check: CheckContext
   ) async throws {
     let state = env.makeState(State.self)
-    let resumed = startWaiters(waiters, on: state, in: env)
+    let received = startWaiters(waiters, on: state, in: env)
     let winners = TimedValues<Int>(env)
     for number in setters {
       Task {
@@ -144,32 +144,32 @@ extension TasksChecks {
       }
     }
     try await env.clock.sleep(for: .seconds(1))
-    guard let first = winners.values.first, winners.values.count == 1 else {
+    guard let winningValue = winners.values.first, winners.values.count == 1 else {
       throw check.violation(
         "In this interleaving, fulfill(with:) didn't return true exactly once.",
         expected: "returns true once", actual: "returns true \(winners.values.count) times")
     }
-    let expected = Array(repeating: first, count: waiters)
+    let expected = Array(repeating: winningValue, count: waiters)
     try check.expect(
-      resumed.values.count == waiters
-        ? "The value \(first) was set first, but not every task received it."
+      received.values.count == waiters
+        ? "The value \(winningValue) was set first, but not every task received it."
         : "A task called value() while the value was being set, and never resumed.",
-      equal: ComparedValue("received", expected: expected, actual: resumed.values))
+      equal: ComparedValue("received", expected: expected, actual: received.values))
   }
 
   /// Starts tasks that wait for the value, and returns a record of what they receive.
   private static func startWaiters(
     _ count: Int, on state: State, in env: TasksEnvironment
   ) -> TimedValues<Int> {
-    let resumed = TimedValues<Int>(env)
+    let received = TimedValues<Int>(env)
     for number in 1...count {
       Task {
         env.record("waiter \(number)", "value()")
         let value = await state.value()
         env.record("waiter \(number)", "receives \(value)")
-        resumed.add(value)
+        received.add(value)
       }
     }
-    return resumed
+    return received
   }
 }

@@ -27,7 +27,7 @@ extension TasksChecks {
     }
 
     Check(
-      "1.7.times", "The first number arrives immediately, followed by one per interval.",
+      "1.7.times", "The first number arrives at once. The rest arrive one interval apart.",
       calling: "countdown(from: 3, every: .milliseconds(250))"
     ) { check in
       try runScenario(seeds: 3) { state, env in
@@ -45,7 +45,7 @@ extension TasksChecks {
     }
 
     Check(
-      "1.7.finishes", "The stream finishes after 0, which ends any loop over it.",
+      "1.7.finishes", "The stream finishes after yielding 0, so loops over the stream end.",
       calling: "countdown(from: 2, every: .seconds(1))"
     ) { check in
       for start in [2, 0] {
@@ -82,18 +82,18 @@ extension TasksChecks {
             try await env.clock.sleep(for: .seconds(1))
           }
           let expected = Array((0...start).reversed())
-          let isListed = expected.count < 10 || numbers.values.count == expected.count
+          let showsValues = expected.count < 10 || numbers.values.count == expected.count
           try check.expect(
             "A consumer that took 1 s per number missed part of the countdown from \(start).",
             equal: ComparedValue("receives", expected: expected, actual: numbers.values) {
-              isListed ? "\($0)" : "\($0.count) numbers"
+              showsValues ? "\($0)" : "\($0.count) numbers"
             })
         }
       }
     }
 
     Check(
-      "1.7.stops", "When the consumer stops, the countdown stops no later than its next number.",
+      "1.7.stops", "When the consumer stops, the countdown stops within one interval.",
       calling: "countdown(from: 100, every: .seconds(1))"
     ) { check in
       for isCancelled in [true, false] {
@@ -109,8 +109,8 @@ extension TasksChecks {
           } else {
             await consumeFirstThree(state, env)
           }
-          let before = clock.sleepCount.value
-          // Stop between two numbers, when a countdown that's still running must be asleep.
+          let initialSleepCount = clock.sleepCount.value
+          // Check between two numbers, because a countdown that's still running is asleep then.
           try await env.clock.sleep(for: .milliseconds(2300))
           let context = "The consumer \(isCancelled ? "was canceled" : "left its loop")"
           try check.expect(
@@ -118,7 +118,7 @@ extension TasksChecks {
             equal: ComparedValue(
               "sleeping tasks", expected: 0, actual: env.simulation.sleepingTaskCount))
           // In a canceled task, a sleep throws immediately. A loop that ignores the error spins.
-          let extraSleeps = clock.sleepCount.value - before
+          let extraSleeps = clock.sleepCount.value - initialSleepCount
           try check.expect(
             extraSleeps <= 1,
             "\(context), but the countdown ignored the error from sleep and kept counting.",

@@ -18,7 +18,7 @@ extension TasksChecks {
         let outcome = await operation.outcome(within: .seconds(365 * 86_400), on: state)
         try check.expect(
           outcome, returns: 7,
-          "The limit was one year, but the caller didn't get a value that took 300 days.")
+          "The operation took 300 days of a one-year limit, but its value wasn't returned.")
       }
       try runScenario(seeds: 5) { state, env in
         // Fractional times catch code that truncates to whole seconds.
@@ -143,7 +143,7 @@ extension TasksChecks {
     }
 
     Check(
-      "1.8.cancelled", "Canceling the caller cancels the operation, and isn't a missed deadline.",
+      "1.8.cancelled", "Canceling the caller cancels the operation. It doesn't count as a timeout.",
       calling: "withDeadline(.seconds(3)) { 7, after 2 s }, canceled at 1 s,"
     ) { check in
       try runScenario(seeds: 5) { state, env in
@@ -192,8 +192,8 @@ extension TasksChecks {
     }
   }
 
-  /// Checks that the call waits for an operation that's canceled at 1 s, either by the deadline or
-  /// along with its caller.
+  /// Checks that the call waits for a canceled operation to finish. At 1 s, either the deadline
+  /// passes or the caller is canceled.
   private static func checkAwaitsOperation(
     limit: Int, _ state: State, _ env: TasksEnvironment, _ check: CheckContext
   ) async throws {

@@ -7,7 +7,7 @@ extension TasksChecks {
     Checks.defaults(
       calling: #"readInTurn(["a", "b", "c"])"#, section: "chapter 1, Sequential awaits")
 
-    Check("1.1.one-at-a-time", "Each read starts when the previous one finishes.") { check in
+    Check("1.1.one-at-a-time", "Each read starts when the previous read finishes.") { check in
       try runScenario(seeds: 3, durations: ["b": .seconds(2)]) { state, env in
         _ = try await state.readInTurn(["a", "b", "c"])
         let reads = env.reads
@@ -20,23 +20,23 @@ extension TasksChecks {
         }
         try check.expect(
           env.now == .seconds(4) || reads.count != 3,
-          "The reads take 1 s, 2 s, and 1 s, but the call didn't take the sum of those times.",
+          "The reads take 1 s, 2 s, and 1 s, but the call didn't take 4 s in total.",
           expected: "takes 4 s", actual: "takes \(format(env.now))")
       }
     }
 
     Check(
-      "1.1.order", "The files are read in the order of their names in the array.",
+      "1.1.order", "The files are read in the order that they appear in the array.",
       calling: #"readInTurn(["c", "a", "b"])"#
     ) { check in
       try runScenario(seeds: 3) { state, env in
         let names = ["c", "a", "b"]
         _ = try await state.readInTurn(names)
-        let read = env.reads.map(\.name)
+        let namesRead = env.reads.map(\.name)
         try check.expect(
-          read.sorted() != names.sorted() || read == names,
+          namesRead.sorted() != names.sorted() || namesRead == names,
           "The files were read in the wrong order.",
-          expected: "reads \(files(names))", actual: "reads \(files(read))")
+          expected: "reads \(files(names))", actual: "reads \(files(namesRead))")
       }
     }
 
@@ -47,10 +47,10 @@ extension TasksChecks {
       try runScenario(seeds: 3) { state, env in
         let names = ["c", "a", "b"]
         let result = try await state.readInTurn(names)
-        let read = env.reads.map(\.name)
+        let namesRead = env.reads.map(\.name)
         try check.expect(
-          read == names, "readInTurn didn't read each file exactly once.",
-          expected: "reads \(files(names))", actual: "reads \(files(read))")
+          namesRead == names, "readInTurn didn't read each file exactly once.",
+          expected: "reads \(files(names))", actual: "reads \(files(namesRead))")
         try check.expectReturned(
           result, contents(of: names), "readInTurn returned the wrong contents.")
       }
@@ -66,19 +66,18 @@ extension TasksChecks {
       check in
       try runScenario(seeds: 3, missing: ["b"]) { state, env in
         let outcome = await env.outcome { try await state.readInTurn(["a", "b", "c"]) }
-        let read = env.reads.map(\.name)
+        let namesRead = env.reads.map(\.name)
         let problem = outcome.error == nil ? "returned normally" : "threw a different error"
         try check.expect(
           outcome, throws: .noSuchFile("b"), "File b is missing, but the call \(problem).")
         try check.expect(
-          read == ["a", "b"], "File b is missing, but the call kept reading.",
-          expected: "reads \(files(["a", "b"]))", actual: "reads \(files(read))")
+          namesRead == ["a", "b"], "File b is missing, but the call kept reading.",
+          expected: "reads \(files(["a", "b"]))", actual: "reads \(files(namesRead))")
       }
       try runScenario(seeds: 3) { try await checkStopsAfterCanceledRead($0, $1, check) }
     }
 
-    Check("1.1.none", "With no names, it reads nothing and returns [].", calling: "readInTurn([])")
-    {
+    Check("1.1.none", "An empty array causes no reads and returns [].", calling: "readInTurn([])") {
       check in
       try runScenario(seeds: 1) { state, env in
         let result = try await state.readInTurn([])
@@ -90,36 +89,36 @@ extension TasksChecks {
     }
   }
 
-  /// Checks that two concurrent calls and a later one each read and return their own files.
+  /// Checks that two concurrent calls and a later call each read and return their own files.
   static func checkCallsAreIndependent(
     _ check: CheckContext, _ read: @escaping @Sendable (State, [String]) async throws -> [String]
   ) throws {
     try runScenario(seeds: 3, durations: ["b": .seconds(2)]) { state, env in
-      async let one = read(state, ["c", "a", "b"])
-      async let two = read(state, ["b", "c"])
-      let result = try await [one, two, read(state, ["a"])]
+      async let firstResult = read(state, ["c", "a", "b"])
+      async let secondResult = read(state, ["b", "c"])
+      let result = try await [firstResult, secondResult, read(state, ["a"])]
       let expected = [["c", "a", "b"], ["b", "c"], ["a"]].map(contents)
-      let read = env.reads.map(\.name).sorted()
+      let namesRead = env.reads.map(\.name).sorted()
       try check.expect(
         "Two concurrent calls and a later third call didn't each read and return their own files.",
         [Fact("calls", "[c, a, b] and [b, c], then [a]")],
         equal: ComparedValue("returns", expected: expected, actual: result),
         ComparedValue(
-          "reads", expected: ["a", "a", "b", "b", "c", "c"], actual: read, describe: files))
+          "reads", expected: ["a", "a", "b", "b", "c", "c"], actual: namesRead, describe: files))
     }
   }
 
   /// Checks that a canceled read counts as a failure.
   ///
-  /// This doesn't require that canceling the caller cancels the read.
+  /// The caller's cancellation doesn't have to reach the read for this check to pass.
   private static func checkStopsAfterCanceledRead(
     _ state: State, _ env: TasksEnvironment, _ check: CheckContext
   ) async throws {
     let outcome = try await env.cancel(after: .milliseconds(1500)) {
       await env.outcome { try await state.readInTurn(["a", "b", "c"]) }
     }
-    guard let failed = env.reads.first(where: \.wasCanceled) else { return }
-    let context = "The read of file \(failed.name) was canceled at 1.5 s"
+    guard let canceledRead = env.reads.first(where: \.wasCanceled) else { return }
+    let context = "The read of file \(canceledRead.name) was canceled at 1.5 s"
     try check.expectCancellationError(outcome, "\(context), but the error didn't propagate.")
     try check.expect(
       env.reads.last?.wasCanceled == true, "\(context), but the call kept reading.",

@@ -22,7 +22,6 @@ struct SimulatedOperation: Sendable {
     cancellationTime.value.map { "canceled at \(ResultFormatter.describe($0))" } ?? "not canceled"
   }
 
-  /// Runs the operation through the learner's `withDeadline` and returns the outcome.
   func outcome(within limit: Duration, on state: some TasksChapter) async -> CallOutcome<Int> {
     await env.outcome { try await state.withDeadline(limit) { try await run() } }
   }

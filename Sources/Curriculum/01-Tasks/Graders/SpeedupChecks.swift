@@ -28,15 +28,15 @@ extension TasksChecks {
     }
 
     Check(
-      "1.10.each-once", "The job runs twice: once with one worker, and once with all of them.",
+      "1.10.each-once", "The job runs twice: once with one worker, and once with all the workers.",
       calling: "measuredSpeedup(of: job, workers: 3), with 7, 2, or 0 pieces,"
     ) { check in
       for pieces in [7, 2, 0] {
         try measureJob(pieces: pieces) { job, _ in
-          if let invalid = job.work.compactMap(\.piece).first(where: { $0 >= pieces }) {
+          if let invalidPiece = job.work.compactMap(\.piece).first(where: { $0 >= pieces }) {
             throw check.violation(
-              "The job has \(pieces) pieces, but measuredSpeedup ran one that doesn't exist.",
-              expected: "a piece in 0..<\(pieces)", actual: "piece \(invalid)")
+              "The job has \(pieces) pieces, but measuredSpeedup ran a nonexistent piece.",
+              expected: "a piece in 0..<\(pieces)", actual: "piece \(invalidPiece)")
           }
           for part in [nil] + (0..<pieces).map(Int?.some) {
             let count = job.work.count { $0.piece == part }
@@ -55,16 +55,16 @@ extension TasksChecks {
         let serial = job.work.filter { $0.piece == nil }
         for work in job.work {
           guard let piece = work.piece else { continue }
-          guard let before = serial.last(where: { $0.start <= work.start }) else {
+          guard let serialPart = serial.last(where: { $0.start <= work.start }) else {
             throw check.violation(
               "Piece \(piece) started at \(format(work.start)), before the serial part.",
               expected: "serial part first", actual: "piece \(piece) first")
           }
           try check.expect(
-            before.end <= work.start,
+            serialPart.end <= work.start,
             "Piece \(piece) started while the serial part was still running.",
-            [Fact("serial part", "\(format(before.start)) to \(format(before.end))")],
-            expected: "starts at \(format(before.end)) or later",
+            [Fact("serial part", "\(format(serialPart.start)) to \(format(serialPart.end))")],
+            expected: "starts at \(format(serialPart.end)) or later",
             actual: "starts at \(format(work.start))")
         }
       }
@@ -87,11 +87,11 @@ extension TasksChecks {
 
     Check("1.10.busy", "No worker is idle while there are pieces left to run.") { check in
       // All pieces take the same time, so running them in batches is as fast as using a queue.
-      for (pieces, workers, alone, together) in [
+      for (pieces, workers, serialTime, parallelTime) in [
         (7, 3, 2250, 1250), (2, 3, 1000, 750), (7, 5, 2250, 1000), (4, 1, 1500, 1500),
       ] {
         try measureJob(pieces: pieces, workers: workers) { job, _ in
-          let expected = [Duration.milliseconds(alone), .milliseconds(together)]
+          let expected = [Duration.milliseconds(serialTime), .milliseconds(parallelTime)]
           func describe(_ durations: [Duration]) -> String {
             list(zip(durations, ["1 worker", "\(workers)"]).map { "\(format($0)) with \($1)" })
           }
@@ -103,7 +103,7 @@ extension TasksChecks {
       }
     }
 
-    Check("1.10.ratio", "The speedup is the time with one worker divided by the time with all.") {
+    Check("1.10.ratio", "The speedup is the single-worker time divided by the parallel time.") {
       check in
       // One `State` starts measuring a second job while the first is still running.
       try runScenario(seeds: 3) { state, env in
@@ -144,7 +144,7 @@ extension TasksChecks {
     }
   }
 
-  /// Has the learner's code measure a job, then passes the job and the result to `verify`.
+  /// Calls the learner's `measuredSpeedup`, then passes the job and the result to `verify`.
   private static func measureJob(
     pieces: Int, workers: Int = 3,
     _ verify: @escaping @Sendable (SimulatedJob, Double) throws -> Void
@@ -156,7 +156,7 @@ extension TasksChecks {
   }
 }
 
-/// A job with a 500 ms serial part and 250 ms pieces, which records when each part runs.
+/// A job that records when its parts run. It has a 500 ms serial part and 250 ms pieces.
 private struct SimulatedJob: Job {
   struct Work: Sendable {
     /// The piece number, or nil for the serial part.
@@ -183,7 +183,7 @@ private struct SimulatedJob: Job {
   var peakConcurrency: [Int] {
     runs.map { run in
       let pieces = run.filter { $0.piece != nil }
-      return pieces.map { one in pieces.count { $0.start <= one.start && one.start < $0.end } }
+      return pieces.map { part in pieces.count { $0.start <= part.start && part.start < $0.end } }
         .max() ?? 0
     }
   }

@@ -8,7 +8,7 @@ extension TasksChecks {
     Checks.defaults(calling: #"readAll(["a", "b", "c"])"#, section: "chapter 1, Task groups")
 
     Check(
-      "1.3.at-once", "All the reads run concurrently, so the call takes as long as the slowest.",
+      "1.3.at-once", "All the reads overlap, so the call takes as long as the slowest read.",
       calling: #"readAll(["a", "b", "c", "d", "e"])"#
     ) { check in
       // Five files give a readable trace, and forty expose any concurrency limit.
@@ -21,7 +21,7 @@ extension TasksChecks {
     }
 
     Check(
-      "1.3.order", "The contents are in the order of the names, whichever read finishes first.",
+      "1.3.order", "The contents are in array order, no matter which read finishes first.",
       calling: #"readAll(["c", "a", "b"])"#
     ) { check in
       let names = ["c", "a", "b"]
@@ -59,12 +59,12 @@ extension TasksChecks {
             throwsCustomError: throwsCustomError
           ) { state, env in
             let outcome = await env.outcome { try await state.readAll(["a", "b", "c"]) }
-            guard let first = order.first(where: { $0 != "c" }) else { return }
+            guard let name = order.first(where: { $0 != "c" }) else { return }
             try check.expect(
-              outcome, throws: .noSuchFile(first),
+              outcome, throws: .noSuchFile(name),
               outcome.error == nil
                 ? "Files a and b are missing, but the call returned normally."
-                : "The read of file \(first) failed first, but the caller got a different error.")
+                : "The read of file \(name) failed first, but the caller got a different error.")
           }
         }
       }
@@ -93,14 +93,15 @@ extension TasksChecks {
         try await $0.readAll(["a", "b", "c"])
       }
       try runScenario(seeds: 5, cleanupTime: .milliseconds(500)) { state, env in
-        let (outcome, names) = try await env.cancel(after: .milliseconds(500)) {
+        let (outcome, pending) = try await env.cancel(after: .milliseconds(500)) {
           let outcome = await env.outcome { try await state.readAll(["a", "b", "c"]) }
           return (outcome, env.readsInFlight)
         }
         await env.sleepIgnoringCancellation(.seconds(1))
         try check.expect(
-          names.isEmpty, "The canceled call didn't wait for its reads, which take 500 ms to close.",
-          [outcome.fact], expected: "no reads in flight", actual: "still reading \(files(names))")
+          pending.isEmpty,
+          "The canceled call didn't wait for its reads, which take 500 ms to close.",
+          [outcome.fact], expected: "no reads in flight", actual: "still reading \(files(pending))")
       }
     }
 
@@ -108,7 +109,7 @@ extension TasksChecks {
       try checkCancellationPropagates(check) { try await $0.readAll(["a", "b", "c"]) }
     }
 
-    Check("1.3.none", "With no names, it reads nothing and returns [].", calling: "readAll([])") {
+    Check("1.3.none", "An empty array causes no reads and returns [].", calling: "readAll([])") {
       check in
       try runScenario(seeds: 1) { state, _ in
         try check.expectReturned(await state.readAll([]), [], "readAll([]) returned something.")

@@ -3,19 +3,18 @@ internal import Grading
 internal import Platform
 internal import Simulator
 
-/// Draws a `State`'s file reads as bars on a virtual timeline, to show which ones overlap.
+/// Draws a `State`'s file reads as bars on a virtual timeline, to show which reads overlap.
 extension TasksChecks {
-  /// Returns the timeline for the part named in `options`, or all the part names if there's none.
+  /// Returns the timeline for the part that `options` names. By default, it lists the part names.
   static func simulate(_ options: RunOptions) throws -> RunOutput? {
     .lines(try options[.part].map { try lines(part: $0, width: options.width) } ?? parts)
   }
 
   /// The available timelines, in step order.
   ///
-  /// Each one runs separately, because reaching an unimplemented step ends the process.
+  /// Each timeline runs separately, because reaching an unimplemented step ends the process.
   static var parts: [String] { ["readInTurn", "readAtOnce", "readAll", "readAll, c missing"] }
 
-  /// Returns the timeline for one part, at most `width` columns wide.
   static func lines(part: String, width: Int) throws -> [String] {
     let names = ["a", "b", "c", "d"]
     return switch part {

@@ -50,7 +50,6 @@ enum TasksChecks<State: TasksChapter>: SimulationProvider {
     return names.dropLast().joined(separator: ", ") + (names.count > 2 ? ", and " : " and ") + last
   }
 
-  /// Describes a list of files, as in `files "a" and "b"`.
   static func files(_ names: [String]) -> String {
     names.isEmpty
       ? "no files" : "file\(names.count > 1 ? "s" : "") \(list(names.map { "\"\($0)\"" }))"

@@ -11,12 +11,12 @@ final class TasksEnvironment: Sendable {
   private let cleanupTime: Duration
   private let throwsCustomError: Bool
   private let log = SharedVariable<[FileRead]>([])
-  /// How long the current `Threads.run` body has blocked so far, or nil if none is running.
+  /// How long the current `Threads.run` body has blocked so far, or nil if no body is running.
   private let blockedTime = SharedVariable<Duration?>(nil)
 
   /// - Parameters:
   ///   - durations: How long each file takes to read. The default is one second.
-  ///   - missing: The files that don't exist. Reading one takes the usual time and then fails.
+  ///   - missing: The files that don't exist. A read fails after the usual delay.
   ///   - cleanupTime: How long a read keeps running after it's canceled.
   ///   - throwsCustomError: Whether a canceled read throws its own error, not `CancellationError`.
   init(
@@ -93,9 +93,9 @@ extension TasksEnvironment: Disk {
 }
 
 extension TasksEnvironment: Threads {
-  /// Runs `body` immediately, then sleeps for as long as it blocked, so other tasks can run.
+  /// Runs `body` immediately, then sleeps for the time that `body` would have blocked.
   ///
-  /// Like a real thread, this can't be canceled.
+  /// Other tasks run during the sleep. Like work on a real thread, the sleep can't be canceled.
   func run<Value: Sendable>(_ body: @escaping @Sendable () throws -> Value) async throws -> Value {
     blockedTime.value = .zero
     let result = Result { try body() }
@@ -109,16 +109,16 @@ extension TasksEnvironment: Threads {
   ///
   /// Outside `run`, the call blocks the cooperative pool, so no other task runs in the meantime.
   func block(for duration: Duration) -> Bool {
-    guard let before = blockedTime.value else {
+    guard let elapsed = blockedTime.value else {
       simulation.block(for: duration)
       return false
     }
-    blockedTime.value = before + duration
+    blockedTime.value = elapsed + duration
     return true
   }
 }
 
-/// The simulated errors, spelled the way they appear in failure messages.
+/// The simulated errors, worded the way they appear in failure messages.
 extension WorkbookError {
   static func noSuchFile(_ name: String) -> WorkbookError {
     WorkbookError("NoSuchFile(\"\(name)\")")
@@ -136,7 +136,7 @@ extension TasksEnvironment {
 
   func record(_ lane: String, _ text: String) { simulation.record(lane, text) }
 
-  /// Waits for every task that's ready right now, and any tasks those wake, to run.
+  /// Waits until all ready tasks have run, including any tasks that they wake.
   func settle() async { try? await clock.sleep(for: .nanoseconds(1)) }
 
   /// Sleeps even if the task is canceled, like an operation that can't be interrupted.
@@ -182,7 +182,6 @@ struct CallOutcome<Value: Sendable>: Sendable {
 
   var timedSummary: String { "\(summary) at \(ResultFormatter.describe(time))" }
 
-  /// The outcome as a line of context for a failure message.
   var fact: Fact { Fact("call", timedSummary) }
 }
 

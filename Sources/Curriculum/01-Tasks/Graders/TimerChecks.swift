@@ -17,7 +17,7 @@ extension TasksChecks {
         try recorder.expectFirings(
           at: [.seconds(3)], check, "A 3 s timer was started at 0 s and left running.")
       }
-      // An irregular period, so that code that polls the clock can't hit it by luck.
+      // Use an irregular period, so that code that polls the clock can't pass by luck.
       try runScenario(seeds: 3) { state, env in
         let recorder = ActionRecorder(env)
         let period = Duration.microseconds(1_234_567)
@@ -67,7 +67,7 @@ extension TasksChecks {
 
     Check(
       "1.9.start-anew",
-      "Starting the timer replaces the previous one, whether it's running, stopped, or has fired.",
+      "A new timer replaces the previous timer, even if that timer has stopped or fired.",
       calling: "startTimer(.seconds(3)) { … }, called again,"
     ) { check in
       try runScenario(seeds: 3) { state, env in
@@ -124,11 +124,11 @@ extension TasksChecks {
       try check.runEverySchedule { simulation in
         let env = TasksEnvironment(simulation)
         let recorder = ActionRecorder(env)
-        let before = try await firingCount(of: recorder, before: "stopTimer()", in: env) {
+        let initialCount = try await firingCount(of: recorder, before: "stopTimer()", in: env) {
           $0.stopTimer()
         }
         try check.expect(
-          recorder.times.count == before,
+          recorder.times.count == initialCount,
           "A 3 s timer was stopped at 3 s, after its sleep ended but before it fired. "
             + "The action ran after stopTimer() had returned.",
           expected: "action doesn't run", actual: "action runs")
@@ -142,15 +142,16 @@ extension TasksChecks {
     ) { check in
       @Sendable func verify(_ env: TasksEnvironment, resets: Int) async throws {
         let recorder = ActionRecorder(env)
-        let before = try await firingCount(of: recorder, before: "resetTimer()", in: env) {
+        let initialCount = try await firingCount(of: recorder, before: "resetTimer()", in: env) {
           for _ in 1...resets { $0.resetTimer() }
         }
-        let after = recorder.times.dropFirst(before)
+        let later = recorder.times.dropFirst(initialCount)
         try check.expect(
-          after.allSatisfy({ $0 == .seconds(6) }) && after.count <= 1 && before + after.count > 0,
-          "A 3 s timer was reset just before it fired, but it didn't fire once, 3 s later.",
+          later.allSatisfy({ $0 == .seconds(6) }) && later.count <= 1
+            && initialCount + later.count > 0,
+          "A 3 s timer was reset just before it fired, so it should fire exactly once, 3 s later.",
           expected: "fires at 6 s",
-          actual: after.isEmpty ? "never fires" : "fires at " + list(after.map(format)))
+          actual: later.isEmpty ? "never fires" : "fires at " + list(later.map(format)))
       }
       try check.runEverySchedule { try await verify(TasksEnvironment($0), resets: 1) }
       try runWithSeeds(50) { try await verify(TasksEnvironment($0), resets: 2) }
@@ -165,12 +166,12 @@ extension TasksChecks {
         let env = TasksEnvironment(simulation)
         let old = ActionRecorder(env, lane: "old action")
         let new = ActionRecorder(env)
-        let before = try await firingCount(of: old, before: "startTimer(2 s)", in: env) {
+        let initialCount = try await firingCount(of: old, before: "startTimer(2 s)", in: env) {
           $0.startTimer(.seconds(2), new.action)
         }
         let context = "A 2 s timer was started just as a 3 s timer was about to fire."
         try check.expect(
-          old.times.count == before,
+          old.times.count == initialCount,
           "\(context) The old action ran after startTimer() had returned.",
           expected: "old action doesn't run", actual: "old action runs")
         try new.expectFirings(at: [.seconds(5)], check, context)
@@ -182,7 +183,7 @@ extension TasksChecks {
       "The action can start the timer again, and the new timer behaves like any other.",
       calling: "startTimer(.seconds(3)) { startTimer(.seconds(2)) { … } }"
     ) { check in
-      for stopped in [false, true] {
+      for isStopped in [false, true] {
         try runScenario(seeds: 3) { state, env in
           let recorder = ActionRecorder(env)
           await state.startTimer(.seconds(3)) {
@@ -191,15 +192,15 @@ extension TasksChecks {
             state.assumeIsolated { $0.startTimer(.seconds(2), recorder.action) }
           }
           try await env.clock.sleep(for: .seconds(4))
-          if stopped {
+          if isStopped {
             env.record("you", "stopTimer()")
             await state.stopTimer()
           }
           try await env.clock.sleep(for: .seconds(10))
           let context = "A timer fired at 3 s, and its action started a 2 s timer"
           try recorder.expectFirings(
-            at: stopped ? [] : [.seconds(5)], check,
-            context + (stopped ? ", which was stopped at 4 s." : "."))
+            at: isStopped ? [] : [.seconds(5)], check,
+            context + (isStopped ? ", which was stopped at 4 s." : "."))
         }
       }
     }

@@ -12,18 +12,18 @@ extension TasksChecks {
       try runScenario(seeds: 3) { state, env in
         let total = try await state.sum(ChunkRecorder(env: env).chunks(23))
         try check.expectReturned(
-          total, 276, "sum returned the wrong total for the numbers 1 to 23.")
+          total, 276, "sum returned the wrong total for the numbers 1 through 23.")
       }
       // Sums must not share state with each other or with an earlier, canceled sum.
       try runScenario(seeds: 3) { state, env in
         let recorder = ChunkRecorder(env: env)
-        let canceled = Task { try await state.sum(recorder.chunks(40)) }
-        recorder.onChunk.value[1] = { canceled.cancel() }
-        _ = await canceled.result
+        let canceledSum = Task { try await state.sum(recorder.chunks(40)) }
+        recorder.onChunk.value[1] = { canceledSum.cancel() }
+        _ = await canceledSum.result
         let outcome = await env.outcome {
-          async let one = state.sum(recorder.chunks(23))
-          async let two = state.sum(recorder.chunks(10))
-          return try await [one, two]
+          async let firstSum = state.sum(recorder.chunks(23))
+          async let secondSum = state.sum(recorder.chunks(10))
+          return try await [firstSum, secondSum]
         }
         try check.expect(
           outcome, returns: [276, 55],
@@ -42,30 +42,30 @@ extension TasksChecks {
         let stretch = recorder.longestStretch
         try check.expect(
           stretch.count <= maxChunksPerTurn,
-          "sum computed chunks \(stretch.lowerBound) to \(stretch.upperBound) without suspending.",
+          "sum didn't suspend during chunks \(stretch.lowerBound) through \(stretch.upperBound).",
           expected: "at most \(maxChunksPerTurn) chunks in a row",
           actual: "\(stretch.count) chunks in a row")
       }
     }
 
-    // Catches code that starts a child task for every chunk at once. It suspends after each chunk,
-    // but the next task in the queue is another chunk.
+    // This check catches code that starts a child task for every chunk at once. Such code suspends
+    // after each chunk, but the next task in the queue computes another chunk.
     Check(
       "1.5.between", "Other tasks run between the chunks, not after all of them.",
       calling: "sum(of 100 chunks)"
     ) { check in
-      // Use only the in-order schedule. A random one could starve the other task on its own.
+      // Use only the in-order schedule. A random schedule could starve the other task by chance.
       try runScenario(seeds: 1) { state, env in
         let recorder = ChunkRecorder(env: env)
         let turns = TimedValues<Int>(env)
         recorder.onChunk.value[1] = { Task { turns.add(recorder.computedOnPoolCount) } }
         _ = try await state.sum(recorder.chunks(100))
-        let computed = turns.values.first ?? recorder.computedOnPoolCount
-        // The limit is generous because a few child tasks that split the chunks are also correct.
+        let chunkCount = turns.values.first ?? recorder.computedOnPoolCount
+        // The limit is generous because splitting the chunks among a few tasks is also correct.
         try check.expect(
-          computed <= 50,
+          chunkCount <= 50,
           "Another task became ready during chunk 1, but all the chunks were queued ahead of it.",
-          expected: "runs after a few chunks", actual: "runs after \(computed) of 100 chunks")
+          expected: "runs after a few chunks", actual: "runs after \(chunkCount) of 100 chunks")
       }
     }
 
@@ -73,7 +73,7 @@ extension TasksChecks {
       "1.5.stops", "A canceled sum throws CancellationError within \(maxChunksPerTurn) chunks.",
       calling: "sum(of 40 chunks), canceled partway through,"
     ) { check in
-      // Try many chunks, because code that checks only every tenth chunk passes for some of them.
+      // Cancel at many points, or code that checks only every tenth chunk could pass by luck.
       for number in [10] + Array(1...30) {
         try runScenario(seeds: 2) {
           try await checkCancellation(duringChunk: number, $0, $1, check)
@@ -81,7 +81,7 @@ extension TasksChecks {
       }
     }
 
-    Check("1.5.none", "The sum of no chunks is 0.", calling: "sum([])") { check in
+    Check("1.5.none", "The sum of an empty array is 0.", calling: "sum([])") { check in
       try runScenario(seeds: 1) { state, _ in
         try check.expectReturned(await state.sum([]), 0, "sum([]) didn't return 0.")
       }
@@ -98,23 +98,23 @@ extension TasksChecks {
     let caller = Task { try await state.sum(recorder.chunks(40)) }
     recorder.onChunk.value[number] = { caller.cancel() }
     let outcome = CallOutcome(result: await caller.result, time: env.now)
-    let computed = recorder.computedCount
+    let chunkCount = recorder.computedCount
     try check.expect(
-      computed <= number + maxChunksPerTurn,
-      "sum was canceled during chunk \(number), but kept going until chunk \(computed).",
+      chunkCount <= number + maxChunksPerTurn,
+      "sum was canceled during chunk \(number), but kept going until chunk \(chunkCount).",
       expected: "at most \(maxChunksPerTurn) more chunks",
-      actual: "\(computed - number) more chunks")
+      actual: "\(chunkCount - number) more chunks")
     try check.expectCancellationError(
-      outcome, "sum was canceled during chunk \(number) of 40, but didn't report that.")
+      outcome, "sum was canceled during chunk \(number) of 40, but didn't throw CancellationError.")
   }
 }
 
-/// Creates chunks and records which ones are computed without a suspension in between.
+/// Creates chunks and records which chunks are computed without a suspension in between.
 private struct ChunkRecorder: Sendable {
   let env: TasksEnvironment
   /// The simulation job that computed each chunk, or nil if it ran on a dedicated thread.
   let jobs = SharedVariable<[Int?]>([])
-  /// Callbacks keyed by the number of computed chunks that triggers them.
+  /// Callbacks keyed by chunk count. Each callback runs once that many chunks have been computed.
   let onChunk = SharedVariable<[Int: @Sendable () -> Void]>([:])
 
   /// Returns chunks with the values 1, 2, 3, …, each of which blocks its thread for 10 ms.

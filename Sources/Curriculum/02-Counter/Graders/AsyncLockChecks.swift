@@ -64,7 +64,7 @@ extension CounterChecks {
 
   static var lockCall: String { "acquire()" }
 
-  /// Runs tasks 1 through `tasks`, which all try to acquire the lock at the same time.
+  /// Runs the given number of tasks, which all try to acquire the lock at the same time.
   private static func contend(
     _ simulation: Simulation, tasks: Int, holding seconds: Int = 0
   ) async -> LockMonitor<State> {

@@ -5,14 +5,14 @@ internal import Simulator
 extension CounterChapter {
   /// Increments once, recording the events on the actor so that they appear in their true order.
   func recordIncrement(pausing pause: SimulatedWait, into results: TaskResults<Int>) async {
-    let before = value
-    pause.record("calls increment, value is \(before)")
+    let oldValue = value
+    pause.record("calls increment, value is \(oldValue)")
     let result = await increment(pausing: pause)
     pause.record("returns \(result), value is \(value)")
     results[pause.task] = result
-    // A call's own value must be one that the counter reached during the call. Flag any other
-    // result under a negative key, which sorts first.
-    if !(before + 1...max(before + 1, value)).contains(result) { results[-pause.task] = result }
+    // A call must return a value that the counter reached during that call. Store any other
+    // result under a negative key too, so that it sorts first.
+    if !(oldValue + 1...max(oldValue + 1, value)).contains(result) { results[-pause.task] = result }
   }
 }
 
@@ -99,7 +99,7 @@ extension CounterChecks {
         let run = await IncrementRun(of: makeState(), in: simulation, tasks: tasks, pause: pause)
         try check.expect(
           run.returned.sorted() == Array(1...tasks),
-          "\(tasks) calls produced the values 1 to \(tasks), but didn't each return their own.",
+          "\(tasks) calls didn't return each of the values 1 through \(tasks).",
           expected: "returns \(list(Array(1...tasks))) in any order",
           actual: "returns \(list(run.returned))")
         if let value = run.foreignValue {

@@ -59,7 +59,7 @@ extension CounterChecks {
       }
     }
 
-    Check("2.8.lets-go", "The lock is always released. An error propagates and adds nothing.") {
+    Check("2.8.lets-go", "The lock is always released. On an error, add throws and adds nothing.") {
       check in
       for fails in [false, true] {
         try check.runOnce { simulation in
@@ -144,7 +144,7 @@ extension CounterChecks {
         await addSamples(1, on: state, to: ledger)
         try expectTotal(check, ledger, 11, "\(context), and the next add gave the wrong total.")
       }
-      // The read and the write take 2 s each. Cancel the task in the middle of each one.
+      // The read and the write take 2 s each. Cancel the task during each operation.
       for second in [1, 3] {
         try check.runOnce { simulation in
           let ledger = Ledger(simulation, balances: [1: 10], accessTime: .seconds(2))

@@ -28,7 +28,7 @@ extension CounterChecks {
     let servers = options.number(.servers, default: 3)
     let title =
       "\(servers) servers each run \(CounterCluster<State>.rounds) exchanges over a network that "
-      + "loses, delays, duplicates, and reorders messages, then one more without faults. "
+      + "loses, delays, duplicates, and reorders messages, then one exchange without faults. "
       + "Seed \(seed):"
     return try render(title, seed: seed, width: options.width, command: simulateCommand) {
       await CounterCluster<State>(servers: servers, in: $0)
@@ -36,7 +36,7 @@ extension CounterChecks {
       let conclusion =
         cluster.hasConverged
         ? "No server ever overestimated another server's count, and they all agree at the end."
-        : "At least one server still has the wrong count for another."
+        : "At least one server still has the wrong count for a peer."
       return ["What each server knows at the end:", ""] + cluster.table.map { "  " + $0 } + [""]
         + style.wrapped(cluster.firstViolation.value?.summary ?? conclusion, indent: 0)
     }

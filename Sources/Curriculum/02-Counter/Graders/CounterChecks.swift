@@ -34,7 +34,7 @@ enum CounterChecks<State: CounterChapter>: SimulationProvider, ExplorationProvid
 }
 
 extension CheckContext {
-  /// Returns a violation that points to `function`, or by default to the function being called.
+  /// Returns a violation attributed to `function`, or to the function under test if that's nil.
   func violation(
     _ summary: String, _ facts: [Fact] = [], expected: String, actual: String, in function: String?
   ) -> RuleViolation {

@@ -22,14 +22,13 @@ final class CounterCluster<State: CounterChapter>: Sendable {
   private let simulation: Simulation
   private let servers = SharedVariable<[ServerID: State]>([:])
   private let hasFaults = SharedVariable(true)
-  /// Each server's counters when it was last inspected.
   private let known = SharedVariable<[ServerID: [ServerID: Int]]>([:])
   private let lastSent = SharedVariable<[ServerID: Int]>([:])
   /// Each server's counters at the end of the run, in order of server ID.
   let counters = SharedVariable<[[ServerID: Int]]>([])
   let firstViolation = SharedVariable<Violation?>(nil)
 
-  /// Runs `count` servers for several rounds with network faults, and then one round without.
+  /// Runs `count` servers for several rounds with network faults, and then one fault-free round.
   init(servers count: Int, in simulation: Simulation) async {
     self.simulation = simulation
     let ids = (1...count).map { ServerID($0) }
@@ -73,8 +72,8 @@ final class CounterCluster<State: CounterChapter>: Sendable {
 
   /// A table with one row per server, showing the count it knows for each server.
   var table: [String] {
-    func row(_ head: String, _ cells: [String]) -> String {
-      ([head.padded(to: 6)] + cells.map { $0.rightAligned(to: 4) }).joined()
+    func row(_ label: String, _ cells: [String]) -> String {
+      ([label.padded(to: 6)] + cells.map { $0.rightAligned(to: 4) }).joined()
     }
     return [row("knows", ids.map(\.description))]
       + zip(ids, counters.value).map { id, known in
@@ -146,7 +145,6 @@ extension CounterCluster {
     return .milliseconds(Int.random(in: milliseconds, using: &simulation.rng))
   }
 
-  /// Returns true with the given probability while faults are enabled.
   private func shouldInjectFault(_ percent: Int) -> Bool {
     Int.random(in: 0..<100, using: &simulation.rng) < percent && hasFaults.value
   }
@@ -162,20 +160,20 @@ extension CounterCluster {
   }
 
   private func validate(_ id: ServerID, counters: [ServerID: Int]) {
-    for (other, before) in known.value[id] ?? [:] {
-      let now = counters[other] ?? 0
-      guard now < before else { continue }
+    for (other, oldCount) in known.value[id] ?? [:] {
+      let newCount = counters[other] ?? 0
+      guard newCount < oldCount else { continue }
       report(
-        "\(id)'s count for \(other) decreased from \(before) to \(now).",
-        expected: "\(other): at least \(before)", actual: "\(other): \(now)")
+        "\(id)'s count for \(other) decreased from \(oldCount) to \(newCount).",
+        expected: "\(other): at least \(oldCount)", actual: "\(other): \(newCount)")
     }
     known.value[id] = counters
     for (other, count) in counters where other != id {
-      let own = known.value[other]?[other] ?? 0
-      guard count > own else { continue }
+      let trueCount = known.value[other]?[other] ?? 0
+      guard count > trueCount else { continue }
       report(
-        "\(id)'s count for \(other) is \(count), but \(other) has only reached \(own).",
-        expected: "\(other): at most \(own)", actual: "\(other): \(count)")
+        "\(id)'s count for \(other) is \(count), but \(other) has only reached \(trueCount).",
+        expected: "\(other): at most \(trueCount)", actual: "\(other): \(count)")
     }
   }
 
@@ -185,11 +183,11 @@ extension CounterCluster {
         "\(sender) sent a count that names \(request.sender) as its sender.",
         expected: "sender \(sender)", actual: "sender \(request.sender)")
     }
-    let before = lastSent.value[sender] ?? 0
-    if request.value < before {
+    let previousCount = lastSent.value[sender] ?? 0
+    if request.value < previousCount {
       report(
-        "\(sender) sent \(request.value) after it had already sent \(before).",
-        expected: "sends at least \(before)", actual: "sends \(request.value)")
+        "\(sender) sent \(request.value) after it had already sent \(previousCount).",
+        expected: "sends at least \(previousCount)", actual: "sends \(request.value)")
     }
     lastSent.value[sender] = request.value
   }

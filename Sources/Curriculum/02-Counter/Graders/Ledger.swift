@@ -3,7 +3,7 @@ internal import Grading
 internal import Platform
 internal import Simulator
 
-/// A set of accounts with async locks, which traces every access and detects deadlocks and misuse.
+/// A set of accounts with async locks. It traces every access and detects deadlocks and misuse.
 final class Ledger: Sendable {
   fileprivate struct Waiter {
     let task: Int
@@ -77,7 +77,6 @@ final class Ledger: Sendable {
   }
 }
 
-/// One task's handle to an account.
 private struct LedgerAccount: Account {
   let id: Int
   let task: Int
@@ -118,12 +117,12 @@ extension Ledger {
     if deadlock.isEmpty { cycle.value = waitCycle(from: waiter) }
     if deadlock.isEmpty { return }
     // Nothing can break the deadlock, so fail all the waiters to let the run finish.
-    let stuck = waiters.value.sorted { $0.account < $1.account }
+    let deadlocked = waiters.value.sorted { $0.account < $1.account }
     waiters.value = []
-    for waiter in stuck { waiter.continuation.resume(throwing: WorkbookError("Deadlock")) }
+    for waiter in deadlocked { waiter.continuation.resume(throwing: WorkbookError("Deadlock")) }
   }
 
-  /// Returns one fact per task in the wait cycle that includes `first`, if there is one.
+  /// Returns one fact per task in the wait cycle that includes `first`, or [] if there's no cycle.
   private func waitCycle(from first: Waiter) -> [Fact] {
     var facts: [Fact] = []
     var waiter = first

@@ -36,7 +36,7 @@ extension CounterChecks {
         try expectMutualExclusion(check, monitor)
         try expectOrder(check, monitor, canceling: 3, order: [1, 2, 4, 5, 6])
       }
-      // Task 5 arrives after task 2 leaves the queue, so it finds the same queue length as task 4.
+      // Task 5 arrives after task 2 leaves the queue, so tasks 4 and 5 see the same queue length.
       try check.runOnce(onDeadlock: policy) { simulation in
         let monitor = LockMonitor(makeState(), in: simulation)
         await simulation.runScheduled([
@@ -64,7 +64,7 @@ extension CounterChecks {
 
     Check(
       "2.4.never-lost",
-      "A task that's canceled during the handoff either holds the lock or throws without it."
+      "A task that's canceled during the handoff either acquires the lock or throws, but not both."
     ) { check in
       let policy = CheckContext.DeadlockPolicy.violatesRuleBecause(
         "The lock was lost: no task holds it, but a task that tries to acquire it waits forever.")
@@ -76,22 +76,22 @@ extension CounterChecks {
           "Task 2 was canceled, but task \(task) got an error.", expected: "acquires the lock",
           actual: "throws \(failure.error)")
       }
-      // Task 2 is canceled just as the lock is handed to it, with or without a task behind it. In
-      // the last case, it also calls acquire() at that same instant.
-      for (arrival, next) in [(1, nil), (1, 3), (1, 5), (5, nil)] as [(Int, Int?)] {
+      // Task 2 is canceled just as it receives the lock, with or without another task waiting. In
+      // the last case, task 2 also calls acquire() at that same instant.
+      for (arrival, nextArrival) in [(1, nil), (1, 3), (1, 5), (5, nil)] as [(Int, Int?)] {
         try check.runEverySchedule(onDeadlock: policy) { simulation in
           let monitor = LockMonitor(makeState(), in: simulation)
           var tasks = [
             monitor.task(1, at: 0, holding: 5),
             monitor.task(2, at: 1, acquiringAt: arrival, canceledAt: 5),
           ]
-          if let next { tasks.append(monitor.task(3, at: next)) }
+          if let nextArrival { tasks.append(monitor.task(3, at: nextArrival)) }
           await simulation.runScheduled(tasks)
           await monitor.state.holdLock(task: 4, monitor: monitor)
           try verifyOtherTasks(monitor)
         }
       }
-      // The cancellation arrives after the lock has been free and other tasks have queued for it.
+      // The cancellation takes effect only after the lock is freed and other tasks queue up again.
       try check.runSeeds(300, onDeadlock: policy) { simulation in
         let monitor = LockMonitor(makeState(), in: simulation)
         await simulation.runScheduled([
@@ -150,14 +150,13 @@ extension CounterChecks {
       actual: "throws \(failure.error) at \(ResultFormatter.describe(failure.time))")
   }
 
-  /// Checks the order in which tasks acquired the lock after one waiter was canceled.
   private static func expectOrder(
     _ check: CheckContext, _ monitor: LockMonitor<State>, canceling number: Int, order: [Int]
   ) throws {
     if monitor.order.value == order { return }
-    let other = monitor.failures.value.keys.sorted().first { $0 != number }
+    let otherTask = monitor.failures.value.keys.sorted().first { $0 != number }
     let problem =
-      other.map { "task \($0) also left the queue" } ?? "the others got the lock out of order"
+      otherTask.map { "task \($0) also left the queue" } ?? "the others got the lock out of order"
     throw check.violation(
       "Task \(number) was canceled while waiting, but \(problem).",
       expected: "order \(list(order))", actual: "order \(list(monitor.order.value))",

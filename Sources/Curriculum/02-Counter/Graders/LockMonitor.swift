@@ -3,7 +3,6 @@ internal import Simulator
 
 /// Records the order in which tasks acquire a `State`'s lock, and detects overlapping holders.
 final class LockMonitor<State: CounterChapter>: Sendable {
-  /// The error that a call to `acquire()` threw, and when.
   struct FailedAcquire: Sendable {
     let error: String
     let time: Duration
@@ -16,8 +15,8 @@ final class LockMonitor<State: CounterChapter>: Sendable {
     let wasWoken: Bool
   }
 
-  /// The state under test. Tasks capture it up front, because any work after their last call would
-  /// add a job to the schedule.
+  /// The state under test. Tasks capture the state when they're created, because any work after a
+  /// task's last call would add a job to the schedule.
   let state: State
   let simulation: Simulation
   /// The tasks that have acquired the lock, in order.
@@ -41,7 +40,7 @@ final class LockMonitor<State: CounterChapter>: Sendable {
     }
   }
 
-  /// Returns a task that gets canceled. It calls `acquire()` when it starts, or at `acquiringAt`.
+  /// Returns a task that gets canceled. It calls `acquire()` at `acquiringAt`, or else at once.
   func task(_ number: Int, at second: Int, acquiringAt: Int? = nil, canceledAt: Int)
     -> ScheduledTask
   {
@@ -95,14 +94,12 @@ extension CounterChapter {
     release()
   }
 
-  /// Acquires the lock and never releases it.
   func takeLock(task number: Int, monitor: LockMonitor<Self>) async {
     monitor.willAcquire(number)
     do { try await acquire() } catch { return monitor.didFail(number, error) }
     monitor.didAcquire(number)
   }
 
-  /// Holds the lock, releases it, and immediately acquires it again.
   func holdLockTwice(task number: Int, for seconds: Int, monitor: LockMonitor<Self>) async {
     await holdLock(task: number, for: seconds, monitor: monitor)
     await holdLock(task: number, monitor: monitor)
@@ -114,7 +111,6 @@ extension CounterChapter {
   }
 }
 
-/// A task that starts at a given second of virtual time.
 struct ScheduledTask: Sendable {
   let second: Int
   let body: @Sendable () async -> Void

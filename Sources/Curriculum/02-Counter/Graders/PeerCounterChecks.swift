@@ -3,7 +3,7 @@ internal import Grading
 internal import Raft
 internal import Simulator
 
-/// Step 2.7: a counter per peer, with three synchronous methods and one that sends RPCs.
+/// Step 2.7: a counter per peer. Three methods are synchronous, and the fourth sends RPCs.
 extension CounterChecks {
   @Checks static var peerCounterChecks: [Check] {
     Checks.defaults(calling: "exchange()", section: "chapter 2, A counter per peer")
@@ -21,14 +21,14 @@ extension CounterChecks {
           let before = await state.counters
           let expected = (before.values.max() ?? 0) + 1
           let count = await state.tick()
-          let own = await state.counters[1]
+          let ownCount = await state.counters[1]
           try check.expect(
             count == expected
               ? "tick() returned \(count), but S1 didn't store that as its own count."
               : "S1's highest known count was \(expected - 1), but tick() returned \(count).",
             [Fact("S1 before", list(before))],
             equal: ComparedValue("returns", expected: expected, actual: count),
-            ComparedValue("own count", expected: expected, actual: own ?? 0))
+            ComparedValue("own count", expected: expected, actual: ownCount ?? 0))
         }
       }
     }
@@ -42,31 +42,32 @@ extension CounterChecks {
         let state = makeState(id: 1, peers: [2, 3])
         // Put S1 ahead, to catch code that compares a peer's count with other servers' counts.
         for _ in 1...8 { _ = await state.tick() }
-        let own = await state.tick()
+        let ownCount = await state.tick()
         // A peer that hasn't ticked sends 0, which is the same as no entry. A peer that's ahead of
         // S1 must not raise S1's own count.
         for value in [0, 5, 20] {
           let request = Count(sender: 2, value: value)
           let reply = await state.receive(request)
           try check.expect(
-            reply.value == own, "S1 didn't reply with its own count.",
-            [Fact("received", "\(request)")], expected: "\(Count.Reply(value: own))",
+            reply.value == ownCount, "S1 didn't reply with its own count.",
+            [Fact("received", "\(request)")], expected: "\(Count.Reply(value: ownCount))",
             actual: "\(reply)")
-          let all: [ServerID: Int] = [1: own, 2: value]
-          let known = all.filter { $0.value > 0 }
+          let allCounts: [ServerID: Int] = [1: ownCount, 2: value]
+          let expected = allCounts.filter { $0.value > 0 }
           let afterRequest = await state.counters.filter { $0.value > 0 }
           try check.expect(
-            afterRequest == known, "S1's counters are wrong after a request from S2.",
-            [Fact("received", "\(request)")], expected: list(known), actual: list(afterRequest))
+            afterRequest == expected, "S1's counters are wrong after a request from S2.",
+            [Fact("received", "\(request)")], expected: list(expected), actual: list(afterRequest))
         }
         for value in [4, 30] {
           await state.receive(Count.Reply(value: value), from: 3)
-          let known = await state.counters.filter { $0.value > 0 }
-          if known == [1: own, 2: 20, 3: value] { continue }
+          let counters = await state.counters.filter { $0.value > 0 }
+          if counters == [1: ownCount, 2: 20, 3: value] { continue }
           throw check.violation(
             "S1's counters are wrong after a reply from S3.",
             [Fact("received", "Count.Reply(\(value)) from S3")],
-            expected: "S1: \(own), S2: 20, S3: \(value)", actual: list(known), in: replyHandler)
+            expected: "S1: \(ownCount), S2: 20, S3: \(value)", actual: list(counters),
+            in: replyHandler)
         }
       }
     }
@@ -80,19 +81,19 @@ extension CounterChecks {
         for value in [5, 3, 5] {
           _ = await state.receive(Count(sender: 2, value: value))
           await state.receive(Count.Reply(value: value), from: 3)
-          let known = await state.counters
-          for peer in [ServerID(2), 3] where known[peer] != 5 {
+          let counters = await state.counters
+          for peer in [ServerID(2), 3] where counters[peer] != 5 {
             let message = peer == 2 ? "Count(\(value)) from S2" : "Count.Reply(\(value)) from S3"
             throw check.violation(
               "S1's count for \(peer) was 5, but a stale message changed it.",
               [Fact("received", message)], expected: "\(peer): 5",
-              actual: "\(peer): \(known[peer] ?? 0)", in: peer == 3 ? replyHandler : nil)
+              actual: "\(peer): \(counters[peer] ?? 0)", in: peer == 3 ? replyHandler : nil)
           }
         }
       }
     }
 
-    Check("2.7.sends", "An exchange ticks, sends each peer that count once, and awaits replies.") {
+    Check("2.7.sends", "An exchange ticks, sends one request to each peer, and awaits replies.") {
       check in
       try check.runOnce { simulation in
         // The gap in the IDs catches code that doesn't use `peers`.
@@ -105,16 +106,16 @@ extension CounterChecks {
         // S9 has a count but isn't a peer, so nothing may be sent to it.
         for sender in [ServerID(2), 9] { _ = await state.receive(Count(sender: sender, value: 4)) }
         await state.exchange()
-        let known = await state.counters
+        let counters = await state.counters
         let sent = network.sentRequests
         try check.expect(
           simulation.now >= .milliseconds(30) || sent.isEmpty,
           "exchange() returned without waiting for the last reply.", expected: "returns at 30 ms",
           actual: "returns at \(ResultFormatter.describe(simulation.now))")
-        if let wrong = sent.first(where: { !peers.contains($0.peer) }) {
+        if let stray = sent.first(where: { !peers.contains($0.peer) }) {
           throw check.violation(
-            wrong.peer == 1
-              ? "S1 sent a message to itself." : "S1 sent to \(wrong.peer), which isn't a peer.",
+            stray.peer == 1
+              ? "S1 sent a message to itself." : "S1 sent to \(stray.peer), which isn't a peer.",
             expected: "sends to S2, S3, S5", actual: "sends to \(network.recipients)")
         }
         try check.expect(
@@ -122,7 +123,7 @@ extension CounterChecks {
           expected: "sends to S2, S3, S5", actual: "sends to \(network.recipients)")
         try check.expect(
           "S1's highest known count was 4, but it didn't tick once and send 5 to every peer.",
-          equal: ComparedValue("own count", expected: 5, actual: known[1] ?? 0),
+          equal: ComparedValue("own count", expected: 5, actual: counters[1] ?? 0),
           ComparedValue(
             "sends", expected: peers.map { _ in Count(sender: 1, value: 5) },
             actual: sent.map(\.request)))
@@ -133,10 +134,10 @@ extension CounterChecks {
       try check.runOnce { _ in
         let state = makeState(id: 1)
         await state.exchange()
-        let own = await state.counters[1] ?? 0
+        let ownCount = await state.counters[1] ?? 0
         try check.expect(
           "S1 has no peers, and its first exchange didn't tick exactly once.",
-          equal: ComparedValue("own count", expected: 1, actual: own))
+          equal: ComparedValue("own count", expected: 1, actual: ownCount))
       }
     }
 
@@ -152,32 +153,32 @@ extension CounterChecks {
           for other in others { scripts[other] = .init(delay: .seconds(3), reply: 1) }
           let network = ScriptedNetwork(simulation, scripts)
           let state = makeState(id: 1, peers: [2] + others + [3, 4], network: network)
-          // This makes S1 send 9. A reply can be lower than that and still be new information.
+          // This makes S1 send 9. A reply below 9 can still be new information.
           _ = await state.receive(Count(sender: 4, value: 8))
-          let seen = TaskResults<[ServerID: Int]>()
+          let observed = TaskResults<[ServerID: Int]>()
           await withDiscardingTaskGroup { group in
             group.addTask { await state.exchange() }
             for second in 1...3 {
               await simulation.sleep(untilSecond: second)
               try? await simulation.clock.sleep(for: .milliseconds(500))
-              seen[second] = await state.counters
+              observed[second] = await state.counters
               // Later replies must still be recorded, even though S1 has ticked again.
               _ = await state.tick()
             }
           }
           for (second, peer, value) in [(1, ServerID(3), 8), (2, 4, 9), (3, 2, 7)]
-          where seen[second]?[peer] != value {
+          where observed[second]?[peer] != value {
             throw check.violation(
               "\(peer) replied at \(second) s, but S1 still hadn't recorded that 500 ms later.",
-              [Fact("S1 after", list(seen[second] ?? [:]))], expected: "\(peer): \(value)",
-              actual: "\(peer): \(seen[second]?[peer] ?? 0)")
+              [Fact("S1 after", list(observed[second] ?? [:]))], expected: "\(peer): \(value)",
+              actual: "\(peer): \(observed[second]?[peer] ?? 0)")
           }
         }
       }
     }
 
     Check(
-      "2.7.own-count", "Each exchange sends every peer the count from its own tick.",
+      "2.7.own-count", "Each exchange sends the count that its own call to tick() returned.",
       calling: "exchange(), called twice concurrently,"
     ) { check in
       try check.runSeeds(50) { simulation in
@@ -194,7 +195,7 @@ extension CounterChecks {
         for peer in [ServerID(2), 3] {
           let sent = network.sentRequests.filter { $0.peer == peer }.map(\.request.value).sorted()
           try check.expect(
-            sent == [1, 2], "Two exchanges ticked to 1 and 2, but \(peer) got other counts.",
+            sent == [1, 2], "Two exchanges ticked to 1 and 2, but \(peer) got the wrong counts.",
             expected: "sends 1, 2 in any order", actual: "sends \(list(sent))")
         }
       }
@@ -204,8 +205,8 @@ extension CounterChecks {
   }
 
   static func list(_ counters: [ServerID: Int]) -> String {
-    let known = counters.sorted { $0.key < $1.key }.map { "\($0.key): \($0.value)" }
-    return known.isEmpty ? "nothing" : known.joined(separator: ", ")
+    let entries = counters.sorted { $0.key < $1.key }.map { "\($0.key): \($0.value)" }
+    return entries.isEmpty ? "nothing" : entries.joined(separator: ", ")
   }
 
   /// The full name of the reply handler, which shares its base name with the request handler.

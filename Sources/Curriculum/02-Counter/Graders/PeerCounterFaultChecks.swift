@@ -3,7 +3,7 @@ internal import Grading
 internal import Raft
 internal import Simulator
 
-/// Step 2.7, continued: lost messages and a whole cluster.
+/// Step 2.7, continued: message loss, and simulations of a whole cluster.
 extension CounterChecks {
   @Checks static var peerCounterFaultChecks: [Check] {
     Checks.defaults(calling: "exchange()", section: "chapter 2, A counter per peer")
@@ -17,12 +17,12 @@ extension CounterChecks {
         let network = ScriptedNetwork(simulation, scripts)
         let state = makeState(id: 1, peers: [2, 3, 4], network: network)
         await state.exchange()
-        let known = await state.counters
+        let counters = await state.counters
         try check.expect(
           "S2 was unreachable, and S1 ended the exchange with the wrong counts for its peers.",
-          equal: ComparedValue("S2:", expected: 0, actual: known[2] ?? 0),
-          ComparedValue("S3:", expected: 8, actual: known[3] ?? 0),
-          ComparedValue("S4:", expected: 9, actual: known[4] ?? 0))
+          equal: ComparedValue("S2:", expected: 0, actual: counters[2] ?? 0),
+          ComparedValue("S3:", expected: 8, actual: counters[3] ?? 0),
+          ComparedValue("S4:", expected: 9, actual: counters[4] ?? 0))
         try check.expect(
           network.sentRequests.count == 3,
           "S2 was unreachable, and S1 didn't send to each of its peers exactly once.",
@@ -46,7 +46,7 @@ extension CounterChecks {
         }
         try check.expect(
           cluster.hasConverged,
-          "After a round without faults, a server still has the wrong count for another.",
+          "After a round without faults, a server still has the wrong count for a peer.",
           expected: "every server has \(list(cluster.trueCounts))",
           actual: cluster.counters.value.enumerated().map { "S\($0 + 1) has \(list($1))" }
             .joined(separator: "; "))

@@ -17,7 +17,7 @@ extension CounterChecks {
     }
 
     Check(
-      "2.1.no-task", "A counter that no task increments stays at 0.",
+      "2.1.no-task", "With no tasks, the counter stays at 0.",
       section: "chapter 2, Predicting a race", calling: "finalValues(tasks: 0)"
     ) { check in
       let range = try predictedRange(tasks: 0)
@@ -34,7 +34,7 @@ extension CounterChecks {
     return try simulation.run { _ in await makeState().finalValues(tasks: tasks) }
   }
 
-  /// Returns every interleaving for up to three tasks, or just the two extremes for more.
+  /// Returns every interleaving, or only the best and worst cases for more than three tasks.
   private static func interleavings(tasks: Int) -> [[CounterEvent]] {
     guard tasks > 3 else { return ReadWaitWriteCounter.interleavings(tasks: tasks) }
     let numbers = 1...tasks
@@ -46,7 +46,7 @@ extension CounterChecks {
 
   private typealias ReplayedRun = (value: Int, trace: [TaskEvent])
 
-  /// Returns a check that a predicted bound equals the final value of the most extreme run.
+  /// Returns a check that compares a predicted bound with the best or worst run's final value.
   private static func boundCheck(
     _ id: String, _ name: String, _ bound: @escaping @Sendable (ClosedRange<Int>) -> Int,
     after adjective: String, _ mostExtreme: @escaping @Sendable ([ReplayedRun]) -> ReplayedRun?
@@ -121,7 +121,6 @@ extension CounterChecks {
     order.isEmpty ? "an empty schedule" : order.map(\.description).joined(separator: ", ")
   }
 
-  /// Returns why a schedule is invalid, or nil if it can be run.
   private static func validationError(in order: [CounterEvent]) -> String? {
     var hasWritten: [Int: Bool] = [:]
     for event in order {

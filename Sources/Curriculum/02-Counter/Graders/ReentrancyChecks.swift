@@ -48,13 +48,13 @@ struct LimitedRun: Sendable {
   var successCount: Int { returned.count { $0 } }
 }
 
-/// Step 2.3: checking the limit after the suspension, because the counter can change during it.
+/// Step 2.3: checking the limit after an `await`, because the counter can change in the meantime.
 extension CounterChecks {
   @Checks static var reentrancyChecks: [Check] {
     Checks.defaults(
       calling: "increment(upTo: limit, asking: permission)", section: "chapter 2, Reentrancy")
 
-    Check("2.3.asks", "Each increment asks for permission exactly once beforehand.") { check in
+    Check("2.3.asks", "Each call asks for permission exactly once before incrementing.") { check in
       try check.runOnce { simulation in
         let run = await LimitedRun(of: makeState(), in: simulation, limit: 3, answers: [true])
         try check.expect(
@@ -75,17 +75,17 @@ extension CounterChecks {
     }
 
     Check("2.3.refused", "The counter doesn't change if permission is denied.") { check in
-      for before in [0, 1] {
+      for initialValue in [0, 1] {
         try check.runOnce { simulation in
           let state = makeState()
-          for _ in 0..<before {
+          for _ in 0..<initialValue {
             _ = await LimitedRun(of: state, in: simulation, limit: 3, answers: [true])
           }
           let run = await LimitedRun(of: state, in: simulation, limit: 3, answers: [false])
           try check.expect(
             "Permission was denied, but the increment went ahead anyway.",
             equal: ComparedValue("returns", expected: false, actual: run.returned[0]),
-            ComparedValue("value", expected: before, actual: run.value))
+            ComparedValue("value", expected: initialValue, actual: run.value))
         }
       }
     }
@@ -108,7 +108,7 @@ extension CounterChecks {
         for (limit, value) in [(2, 1), (2, 2), (1, 2), (3, 3)] {
           let run = await LimitedRun(of: state, in: simulation, limit: limit, answers: [true])
           try check.expect(
-            "In calls with limits 2, 2, 1, and 3, a call didn't apply its own limit of \(limit).",
+            "Four calls had limits of 2, 2, 1, and 3. One call ignored its limit of \(limit).",
             equal: ComparedValue("value", expected: value, actual: run.value))
         }
       }
@@ -123,7 +123,7 @@ extension CounterChecks {
       }
     }
 
-    Check("2.3.room", "A task with permission increments the counter if it's below the limit.") {
+    Check("2.3.room", "If the counter is below the limit, a task with permission increments it.") {
       check in
       try forEachLimitedRun(check) { run in
         let expected = min(run.limit, run.answers.count { $0 })
@@ -161,7 +161,7 @@ extension CounterChecks {
       }
     }
 
-    // Catches code that counts its own calls instead of using `value`.
+    // This check catches code that counts its own calls instead of using `value`.
     Check("2.3.one-counter", "Both increment methods update the same counter, `value`.") { check in
       try check.runOnce { simulation in
         let state = makeState()

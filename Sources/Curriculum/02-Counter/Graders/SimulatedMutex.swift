@@ -18,19 +18,19 @@ final class SimulatedMutex: Guarded {
   private let trace = SharedVariable<[TaskEvent]>([])
 
   func withLock<Result: Sendable>(_ body: (inout Int) -> Result) -> Result {
-    let before = number.value
-    var after = before
+    let oldValue = number.value
+    var newValue = oldValue
     if isHeld.value {
       wasReentered.value = true
       record("tries to lock again")
-      return body(&after)
+      return body(&newValue)
     }
     isHeld.value = true
     lockCount.value += 1
     record("locks")
-    let result = body(&after)
-    record(after == before ? "reads \(before)" : "changes \(before) to \(after)")
-    number.value = after
+    let result = body(&newValue)
+    record(newValue == oldValue ? "reads \(oldValue)" : "changes \(oldValue) to \(newValue)")
+    number.value = newValue
     isHeld.value = false
     record("unlocks")
     if thread.value == 1 { onUnlock.value() }
@@ -38,9 +38,9 @@ final class SimulatedMutex: Guarded {
   }
 
   func run(asThread other: Int, _ call: () -> Int) -> Int {
-    let before = thread.value
+    let previousThread = thread.value
     thread.value = other
-    defer { thread.value = before }
+    defer { thread.value = previousThread }
     record("calls nextTicket()")
     let ticket = call()
     record("gets ticket \(ticket)")

@@ -33,24 +33,25 @@ extension CounterChecks {
       try check.runOnce { _ in
         let uncontended = SimulatedMutex()
         _ = takeTickets(1, [makeState(tickets: uncontended)], uncontended)
-        for (gap, times) in (0..<uncontended.lockCount.value).flatMap({ [($0, 1), ($0, 9)] }) {
+        for (skips, calls) in (0..<uncontended.lockCount.value).flatMap({ [($0, 1), ($0, 9)] }) {
           let mutex = SimulatedMutex()
           let state = makeState(id: 1, peers: [2], tickets: mutex)
-          // Thread 2 uses another server, because on the same one it could block on a private lock
+          // Thread 2 uses a different server. On the same server, it could block on a private lock
           // that thread 1 still holds.
-          let other = makeState(id: 2, peers: [1], tickets: mutex)
-          // Thread 2 runs once the mutex has been locked more than `gap` times, and again after
-          // each later unlock, up to `times` times.
-          let second = SharedVariable<[Int]>([])
+          let otherServer = makeState(id: 2, peers: [1], tickets: mutex)
+          // Thread 2 waits until the mutex has been locked more than `skips` times. It then
+          // runs after each unlock, at most `calls` times.
+          let others = SharedVariable<[Int]>([])
           mutex.onUnlock.value = {
-            guard mutex.lockCount.value > gap, second.value.count < times else { return }
-            second.value.append(mutex.run(asThread: 2) { other.nextTicket() })
+            guard mutex.lockCount.value > skips, others.value.count < calls else { return }
+            others.value.append(mutex.run(asThread: 2) { otherServer.nextTicket() })
           }
-          let first = mutex.run(asThread: 1) { state.nextTicket() }
-          let tickets = [first] + second.value
+          let ticket = mutex.run(asThread: 1) { state.nextTicket() }
+          let tickets = [ticket] + others.value
           let expected = Array(1...tickets.count)
           let problem =
-            first == second.value.first ? "both got ticket \(first)" : "they got the wrong tickets"
+            ticket == others.value.first
+            ? "both got ticket \(ticket)" : "they got the wrong tickets"
           try mutex.expect(
             tickets.sorted() == expected, check,
             "Thread 2 ran in the middle of thread 1's call, and \(problem).",

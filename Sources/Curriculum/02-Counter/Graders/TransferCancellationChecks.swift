@@ -10,15 +10,15 @@ extension CounterChecks {
       section: "chapter 2, Lock ordering", calling: transferCall
     ) { check in
       for (source, target) in [(1, 2), (2, 1), (1, 1)] {
-        for busy in Set([source, target]).sorted() {
+        for lockedAccount in Set([source, target]).sorted() {
           try check.runOnce { simulation in
             let request = TransferRequest(4, from: source, to: target)
-            try await checkCanceledTransfer(request, waitingFor: busy, simulation, check)
+            try await checkCanceledTransfer(request, waitingFor: lockedAccount, simulation, check)
           }
         }
       }
       try check.runOnce { try await checkConcurrentTransferSucceeds($0, check) }
-      // Each read and write takes 2 s. Cancel the task in the middle of each one.
+      // Each read and write takes 2 s. Cancel the task during each operation.
       for second in [1, 3, 5, 7] {
         try check.runOnce { simulation in
           let ledger = Ledger(simulation, balances: [1: 10, 2: 0], accessTime: .seconds(2))
@@ -26,19 +26,19 @@ extension CounterChecks {
           await simulation.cancel(atSecond: second, onCancel: ledger.recordCancellation) {
             results.value = await runTransfers([TransferRequest(4, from: 1, to: 2)], in: ledger)
           }
-          let isDone = results.value == [.returned(true)]
+          let didSucceed = results.value == [.returned(true)]
           try check.expect(
             "Task 1 was canceled while transferring 4, and the balances don't match its result.",
             [Fact("result", describe(results.value))],
-            equal: balances(of: ledger, expected: isDone ? [1: 6, 2: 4] : [1: 10, 2: 0]))
+            equal: balances(of: ledger, expected: didSucceed ? [1: 6, 2: 4] : [1: 10, 2: 0]))
         }
       }
     }
   }
 
-  /// Checks that a transfer that's later canceled doesn't make a concurrent one fail.
+  /// Checks that a transfer that's eventually canceled doesn't cause a concurrent transfer to fail.
   ///
-  /// Task 1 never gets account 2's lock, so account 1 keeps its 10 and task 2 can take 6.
+  /// Task 1 never gets account 2's lock, so account 1's balance stays 10 and task 2 can withdraw 6.
   private static func checkConcurrentTransferSucceeds(
     _ simulation: Simulation, _ check: CheckContext
   ) async throws {
@@ -64,15 +64,15 @@ extension CounterChecks {
   }
 
   private static func checkCanceledTransfer(
-    _ request: TransferRequest, waitingFor busy: Int, _ simulation: Simulation,
+    _ request: TransferRequest, waitingFor lockedAccount: Int, _ simulation: Simulation,
     _ check: CheckContext
   ) async throws {
-    let before = [request.target: 0].merging([request.source: 10]) { $1 }
-    let ledger = Ledger(simulation, balances: before)
+    let initialBalances = [request.target: 0].merging([request.source: 10]) { $1 }
+    let ledger = Ledger(simulation, balances: initialBalances)
     let state = makeState()
     let results = TaskResults<TransferResult>()
     await simulation.runScheduled([
-      ledger.hold(busy, by: 2),
+      ledger.hold(lockedAccount, by: 2),
       ScheduledTask(1) {
         await simulation.cancel(atSecond: 2, onCancel: ledger.recordCancellation) {
           await runTransfer(request, task: 1, on: state, in: ledger, results)
@@ -80,7 +80,7 @@ extension CounterChecks {
       },
     ])
     try ledger.expectNoMisuse(check)
-    let context = "Task 1 was canceled while waiting for account \(busy)"
+    let context = "Task 1 was canceled while waiting for account \(lockedAccount)"
     try ledger.expectNoLocksHeld(check, "\(context), but a lock is still held.")
     guard case .threw = results[1] else {
       throw check.violation(
@@ -88,6 +88,7 @@ extension CounterChecks {
         actual: results[1]?.description ?? "never finishes")
     }
     try check.expect(
-      "\(context), but the balances changed.", equal: balances(of: ledger, expected: before))
+      "\(context), but the balances changed.",
+      equal: balances(of: ledger, expected: initialBalances))
   }
 }

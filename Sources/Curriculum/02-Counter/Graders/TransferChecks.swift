@@ -1,7 +1,6 @@
 internal import Contracts
 internal import Grading
 
-/// A transfer for one task to perform.
 struct TransferRequest: Sendable {
   let amount: Int
   let source: Int
@@ -36,12 +35,13 @@ extension CounterChecks {
       try checkSingleTransfer(check, 10, returns: true, leaving: [1: 0, 2: 10])
     }
 
-    Check("2.6.too-little", "A transfer above the balance returns false and moves nothing.") {
+    Check("2.6.too-little", "A transfer that would overdraw returns false and moves nothing.") {
       check in
       try checkSingleTransfer(check, 11, returns: false, leaving: [1: 10, 2: 0])
     }
 
-    Check("2.6.holds", "Only the task that holds an account's lock reads or writes it.") { check in
+    Check("2.6.holds", "A task must hold an account's lock to read or write the account.") {
+      check in
       for amount in [4, 11] {
         try check.runOnce { simulation in
           let ledger = Ledger(simulation, balances: [1: 10, 2: 0])
@@ -59,7 +59,7 @@ extension CounterChecks {
             let ledger = Ledger(simulation, balances: [source: 10, target: 0])
             await runTransfers([TransferRequest(amount, from: source, to: target)], in: ledger)
             try ledger.expectNoLocksHeld(
-              check, "A lock was still held after a transfer of \(amount) from an account with 10.")
+              check, "A lock was still held after transferring \(amount) from a balance of 10.")
           }
         }
       }
@@ -67,12 +67,12 @@ extension CounterChecks {
 
     Check("2.6.order", "Tasks that need several locks all acquire them in the same order.") {
       check in
-      let opposite = [TransferRequest(3, from: 1, to: 3), TransferRequest(5, from: 3, to: 1)]
+      let opposing = [TransferRequest(3, from: 1, to: 3), TransferRequest(5, from: 3, to: 1)]
       let cycle = [
         TransferRequest(3, from: 1, to: 2), TransferRequest(4, from: 2, to: 3),
         TransferRequest(5, from: 3, to: 1),
       ]
-      for (requests, finalBalances) in [(opposite, [1: 12, 3: 8]), (cycle, [1: 12, 2: 9, 3: 9])] {
+      for (requests, finalBalances) in [(opposing, [1: 12, 3: 8]), (cycle, [1: 12, 2: 9, 3: 9])] {
         try check.runEverySchedule { simulation in
           let ledger = Ledger(simulation, balances: finalBalances.mapValues { _ in 10 })
           let results = await runTransfers(requests, in: ledger)
@@ -88,7 +88,7 @@ extension CounterChecks {
     }
 
     Check(
-      "2.6.same-account", "A transfer to the same account locks it once and moves nothing.",
+      "2.6.same-account", "A transfer to the same account takes the lock once and moves nothing.",
       calling: "transfer(amount, from: source, to: source)"
     ) { check in
       for (amount, succeeds) in [(4, true), (10, true), (11, false)] {
@@ -101,7 +101,7 @@ extension CounterChecks {
           try ledger.expectNoLocksHeld(check, "The lock was still held after the transfer.")
           try expectOutcome(
             results, [.returned(succeeds)], in: ledger, balances: [1: 10], check,
-            "A transfer of \(amount) from an account with 10 to itself gave the wrong result.")
+            "Transferring \(amount) from an account to itself (balance 10) gave the wrong result.")
         }
       }
     }
@@ -112,14 +112,14 @@ extension CounterChecks {
         let results = await runTransfers(
           [TransferRequest(6, from: 1, to: 2), TransferRequest(6, from: 1, to: 3)], in: ledger)
         try ledger.expectNoMisuse(check)
-        let moved = results.map { $0 == .returned(true) ? 6 : 0 }
-        let summary = "Two concurrent transfers of 6 from an account with 10 gave the wrong result."
+        let amounts = results.map { $0 == .returned(true) ? 6 : 0 }
+        let summary = "Two concurrent transfers of 6 from a balance of 10 gave the wrong result."
         try check.expect(
-          moved.reduce(0, +) == 6, summary, [Fact("balances", describe(ledger.balances))],
+          amounts.reduce(0, +) == 6, summary, [Fact("balances", describe(ledger.balances))],
           expected: "exactly one returns true", actual: describe(results))
         try check.expect(
           summary, [Fact("results", describe(results))],
-          equal: balances(of: ledger, expected: [1: 4, 2: moved[0], 3: moved[1]]))
+          equal: balances(of: ledger, expected: [1: 4, 2: amounts[0], 3: amounts[1]]))
       }
     }
 
@@ -158,7 +158,7 @@ extension CounterChecks {
     }
   }
 
-  /// Checks one transfer from an account with 10 to an empty account.
+  /// Checks a transfer from an account with a balance of 10 to an empty account.
   private static func checkSingleTransfer(
     _ check: CheckContext, _ amount: Int, returns succeeds: Bool, leaving balances: [Int: Int]
   ) throws {

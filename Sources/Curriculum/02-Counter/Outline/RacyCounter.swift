@@ -3,10 +3,10 @@ internal import Simulator
 
 /// A demonstration of a lost update that uses a chosen schedule, so it's reproducible.
 public enum RacyCounter {
-  /// Returns a table of one run of `tasks` concurrent increments.
+  /// Runs `tasks` concurrent increments, and returns a table of their reads and writes.
   ///
   /// Without a seed, this searches for a schedule that loses an update. With a seed, it shows that
-  /// seed's schedule, whether or not it loses one.
+  /// seed's schedule, even if no update is lost.
   public static func lines(seed: UInt64?, tasks: Int, width: Int) throws -> [String] {
     let style = TextStyle(width: width, usesColor: false)
     let found = try seed.map { try run(under: $0, tasks: tasks) } ?? search(tasks: tasks)
@@ -16,7 +16,7 @@ public enum RacyCounter {
     lines +=
       [""] + TraceTable(found.trace, width: width - 2, maxRows: .max).lines.map { "  " + $0 } + [""]
     lines += style.wrapped(summary(of: found, tasks: tasks), indent: 0)
-    if let odds = try describeOdds(tasks: tasks) { lines += style.wrapped(odds, indent: 0) }
+    if let note = try describeOdds(tasks: tasks) { lines += style.wrapped(note, indent: 0) }
     let tasksFlag = tasks == 2 ? "" : " --tasks \(tasks)"
     let command = "swift run workbook explore 2 --seed \((seed ?? 6) &+ 1)\(tasksFlag)"
     return lines + ["", "Another run: \(command)"]
@@ -44,21 +44,21 @@ public enum RacyCounter {
 
   /// Returns the first schedule in an exhaustive search that loses an update.
   private static func search(tasks: Int) throws -> Run {
-    var last: Run?
-    var tried = 0
+    var lastRun: Run?
+    var scheduleCount = 0
     _ = try Simulation.explore(maxSchedules: 10_000) {
       await body($0, tasks)
     } shouldContinue: { simulation, result in
       let value = try result.get()
-      tried += 1
+      scheduleCount += 1
       let origin =
         value < tasks
-        ? "This is schedule \(tried) in an exhaustive search:"
-        : "After trying \(count(tried, "schedule")), no update was lost. This was the last one:"
-      last = Run(value: value, trace: simulation.trace, origin: origin)
+        ? "This is schedule \(scheduleCount) in an exhaustive search:"
+        : "No update was lost in \(count(scheduleCount, "schedule")). This is the last schedule:"
+      lastRun = Run(value: value, trace: simulation.trace, origin: origin)
       return value == tasks
     }
-    return last ?? Run(value: 0, trace: [], origin: "")
+    return lastRun ?? Run(value: 0, trace: [], origin: "")
   }
 
   private static func summary(of run: Run, tasks: Int) -> String {
@@ -84,13 +84,13 @@ public enum RacyCounter {
     return ""
   }
 
-  /// Describes how many interleavings lose an update, or returns nil if there are too many to try.
+  /// Describes how many interleavings lose an update, or returns nil if the search is too large.
   private static func describeOdds(tasks: Int) throws -> String? {
     guard (1...3).contains(tasks) else { return nil }
     let orders = ReadWaitWriteCounter.interleavings(tasks: tasks)
-    let losing = try orders.count { try ReadWaitWriteCounter.replay($0).value < tasks }
+    let losingCount = try orders.count { try ReadWaitWriteCounter.replay($0).value < tasks }
     return "These reads and writes have \(count(orders.count, "possible interleaving")), and "
-      + "\(losing) \(losing == 1 ? "loses" : "lose") an update."
+      + "\(losingCount) \(losingCount == 1 ? "loses" : "lose") an update."
   }
 
   private static func count(_ number: Int, _ noun: String) -> String {

@@ -11,11 +11,11 @@ package actor ReadWaitWriteCounter {
 
   /// Increments the counter, suspending between the read and the write.
   func increment(task number: Int, waiting wait: @Sendable () async -> Void) async {
-    let read = value
-    simulation.record("task \(number)", "reads \(read)")
+    let oldValue = value
+    simulation.record("task \(number)", "reads \(oldValue)")
     await wait()
-    value = read + 1
-    simulation.record("task \(number)", "writes \(read + 1)")
+    value = oldValue + 1
+    simulation.record("task \(number)", "writes \(oldValue + 1)")
   }
 
   /// Runs the reads and writes in the given order, and returns the final value and the trace.

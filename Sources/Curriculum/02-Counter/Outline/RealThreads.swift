@@ -7,7 +7,7 @@ public enum RealThreads {
   private static let threadCount = 4
   private static let incrementsPerThread = 1_000_000
 
-  /// Returns the results of four threads incrementing a counter, without and with a mutex.
+  /// Returns the results of four threads incrementing a counter, with and without a mutex.
   ///
   /// The unlocked counter uses atomic loads and stores, so lost updates are its only problem. A
   /// plain variable would be a data race, which is undefined behavior in Swift.
@@ -27,7 +27,7 @@ public enum RealThreads {
       "",
       unlockedTotal == expected
         ? "No updates were lost this time, but that doesn't prove anything. Run it again."
-        : "The threads interleave unpredictably, so the next run will lose a different number.",
+        : "The threads interleave unpredictably, so the number of lost updates varies.",
       "For a reproducible schedule, use the simulator: swift run workbook explore 2 --seed 7",
     ]
   }
@@ -40,21 +40,21 @@ public enum RealThreads {
 
   /// Calls `increment` repeatedly on each thread, and waits for them all.
   ///
-  /// The threads wait for each other before they start. Otherwise, the first could finish before
-  /// the last begins, and no updates would be lost.
+  /// The threads wait for each other before they start. Otherwise, the first thread could finish
+  /// before the last thread begins, and no updates would be lost.
   private static func run(_ increment: @escaping @Sendable () -> Void) {
-    let running = DispatchGroup()
-    let arrived = Atomic(0)
+    let group = DispatchGroup()
+    let readyCount = Atomic(0)
     for _ in 0..<threadCount {
-      running.enter()
+      group.enter()
       Thread {
-        arrived.add(1, ordering: .relaxed)
-        while arrived.load(ordering: .relaxed) < threadCount {}
+        readyCount.add(1, ordering: .relaxed)
+        while readyCount.load(ordering: .relaxed) < threadCount {}
         for _ in 0..<incrementsPerThread { increment() }
-        running.leave()
+        group.leave()
       }.start()
     }
-    running.wait()
+    group.wait()
   }
 
   /// Formats a number with thousands separators, as in "400,000".
