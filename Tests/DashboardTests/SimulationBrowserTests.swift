@@ -206,7 +206,7 @@ private final class FakeSimulation: Sendable {
     return LivePage.CommandResult(succeeded: true, ["done"])
   }
 
-  private func show(_ trace: Trace?, _ message: String, byHand faults: String = "") {
+  private func show(_ trace: Trace?, _ message: String, byHand: String = "") {
     state.withLock { state in
       if let trace {
         state.runs += 1
@@ -214,7 +214,7 @@ private final class FakeSimulation: Sendable {
       }
       state.page?.show(
         """
-        {"run":\(state.runs),"isTrouble":\(trace == nil),"said":"\(message)","byHand":"\(faults)"}
+        {"run":\(state.runs),"isTrouble":\(trace == nil),"said":"\(message)","byHand":"\(byHand)"}
         """)
     }
   }

@@ -76,7 +76,7 @@ final class NodeTracer: Sendable {
   private func traceApplied(_ report: ServerReport, since previousReport: ServerReport) {
     let (oldIndex, newIndex) = (previousReport.lastApplied.number, report.lastApplied.number)
     guard newIndex > oldIndex else { return }
-    for index in max(oldIndex, newIndex - Self.maxAppliedEvents) + 1...lastApplied {
+    for index in max(oldIndex, newIndex - Self.maxAppliedEvents) + 1...newIndex {
       // The entry may have been compacted, or may have arrived in a snapshot.
       let index = LogIndex(index)
       guard let entry = report.log[index] ?? previousReport.log[index] else { continue }

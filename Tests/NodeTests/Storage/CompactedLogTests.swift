@@ -36,7 +36,7 @@ import Testing
 
   @Test(arguments: [([1, 2, 3], [3]), ([1, 1, 1], []), ([1], [])] as [([Term], [Term])])
   func `a crash before the log is rewritten leaves only entries that match the snapshot`(
-    old oldTerms: [Term], left remainingTerms: [Term]
+    oldTerms: [Term], left remainingTerms: [Term]
   ) throws {
     try open().save(state(after: 0, oldTerms))
     try state(after: 2, []).snapshot?.store(in: scratch.folder)
