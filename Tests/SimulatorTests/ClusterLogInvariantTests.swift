@@ -28,8 +28,8 @@ import Testing
   }
 }
 
-/// Runs one type of server under load and faults, once per seed.
-/// Each run ends by calling `finish`.
+/// Runs one type of server under load and faults, once per seed. Each run ends by calling `finish`.
+private func outcomes(
   of serverType: (some RaftServer).Type, _ count: Int, seeds: Range<UInt64>,
   _ options: ClusterOptions,
   end finish: @escaping @Sendable (Cluster) async throws -> Void = { _ in }
