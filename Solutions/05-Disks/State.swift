@@ -9,7 +9,7 @@ public actor State: DisksChapter {
   let id: ServerID
   let peers: [ServerID]
   let electionTimer, heartbeatTimer: any RestartableTimer
-  /// The underlying transport. Requests sent on `network` pass through your `Door` to reach it.
+  /// The underlying transport. Requests sent on `network` pass through your `Door` first.
   let wire: any Network
   nonisolated var network: Door { Door(server: self) }
 
@@ -132,15 +132,15 @@ public actor State: DisksChapter {
 
   // MARK: - Persistence and recovery
 
-  /// Persists the current state, returning once everything known at the call is durable.
+  /// Persists the current state, and returns once the state at the time of the call is durable.
   public func save() async throws {
     // BEGIN 5.5 Persisting state
     let earlier = saving
     let needed = persistent
     let save = Task {
-      // Chaining the saves runs them one at a time, and a failure propagates to all later ones.
+      // Chaining the saves runs them one at a time, and a failure propagates to later saves.
       try await earlier?.value
-      // Under steady writes there's always something new, so the queue would never drain.
+      // Skip redundant saves. Otherwise, the queue would never drain under steady writes.
       if saved.covers(needed) { return }
       let state = persistent
       let changes = changes(from: saved, to: state)
@@ -209,7 +209,7 @@ public actor State: DisksChapter {
     // END 5.8
   }
 
-  /// Atomically replaces the log file with one that contains only the current state.
+  /// Atomically replaces the log file with a new file that contains only the current state.
   public func rewrite() async throws {
     // BEGIN 5.9 Rewriting the log file
     let state = persistent
@@ -232,7 +232,7 @@ struct Door: Network {
   func send<R: Request>(_ request: R, to peer: ServerID) async throws -> R.Reply {
     // BEGIN 5.7 Persisting before sending
     // A leader can send entries while it's still writing them (5.8). Its term is already durable,
-    // because it had to send RequestVote to win. Only a server with no peers skips that.
+    // because it had to send RequestVote to win. Only a server with no peers skips that step.
     if !(request is AppendEntries) { try await server.save() }
     return try await server.wire.send(request, to: peer)
     // END 5.7

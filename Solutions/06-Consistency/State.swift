@@ -124,7 +124,7 @@ public struct State: ConsistencyChapter {
     // END 6.6
   }
 
-  /// Returns the earlier operations of the client whose put `get` observed.
+  /// Finds the put that `get` observed, and returns the operations its client performed before it.
   func behind(_ get: ClientOperation, in history: [ClientOperation]) -> [ClientOperation] {
     // BEGIN 6.6 Session guarantees
     guard !get.isPut, let put = source(of: get, in: history) else { return [] }
@@ -182,7 +182,7 @@ public struct State: ConsistencyChapter {
       guard let order = try linearization(of: part) else { return nil }
       var moment = Int64.min
       for operation in order {
-        // Use the earliest possible linearization point: after its call and after its predecessor.
+        // Use the earliest possible linearization point: after the call and the previous operation.
         moment = max(moment, operation.called)
         happened.append((moment, happened.count, operation))
       }

@@ -93,7 +93,7 @@ public actor State: ReadsChapter {
     // END 8.2
   }
 
-  /// Sends a round of heartbeats to all peers concurrently and schedules the next, if leading.
+  /// If this server is the leader, schedules the next round and sends all heartbeats concurrently.
   public func heartbeatIntervalElapsed() async {
     // BEGIN 8.3 Confirming leadership
     guard role == .leader else { return }

@@ -7,7 +7,7 @@ import Testing
 /// The state of a chapter 9 server while its disk is busy.
 @Suite(.concurrent) struct SavingTests {
   /// Comparing two logs is fast if one is a prefix of the other, and linear otherwise. A leader
-  /// compares its log with the saved one on every command, so the slow path would delay heartbeats.
+  /// compares its log with the saved log on every command, so the slow path would delay heartbeats.
   @Test func `the saved log remains a prefix of the log while a snapshot is saved`() async throws {
     let folder = ObservedFolder()
     let server = makeServer(State.self, folder)
@@ -15,10 +15,10 @@ import Testing
       file == "snapshot.new" ? await server.visit { ($0.log, $0.saved.log) } : nil
     }
     let entries = (1...12).map { LogEntry(term: 1, command: Command("put k\($0 % 3) \($0)")) }
-    for (last, applied) in [(8, 0), (12, 6)] {
+    for (lastIndex, applied) in [(8, 0), (12, 6)] {
       _ = await server.receive(
         AppendEntries(
-          term: 1, leaderID: 2, entries: Array(entries.prefix(last)),
+          term: 1, leaderID: 2, entries: Array(entries.prefix(lastIndex)),
           leaderCommit: LogIndex(applied)))
       await server.takeSnapshot()
       try await server.save()
@@ -28,9 +28,9 @@ import Testing
     #expect(saved.baseIndex == 6 && saved.lastIndex == 8)
   }
 
-  @Test func `a leader older than the snapshot's term can't append after it`() async {
+  @Test func `a leader from a term before the snapshot's can't append entries`() async {
     let server = makeServer(State.self, ObservedFolder())
-    // The power failed after a leader's snapshot was saved, but before its term was.
+    // The power failed after the server saved a leader's snapshot, but before it saved the term.
     await server.visit { ($0.currentTerm, $0.log) = (2, Log([], after: 3, of: 5)) }
     let entries = Array(repeating: LogEntry(term: 2, command: "no-op"), count: 4)
     let reply = await server.deliver(

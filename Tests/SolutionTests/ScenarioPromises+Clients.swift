@@ -3,13 +3,13 @@ import Raft
 import Tracing
 
 extension ScenarioPromise {
-  /// The promises of chapter 7.
+  /// The expectations for chapter 7.
   static let clients: [ScenarioPromise] = [
     ScenarioPromise("none", "Clients are served, and no response is lost.") { run in
       run.isCalm && !run.moments.acknowledgments.isEmpty
     },
     ScenarioPromise(
-      "lost-answer", "A write is retried after another client's write, and doesn't undo it."
+      "lost-answer", "A retried write doesn't overwrite another client's later write."
     ) { run in
       let writes: [Moment] = run.moments.acknowledgments
       guard writes.count == 3, writes[0].command == writes[2].command else { return false }
@@ -42,7 +42,7 @@ extension ScenarioPromise {
     },
   ]
 
-  /// The promises of chapter 8.
+  /// The expectations for chapter 8.
   static let reads: [ScenarioPromise] = [
     ScenarioPromise("none", "Clients read and write, and no read enters the log.") { run in
       let isLogged = run.moments.all(.applied).contains { $0.command.hasPrefix("get ") }
@@ -50,30 +50,30 @@ extension ScenarioPromise {
       return run.isCalm && hasWrites && !run.answeredReads.isEmpty && !isLogged
     },
     ScenarioPromise(
-      "old-leader", "A replaced leader that still thinks it leads gets a read, and rejects it."
+      "old-leader", "A deposed leader that hasn't stepped down yet rejects a read."
     ) { run in
       run.isolations.contains { period in
-        let serverMoments: [Moment] = period.during.at(period.server)
+        let serverEvents: [Moment] = period.during.at(period.server)
         guard period.replacesLeader, let write = period.during.acknowledgments.first,
-          let read = serverMoments.all(.submitted).first(where: { $0.command == "get x" })
+          let read = serverEvents.all(.submitted).first(where: { $0.command == "get x" })
         else { return false }
-        let isRefused = serverMoments.refusals.contains { $0.event.number == read.event.number }
+        let isRefused = serverEvents.refusals.contains { $0.event.number == read.event.number }
         return read.isLeader && write.position < read.position && isRefused
       }
     },
     ScenarioPromise(
-      "no-majority", "A leader without a quorum steps down by itself, and releases its client."
+      "no-majority", "A leader without a quorum steps down and responds to its waiting client."
     ) { run in
-      run.periods(where: { moment, id in !moment.reachesQuorum(id) }).contains { period in
-        let serverMoments: [Moment] = period.during.at(period.server)
-        guard period.wasLeader, let stepDown = serverMoments.becoming(.follower).first else {
+      run.periods(where: { event, id in !event.reachesQuorum(id) }).contains { period in
+        let serverEvents: [Moment] = period.during.at(period.server)
+        guard period.wasLeader, let stepDown = serverEvents.becoming(.follower).first else {
           return false
         }
         let isSameTerm = stepDown.term == period.start.term(of: period.server)
-        return isSameTerm && serverMoments.contains { $0.reports(.unknown) }
+        return isSameTerm && serverEvents.contains { $0.reports(.unknown) }
       }
     },
-    ScenarioPromise("minority-cut", "The leader keeps leading while a minority is isolated.") {
+    ScenarioPromise("minority-cut", "The leader stays leader while a minority is isolated.") {
       run in
       let isolated: [Period] = run.isolations.filter { $0.wasFollower && $0.milliseconds > 1_000 }
       guard isolated.count == (run.servers.count - 1) / 2, run.moments.elections.count == 1 else {
@@ -98,18 +98,18 @@ extension RecordedRun {
   fileprivate var answeredReads: [Moment] {
     var results: [KeyValue.Answer] = [.value(nil)]
     var reads: [Moment] = []
-    for moment in moments {
+    for event in moments {
       // The last word of a write is the value that it stores.
-      if moment.event.kind == .submitted, let word = moment.command.split(separator: " ").last {
+      if event.event.kind == .submitted, let word = event.command.split(separator: " ").last {
         results.append(.value(String(word)))
       }
-      guard moment.event.kind == .answered, moment.command.hasPrefix("get ") else { continue }
-      if results.contains(where: { moment.answers($0) }) { reads.append(moment) }
+      guard event.event.kind == .answered, event.command.hasPrefix("get ") else { continue }
+      if results.contains(where: { event.answers($0) }) { reads.append(event) }
     }
     return reads
   }
 
-  /// Whether a leader answers a read at the instant it arrives, which takes a lease.
+  /// Whether a leader answers a read the instant it arrives, which requires a lease.
   fileprivate var answersReadImmediately: Bool {
     let requests: [Moment] = moments.all(.submitted).filter { $0.isLeader }
     return answeredReads.contains { read in

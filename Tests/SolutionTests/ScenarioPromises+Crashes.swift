@@ -2,22 +2,22 @@ import Raft
 import Tracing
 
 extension ScenarioPromise {
-  /// The promises of chapter 4 that are about crashes and the paper's figures.
+  /// The expectations for chapter 4's scenarios about crashes and the paper's figures.
   static let replicationCrashes: [ScenarioPromise] = [
-    ScenarioPromise("follower-crashes", "A follower crashes, restarts and catches up.") { run in
+    ScenarioPromise("follower-crashes", "A follower crashes, restarts, and catches up.") { run in
       run.crashes.contains { $0.wasFollower && $0.catchesUp }
     },
     ScenarioPromise(
-      "leader-crashes", "A crashed leader's last entry commits only with one of the next term.",
+      "leader-crashes", "A crashed leader's last entry commits only along with a new-term entry.",
       runs: [Options(), Options(seed: 2)]
     ) { run in
       run.crashes.contains { period in
         guard period.replacesLeader, period.start.hasUncommittedEntries,
           let commit = period.during.commits.first
         else { return false }
-        let pending: Int = period.start.lastIndex(of: period.server)
-        let isInherited = period.during.writes.first?.lastIndex(of: commit.server) == pending
-        return isInherited && commit.newCommitIndex > pending
+        let pendingIndex: Int = period.start.lastIndex(of: period.server)
+        let isInherited = period.during.writes.first?.lastIndex(of: commit.server) == pendingIndex
+        return isInherited && commit.newCommitIndex > pendingIndex
       }
     },
     ScenarioPromise("all-crash", "All servers crash at once, and recover their logs.") { run in
@@ -27,13 +27,15 @@ extension ScenarioPromise {
       "voter-crashes", "A restarted voter rejects a second candidate in the same term."
     ) { run in
       run.crashes.contains { period in
-        guard let choice = period.start.states[period.server]?.votedFor else { return false }
-        return period.after.at(period.server).contains { moment in
-          guard let vote = moment.vote, !vote.voteGranted, let rival = moment.event.peer else {
+        guard let votedFor = period.start.states[period.server]?.votedFor else { return false }
+        return period.after.at(period.server).contains { event in
+          guard let vote = event.vote, !vote.voteGranted, let otherCandidate = event.event.peer
+          else {
             return false
           }
           let term: Int = period.start.term
-          return rival != choice && vote.term.number == term && moment.term(of: rival) == term
+          return otherCandidate != votedFor && vote.term.number == term
+            && event.term(of: otherCandidate) == term
         }
       }
     },
@@ -48,7 +50,7 @@ extension ScenarioPromise {
       return crashes.count >= 5 && hasLeader && hasFollower
     },
     ScenarioPromise(
-      "figure-7", "A new leader repairs logs with missing entries, extra entries and both."
+      "figure-7", "A new leader repairs logs with missing entries, extra entries, or both."
     ) { run in
       guard let election = run.moments.elections.first else { return false }
       let length: Int = election.lastIndex(of: election.server)
@@ -59,7 +61,7 @@ extension ScenarioPromise {
       return hasMissing && hasExtra && hasBoth
     },
     ScenarioPromise(
-      "figure-8", "An entry of term 2 reaches a majority, stays uncommitted, and is overwritten."
+      "figure-8", "A term 2 entry reaches a majority, stays uncommitted, and is overwritten."
     ) { run in
       run.crashes.contains { period in
         guard period.wasLeader, period.start.commitIndex(of: period.server) < 2 else {
@@ -69,8 +71,8 @@ extension ScenarioPromise {
           guard let state = period.start.states[id] else { return false }
           return state.lastIndex.number == 2 && state.lastTerm.number == 2
         }
-        let overwrites: [Moment] = run.after(period.start).truncations.filter { moment in
-          moment.kept == 1 && moment.appended.first?.term.number == 3
+        let overwrites: [Moment] = run.after(period.start).truncations.filter { event in
+          event.kept == 1 && event.appended.first?.term.number == 3
         }
         return holders.count >= 3 && holders.allSatisfy { !overwrites.at($0).isEmpty }
       }
@@ -85,8 +87,8 @@ extension ScenarioPromise {
       "figure-8-unreliable", "On a lossy network, isolated leaders' entries are overwritten."
     ) { run in
       let faults: Set<ObservedFault> = [.lostMessage, .duplicateMessage]
-      let losers: Int = run.isolations.filter { $0.losesWrites }.count
-      return faults.isSubset(of: run.faults) && losers >= 2
+      let overwrittenLeaderCount: Int = run.isolations.filter { $0.losesWrites }.count
+      return faults.isSubset(of: run.faults) && overwrittenLeaderCount >= 2
     },
   ]
 }
@@ -96,13 +98,13 @@ extension RecordedRun {
   var recoversFromTotalOutage: Bool {
     guard moments.all(.crashed).largestBurst == servers.count else { return false }
     return crashes.allSatisfy { period in
-      let recovered: Int = period.after.first?.event.after?.lastIndex.number ?? 0
-      return recovered > 0 && !period.after.commits.isEmpty
+      let recoveredIndex: Int = period.after.first?.event.after?.lastIndex.number ?? 0
+      return recoveredIndex > 0 && !period.after.commits.isEmpty
     }
   }
 }
 
 extension Moment {
-  /// The index of the last entry that the event leaves in place.
+  /// The index of the last entry that the event doesn't truncate.
   fileprivate var kept: Int { lastIndex(of: server) - truncated }
 }

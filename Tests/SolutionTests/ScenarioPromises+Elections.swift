@@ -2,7 +2,7 @@ import Raft
 import Tracing
 
 extension ScenarioPromise {
-  /// The promises of chapter 3.
+  /// The expectations for chapter 3.
   static let elections: [ScenarioPromise] = [
     ScenarioPromise(
       "none", "One leader is elected, and it's never replaced.",
@@ -15,13 +15,15 @@ extension ScenarioPromise {
       runs: [Options(servers: 2, seed: 3), Options(seed: 4)]
     ) { run in
       let terms: [Int] = run.moments.candidacies.map(\.term)
-      let won: [Int] = run.moments.elections.map(\.term)
+      let termsWithLeader: [Int] = run.moments.elections.map(\.term)
       return terms.contains { term in
-        let rivals: Int = terms.filter { $0 == term }.count
-        return rivals > 1 && !won.contains(term)
+        let candidateCount: Int = terms.filter { $0 == term }.count
+        return candidateCount > 1 && !termsWithLeader.contains(term)
       }
     },
-    ScenarioPromise("minority-down", "A leader is elected although a minority never runs.") { run in
+    ScenarioPromise(
+      "minority-down", "A leader is elected although a minority of servers never starts."
+    ) { run in
       run.lacksMinority && run.moments.elections.count == 1
     },
     ScenarioPromise("leader-lost", "An isolated leader is replaced, and later steps down.") { run in
@@ -48,14 +50,14 @@ extension ScenarioPromise {
       }
     },
     ScenarioPromise("no-majority", "Elections fail until a quorum is connected again.") { run in
-      let periods = run.periods(where: { moment, _ in
-        !moment.servers.contains { moment.reachesQuorum($0) }
+      let periods = run.periods(where: { event, _ in
+        !event.servers.contains { event.reachesQuorum($0) }
       })
       return periods.contains { $0.stallsElections }
     },
     ScenarioPromise("all-apart", "Elections fail while every server is isolated.") { run in
-      let periods = run.periods(where: { moment, _ in
-        moment.servers.allSatisfy { moment.isIsolated($0) }
+      let periods = run.periods(where: { event, _ in
+        event.servers.allSatisfy { event.isIsolated($0) }
       })
       return periods.contains { $0.stallsElections }
     },
@@ -63,10 +65,10 @@ extension ScenarioPromise {
       run.isolations.filter { $0.replacesLeader }.count >= 4
     },
     ScenarioPromise(
-      "partly-cut", "A follower that still hears the old leader casts a vote the new one needs."
+      "partly-cut", "A follower still connected to the old leader casts the deciding vote."
     ) { run in
-      let periods = run.periods(where: { moment, id in
-        moment.peers(of: id).count == 1 && !moment.reachesQuorum(id)
+      let periods = run.periods(where: { event, id in
+        event.peers(of: id).count == 1 && !event.reachesQuorum(id)
       })
       return periods.contains { period in
         guard period.replacesLeader, period.after.isEmpty,
@@ -85,7 +87,7 @@ extension ScenarioPromise {
 }
 
 extension Period {
-  /// Whether every election during the period fails, and one succeeds afterward.
+  /// Whether every election during the period fails, and a later election succeeds.
   fileprivate var stallsElections: Bool {
     !during.candidacies.isEmpty && during.elections.isEmpty && !after.elections.isEmpty
   }

@@ -9,30 +9,31 @@ enum ObservedFault: Hashable, Sendable {
 extension RecordedRun {
   /// The kinds of faults in the run. A partition counts only if it blocks a message.
   var faults: Set<ObservedFault> {
-    var found: Set<ObservedFault> = []
-    var sent: [Int: Int] = [:]
-    var resumed: [ServerID: Int] = [:]
-    for moment in moments {
-      let event = moment.event
-      switch event.kind {
-      case .crashed: found.insert(event.detail == "power" ? .powerFailure : .crash)
-      case .paused: found.insert(.pause)
-      case .resumed: resumed[moment.server] = moment.milliseconds
-      case .duplicated: found.insert(.duplicateMessage)
+    var observed: Set<ObservedFault> = []
+    var sendTimes: [Int: Int] = [:]
+    var resumeTimes: [ServerID: Int] = [:]
+    for event in moments {
+      let traceEvent = event.event
+      switch traceEvent.kind {
+      case .crashed: observed.insert(traceEvent.detail == "power" ? .powerFailure : .crash)
+      case .paused: observed.insert(.pause)
+      case .resumed: resumeTimes[event.server] = event.milliseconds
+      case .duplicated: observed.insert(.duplicateMessage)
       case .lost:
-        if event.detail == LossReason.cut.rawValue { found.insert(.partition) }
-        if event.detail == LossReason.dropped.rawValue { found.insert(.lostMessage) }
-      case .sent: sent[event.number ?? 0] = moment.milliseconds
+        if traceEvent.detail == LossReason.cut.rawValue { observed.insert(.partition) }
+        if traceEvent.detail == LossReason.dropped.rawValue { observed.insert(.lostMessage) }
+      case .sent: sendTimes[traceEvent.number ?? 0] = event.milliseconds
       case .delivered:
         // A message that waited for a paused server wasn't delayed by the network.
-        guard let start = sent[event.number ?? 0], resumed[moment.server] != moment.milliseconds
+        guard let start = sendTimes[traceEvent.number ?? 0],
+          resumeTimes[event.server] != event.milliseconds
         else { continue }
-        if moment.milliseconds - start > 30 { found.insert(.lateMessage) }
+        if event.milliseconds - start > 30 { observed.insert(.lateMessage) }
       default: break
       }
     }
-    if !lostAnswers.isEmpty { found.insert(.lostAnswer) }
-    return found
+    if !lostAnswers.isEmpty { observed.insert(.lostAnswer) }
+    return observed
   }
 
   /// The acknowledgments of numbered commands that the client retried anyway.
@@ -44,15 +45,15 @@ extension RecordedRun {
     }
   }
 
-  /// Whether a message overtakes an earlier one on the same link.
+  /// Whether a message overtakes an earlier message on the same link.
   var reordersMessages: Bool {
-    var highest: [[ServerID?]: Int] = [:]
+    var highestDelivered: [[ServerID?]: Int] = [:]
     var seen: Set<Int> = []
-    for moment in moments.all(.delivered) {
-      guard let number = moment.event.number, seen.insert(number).inserted else { continue }
-      let link: [ServerID?] = [moment.event.peer, moment.event.server]
-      if number < highest[link, default: 0] { return true }
-      highest[link] = number
+    for event in moments.all(.delivered) {
+      guard let number = event.event.number, seen.insert(number).inserted else { continue }
+      let link: [ServerID?] = [event.event.peer, event.event.server]
+      if number < highestDelivered[link, default: 0] { return true }
+      highestDelivered[link] = number
     }
     return false
   }
@@ -63,7 +64,7 @@ extension RecordedRun {
   /// Whether there are faults, and the leadership changes at least once.
   var isTurbulent: Bool { !faults.isEmpty && moments.elections.count > 1 }
 
-  /// Whether the run is turbulent, and a later leader still acknowledges a write.
+  /// Whether a new leader takes over during faults and still acknowledges a write.
   var servesClientsDespiteFaults: Bool {
     guard isTurbulent else { return false }
     return !after(moments.elections[1]).acknowledgments.isEmpty
@@ -71,15 +72,15 @@ extension RecordedRun {
 
   /// Whether the largest possible minority is down for the whole run.
   var lacksMinority: Bool {
-    let absent: [Period] = crashes.filter { $0.start.event.time == 0 && $0.after.isEmpty }
-    return !absent.isEmpty && absent.count == (servers.count - 1) / 2
+    let outages: [Period] = crashes.filter { $0.start.event.time == 0 && $0.after.isEmpty }
+    return !outages.isEmpty && outages.count == (servers.count - 1) / 2
   }
 }
 
 extension ScenarioPromise {
   /// The faults that each chapter's `random` scenario lists in its doc comment.
   ///
-  /// Chapter 8's comment names no kinds, and its fault plan draws from the same ones as chapter 3.
+  /// Chapter 8's comment doesn't list any faults, but its plan uses the same kinds as chapter 3's.
   static let randomFaults: [Int: Set<ObservedFault>] = [
     3: [.crash, .pause, .partition, .lostMessage, .duplicateMessage, .lateMessage],
     4: [.crash, .pause, .partition, .lostMessage, .duplicateMessage, .lateMessage],

@@ -3,13 +3,13 @@ import Raft
 import Tracing
 
 extension ScenarioPromise {
-  /// The promises of chapter 10.
+  /// The expectations for chapter 10.
   static let membership: [ScenarioPromise] = [
     ScenarioPromise("none", "Clients are served, and the configuration never changes.") { run in
       run.isCalm && !run.moments.acknowledgments.isEmpty && run.configurations.isEmpty
     },
     ScenarioPromise(
-      "replaced", "Three servers become six, and then the original three are removed.",
+      "replaced", "The cluster grows from three servers to six, then drops the original three.",
       runs: [Options(servers: 6)]
     ) { run in
       run.configurations.map(\.count) == [4, 5, 6, 5, 4, 3] && run.configurations.last == [4, 5, 6]
@@ -25,11 +25,13 @@ extension ScenarioPromise {
       "removed-server", "A removed server keeps asking for pre-votes without success."
     ) {
       run in
-      guard let rest = run.configurations.first else { return false }
+      guard let remainingServers = run.configurations.first else { return false }
       return run.moments.elections.count == 1
-        && run.moments.count { $0.sendsPreVote && !rest.contains($0.server) } > 10
+        && run.moments.count { $0.sendsPreVote && !remainingServers.contains($0.server) } > 10
     },
-    ScenarioPromise("follower-returns", "An isolated follower times out, and deposes nobody.") {
+    ScenarioPromise(
+      "follower-returns", "An isolated follower times out without deposing the leader."
+    ) {
       run in
       run.moments.elections.count == 1
         && run.isolations.contains { period in
@@ -37,7 +39,9 @@ extension ScenarioPromise {
             && period.during.at(period.server).contains(where: \.sendsPreVote)
         }
     },
-    ScenarioPromise("partly-cut", "A leader without a quorum steps down, and another is elected.") {
+    ScenarioPromise(
+      "partly-cut", "A leader without a quorum steps down, and a new leader is elected."
+    ) {
       run in
       run.moments.elections.contains { !$0.cuts.isEmpty }
         && run.moments.becoming(.follower).contains { !$0.reachesQuorum($0.server) }

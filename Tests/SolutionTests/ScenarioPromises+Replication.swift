@@ -3,12 +3,13 @@ import Raft
 import Tracing
 
 extension ScenarioPromise {
-  /// The promises of chapter 4 that are about commands and traffic.
+  /// The expectations for chapter 4's scenarios about commands and traffic.
   static let replicationCommands: [ScenarioPromise] = [
     ScenarioPromise("none", "Followers reject commands, and the leader serves clients.") { run in
       run.isCalm && !run.moments.refusals.isEmpty && !run.moments.acknowledgments.isEmpty
     },
-    ScenarioPromise("minority-down", "Entries commit although a minority never runs.") { run in
+    ScenarioPromise("minority-down", "Entries commit although a minority of servers never starts.")
+    { run in
       run.lacksMinority && !run.moments.commits.isEmpty
     },
     ScenarioPromise("concurrent-starts", "Six clients write at once, and all succeed.") { run in
@@ -25,12 +26,13 @@ extension ScenarioPromise {
       "every-server", "All servers get commands at once, before and after the first election."
     ) { run in
       guard let election = run.moments.elections.first else { return false }
-      let early: Int = run.before(election).proposals.largestBurst
-      let late: Int = run.after(election).proposals.largestBurst
-      return early == run.servers.count && late == run.servers.count
+      let burstBefore: Int = run.before(election).proposals.largestBurst
+      let burstAfter: Int = run.after(election).proposals.largestBurst
+      return burstBefore == run.servers.count && burstAfter == run.servers.count
     },
-    // A trace abbreviates long commands, so it can't show that this one is a whole megabyte.
-    ScenarioPromise("odd-commands", "Empty, very long and non-ASCII commands are applied.") { run in
+    // A trace abbreviates long commands, so it can't show that this command is a full megabyte.
+    ScenarioPromise("odd-commands", "Empty, very long, and non-ASCII commands are applied.") {
+      run in
       run.servers.allSatisfy { id in
         let commands: [String] = run.moments.at(id).all(.applied).map(\.command)
         let hasLong = commands.contains { $0.hasSuffix("…") }
@@ -42,30 +44,30 @@ extension ScenarioPromise {
       "blocked-consumer", "The leader keeps committing while nobody reads its commits."
     ) { run in
       run.periods(from: .consumerBlocked, to: .consumerUnblocked).contains { period in
-        let serverMoments: [Moment] = period.during.at(period.server)
+        let serverEvents: [Moment] = period.during.at(period.server)
         let backlog: Int = period.after.at(period.server).all(.applied).count
-        return !serverMoments.commits.isEmpty && serverMoments.all(.applied).isEmpty && backlog > 0
+        return !serverEvents.commits.isEmpty && serverEvents.all(.applied).isEmpty && backlog > 0
       }
     },
     ScenarioPromise("rpc-bytes", "Each large command is sent to each peer about once.") { run in
-      let large: Int = run.moments.writes.filter { $0.command.hasSuffix("…") }.count
-      let needed: Int = run.moments.writes.count * (run.servers.count - 1)
+      let largeCommandCount: Int = run.moments.writes.filter { $0.command.hasSuffix("…") }.count
+      let minCopies: Int = run.moments.writes.count * (run.servers.count - 1)
       var copies = 0
-      for moment in run.moments.all(.sent) { copies += moment.event.message?.count ?? 0 }
-      return large >= 10 && copies >= needed && copies <= needed * 2
+      for event in run.moments.all(.sent) { copies += event.event.message?.count ?? 0 }
+      return largeCommandCount >= 10 && copies >= minCopies && copies <= minCopies * 2
     },
     ScenarioPromise("rpc-count", "An idle leader sends nothing but a few heartbeats.") { run in
       guard let end = run.moments.last?.milliseconds, !run.moments.commits.isEmpty else {
         return false
       }
-      let idle: [Moment] = run.moments.all(.sent).filter { $0.milliseconds > end - 1_000 }
-      let requests: [Moment] = idle.filter { $0.isLeader }
+      let idleMessages: [Moment] = run.moments.all(.sent).filter { $0.milliseconds > end - 1_000 }
+      let requests: [Moment] = idleMessages.filter { $0.isLeader }
       let limit: Int = 25 * (run.servers.count - 1)
       let areHeartbeats = requests.allSatisfy { $0.event.message?.isHeartbeat == true }
       return areHeartbeats && !requests.isEmpty && requests.count <= limit
     },
     ScenarioPromise(
-      "unreliable", "Clients are served while messages are lost, duplicated and reordered."
+      "unreliable", "Clients are served while messages are lost, duplicated, and reordered."
     ) { run in
       let faults: Set<ObservedFault> = [.lostMessage, .duplicateMessage]
       guard faults.isSubset(of: run.faults), run.reordersMessages else { return false }
@@ -79,7 +81,7 @@ extension ScenarioPromise {
     },
   ]
 
-  /// The promises of chapter 4 that are about partitions and pauses.
+  /// The expectations for chapter 4's scenarios about partitions and pauses.
   static let replicationPartitions: [ScenarioPromise] = [
     ScenarioPromise(
       "follower-failure", "Entries commit without one follower, but not without a quorum."
@@ -88,7 +90,8 @@ extension ScenarioPromise {
       return isTolerated && run.stalledLeaders.contains { $0.after.isEmpty }
     },
     ScenarioPromise(
-      "leader-failure", "A new leader commits, until it is isolated too and no quorum is left."
+      "leader-failure",
+      "A new leader commits entries until it's also isolated and loses its quorum."
     ) { run in
       let isTolerated = run.isolations.contains { $0.replacesLeader && !$0.during.commits.isEmpty }
       let isStuck = run.stalledLeaders.contains { $0.after.isEmpty && $0.during.commits.isEmpty }
@@ -97,7 +100,7 @@ extension ScenarioPromise {
     ScenarioPromise("fail-agree", "An isolated follower misses entries and catches up.") { run in
       run.isolations.contains { $0.wasFollower && $0.catchesUp }
     },
-    ScenarioPromise("fail-no-agree", "Nothing commits until most followers are back.") { run in
+    ScenarioPromise("fail-no-agree", "Nothing commits until most followers reconnect.") { run in
       run.stalledLeaders.contains { $0.during.commits.isEmpty && !$0.after.commits.isEmpty }
     },
     ScenarioPromise(
@@ -109,11 +112,12 @@ extension ScenarioPromise {
       }
     },
     ScenarioPromise(
-      "backup", "Two leaders of minorities replicate entries that are later overwritten."
+      "backup", "Two leaders in minority partitions replicate entries that are later overwritten."
     ) { run in
-      let losers: [ServerID] = run.stalledLeaders.filter { $0.losesWrites }.map(\.server)
+      let overwrittenLeaders: [ServerID] = run.stalledLeaders.filter { $0.losesWrites }.map(
+        \.server)
       let repaired: [ServerID] = run.moments.truncations.map(\.server)
-      return Set(losers).count >= 2 && Set(repaired).count >= 4
+      return Set(overwrittenLeaders).count >= 2 && Set(repaired).count >= 4
     },
     ScenarioPromise(
       "isolated-leader", "An isolated leader accepts 21 commands, and all are overwritten."
@@ -127,18 +131,18 @@ extension ScenarioPromise {
       "short-log", "A follower returns with a higher term and a shorter log, and can't win."
     ) { run in
       run.isolations.contains { period in
-        guard period.wasFollower, let back = period.after.first,
+        guard period.wasFollower, let reconnection = period.after.first,
           let winner = period.after.elections.first?.server
         else { return false }
-        let isAhead = back.term(of: period.server) > back.term(of: winner)
-        let isShort = back.lastIndex(of: period.server) < back.lastIndex(of: winner)
+        let isAhead = reconnection.term(of: period.server) > reconnection.term(of: winner)
+        let isShort = reconnection.lastIndex(of: period.server) < reconnection.lastIndex(of: winner)
         return isAhead && isShort && !period.after.at(period.server).candidacies.isEmpty
       }
     },
     ScenarioPromise(
-      "call-drops", "The messages with a client's command are lost, and it still succeeds."
+      "call-drops", "A client's command succeeds although the messages that carry it are lost."
     ) { run in
-      run.periods(where: { moment, id in moment.peers(of: id).isEmpty }).contains { period in
+      run.periods(where: { event, id in event.peers(of: id).isEmpty }).contains { period in
         guard let request = period.during.at(period.server).all(.submitted).first,
           !period.during.all(.lost).isEmpty
         else { return false }
@@ -146,7 +150,7 @@ extension ScenarioPromise {
       }
     },
     ScenarioPromise(
-      "leader-briefly", "A briefly isolated leader keeps leading and commits its entries."
+      "leader-briefly", "A briefly isolated leader stays leader and commits its entries."
     ) { run in
       guard run.moments.candidacies.allSatisfy({ $0.term == 1 }) else { return false }
       return run.stalledLeaders.contains { period in
@@ -154,7 +158,7 @@ extension ScenarioPromise {
       }
     },
     ScenarioPromise(
-      "one-way", "Followers append entries, but the leader can't hear their acknowledgments."
+      "one-way", "Followers append entries, but the leader doesn't receive their acknowledgments."
     ) { run in
       run.stalledLeaders.contains { period in
         period.during.contains { $0.server != period.server && !$0.appended.isEmpty }
@@ -168,11 +172,11 @@ extension ScenarioPromise {
 }
 
 extension RecordedRun {
-  /// The periods in which a leader without a quorum accepts commands and commits none.
+  /// The periods in which a leader without a quorum accepts commands but can't commit them.
   fileprivate var stalledLeaders: [Period] {
-    periods(where: { moment, id in !moment.reachesQuorum(id) }).filter { period in
-      let serverMoments: [Moment] = period.during.at(period.server)
-      return !serverMoments.writes.isEmpty && serverMoments.commits.isEmpty
+    periods(where: { event, id in !event.reachesQuorum(id) }).filter { period in
+      let serverEvents: [Moment] = period.during.at(period.server)
+      return !serverEvents.writes.isEmpty && serverEvents.commits.isEmpty
     }
   }
 }

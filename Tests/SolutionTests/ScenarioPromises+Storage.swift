@@ -3,7 +3,7 @@ import Raft
 import Tracing
 
 extension ScenarioPromise {
-  /// The promises of chapter 5.
+  /// The expectations for chapter 5.
   static let disks: [ScenarioPromise] = [
     ScenarioPromise("none", "Clients are served, and every server persists its log.") { run in
       guard run.isCalm, !run.moments.acknowledgments.isEmpty else { return false }
@@ -12,15 +12,18 @@ extension ScenarioPromise {
       }
     },
     ScenarioPromise(
-      "forgotten-write", "A write survives although its only reachable copy loses power."
+      "forgotten-write",
+      "A write survives although the only running server that has it loses power."
     ) { run in
       guard let write = run.moments.acknowledgments.first, let outage = run.powerFailures.first,
-        let leader = run.crashes.first(where: { $0.server == write.server })
+        let leaderCrash = run.crashes.first(where: { $0.server == write.server })
       else { return false }
-      let holders: [ServerID] = run.servers.filter { leader.start.lastIndex(of: $0) > 0 }
-      let expected: Set<ServerID> = [leader.server, outage.server]
-      guard holders.count == 2, Set(holders) == expected, leader.after.isEmpty else { return false }
-      return outage.after.contains { $0.inReplyTo(.value("1")) }
+      let holders: [ServerID] = run.servers.filter { leaderCrash.start.lastIndex(of: $0) > 0 }
+      let expected: Set<ServerID> = [leaderCrash.server, outage.server]
+      guard holders.count == 2, Set(holders) == expected, leaderCrash.after.isEmpty else {
+        return false
+      }
+      return outage.after.contains { $0.answers(.value("1")) }
     },
     ScenarioPromise(
       "power-cut", "One server loses power while it saves an entry, and restarts without it.",
@@ -53,7 +56,7 @@ extension ScenarioPromise {
     },
   ]
 
-  /// The promises of chapter 9.
+  /// The expectations for chapter 9.
   static let snapshots: [ScenarioPromise] = [
     ScenarioPromise("none", "Clients are served, and every server compacts its log.") { run in
       guard run.isCalm, !run.moments.acknowledgments.isEmpty else { return false }
@@ -66,10 +69,10 @@ extension ScenarioPromise {
     ) { run in
       let absences: [Period] = run.isolations + run.crashes
       return absences.contains { period in
-        let serverMoments: [Moment] = period.after.at(period.server)
+        let serverEvents: [Moment] = period.after.at(period.server)
         guard period.wasFollower,
-          let install = serverMoments.first(where: { $0.event.installedSnapshotIndex != nil }),
-          let append = serverMoments.first(where: { !$0.appended.isEmpty })
+          let install = serverEvents.first(where: { $0.event.installedSnapshotIndex != nil }),
+          let append = serverEvents.first(where: { !$0.appended.isEmpty })
         else { return false }
         return install.position < append.position
       }
@@ -108,9 +111,9 @@ extension ScenarioPromise {
 extension RecordedRun {
   fileprivate var powerFailures: [Period] { crashes.filter { $0.start.event.detail == "power" } }
 
-  /// Whether a server goes down, with its power on, before it has finished starting or saving.
+  /// Whether a server stops during startup or a save, without a power failure.
   ///
-  /// A trace has no event for a disk error, so this is all that it shows of one.
+  /// A trace has no event for a disk error, so this is the only evidence of the error.
   fileprivate var stopsServerWithStuckDisk: Bool {
     guard powerFailures.isEmpty, crashes.count == 1, let crash = crashes.first else { return false }
     let isStarting = crash.start.states[crash.server] == nil

@@ -2,37 +2,38 @@ import Contracts
 import Raft
 import Tracing
 
-/// A finished simulation, with the queries that scenario promises are written in.
+/// A finished simulation, with queries for writing scenario expectations.
 struct RecordedRun: Sendable {
   let command: String
-  /// What `simulate` printed. Prefer `moments`, which don't depend on the wording.
+  /// What `simulate` printed. Prefer `events`, which doesn't depend on the wording.
   let narration: String
   let servers: [ServerID]
-  /// The trace's events, except for `cut` and `healed`, which appear in `Moment.cuts` instead.
+  /// The trace's events, except for `cut` and `healed`, which appear in
+  /// `RecordedEvent.blockedLinks` instead.
   ///
-  /// A new partition is recorded as a heal followed by one cut per link. The states in between
-  /// never affect a message, and they would split one isolation into several.
+  /// A new partition is recorded as a heal followed by a `cut` per link. The intermediate states
+  /// never affect a message, and they would split one period of isolation into several.
   let moments: [Moment]
 
   init(command: String, trace: Trace, narration: String) {
     let servers: [ServerID] = (1...trace.header.servers).map { ServerID($0) }
-    var moments: [Moment] = []
+    var events: [Moment] = []
     var states: [ServerID: Trace.State] = [:]
-    var disks: [ServerID: Trace.State] = [:]
-    var cuts: Set<[ServerID]> = []
+    var diskStates: [ServerID: Trace.State] = [:]
+    var blockedLinks: Set<[ServerID]> = []
     for event in trace.events {
       let id = event.server ?? ServerID(0)
-      if event.kind == .cut, let peer = event.peer { cuts.insert([id, peer]) }
-      if event.kind == .healed { cuts = [] }
+      if event.kind == .cut, let peer = event.peer { blockedLinks.insert([id, peer]) }
+      if event.kind == .healed { blockedLinks = [] }
       if event.kind == .cut || event.kind == .healed { continue }
-      moments.append(
+      events.append(
         Moment(
-          event: event, position: moments.count, server: id, servers: servers, states: states,
-          disks: disks, cuts: cuts))
+          event: event, position: events.count, server: id, servers: servers, states: states,
+          disks: diskStates, cuts: blockedLinks))
       if event.kind == .crashed {
         states[id] = nil
       } else if event.kind == .saved {
-        disks[id] = event.after
+        diskStates[id] = event.after
       } else if let after = event.after {
         states[id] = after
       }
@@ -40,16 +41,16 @@ struct RecordedRun: Sendable {
     self.command = command
     self.narration = narration
     self.servers = servers
-    self.moments = moments
+    self.moments = events
   }
 
-  func before(_ moment: Moment) -> [Moment] { Array(moments[..<moment.position]) }
-  func after(_ moment: Moment) -> [Moment] { Array(moments[(moment.position + 1)...]) }
+  func before(_ event: Moment) -> [Moment] { Array(moments[..<event.position]) }
+  func after(_ event: Moment) -> [Moment] { Array(moments[(event.position + 1)...]) }
 
   var crashes: [Period] { periods(from: .crashed, to: .started) }
-  var isolations: [Period] { periods(where: { moment, id in moment.isIsolated(id) }) }
+  var isolations: [Period] { periods(where: { event, id in event.isIsolated(id) }) }
 
-  /// The periods between an event of a server and that server's next event of another kind.
+  /// Returns the periods from each `first` event to the same server's next `last` event.
   func periods(from first: Trace.Kind, to last: Trace.Kind) -> [Period] {
     var found: [Period] = []
     for start in moments.all(first) {
@@ -59,7 +60,7 @@ struct RecordedRun: Sendable {
     return found
   }
 
-  /// For each server, the maximal periods during which a condition holds.
+  /// Returns each server's maximal periods during which `condition` holds.
   func periods(where condition: (Moment, ServerID) -> Bool) -> [Period] {
     var found: [Period] = []
     for id in servers {
@@ -77,7 +78,7 @@ struct RecordedRun: Sendable {
 /// An event, together with the state of the cluster just before it.
 struct Moment: Sendable {
   let event: Trace.Event
-  /// The index in `RecordedRun.moments`.
+  /// The index in `RecordedRun.events`.
   let position: Int
   /// The server that the event happened to, or S0 if it concerns the whole network.
   let server: ServerID
@@ -139,7 +140,7 @@ struct Moment: Sendable {
     return event.message?.base as? RequestVote.Reply
   }
 
-  /// Whether a client gets this answer. The trace has answers only as sentences.
+  /// Whether a client gets this response. The trace records responses only as text.
   func answers(_ answer: KeyValue.Answer) -> Bool { reports(.applied(answer)) }
 
   func reports(_ outcome: Contracts.Outcome) -> Bool {
@@ -148,7 +149,7 @@ struct Moment: Sendable {
   }
 }
 
-/// A stretch of a run during which something is true of one server.
+/// A part of a run during which a condition holds for one server.
 struct Period: Sendable {
   let server: ServerID
   let start: Moment
@@ -156,31 +157,33 @@ struct Period: Sendable {
   /// The rest of the run, which is empty if the period never ends.
   let after: [Moment]
 
-  init(_ server: ServerID, _ range: Range<Int>, of moments: [Moment]) {
+  init(_ server: ServerID, _ range: Range<Int>, of events: [Moment]) {
     self.server = server
-    self.start = moments[range.lowerBound]
-    self.during = Array(moments[range])
-    self.after = Array(moments[range.upperBound...])
+    self.start = events[range.lowerBound]
+    self.during = Array(events[range])
+    self.after = Array(events[range.upperBound...])
   }
 
   var wasLeader: Bool { start.states[server]?.role == Role.leader }
   var wasFollower: Bool { start.states[server]?.role == Role.follower }
   var milliseconds: Int { (after.first ?? during.last ?? start).milliseconds - start.milliseconds }
 
-  /// Whether the server was the leader, and another one was elected during the period.
+  /// Whether the server was the leader, and another server was elected during the period.
   var replacesLeader: Bool { wasLeader && during.elections.contains { $0.server != server } }
 
   /// Whether entries were committed during the period, and the server commits them afterward.
   var catchesUp: Bool {
-    guard let missed = during.commits.last?.newCommitIndex else { return false }
-    return after.at(server).contains { $0.newCommitIndex >= missed }
+    guard let missedIndex = during.commits.last?.newCommitIndex else { return false }
+    return after.at(server).contains { $0.newCommitIndex >= missedIndex }
   }
 
-  /// Whether the server accepted commands during the period, and its log loses them afterward.
+  /// Whether the server accepted commands during the period that are later overwritten.
   var losesWrites: Bool {
     guard let first = during.at(server).writes.first else { return false }
-    let kept = first.lastIndex(of: server)
-    return after.at(server).truncations.contains { $0.lastIndex(of: server) - $0.truncated <= kept }
+    let indexBeforeWrites = first.lastIndex(of: server)
+    return after.at(server).truncations.contains {
+      $0.lastIndex(of: server) - $0.truncated <= indexBeforeWrites
+    }
   }
 }
 
@@ -188,7 +191,7 @@ extension Array where Element == Moment {
   func all(_ kind: Trace.Kind) -> [Moment] { filter { $0.event.kind == kind } }
   func at(_ server: ServerID) -> [Moment] { filter { $0.server == server } }
 
-  /// The moments at which a server takes on a role.
+  /// The events in which a server takes on a role.
   func becoming(_ role: Role) -> [Moment] { all(.role).filter { $0.event.detail == role.rawValue } }
 
   var elections: [Moment] { becoming(.leader) }
@@ -197,23 +200,23 @@ extension Array where Element == Moment {
   var refusals: [Moment] { all(.answered).filter { $0.event.detail == "refused" } }
   var proposals: [Moment] { all(.called).filter { $0.event.detail == "propose" } }
 
-  /// The moments at which a leader appends to its own log.
+  /// The events in which a leader appends to its own log.
   var writes: [Moment] { filter { $0.isLeader && !$0.appended.isEmpty } }
 
-  /// The moments at which a leader advances its commit index.
+  /// The events in which a leader advances its commit index.
   var commits: [Moment] {
     filter { $0.isLeader && $0.newCommitIndex > $0.commitIndex(of: $0.server) }
   }
 
-  /// The moments at which a client learns that its write was applied.
+  /// The events in which a client learns that its write was applied.
   var acknowledgments: [Moment] {
     filter { $0.answers(.done) || $0.answers(.swapped(true)) || $0.answers(.swapped(false)) }
   }
 
-  /// The size of the largest group of moments that happen at the same instant.
+  /// The size of the largest group of events that happen at the same instant.
   var largestBurst: Int {
     var counts: [Int64: Int] = [:]
-    for moment in self { counts[moment.event.time, default: 0] += 1 }
+    for event in self { counts[event.event.time, default: 0] += 1 }
     return counts.values.max() ?? 0
   }
 }

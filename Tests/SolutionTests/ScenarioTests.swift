@@ -4,9 +4,9 @@ import Grading
 import Testing
 import Tracing
 
-/// What a scenario of `simulate N --faults NAME` must show when the reference solution runs it.
+/// The expected behavior of `simulate N --faults NAME` with the reference solution.
 struct ScenarioPromise: Sendable {
-  /// The options of one run. The defaults are those of the `simulate` command.
+  /// The options for one run. The defaults match the `simulate` command's defaults.
   struct Options: Sendable {
     var servers: Int? = nil
     var seed: Int = 1
@@ -14,7 +14,7 @@ struct ScenarioPromise: Sendable {
 
   let scenario: String
   let sentence: String
-  /// The runs that must keep the promise: those that the text suggests, or else the default one.
+  /// The runs to check: the runs that the chapter suggests, or else the default run.
   let runs: [Options]
   let holds: @Sendable (RecordedRun) -> Bool
 
@@ -36,50 +36,52 @@ struct ScenarioPromise: Sendable {
 
 private final class Anchor {}
 
-/// Each scenario shows what its name, its doc comment and its chapter say that it shows.
+/// Each scenario behaves as its name, doc comment, and chapter describe.
 @Suite(.concurrent) struct ScenarioTests {
   @Test(arguments: Curriculum.chapters.map(\.number))
-  func `every scenario has exactly one promise`(_ number: Int) throws {
+  func `every scenario has exactly one expectation`(_ number: Int) throws {
     let chapter = try #require(Curriculum.chapter(number))
     let scenarios: [String] = chapter.scenarios.map(\.name).sorted()
-    let promised: [String] = promises(of: chapter).map(\.scenario).sorted()
-    #expect(promised == scenarios)
+    let covered: [String] = promises(of: chapter).map(\.scenario).sorted()
+    #expect(covered == scenarios)
   }
 
   @Test(arguments: Curriculum.chapters.map(\.number))
-  func `every scenario keeps its promise`(_ number: Int) async throws {
+  func `every scenario meets its expectation`(_ number: Int) async throws {
     let chapter = try #require(Curriculum.chapter(number))
-    for promise in promises(of: chapter) {
-      for options in promise.runs {
-        let run = try await simulate(chapter, promise.scenario, options)
-        check(promise, against: run)
+    for expectation in promises(of: chapter) {
+      for options in expectation.runs {
+        let run = try await simulate(chapter, expectation.scenario, options)
+        check(expectation, against: run)
       }
     }
   }
 
   /// A predicate that also holds without faults would say nothing about its scenario.
   @Test(arguments: Curriculum.chapters.map(\.number))
-  func `a run without faults keeps no other scenario's promise`(_ number: Int) async throws {
+  func `a fault-free run meets no other scenario's expectation`(_ number: Int) async throws {
     let chapter = try #require(Curriculum.chapter(number))
     var controls: [[Int]: RecordedRun] = [:]
-    for promise in promises(of: chapter) where promise.scenario != "none" {
-      for options in promise.runs {
-        let preferred = try options.servers ?? defaultServers(for: promise.scenario, of: chapter)
-        let servers = try min(preferred, sizes(of: "none", in: chapter).upperBound)
+    for expectation in promises(of: chapter) where expectation.scenario != "none" {
+      for options in expectation.runs {
+        let preferredCount =
+          try options.servers ?? defaultServers(for: expectation.scenario, of: chapter)
+        let servers = try min(preferredCount, sizes(of: "none", in: chapter).upperBound)
         let key = [servers, options.seed]
         if controls[key] == nil {
-          let same = ScenarioPromise.Options(servers: servers, seed: options.seed)
-          let run = try await simulate(chapter, "none", same)
+          let controlOptions = ScenarioPromise.Options(servers: servers, seed: options.seed)
+          let run = try await simulate(chapter, "none", controlOptions)
           controls[key] = run
         }
         guard let control = controls[key] else { continue }
-        let isKept = promise.holds(control)
-        #expect(!isKept, "The promise of \(promise.scenario) also holds for \(control.command).")
+        let isMet = expectation.holds(control)
+        #expect(
+          !isMet, "The expectation for \(expectation.scenario) also holds for \(control.command).")
       }
     }
   }
 
-  /// A single seed draws only a few faults, so this test looks at several.
+  /// A single seed produces only a few faults, so this test tries several seeds.
   @Test(arguments: [3, 4, 5, 7, 8, 9])
   func `the random scenario injects every kind of fault it lists`(_ number: Int) async throws {
     let chapter = try #require(Curriculum.chapter(number))
@@ -92,10 +94,10 @@ private final class Anchor {}
     #expect(missing.isEmpty)
   }
 
-  private func check(_ promise: ScenarioPromise, against run: RecordedRun) {
-    let isKept = promise.holds(run)
-    let message = "\(run.command) should show this: \(promise.sentence)"
-    #expect(isKept, Comment(rawValue: message))
+  private func check(_ expectation: ScenarioPromise, against run: RecordedRun) {
+    let isMet = expectation.holds(run)
+    let message = "\(run.command) should show this: \(expectation.sentence)"
+    #expect(isMet, Comment(rawValue: message))
     let failures: [String] = run.moments.all(.failed).map { $0.event.sentence ?? "" }
     #expect(failures.isEmpty, "The reference solution fails \(run.command).")
   }
@@ -105,9 +107,9 @@ private final class Anchor {}
   }
 
   private func sizes(of scenario: String, in chapter: Chapter) throws -> ClosedRange<Int> {
-    let found: FaultScenario? = chapter.scenarios.first(where: { $0.name == scenario })
-    let faults = try #require(found)
-    return faults.servers
+    let match: FaultScenario? = chapter.scenarios.first(where: { $0.name == scenario })
+    let faultScenario = try #require(match)
+    return faultScenario.servers
   }
 
   private func defaultServers(for scenario: String, of chapter: Chapter) throws -> Int {

@@ -8,7 +8,7 @@ import Solution09
 import Solution10
 import Testing
 
-/// The stores of chapters 9 and 10 keep chapter 7's guarantees, across snapshots too.
+/// The stores in chapters 9 and 10 preserve chapter 7's guarantees, even across snapshots.
 @Suite(.concurrent) struct SessionTests {
   private let register = ClientRequest.register.command
 
@@ -29,7 +29,9 @@ import Testing
   }
 
   @Test(arguments: [9, 10])
-  func `an unregistered client can't take a later client's place`(_ chapter: Int) throws {
+  func `an unregistered client doesn't affect a later client with the same ID`(_ chapter: Int)
+    throws
+  {
     var store = try store(of: chapter)
     #expect(store.apply(register) == .registered(1))
     #expect(store.apply(put(2, 1, "stranger")) == .expired)
@@ -39,7 +41,7 @@ import Testing
   }
 
   @Test(arguments: [9, 10])
-  func `an overtaken command is applied, and only once`(_ chapter: Int) throws {
+  func `a command that arrives out of order is applied exactly once`(_ chapter: Int) throws {
     var store = try store(of: chapter)
     for command in [register, put(1, 2, "second")] { _ = store.apply(command) }
     store = try self.store(of: chapter, contents: store.contents)
@@ -61,32 +63,34 @@ import Testing
   }
 
   @Test(arguments: [9, 10], 1...5 as ClosedRange<UInt64>)
-  func `the store matches chapter 7's no matter when it's restored`(_ chapter: Int, _ seed: UInt64)
+  func `a restored store behaves like chapter 7's store`(_ chapter: Int, _ seed: UInt64)
     throws
   {
     var rng = SeededGenerator(seed: seed)
-    func draw(_ range: ClosedRange<Int>) -> Int { Int.random(in: range, using: &rng) }
+    func random(_ range: ClosedRange<Int>) -> Int { Int.random(in: range, using: &rng) }
     var (store, model) = (try store(of: chapter), Solution07.State.Machine())
     for time in 1...400 {
-      let first = time / 20 + draw(1...3)
+      let firstAwaited = time / 20 + random(1...3)
       let swap = KeyValue.Operation.compareAndSet(
-        key: "x", expected: draw(0...3) == 0 ? nil : "\(draw(1...2))", value: "\(draw(1...2))")
+        key: "x", expected: random(0...3) == 0 ? nil : "\(random(1...2))", value: "\(random(1...2))"
+      )
       let numbered = NumberedCommand(
-        client: draw(1...8), number: first + draw(0...3), firstAwaited: first, swap)
-      let command = draw(1...50) == 1 ? register : ClientRequest.command(numbered).command
+        client: random(1...8), number: firstAwaited + random(0...3), firstAwaited: firstAwaited,
+        swap)
+      let command = random(1...50) == 1 ? register : ClientRequest.command(numbered).command
       try #require(store.apply(command) == model.apply(command))
-      if draw(1...10) == 1 { store = try self.store(of: chapter, contents: store.contents) }
+      if random(1...10) == 1 { store = try self.store(of: chapter, contents: store.contents) }
     }
   }
 
-  /// In that snapshot, client 1 has swapped x from 1 to 2, and client 2 has only registered.
+  /// In the stored snapshot, client 1 has swapped x from 1 to 2, and client 2 has only registered.
   @Test(arguments: [9, 10])
   func `a snapshot in the original format is restored with its sessions`(_ chapter: Int) throws {
     let file = StepRunner.root().appendingPathComponent(
       "Tests/Stored/chapter-\(chapter)/S2/snapshot")
-    let old = try store(
+    let restored = try store(
       of: chapter, contents: Snapshot([UInt8](Data(contentsOf: file))[4...]).contents)
-    for var store in [old, try store(of: chapter, contents: old.contents)] {
+    for var store in [restored, try store(of: chapter, contents: restored.contents)] {
       #expect(store.apply(.get(key: "colour")) == .value("dark blue"))
       #expect(store.apply(put(1, 2, "retried")) == .swapped(true))
       #expect(store.apply(put(1, 1, "late")) == .expired)

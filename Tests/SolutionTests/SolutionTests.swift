@@ -95,7 +95,8 @@ extension Chapter {
       let unimplemented = try #require(result.unimplementedStep)
       let headings = chapter.steps.map(\.heading)
       let index = try #require(headings.firstIndex(of: unimplemented))
-      // A step may be blocked by an earlier one whose handlers it needs, but never by a later one.
+      // A step may be blocked by an earlier step whose handlers it needs, but never by a later
+      // step.
       #expect(headings[index...].contains(result.step.heading), "\(result.step.heading)")
     }
   }

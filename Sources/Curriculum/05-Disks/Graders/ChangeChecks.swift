@@ -39,7 +39,7 @@ extension DisksChecks {
     ) { server, check in
       try forEachStatePair { earlier, later in
         var state = earlier
-        let common = later.log.lastCommonIndex(with: earlier.log)
+        let commonIndex = later.log.lastCommonIndex(with: earlier.log)
         for change in server.changes(from: earlier, to: later) {
           state.apply(change)
           var failure: String { "A power failure right after “\(change.shortDescription)”" }
@@ -47,9 +47,9 @@ extension DisksChecks {
             [Fact("from", earlier.shortDescription), Fact("to", later.shortDescription)]
           }
           try check.expect(
-            state.log.lastCommonIndex(with: earlier.log) >= common,
+            state.log.lastCommonIndex(with: earlier.log) >= commonIndex,
             "\(failure) would lose entries.",
-            facts, expected: "entries intact through index \(common)",
+            facts, expected: "entries intact through index \(commonIndex)",
             actual: "log \(state.log.fullDescription)")
           try check.expect(
             !state.revokesVote(of: earlier), "\(failure) would lose a vote.", facts,
@@ -67,11 +67,11 @@ extension DisksChecks {
     ) { server, check in
       // The server's current state must not affect the result.
       _ = server.deliver(AnyMessage(DiskFixtures.requests[1]))
-      // End with a truncation that's identical to an earlier one.
-      let all = DiskFixtures.changes + [.entries([], after: 2)]
-      let twice = all.flatMap { [$0, $0] }
-      for count in 0...twice.count {
-        for changes in [Array(all.prefix(count)), Array(twice.prefix(count))] {
+      // End with a truncation that's identical to an earlier change.
+      let allChanges = DiskFixtures.changes + [.entries([], after: 2)]
+      let doubledChanges = allChanges.flatMap { [$0, $0] }
+      for count in 0...doubledChanges.count {
+        for changes in [Array(allChanges.prefix(count)), Array(doubledChanges.prefix(count))] {
           let expected = DiskFixtures.state(after: changes)
           let state = Result { try server.replay(changes) }
           try check.expect(

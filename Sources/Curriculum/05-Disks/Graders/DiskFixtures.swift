@@ -21,7 +21,6 @@ extension PersistentState: Describable {
       + ", log \(log.fullDescription)"
   }
 
-  /// Applies a change according to its specification.
   mutating func apply(_ change: Change) {
     switch change {
     case .promise(let term, let votedFor): (currentTerm, self.votedFor) = (term, votedFor)
@@ -36,13 +35,13 @@ extension PersistentState: Describable {
     currentTerm == earlier.currentTerm && ![nil, votedFor].contains(earlier.votedFor)
   }
 
-  /// Returns whether a restart from this state keeps every promise made in `states[offset]`.
+  /// Returns whether a restart from this state loses nothing from `states[offset]`.
   ///
   /// - Parameter states: The server's states, oldest first.
   func covers(_ offset: Int, of states: [PersistentState]) -> Bool {
     let required = states[offset]
     guard currentTerm >= required.currentTerm, !revokesVote(of: required) else { return false }
-    // Entries that the server later removed conflicted with a newer leader's, so weren't committed.
+    // Ignore entries that a newer leader later overwrote, because they weren't committed.
     let kept = states[offset...].map { $0.log.lastCommonIndex(with: required.log) }.min() ?? 0
     return log.lastCommonIndex(with: required.log) >= kept
   }
@@ -73,7 +72,7 @@ enum DiskFixtures {
     LogEntry(term: term, command: Command(text))
   }
 
-  /// A sequence of changes, each of which applies on top of the previous one.
+  /// Sample changes that must be applied in order.
   static let changes: [Change] = [
     .promise(term: 1, votedFor: 2), .entries([entry(1, "put banner blue")], after: 0),
     .entries([entry(1, "put a b"), entry(1, "get a")], after: 1), .promise(term: 3, votedFor: nil),
@@ -81,7 +80,7 @@ enum DiskFixtures {
     .entries([], after: 2), .entries([entry(3, "")], after: 2),
   ]
 
-  /// A further change, whose length doesn't fit in two bytes.
+  /// A change that follows `changes` and is too long for a two-byte length field.
   static let longChange = Change.entries(
     [entry(3, String(repeating: "long ", count: 14_000))], after: 3)
   static let allChanges = changes + [longChange]

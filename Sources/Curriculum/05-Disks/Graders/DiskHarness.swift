@@ -7,13 +7,13 @@ internal import Synchronization
 
 /// Runs the learner's server as S1, with a simulated disk and scripted peers.
 ///
-/// The harness records each state that the server goes through, to compare with what's on disk.
+/// The harness records each of the server's states so that checks can compare them with the disk.
 final class DiskHarness<State: DisksChapter>: Sendable {
   let folder: SimulatedFolder
   let base: ServerHarness<State>
   private let recordedStates = Mutex<[PersistentState]>([])
   private let lastTracedState = Mutex(PersistentState())
-  /// A second server that's used only to decode files, so the one under test isn't disturbed.
+  /// A second server that only decodes files, which leaves the server under test undisturbed.
   private let reader: State
 
   /// The server's recorded states, oldest first.
@@ -57,12 +57,12 @@ final class DiskHarness<State: DisksChapter>: Sendable {
   private func traceDurableState() {
     let contents = folder.contents
     simulation.spawn { [self] in
-      guard let disk = await recoverState(from: contents) else { return }
-      let before = lastTracedState.withLock { lastTraced in
-        defer { lastTraced = disk }
+      guard let diskState = await recoverState(from: contents) else { return }
+      let previousState = lastTracedState.withLock { lastTraced in
+        defer { lastTraced = diskState }
         return lastTraced
       }
-      if disk != before { base.recordSave(disk, before: before) }
+      if diskState != previousState { base.recordSave(diskState, before: previousState) }
     }
   }
 
@@ -93,7 +93,7 @@ final class DiskHarness<State: DisksChapter>: Sendable {
   /// Returns the state that would survive a power failure, or nil if the learner's `records` and
   /// `replay` can't read it.
   ///
-  /// Directory entries count as durable here, because syncing them is the job of `open`.
+  /// Directory entries count as durable here, because `open` is responsible for syncing them.
   func durableState(
     leaving survivingWrites: DiskContents.SurvivingWrites = .nothing
   ) async -> PersistentState? {
@@ -109,7 +109,7 @@ final class DiskHarness<State: DisksChapter>: Sendable {
     }
   }
 
-  /// Throws a violation unless the disk covers `states[index]`.
+  /// Throws a violation unless `states[index]`, or a state that supersedes it, is durable.
   func expectDurable(
     _ index: Int, _ check: CheckContext, _ summary: String, history: String? = nil
   ) async throws {

@@ -72,8 +72,8 @@ extension DisksScenario: ClusterScenario {
 }
 
 extension ClusterHarness {
-  /// Writes to two of three servers, then crashes one and cuts the other's power, so that the only
-  /// remaining copy is on that server's disk.
+  /// Writes to two of three servers, then crashes the leader and cuts power to the follower. The
+  /// only remaining copy of the write is on the follower's disk.
   fileprivate func verifyWriteSurvivesPowerFailure() async throws {
     let leader = try await waitForLeader("after the cluster started")
     let others = others(than: leader)
@@ -84,10 +84,10 @@ extension ClusterHarness {
     cluster.apply(.heal)
     await cluster.run(for: .milliseconds(100))
     cluster.apply(.restart(others[1]))
-    let next = try await waitForLeader("after \(others[1]) restarted", excluding: leader)
+    let newLeader = try await waitForLeader("after \(others[1]) restarted", excluding: leader)
     // Committing a command in the new term also commits the entries from earlier terms.
     let read = await cluster.submit(
-      KeyValue.Operation.get(key: "x").command, at: next, timeout: .seconds(1))
+      KeyValue.Operation.get(key: "x").command, at: newLeader, timeout: .seconds(1))
     if read == .answered(.applied(.value("1"))) { return }
     let actual =
       if case .answered(let outcome) = read { outcome.shortDescription } else { "no response" }

@@ -17,31 +17,31 @@ extension DisksChecks {
       // Try clusters of one to four servers, with every possible number of responsive peers.
       let clusters = (1...4).flatMap { count in (0..<count).map { (count, $0) } }
       for (servers, responsivePeers) in clusters {
-        for ledBefore in [false, true] where !ledBefore || servers > 1 {
+        for wasLeaderBefore in [false, true] where !wasLeaderBefore || servers > 1 {
           try check.runSeeds(1) { simulation in
             let harness = await makeLeader(
               servers: servers, responsivePeers: responsivePeers, in: simulation)
-            if ledBefore { try await harness.leadAgainWithFewerEntries() }
-            let history = "S1's disk is slow" + (ledBefore ? "; its log was once longer" : "")
+            if wasLeaderBefore { try await harness.leadAgainWithFewerEntries() }
+            let history = "S1's disk is slow" + (wasLeaderBefore ? "; its log was once longer" : "")
             harness.folder.syncLatency = 20_000...60_000
             for text in ["a", "b"] { simulation.spawn { _ = await harness.submit(text) } }
             for _ in 1...150 {
               await harness.base.run(for: .milliseconds(1))
               let report = await harness.server.report
               let index = report.commitIndex
-              let disk = await harness.durableState()
-              let isSaved = disk?.log.term(at: index) == report.log.term(at: index)
-              let copies =
+              let diskState = await harness.durableState()
+              let isSaved = diskState?.log.term(at: index) == report.log.term(at: index)
+              let replicaCount =
                 (isSaved ? 1 : 0) + harness.base.peers.count { report.matchIndex[$0] ?? 0 >= index }
               try check.expect(
-                index == 0 || Quorum(of: servers).isReached(by: copies),
+                index == 0 || Quorum(of: servers).isReached(by: replicaCount),
                 "S1 committed entry \(index) before it was durable on a quorum.",
                 [
                   Fact("peers", "\(responsivePeers) of \(servers - 1) respond"),
                   Fact("history", history), Fact("S1", report.shortDescription),
-                  Fact("on disk", disk.diskDescription),
+                  Fact("on disk", diskState.diskDescription),
                 ], expected: "on \(Quorum(of: servers).size) of \(servers) disks",
-                actual: "on \(copies) of \(servers) disks")
+                actual: "on \(replicaCount) of \(servers) disks")
             }
           }
         }
@@ -62,16 +62,16 @@ extension DisksChecks {
             await harness.base.run(for: .milliseconds(simulation.randomInt(below: 3)))
           }
           await harness.base.run(for: .milliseconds(400))
-          let done = outcomes.inOrder.filter { if case .applied = $0 { true } else { false } }
-          if done.count == 4 { return }
+          let applied = outcomes.inOrder.filter { if case .applied = $0 { true } else { false } }
+          if applied.count == 4 { return }
           let report = await harness.server.report
-          let committed = report.log.entries.prefix(report.commitIndex.number)
+          let committedCount = report.log.entries.prefix(report.commitIndex.number)
             .count { $0.command.text.contains("c") }
           throw check.violation(
             "S1 didn't complete four client commands within 400 ms, although it had a quorum.",
             [Fact("cluster size", "\(servers)"), Fact("S1", report.shortDescription)],
             expected: "committed 4, answered 4",
-            actual: "committed \(committed), answered \(done.count)")
+            actual: "committed \(committedCount), answered \(applied.count)")
         }
       }
     }
@@ -137,7 +137,7 @@ extension DisksChecks {
     }
   }
 
-  /// Returns a harness in which S1 is leader and the first `responsivePeers` accept every request.
+  /// Returns a harness in which S1 is leader and `responsivePeers` peers accept every request.
   private static func makeLeader(
     servers: Int, responsivePeers: Int, in simulation: Simulation
   ) async -> DiskHarness<State> {
@@ -182,7 +182,7 @@ extension DisksChecks {
 }
 
 extension DiskHarness {
-  /// Has S1 save several entries, lose them to a single entry from S2, and become leader again.
+  /// Makes S1 save several entries, replaces them with one entry from S2, and reelects S1.
   fileprivate func leadAgainWithFewerEntries() async throws {
     for number in 1...5 { _ = await server.propose(Command("old \(number)")) }
     try await server.save()

@@ -42,12 +42,12 @@ extension DisksChecks {
     ) { check in
       try check.runSeeds(10) { simulation in
         let harness = DiskHarness<State>(simulation)
-        let first = harness.startAnswering(RequestVote(term: 2, candidateID: 2))
+        let firstReply = harness.startAnswering(RequestVote(term: 2, candidateID: 2))
         await harness.base.wait(for: .microseconds(simulation.randomInt(below: 400)))
-        let later = harness.startAnswering(RequestVote(term: 3, candidateID: 3))
-        let reply = try await first.value?.base as? RequestVote.Reply
-        _ = try await later.value
-        // If the server handles S3's request first, it rejects S2's with the higher term.
+        let secondReply = harness.startAnswering(RequestVote(term: 3, candidateID: 3))
+        let reply = try await firstReply.value?.base as? RequestVote.Reply
+        _ = try await secondReply.value
+        // If the server handles S3's request first, it rejects S2's request with the higher term.
         let grant = RequestVote.Reply(term: 2, voteGranted: true)
         try check.expect(
           reply == grant || reply == .init(term: 3, voteGranted: false),
@@ -55,23 +55,23 @@ extension DisksChecks {
           [Fact("history", "S2 asked for a vote in term 2; during the save, S3 asked in term 3")],
           expected: grant.shortDescription, actual: reply?.shortDescription ?? "no reply")
       }
-      // S1 must reject entry 4, because entries 1 to 3 arrive only during the save.
+      // S1 must reject entry 4, because entries 1 through 3 arrive only during the save.
       try check.runSeeds(10) { simulation in
         let harness = DiskHarness<State>(simulation)
-        let early = AppendEntries(
+        let earlyRequest = AppendEntries(
           term: 2, leaderID: 2, prevLogIndex: 3, prevLogTerm: 2,
           entries: [DiskFixtures.entry(2, "d")])
-        let first = harness.startAnswering(early)
+        let firstReply = harness.startAnswering(earlyRequest)
         await harness.base.wait(for: .microseconds(simulation.randomInt(below: 400)))
-        let later = harness.startAnswering(DiskFixtures.requests[1])
-        let reply = try await first.value?.base as? AppendEntries.Reply
-        let disk = await harness.durableState()
-        _ = try await later.value
+        let secondReply = harness.startAnswering(DiskFixtures.requests[1])
+        let reply = try await firstReply.value?.base as? AppendEntries.Reply
+        let diskState = await harness.durableState()
+        _ = try await secondReply.value
         try check.expect(
-          reply?.success != true || disk?.log.lastIndex == 4,
-          "S1 acknowledged entry 4, which its handler had rejected and which isn't on its disk.",
-          [Fact("history", "S2 sent entry 4 too early; entries 1 to 3 arrived during the save")],
-          expected: "success false", actual: "success true, with \(disk.diskDescription)")
+          reply?.success != true || diskState?.log.lastIndex == 4,
+          "S1 acknowledged entry 4, but its handler rejected the entry and it isn't on disk.",
+          [Fact("history", "S2 sent entry 4 too early; entries 1, 2, and 3 arrived mid-save")],
+          expected: "success false", actual: "success true, with \(diskState.diskDescription)")
       }
     }
 
@@ -94,12 +94,12 @@ extension DisksChecks {
           await harness.base.run(for: .milliseconds(1))
           let report = await harness.server.report
           guard report.role == .leader else { continue }
-          let disk = await harness.durableState()
+          let diskState = await harness.durableState()
           try check.expect(
-            disk?.currentTerm == report.currentTerm && disk?.votedFor == 1,
+            diskState?.currentTerm == report.currentTerm && diskState?.votedFor == 1,
             "S1 won an election before its own vote was durable.",
             expected: "term \(report.currentTerm), votedFor S1 on disk",
-            actual: disk.diskDescription)
+            actual: diskState.diskDescription)
         }
         try check.expect(
           !harness.base.sentAppendEntries.isEmpty,
@@ -145,8 +145,8 @@ extension DiskHarness {
 
   /// Passes a request to the server the way its host would.
   ///
-  /// - Returns: The index in `states` of the server's state when it replied, or nil if it didn't
-  ///   reply. Also nil if it rejected a heartbeat, since its log may have changed afterward.
+  /// - Returns: The index in `states` of the server's state when it replied. Returns nil if the
+  ///   server didn't reply, or if it rejected a heartbeat, since its log may have changed later.
   fileprivate func answer(_ request: any RaftRequest) async throws -> Int? {
     guard let reply = try await server.answer(AnyMessage(request)) else { return nil }
     let isHeartbeat = (request as? AppendEntries)?.entries.isEmpty == true

@@ -13,13 +13,13 @@ extension DisksChecks {
       let records = DiskFixtures.allChanges.map { server.record(of: $0) }
       for (index, record) in records.enumerated() {
         let change = DiskFixtures.allChanges[index]
-        if let other = records[..<index].firstIndex(of: record) {
+        if let otherIndex = records[..<index].firstIndex(of: record) {
           throw check.violation(
             "Two different changes were encoded as the same record.",
             [
               Fact(
                 "changes",
-                "\(DiskFixtures.changes[other].shortDescription); \(change.shortDescription)")
+                "\(DiskFixtures.changes[otherIndex].shortDescription); \(change.shortDescription)")
             ], expected: "different records", actual: "identical records")
         }
         try check.expect(
@@ -39,7 +39,7 @@ extension DisksChecks {
       let differences = zip(first, second).count { $0 != $1 } + abs(first.count - second.count)
       try check.expect(
         differences > 1,
-        "Two changes differ in one byte, but no checksum in their records differs.",
+        "Two changes differ in one byte, but their records don't have different checksums.",
         [Fact("changes", "a vote for S2 and a vote for S3")],
         expected: "records that differ in the vote and in the checksum",
         actual: differences == 0 ? "identical records" : "records that differ in only one byte")
@@ -57,8 +57,9 @@ extension DisksChecks {
       let payload = DiskFixtures.longChange.bytes
       let isStandardFormat =
         record.count == payload.count + 12 && UInt32(record[8..<12]) == checksum(payload)
-      let large = DiskFixtures.entry(3, String(repeating: "x", count: 1_100_000))
-      let all = DiskFixtures.allChanges + (isStandardFormat ? [.entries([large], after: 4)] : [])
+      let largeEntry = DiskFixtures.entry(3, String(repeating: "x", count: 1_100_000))
+      let all =
+        DiskFixtures.allChanges + (isStandardFormat ? [.entries([largeEntry], after: 4)] : [])
       for count in 0...all.count {
         let changes = Array(all.prefix(count))
         let bytes = changes.flatMap { server.record(of: $0) }
@@ -73,7 +74,7 @@ extension DisksChecks {
 
     serverCheck(
       "5.2.torn-end",
-      "A power failure can cut off the last record at any byte. A reader ignores that torn write.",
+      "A power failure can truncate the last record at any byte. A reader ignores that torn write.",
       calling: recordsCall
     ) { server, check in
       let (bytes, starts) = sampleFile(by: server)
@@ -118,16 +119,16 @@ extension DisksChecks {
       }
       // In the last record, a corrupt length can look like a torn write, so flip only bits that
       // belong to the payload in any format.
-      let long = server.record(of: DiskFixtures.longChange)
-      for offset in [long.count / 5, long.count / 2, long.count - 9] {
-        var corrupted = bytes + long
+      let longRecord = server.record(of: DiskFixtures.longChange)
+      for offset in [longRecord.count / 5, longRecord.count / 2, longRecord.count - 9] {
+        var corrupted = bytes + longRecord
         corrupted[bytes.count + offset] ^= 1
         try expectCorruption(
           corrupted, of: DiskFixtures.allChanges, "a flipped bit", bytes.count + offset,
           in: bytes.count, by: server, check)
       }
       var corrupted = bytes
-      for _ in 1...30 { corrupted += long }
+      for _ in 1...30 { corrupted += longRecord }
       let middle = (starts[1] + starts[2]) / 2
       corrupted[middle] ^= 1
       try expectCorruption(corrupted, "a flipped bit", middle, in: starts[1], by: server, check)
@@ -175,9 +176,9 @@ extension DisksChecks {
   private static func describeRead(_ read: ReadResult, written: [Change]) -> String {
     switch read {
     case .success(let read):
-      let wrong = zip(read.changes, written).first { $0 != $1 }
+      let mismatch = zip(read.changes, written).first { $0 != $1 }
       return describeRead(count: read.changes.count, length: read.length)
-        + (wrong.map { ", with “\($0.shortDescription)”, not “\($1.shortDescription)”" } ?? "")
+        + (mismatch.map { ", with “\($0.shortDescription)”, not “\($1.shortDescription)”" } ?? "")
     case .failure(let error as Damage): return "throws Damage(at: \(error.offset), …)"
     case .failure(let error): return "throws \(error)"
     }

@@ -61,12 +61,12 @@ extension DisksChecks {
             let history =
               "the power failed with \(length - old.bytes.count) of a save's "
               + "\(new.bytes.count - old.bytes.count) bytes written"
-            let next = try await recover(
+            let restarted = try await recover(
               from: DiskContents(files), expecting: Array(harness.states[count...]), history, check,
               in: simulation)
-            try await next.persist(DiskFixtures.requests[3])
-            try await next.expectRecovery(
-              of: next.states[1], history + "; S1 restarted and saved a vote", check)
+            try await restarted.persist(DiskFixtures.requests[3])
+            try await restarted.expectRecovery(
+              of: restarted.states[1], history + "; S1 restarted and saved a vote", check)
             if length % 8 > 0 { continue }
             for operation in 1...4 {
               try await recover(
@@ -124,13 +124,13 @@ extension DisksChecks {
       for operation in 1...6 {
         try check.runSeeds(6) { simulation in
           let harness = try await makeHarness(saving: 3, in: simulation)
-          let next = DiskHarness<State>(simulation, on: harness.folder.contents)
-          next.folder.faults[operation] = .powerFailure
-          simulation.spawn { try? await next.server.open() }
+          let restarted = DiskHarness<State>(simulation, on: harness.folder.contents)
+          restarted.folder.faults[operation] = .powerFailure
+          simulation.spawn { try? await restarted.server.open() }
           await harness.base.wait(for: .milliseconds(50))
           let seed = UInt64(simulation.randomInt(below: 1_000))
           try await recover(
-            from: next.folder.contents.afterPowerFailure(leaving: .partial(seed)),
+            from: restarted.folder.contents.afterPowerFailure(leaving: .partial(seed)),
             expecting: [harness.states[3]],
             "the power failed before disk operation \(operation) of open()", check, in: simulation)
         }
@@ -144,27 +144,27 @@ extension DisksChecks {
     ) { check in
       for operation in 1...8 {
         try check.runOnce { simulation in
-          let first = DiskHarness<State>(simulation)
-          first.folder.faults[operation] = .powerFailure
+          let original = DiskHarness<State>(simulation)
+          original.folder.faults[operation] = .powerFailure
           simulation.spawn {
-            try? await first.server.open()
-            await first.deliver(DiskFixtures.requests[0])
-            try? await first.server.save()
+            try? await original.server.open()
+            await original.deliver(DiskFixtures.requests[0])
+            try? await original.server.save()
           }
-          await first.base.wait(for: .milliseconds(60))
+          await original.base.wait(for: .milliseconds(60))
           let crash = "S1's process crashed before disk operation \(operation)"
           for failure in 1...4 {
             try await recover(
-              from: first.folder.contents, failingAt: failure, crash, check, in: simulation)
+              from: original.folder.contents, failingAt: failure, crash, check, in: simulation)
           }
-          let next = try await recover(
-            from: first.folder.contents, expecting: [PersistentState()] + first.states, crash,
+          let restarted = try await recover(
+            from: original.folder.contents, expecting: [PersistentState()] + original.states, crash,
             check, in: simulation)
           for index in 0...1 {
-            if index == 1 { await next.deliver(DiskFixtures.requests[3]) }
-            try await next.server.save()
-            try await next.expectRecovery(
-              of: next.states[index], crash + "; S1 restarted and saved", check)
+            if index == 1 { await restarted.deliver(DiskFixtures.requests[3]) }
+            try await restarted.server.save()
+            try await restarted.expectRecovery(
+              of: restarted.states[index], crash + "; S1 restarted and saved", check)
           }
         }
       }
@@ -175,11 +175,11 @@ extension DisksChecks {
         let disk = SimulatedFolder(DiskContents([file.name: []]), in: simulation)
         try await disk.append(file.bytes.dropLast(), to: file.name)
         // A server that replaces its file on every save never has to handle a torn write.
-        guard let next = try? await DiskHarness<State>.opened(on: disk.contents, in: simulation)
+        guard let reopened = try? await DiskHarness<State>.opened(on: disk.contents, in: simulation)
         else { return }
-        try await next.server.save()
+        try await reopened.server.save()
         try await recover(
-          from: next.folder.contents.afterPowerFailure(), expecting: next.states,
+          from: reopened.folder.contents.afterPowerFailure(), expecting: reopened.states,
           "S1's process crashed during a write; S1 restarted and saved; the power failed", check,
           in: simulation)
       }
@@ -195,8 +195,8 @@ extension DisksChecks {
     return harness
   }
 
-  /// Returns a harness and its server's state after saving three large entries, more small ones
-  /// than fit in one message, and a vote for itself.
+  /// Returns a harness and its server's state. The server has saved three large entries, more small
+  /// entries than fit in one message, and a vote for itself.
   static func makeHarnessWithLongLog(
     in simulation: Simulation
   ) async throws -> (DiskHarness<State>, PersistentState) {
@@ -216,7 +216,7 @@ extension DisksChecks {
 
   /// Starts a server on `contents` and verifies the state that it recovers.
   ///
-  /// The first of `states` is durable; the server may also recover any part of the later ones.
+  /// `states[0]` must be durable. The server may also recover any part of a later state.
   @discardableResult
   static func recover(
     from contents: DiskContents, expecting states: [PersistentState], _ history: String,

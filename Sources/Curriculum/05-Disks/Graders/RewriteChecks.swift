@@ -48,7 +48,7 @@ extension DisksChecks {
       }
     }
 
-    Check("5.9.power", "A power failure at any moment leaves either the old file or the new one.") {
+    Check("5.9.power", "A power failure at any moment leaves either the old or the new file.") {
       check in
       for operation in 1...8 {
         try check.runOnce { simulation in
@@ -74,13 +74,13 @@ extension DisksChecks {
             simulation.spawn { try? await harness.server.rewrite() }
             await harness.base.wait(for: .milliseconds(60))
             let history = "the power failed before disk operation \(operation) of rewrite()"
-            let next = try await recover(
+            let restarted = try await recover(
               from: harness.folder.contents.afterPowerFailure(leaving: survivingWrites),
               expecting: [harness.states[4]], history, check, in: simulation)
-            try await next.persist(DiskFixtures.requests[4])
-            try await next.server.rewrite()
-            try await next.expectRecovery(
-              of: next.states[1],
+            try await restarted.persist(DiskFixtures.requests[4])
+            try await restarted.server.rewrite()
+            try await restarted.expectRecovery(
+              of: restarted.states[1],
               history + "; S1 restarted, saved an entry, and rewrote its file again", check)
           }
         }
@@ -90,6 +90,5 @@ extension DisksChecks {
 }
 
 extension DiskHarness {
-  /// The total size of all files.
   fileprivate var byteCount: Int { folder.contents.files.reduce(0) { $0 + $1.bytes.count } }
 }

@@ -10,7 +10,7 @@ extension DisksChecks {
     Checks.defaults(calling: "save()", section: "§5.2")
 
     Check(
-      "5.5.on-disk", "When save() returns, everything the server knew at the call is durable.",
+      "5.5.on-disk", "When save() returns, the state at the time of the call is durable.",
       section: "Figure 2"
     ) { check in
       try check.runOnce { simulation in
@@ -35,9 +35,9 @@ extension DisksChecks {
         }
         // A canceled save may throw, but if it returns, the state must be durable.
         let index = await harness.deliver(AppendEntries(term: 15, leaderID: 2))
-        let canceled = Task { try await harness.server.save() }
-        canceled.cancel()
-        guard case .success = await canceled.result else { return }
+        let canceledSave = Task { try await harness.server.save() }
+        canceledSave.cancel()
+        guard case .success = await canceledSave.result else { return }
         try await harness.expectDurable(
           index, check, "save() returned early when its task was canceled.")
       }
@@ -45,7 +45,7 @@ extension DisksChecks {
 
     Check(
       "5.5.at-once",
-      "Saves can overlap. Each one returns only when its state is durable, even if it has nothing "
+      "Saves can overlap. A save returns only when its state is durable, even if it has nothing "
         + "new to write.", section: "chapter 2, reentrancy"
     ) { check in
       try check.runSeeds(40) { simulation in

@@ -2,8 +2,8 @@
 public enum DisksScenario: String, Hashable, Sendable, CaseIterable {
   /// Client traffic with no faults.
   case none
-  /// The chapter's opening example: of the two servers that hold a write, one loses power while the
-  /// other is down.
+  /// The chapter's opening example: two servers hold a write, and one loses power while the other
+  /// is down.
   case forgottenWrite = "forgotten-write"
   /// One server loses power just before a disk operation chosen by the seed.
   case powerCut = "power-cut"
@@ -11,7 +11,7 @@ public enum DisksScenario: String, Hashable, Sendable, CaseIterable {
   case allLosePower = "all-lose-power"
   /// The leader loses power while a command is in flight.
   case leaderLosesPower = "leader-loses-power"
-  /// A disk fails, and the host stops its server.
+  /// A disk fails, and the host stops the affected server.
   case diskFails = "disk-fails"
   /// Random power failures and crashes on an unreliable network.
   case random

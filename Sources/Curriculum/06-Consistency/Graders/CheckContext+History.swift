@@ -23,6 +23,5 @@ extension ClientOperation {
 }
 
 extension [ClientOperation] {
-  /// The operations in order, separated by commas.
   var summary: String { isEmpty ? "an empty order" : map(\.summary).joined(separator: ", ") }
 }

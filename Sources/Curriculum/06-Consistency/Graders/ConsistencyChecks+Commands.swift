@@ -25,7 +25,7 @@ extension ConsistencyChecks: SimulationProvider, ExplorationProvider, BenchmarkP
       history.normalized)
   }
 
-  /// Reports the mean time in milliseconds to check a history of ten clients and five keys.
+  /// Reports the mean time in milliseconds to check a history with ten clients and five keys.
   static func benchmark(_ options: RunOptions) throws -> RunOutput? {
     let generator = HistoryGenerator(
       clientCount: 10, keyCount: 5, operationCount: options.number(.operations, default: 1_000),
@@ -39,20 +39,20 @@ extension ConsistencyChecks: SimulationProvider, ExplorationProvider, BenchmarkP
   }
 
   /// Returns a timeline of the relevant end of the history, followed by the checker's verdict.
-  static func checkLinearizability(_ clients: ClientHistory, width: Int) throws -> [String] {
-    let history = clients.normalized
+  static func checkLinearizability(_ clientHistory: ClientHistory, width: Int) throws -> [String] {
+    let history = clientHistory.normalized
     let checker = State(steps: maxSteps)
     let maxCount = 24
-    var shown = history
+    var shownOperations = history
     var impossible: ClientOperation?
     let verdict: String
     do {
       impossible = try checker.firstImpossible(in: history)
       if let impossible {
-        shown = ConsistencyOracle.prefix(of: history, at: impossible.returned)
+        shownOperations = ConsistencyOracle.prefix(of: history, at: impossible.returned)
         verdict =
           "Your checker says this history isn't linearizable. The first response that no "
-          + "order explains is the one to \(impossible.summary)."
+          + "order explains belongs to \(impossible.summary)."
       } else {
         let order = try checker.linearization(of: history) ?? []
         verdict =
@@ -64,9 +64,9 @@ extension ConsistencyChecks: SimulationProvider, ExplorationProvider, BenchmarkP
     } catch is Undecided {
       verdict = "Your checker gave up after \(maxSteps) steps, so this history is undecided."
     }
-    let omittedCount = shown.count - maxCount
+    let omittedCount = shownOperations.count - maxCount
     return (omittedCount > 0 ? ["… \(omittedCount) earlier operations"] : [])
-      + Timeline(shown.suffix(maxCount), impossible: impossible).lines + [""]
+      + Timeline(shownOperations.suffix(maxCount), impossible: impossible).lines + [""]
       + TextStyle(width: width, usesColor: false).wrapped(verdict, indent: 0)
   }
 

@@ -4,13 +4,12 @@ internal import Simulator
 
 /// The checks for chapter 6.
 ///
-/// Nearly all of them run the learner's function on every history up to some size and compare the
-/// result with an oracle. The shortest histories come first, so a failure is small enough to verify
-/// by hand.
+/// Nearly all of the checks run the learner's function on every history up to some size and compare
+/// the result with an oracle. The shortest histories come first, so a failure is small enough to
+/// verify by hand.
 enum ConsistencyChecks<State: ConsistencyChapter> {
   typealias History = [ClientOperation]
 
-  /// Returns a step's checks in the order they run.
   static func checks(for step: StepID, extraRuns: Int = 0) -> [Check] {
     switch step {
     case "6.1": realTimeOrderChecks
@@ -29,12 +28,12 @@ enum ConsistencyChecks<State: ConsistencyChapter> {
   /// A generous step limit. The reference solution needs a few thousand steps at most.
   static var maxSteps: Int { 1_000_000 }
 
-  /// Creates a check that runs `body` on each case, with a few seconds of CPU time for each.
+  /// Creates a check that runs `body` on each case, allowing a few seconds of CPU time per case.
   ///
   /// - Parameters:
   ///   - history: Returns the history to show if the checker gives up on a case.
   ///   - shrinking: Returns a case without the operation at an index, or nil if the index is out of
-  ///     range. A failing case loses every operation that isn't needed to reproduce the failure.
+  ///     range. The check uses it to reduce a failing case to a minimal example.
   static func makeCheck<Case: Sendable>(
     _ id: String, _ statement: String, calling call: String, steps: Int = maxSteps,
     mayGiveUp: Bool = false, on cases: @escaping @Sendable () -> [Case],
@@ -46,23 +45,23 @@ enum ConsistencyChecks<State: ConsistencyChapter> {
     return Check(id, statement, section: section, calling: call) { check in
       let limits = SimulationLimits(maxSteps: 1_000_000, trapsAtStepLimit: true, jobTimeout: 5)
       try Simulation(schedule: .inOrder, limits: limits).run { _ in
-        for next in cases() {
+        for testCase in cases() {
           do {
-            try body(check, State(steps: steps), next)
+            try body(check, State(steps: steps), testCase)
           } catch is Undecided where !mayGiveUp {
             throw check.violation(
-              "Your checker gave up on a history that needs few steps.", history(next),
+              "Your checker gave up on a history that needs few steps.", history(testCase),
               actual: "Undecided after \(steps) steps", expected: "a result within the step limit")
           } catch is Undecided {
           } catch var violation as RuleViolation {
-            var (shown, index) = (next, 0)
-            while let smaller = shrinking(shown)(index) {
+            var (smallestCase, index) = (testCase, 0)
+            while let smallerCase = shrinking(smallestCase)(index) {
               await Task.yield()
               do {
-                try body(check, State(steps: steps), smaller)
+                try body(check, State(steps: steps), smallerCase)
                 index += 1
-              } catch let other as RuleViolation {
-                (violation, shown) = (other, smaller)
+              } catch let smallerViolation as RuleViolation {
+                (violation, smallestCase) = (smallerViolation, smallerCase)
               } catch { index += 1 }
             }
             throw violation

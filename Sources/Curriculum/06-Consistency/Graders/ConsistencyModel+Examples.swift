@@ -2,8 +2,8 @@ internal import Contracts
 
 /// The examples that the `explore` command shows for each model.
 extension ConsistencyModel {
-  /// The shortest histories that this model allows and the next stronger one doesn't. In each, one
-  /// client reads a key that another writes.
+  /// The shortest histories that this model allows but the next stronger model doesn't. In each
+  /// history, one client reads a key that another client writes.
   var examples: [[ClientOperation]] {
     var examples: [[ClientOperation]] = []
     for length in 2...5 where examples.count < 2 {
@@ -19,7 +19,7 @@ extension ConsistencyModel {
     return examples
   }
 
-  /// Explains why this model allows the history and the next stronger one doesn't.
+  /// Explains why this model allows the history but the next stronger model doesn't.
   func explanation(of history: [ClientOperation]) -> [String] {
     switch self {
     case .linearizable:
@@ -51,7 +51,7 @@ extension ConsistencyModel {
     }
   }
 
-  /// Returns the first get that reads a version older than one of its causes.
+  /// Returns the first get that reads a version older than a causally preceding write.
   private func firstCausalViolation(in history: [ClientOperation]) -> ClientOperation? {
     let index = history.indices.first { !ConsistencyOracle.satisfies(nil, Array(history[...$0])) }
     return index.map { history[$0] }

@@ -22,24 +22,24 @@ package enum ConsistencyOracle {
       }
   }
 
-  /// Returns the first response after which no valid order exists, regardless of later responses.
+  /// Returns the operation whose response first makes the history nonlinearizable.
   package static func firstImpossibleOperation(in history: [ClientOperation]) -> ClientOperation? {
     var answered = history.filter { $0.answer != nil }.sorted { $0.returned < $1.returned }[...]
     // Binary search works because a nonlinearizable prefix can't become linearizable later.
-    var first: ClientOperation?
+    var firstViolation: ClientOperation?
     while !answered.isEmpty {
       let middle = (answered.startIndex + answered.endIndex) / 2
       if isLinearizable(prefix(of: history, at: answered[middle].returned)) {
         answered = answered[(middle + 1)...]
       } else {
-        first = answered[middle]
+        firstViolation = answered[middle]
         answered = answered[..<middle]
       }
     }
-    return first
+    return firstViolation
   }
 
-  /// Returns the history as of `time`, in which later responses are still pending.
+  /// Returns the history as of `time`. Operations that return later are marked as pending.
   static func prefix(of history: [ClientOperation], at time: Int64) -> [ClientOperation] {
     history.filter { $0.called <= time }.map { $0.returned <= time ? $0 : $0.unanswered }
   }
@@ -68,10 +68,10 @@ package enum ConsistencyOracle {
         guard let first = operations.first, !next.contains(where: { mustPrecede($0, first) }) else {
           continue
         }
-        var (after, store) = (remaining, store)
-        after[client].removeFirst()
+        var (stillRemaining, store) = (remaining, store)
+        stillRemaining[client].removeFirst()
         let answer = store.apply(first.operation)
-        if first.answer == nil || first.answer == answer, let rest = search(after, store) {
+        if first.answer == nil || first.answer == answer, let rest = search(stillRemaining, store) {
           return [first] + rest
         }
       }
@@ -118,7 +118,7 @@ package enum ConsistencyOracle {
     return true
   }
 
-  /// Returns the strongest model of a history that ends with every client reading every key.
+  /// Returns the strongest model that a history satisfies. The history must end with final reads.
   package static func strongestModel(of history: [ClientOperation]) -> ConsistencyModel {
     let (clients, keys) = (Set(history.map(\.client)), Set(history.map(\.key)))
     let hasConverged = history.suffix(clients.count * keys.count).allSatisfy { get in

@@ -7,10 +7,10 @@ internal import Simulator
 /// Shorter histories come first. Clients, keys, and values are named in order of appearance, so no
 /// two histories differ only in names. Timestamps are event numbers: 1, 2, 3, and so on.
 package enum HistoryEnumerator {
-  /// Returns all histories of possibly concurrent operations on one key, with one per client.
+  /// Returns all single-key histories in which each client performs one operation.
   ///
-  /// A put may get no response, in which case its client gives up immediately. A get returns no
-  /// value or the value of any put in the history, whether or not that's linearizable.
+  /// Operations can overlap. If a put gets no response, its client gives up immediately. A get
+  /// returns no value or the value of any put in the history, whether or not that's linearizable.
   package static func overlapping(upTo maxCount: Int) -> [[ClientOperation]] {
     (1...maxCount).flatMap { extend([], to: $0) }
   }
@@ -60,36 +60,36 @@ package enum HistoryEnumerator {
 
   /// All serial histories of up to four operations in which each key has a single writer.
   ///
-  /// To test indirect causality, it also has those of five operations that start with a put and end
-  /// with a third client reading no value.
+  /// To test indirect causality, the list also includes five-operation histories that start with a
+  /// put and end with a third client reading no value.
   package static let singleWriter = serial(upTo: 5, isSingleWriter: true).filter {
     $0.count < 5 || $0[0].isPut && !$0[4].isPut && $0[4].version == 0 && $0[4].client == 3
   }
 
-  /// Long, causally consistent histories, each extended by one more get for every combination of
-  /// client, key, and version.
+  /// Long, causally consistent histories, each followed by one extra get. The extra gets cover
+  /// every combination of client, key, and version.
   package static let longCausal: [[ClientOperation]] = (UInt64(1)...6).flatMap { seed in
     // Each client writes two of these keys.
     let keys = ["x", "y", "z", "u", "v", "w"]
     var rng = SeededGenerator(seed: seed)
     var history: [ClientOperation] = []
-    func newest(_ key: String) -> Int { history.count { $0.isPut && $0.key == key } }
+    func latestVersion(_ key: String) -> Int { history.count { $0.isPut && $0.key == key } }
     while history.count < 20 {
       let client = rng.pick(from: 3) + 1
       if rng.pick(from: 2) == 0 {
         let key = keys[client * 2 - 1 - rng.pick(from: 2)]
-        history.append(.put(client, key, newest(key) + 1))
+        history.append(.put(client, key, latestVersion(key) + 1))
       } else {
         let key = keys[rng.pick(from: 6)]
-        let stale = ClientOperation.get(client, key, rng.pick(from: newest(key) + 1))
+        let stale = ClientOperation.get(client, key, rng.pick(from: latestVersion(key) + 1))
         let isAllowed =
           rng.pick(from: 2) == 0 && ConsistencyOracle.satisfies(nil, history + [stale])
-        history.append(isAllowed ? stale : .get(client, key, newest(key)))
+        history.append(isAllowed ? stale : .get(client, key, latestVersion(key)))
       }
     }
     return (1...3).flatMap { client in
       keys.flatMap { key in
-        (0...newest(key)).map { [].then(history + [.get(client, key, $0)]) }
+        (0...latestVersion(key)).map { [].then(history + [.get(client, key, $0)]) }
       }
     }
   }
@@ -113,8 +113,8 @@ package enum HistoryEnumerator {
     [.put(1, "x", 1), .put(1, "y", 1), .put(1, "x", 2), .get(2, "x", 2), .get(2, "y", 0)],
   ].map { [].then($0) }
 
-  /// Histories in which x has ten versions and a client that must see version 10 reads 10 or 9,
-  /// with one pair for each session guarantee.
+  /// Two histories per session guarantee. In both, a client must see version 10 of x. It reads
+  /// version 10 in one history and version 9 in the other.
   static let tenVersions: [[ClientOperation]] = [10, 9].flatMap { version in
     [
       [.get(1, "x", version)],
@@ -188,11 +188,11 @@ extension [ClientOperation] {
   package func then(_ others: [ClientOperation]) -> Self {
     let start = last?.returned ?? 0
     return self
-      + others.enumerated().map { index, next in
+      + others.enumerated().map { index, original in
         let called = start + Int64(index * 2 + 1)
         return ClientOperation(
-          client: next.client, next.operation, called: called, returned: called + 1,
-          ending: next.ending)
+          client: original.client, original.operation, called: called, returned: called + 1,
+          ending: original.ending)
       }
   }
 }

@@ -57,7 +57,7 @@ extension ConsistencyChecks {
     ]
   }
 
-  /// Valid histories with deletes and swaps, plus their reversals with new and original times.
+  /// Valid histories with deletes and swaps, each also reversed with new and with old timestamps.
   private static var mixedHistories: [History] {
     HistoryEnumerator.sampled(upTo: 3, clients: 1).flatMap { history in
       [history, [].then(history.reversed()), history.reversed()]

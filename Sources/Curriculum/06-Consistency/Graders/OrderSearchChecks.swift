@@ -2,7 +2,7 @@ internal import Contracts
 internal import Grading
 internal import Tracing
 
-/// Steps 6.3 to 6.5 and 6.9: searching for a valid order.
+/// Steps 6.3 through 6.5, and 6.9: searching for a valid order.
 extension ConsistencyChecks {
   /// The learner's functions that search for an order.
   private enum Search {
@@ -42,7 +42,7 @@ extension ConsistencyChecks {
         let expected =
           history.count > 6 ? nil : ConsistencyOracle.order(of: history, where: search.mustPrecede)
         throw check.violation(
-          "Your checker found no order, but one explains this history.", history, actual: "nil",
+          "Your checker found no order, but a valid order exists.", history, actual: "nil",
           expected: expected?.summary ?? "a valid order")
       }
       guard let flaw = flaw(in: actual, of: history, where: search.mustPrecede) else { return }
@@ -59,19 +59,19 @@ extension ConsistencyChecks {
   ) -> String? {
     var remaining = history
     var store = KeyValue.Store()
-    for next in order {
-      guard let index = remaining.firstIndex(of: next) else {
-        return history.contains(next)
-          ? "\(next.summary) appears twice"
-          : "\(next.summary) doesn't match any operation in the history"
+    for current in order {
+      guard let index = remaining.firstIndex(of: current) else {
+        return history.contains(current)
+          ? "\(current.summary) appears twice"
+          : "\(current.summary) doesn't match any operation in the history"
       }
       remaining.remove(at: index)
-      if let other = remaining.first(where: { mustPrecede($0, next) }) {
-        return "\(other.summary) must come before \(next.summary)"
+      if let other = remaining.first(where: { mustPrecede($0, current) }) {
+        return "\(other.summary) must come before \(current.summary)"
       }
-      let answer = store.apply(next.operation)
-      if let observed = next.answer, observed != answer {
-        return "\(next.summary) would return \(quoted(answer)) instead of \(quoted(observed))"
+      let answer = store.apply(current.operation)
+      if let observed = current.answer, observed != answer {
+        return "\(current.summary) would return \(quoted(answer)) instead of \(quoted(observed))"
       }
     }
     return remaining.first { $0.answer != nil }.map { "\($0.summary) is missing" }
@@ -88,7 +88,7 @@ extension ConsistencyChecks {
     }
 
     searchCheck("6.3.overlap", "Concurrent operations can take effect in any order.") {
-      // At four operations, keep only histories with two puts in which every get finds a value.
+      // Keep a four-operation history only if it has two puts and every get finds a value.
       HistoryEnumerator.overlapping(upTo: 4).filter { history in
         history.isComplete && !history.isSerial
           && (history.count < 4
@@ -153,9 +153,9 @@ extension ConsistencyChecks {
   }
 
   static var sequentialConsistencyChecks: [Check] {
-    @Sendable func histories(_ keys: Int) -> [History] {
+    @Sendable func histories(_ keyCount: Int) -> [History] {
       HistoryEnumerator.serial(upTo: 4, isSingleWriter: false).filter {
-        Set($0.map(\.key)).count == keys
+        Set($0.map(\.key)).count == keyCount
       }
     }
     return [

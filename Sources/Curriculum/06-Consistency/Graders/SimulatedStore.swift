@@ -1,15 +1,15 @@
 package import Contracts
 internal import Simulator
 
-/// A store with three replicas that replicates just well enough to satisfy a consistency model.
+/// A three-replica store that satisfies a given consistency model and no stronger model.
 ///
-/// Clients 1, 2, and 3 write x, y, and z, respectively. Each reads from its own replica, except
-/// under `.eventual`, where any replica may serve a get.
+/// Clients 1, 2, and 3 write x, y, and z, respectively. Each client reads from its own replica,
+/// except under `.eventual`, where any replica may serve a get.
 package struct SimulatedStore {
   private let model: ConsistencyModel
   private var rng: SeededGenerator
   private var puts: [ClientOperation] = []
-  /// For each put, the puts that its client's replica had when it was made.
+  /// For each put, the earlier puts that the writer's replica had already received.
   private var causes: [Set<Int>] = []
   /// The indexes of the puts that each replica has received.
   private var replicas: [Set<Int>] = [[], [], []]
@@ -20,7 +20,7 @@ package struct SimulatedStore {
     rng = SeededGenerator(seed: seed)
   }
 
-  /// Returns a serial history that ends with every client reading every key once replicas settle.
+  /// Returns a serial history in which the replicas converge and then every client reads every key.
   package func history(operations: Int) -> [ClientOperation] {
     var store = self
     var history = (1...operations).map { _ in

@@ -1,23 +1,23 @@
 package import Contracts
 internal import RaftTesting
 
-/// Long histories, some random and some designed to make a naive search blow up.
+/// Long histories. Some are random, and others make a naive search take exponential time.
 enum StressHistories {
-  /// Random histories from busy clients, half of which contain stale responses.
+  /// Random histories with many overlapping operations. Half of them contain stale responses.
   static var busy: [[ClientOperation]] {
     (1...20).map {
       HistoryGenerator(stalePercent: $0 % 2 == 0 ? 3 : 0).history(seed: $0).normalized
     }
   }
 
-  /// Returns rounds of three concurrent puts, followed by a get that reads a value from the last
-  /// round or, if the history is inconsistent, from the first.
+  /// Returns rounds of three concurrent puts, followed by a get. The get reads a value from the
+  /// last round if `isConsistent` is true, and from the first round otherwise.
   static func rounds(_ count: Int, isConsistent: Bool) -> [ClientOperation] {
     (0..<count).flatMap { overlappingPuts(3, after: $0 * 3) }
       .then([.get(1, "x", isConsistent ? count * 3 : 1)])
   }
 
-  /// Twenty concurrent puts, then two reads of the first value, with or without another in between.
+  /// Two histories of twenty concurrent puts, followed by gets that read 1, 1 or 1, 2, 1.
   static var highlyConcurrent: [[ClientOperation]] {
     [[1, 1], [1, 2, 1]].map { values in overlappingPuts(20).then(values.map { .get(1, "x", $0) }) }
   }
@@ -32,9 +32,9 @@ enum StressHistories {
     overlappingPuts(clients).map(\.unanswered).then(values.map { .get(clients + 1, "x", $0) })
   }
 
-  /// Returns concurrent, successful swaps, each of which replaces the previous one's value.
+  /// Returns concurrent, successful swaps, each of which replaces the previous swap's value.
   ///
-  /// Before any of them returns, another client reads a value that nobody wrote. At that point, any
+  /// Before any swap returns, another client reads a value that nobody wrote. At that point, any
   /// of the swaps may have taken effect.
   static func swapChain(_ clients: Int) -> [ClientOperation] {
     let get = ClientOperation(
@@ -59,7 +59,7 @@ enum StressHistories {
       gets + (isLinearizable ? [] : [.get(1, "k1", count * 2)]))
   }
 
-  /// Returns one concurrent put per client, with consecutive values that follow `earlier` puts.
+  /// Returns one concurrent put per client, with consecutive values starting at `earlier + 1`.
   private static func overlappingPuts(
     _ clients: Int, after earlier: Int = 0, at key: (Int) -> String = { _ in "x" }
   ) -> [ClientOperation] {
@@ -83,13 +83,13 @@ extension [ClientOperation] {
   func removingAndRenumbering(at index: Int) -> Self? {
     guard indices.contains(index) else { return nil }
     let removed = self[index]
-    let remaining = (self[..<index] + self[(index + 1)...]).map { next -> ClientOperation in
-      guard removed.isPut, next.key == removed.key, next.version >= removed.version else {
-        return next
+    let remaining = (self[..<index] + self[(index + 1)...]).map { operation -> ClientOperation in
+      guard removed.isPut, operation.key == removed.key, operation.version >= removed.version else {
+        return operation
       }
-      return next.isPut
-        ? .put(next.client, next.key, next.version - 1)
-        : .get(next.client, next.key, next.version - 1)
+      return operation.isPut
+        ? .put(operation.client, operation.key, operation.version - 1)
+        : .get(operation.client, operation.key, operation.version - 1)
     }
     return [].then(remaining)
   }
@@ -107,10 +107,10 @@ extension ClientHistory {
       .flatMap { [(accepted[$0].called, 0, $0), (accepted[$0].returned, 1, $0)] }.sorted(by: <)
     var times = accepted.map { _ in [Int64(0), 0] }
     for (index, event) in events.enumerated() { times[event.2][event.1] = Int64(index + 1) }
-    let clients = accepted.map(\.client).max() ?? 0
+    let maxClientID = accepted.map(\.client).max() ?? 0
     var timeoutCounts: [Int: Int] = [:]
     return zip(accepted, times).map { operation, times in
-      let client = operation.client + clients * timeoutCounts[operation.client, default: 0]
+      let client = operation.client + maxClientID * timeoutCounts[operation.client, default: 0]
       if operation.answer == nil { timeoutCounts[operation.client, default: 0] += 1 }
       return ClientOperation(
         client: client, operation.operation, called: times[0], returned: times[1],

@@ -1,7 +1,7 @@
 internal import Contracts
 internal import Grading
 
-/// Steps 6.6 to 6.8: session guarantees, causal consistency, and classifying stores.
+/// Steps 6.6 through 6.8: session guarantees, causal consistency, and classifying stores.
 extension ConsistencyChecks {
   static var sessionGuaranteeChecks: [Check] {
     func check(_ id: String, _ statement: String, _ guarantee: SessionGuarantee) -> Check {
@@ -54,8 +54,8 @@ extension ConsistencyChecks {
       shrinking: History.removingAndRenumbering, on: histories)
   }
 
-  /// Chains in which each client reads its predecessor's write and then writes. The last client
-  /// finally reads the first client's key.
+  /// Chains in which each client reads its predecessor's write and then writes. At the end, the
+  /// last client reads the first client's key.
   private static var causalChains: [History] {
     (4...7).flatMap { last in
       let chain = (2...last).flatMap { client -> History in
@@ -101,7 +101,7 @@ extension ConsistencyChecks {
     }
 
     classificationCheck(
-      "6.8.stores", "Each of the five stores satisfies its own model and no stronger one."
+      "6.8.stores", "Each of the five stores satisfies its own model and no stronger model."
     ) {
       ConsistencyModel.allCases.map { model in
         (model, (1...20).map { SimulatedStore(model, seed: $0).history(operations: 11) })
@@ -146,7 +146,7 @@ extension ConsistencyChecks {
 extension [ClientOperation] {
   /// Copies of the history that end with every client reading every key.
   ///
-  /// In the first copy, all final reads are up to date. In each of the others, one is stale.
+  /// In the first copy, all final reads are up to date. In every other copy, one read is stale.
   var withFinalReads: [Self] {
     let keys = Set(map(\.key)).sorted()
     let gets = Set(map(\.client)).sorted().flatMap { client in

@@ -11,13 +11,13 @@ struct ClientHarness<State: ClientsChapter>: Sendable {
   let client: State
 
   init(
-    _ simulation: Simulation, servers count: Int = 3, from first: Int = 1, attempts: Int = 30,
+    _ simulation: Simulation, servers count: Int = 3, from firstID: Int = 1, attempts: Int = 30,
     _ script: @escaping ScriptedServers.Script
   ) {
     self.simulation = simulation
     servers = ScriptedServers(simulation, script)
     client = State(
-      servers: (0..<count).map { ServerID(first + $0) }, network: servers, attempts: attempts)
+      servers: (0..<count).map { ServerID(firstID + $0) }, network: servers, attempts: attempts)
   }
 
   /// Returns the result of `call`, or nil if it hasn't returned after a minute.
@@ -31,17 +31,16 @@ struct ClientHarness<State: ClientsChapter>: Sendable {
     return results[1]
   }
 
-  /// Waits until `isDone` returns true or the time limit is reached.
   func wait(atMost limit: Duration, until isDone: () -> Bool = { false }) async {
-    let end = simulation.now + limit
-    while simulation.now < end, !isDone() {
+    let deadline = simulation.now + limit
+    while simulation.now < deadline, !isDone() {
       try? await simulation.clock.sleep(for: .milliseconds(5))
     }
   }
 }
 
 extension KeyValue.Answer?? {
-  /// A description of a call's result, where the outer nil means that it never returned.
+  /// A description of a call's result, where the outer nil means that the call never returned.
   var resultDescription: String {
     switch self {
     case nil: "still waiting"

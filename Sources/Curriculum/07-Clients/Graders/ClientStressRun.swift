@@ -85,7 +85,7 @@ extension ClientStressRun {
     numberingProblem ?? responseProblem ?? harness.servers.firstAwaitedProblem ?? completionProblem
   }
 
-  /// Two operations that share a sequence number, or a retry that uses a new one.
+  /// Two operations that share a sequence number, or a retry that uses a new sequence number.
   private var numberingProblem: Problem? {
     let commands = harness.servers.commands
     for number in 1...Self.callCount {
@@ -121,7 +121,7 @@ extension ClientStressRun {
     return nil
   }
 
-  /// A call that never returned or failed after recovery, or a number that's awaited forever.
+  /// A call that hangs, fails after recovery, or is still awaited after it has finished.
   private var completionProblem: Problem? {
     if let number = stuckCall {
       return Problem(
@@ -130,15 +130,15 @@ extension ClientStressRun {
         actual: "still waiting after a minute",
         commands: harness.servers.commands.filter { $0.operation == Self.operation(number) })
     }
-    let last = Self.callCount + 2
-    guard results[last] ?? nil != nil, let command = harness.servers.commands.last else {
+    let lastCall = Self.callCount + 2
+    guard results[lastCall] ?? nil != nil, let command = harness.servers.commands.last else {
       return Problem(
         summary: "The client's second call after the cluster recovered still failed.",
-        expected: "a response", actual: results[last].resultDescription)
+        expected: "a response", actual: results[lastCall].resultDescription)
     }
     guard command.firstAwaited < command.number else { return nil }
     return Problem(
-      summary: "The client still awaits an earlier call, although all of them have finished.",
+      summary: "The client still awaits an earlier call, although all earlier calls have finished.",
       facts: [Fact("sequence number", "\(command.number)")],
       expected: "firstAwaited \(command.number)", actual: "firstAwaited \(command.firstAwaited)",
       commands: [command])
@@ -161,7 +161,7 @@ extension ScriptedServers {
     }
   }
 
-  /// The first `firstAwaited` that exceeds a sequence number the client sends afterward, if any.
+  /// The first case in which a client sends a command that it has already stopped awaiting.
   var firstAwaitedProblem: Problem? {
     // Scan backward, tracking the lowest number that each client has yet to send.
     var lowestResent: [Int: Int] = [:]

@@ -21,7 +21,7 @@ struct SessionVariant<State: ClientsChapter>: ModelVariant, ClientTypeProviding 
   static var clientType: any ClientsChapter.Type { State.self }
 }
 
-/// Lets a scenario, which sees only the servers, find the learner's client type.
+/// Exposes the learner's client type to scenarios, which have access only to the servers.
 protocol ClientTypeProviding { static var clientType: any ClientsChapter.Type { get } }
 
 extension VariantNode: ClientTypeProviding where Variant: ClientTypeProviding {

@@ -15,14 +15,14 @@ struct CounterWorkload: Sendable {
 
   init(_ clientType: any ClientsChapter.Type, on cluster: Cluster, lossPercent: Int, seed: UInt64) {
     self.cluster = cluster
-    func start(_ number: UInt64) -> any ClientsChapter {
+    func makeClient(_ number: UInt64) -> any ClientsChapter {
       clientType.init(
         servers: cluster.servers,
         network: SimulatedClientNetwork(
           to: cluster, lossPercent: lossPercent, seed: seed &* 7 &+ number), attempts: 60)
     }
-    clients = (1...3).map(start)
-    reader = start(4)
+    clients = (1...3).map(makeClient)
+    reader = makeClient(4)
   }
 
   /// Increments the counter until `end`, and returns all clients' operations.
@@ -51,25 +51,25 @@ struct CounterWorkload: Sendable {
     while cluster.now < end, !cluster.hasFailures {
       await cluster.run(for: .milliseconds(5))
       guard case .value(let value) = await call(.get(key: "counter")) else { continue }
-      let next = "\((value.flatMap(Int.init) ?? 0) + 1)"
-      _ = await call(.compareAndSet(key: "counter", expected: value, value: next))
+      let newValue = "\((value.flatMap(Int.init) ?? 0) + 1)"
+      _ = await call(.compareAndSet(key: "counter", expected: value, value: newValue))
     }
     return operations
   }
 
   /// Verifies the counter's final value, and then that the history is linearizable.
   ///
-  /// - Parameter isFaultFree: Whether the run had no faults, so every call must have succeeded.
+  /// - Parameter isFaultFree: Whether the run had no faults. If so, every call must succeed.
   /// - Returns: Notes about the run.
   func verify(_ operations: [ClientOperation], isFaultFree: Bool) async throws -> [String] {
     let operations = operations.sorted { $0.called < $1.called }
     let increments = operations.filter { $0.operation != .get(key: "counter") }
     let confirmed = increments.count { $0.answer == .swapped(true) }
     let unknown = increments.count { $0.answer == nil }
-    if isFaultFree, let first = operations.first(where: { $0.answer == nil }) {
+    if isFaultFree, let unanswered = operations.first(where: { $0.answer == nil }) {
       throw Rule.availability.violation(
         "A call returned no result in a run without faults.",
-        [Fact("call", first.operation.command.text)], expected: "a response", actual: "nil",
+        [Fact("call", unanswered.operation.command.text)], expected: "a response", actual: "nil",
         isAboutClients: true)
     }
     let finalRead = await reader.call(.get(key: "counter"))

@@ -68,8 +68,8 @@ extension ClientsChecks {
       "7.2.memory", "Responses that the client has acknowledged are discarded.", calling: call
     ) { machine, count in
       guard case .registered(let client) = machine.apply(.register) else { return }
-      // Commands come in groups of three. At first all of them arrive; later, the first of each
-      // group is lost and the client gives up on it.
+      // Commands come in groups of three. At first, they all arrive. Later, the first command in
+      // each group is lost, and the client gives up on it.
       for number in 1...count where number % 3 != 1 || number < 10 {
         let command = NumberedCommand(
           client: client, number: number, firstAwaited: number - (number - 1) % 3,
@@ -110,8 +110,8 @@ extension ClientsChecks {
 
   /// Creates a check that applies each of the workload's logs and verifies the responses.
   ///
-  /// - Parameter hasLateDuplicates: Selects logs with or without duplicates whose responses were
-  ///   discarded. Pass nil if the clients never acknowledge responses.
+  /// - Parameter hasLateDuplicates: Whether to use logs in which a duplicate arrives after its
+  ///   response was discarded. Pass nil if the clients never acknowledge responses.
   private static func logCheck(
     _ id: String, _ statement: String, calling call: String, workload: SessionWorkload,
     hasLateDuplicates: Bool? = nil
@@ -119,7 +119,7 @@ extension ClientsChecks {
     machineCheck(id, statement, calling: call) { check in
       for log in workload.logs where hasLateDuplicates.map({ $0 == log.hasLateDuplicate }) ?? true {
         try verifyLog(log, check, asRequests: hasLateDuplicates != nil)
-        // Run each log as its own job, because together they could exceed the per-job time limit.
+        // Run each log as its own job, because a single job could exceed the time limit.
         await Task.yield()
       }
     }
@@ -129,10 +129,10 @@ extension ClientsChecks {
   private static func verifyLog(
     _ log: [NumberedCommand], _ check: CheckContext, asRequests: Bool
   ) throws {
-    let clients = max(2, log.map(\.client).max() ?? 0)
-    var machine = Machine(most: max(20, clients))
+    let clientCount = max(2, log.map(\.client).max() ?? 0)
+    var machine = Machine(most: max(20, clientCount))
     var ids: [Int: Int] = [:]
-    for client in 1...clients {
+    for client in 1...clientCount {
       if case .registered(let id) = machine.apply(.register) { ids[client] = id }
     }
     // A command from an unknown client must be harmless.
@@ -144,11 +144,11 @@ extension ClientsChecks {
     var store = KeyValue.Store()
     var responses: [String: KeyValue.Answer] = [:]
     var firstAwaited: [Int: Int] = [:]
-    let last = NumberedCommand(
+    let finalRead = NumberedCommand(
       client: 1, number: (log.map(\.number).max() ?? 0) + 1, firstAwaited: 1, .get(key: "x"))
     var facts: [Fact] = []
     var sawLateDuplicate = false
-    for command in log + [last] {
+    for command in log + [finalRead] {
       firstAwaited[command.client] = max(firstAwaited[command.client] ?? 1, command.firstAwaited)
       let isDiscarded = command.number < firstAwaited[command.client] ?? 1
       let cached = responses[command.id]

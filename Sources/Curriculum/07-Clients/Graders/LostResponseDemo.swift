@@ -34,7 +34,7 @@ extension ClientsChecks {
 extension ClusterHarness {
   typealias ClientCall = @Sendable (KeyValue.Operation) async -> KeyValue.Answer?
 
-  /// Has `second` set x to 2 while `first` is waiting for a lost response to setting it to 1.
+  /// Sets x to 1 through `first`, whose response is lost, and meanwhile to 2 through `second`.
   ///
   /// - Returns: The final value of x, which should be 2.
   func runLostResponse(

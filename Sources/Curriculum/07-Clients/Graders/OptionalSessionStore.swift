@@ -3,7 +3,7 @@ internal import Raft
 internal import RaftTesting
 
 extension ClientsChapter {
-  /// A server type for real connections that uses the learner's state machine as its store.
+  /// The server type that handles real connections. Its store is the learner's state machine.
   package static var server: any ReplicationChapter.Type {
     VariantNode<HostedSessionVariant<Self>>.self
   }
@@ -21,9 +21,9 @@ struct HostedSessionVariant<State: ClientsChapter>: ModelVariant {
   }
 }
 
-/// A session state machine that also accepts sessionless operations, such as `redis-cli` sends.
+/// A session state machine that also accepts operations from sessionless clients like `redis-cli`.
 ///
-/// They all run in one internal session, each under a new sequence number, so they aren't
+/// These operations share one internal session. Each gets a new sequence number, so they aren't
 /// deduplicated.
 struct OptionalSessionStore<Machine: SessionMachine>: StateMachine {
   private var machine = Machine()

@@ -13,14 +13,14 @@ extension ClientsChecks {
   @Checks static var retryChecks: [Check] {
     Checks.defaults(calling: "ask(request)", section: section(of: "7.4"))
 
-    leaderSearchCheck("7.4.next", "If a server doesn't respond, the client tries another one.") {
+    leaderSearchCheck("7.4.next", "If a server doesn't respond, the client tries another server.") {
       _ in nil
     }
     leaderSearchCheck(
       "7.4.hint", "If a rejection names the leader, the client tries it next.", maxRequests: 2
     ) { .refused(leader: $0) }
     leaderSearchCheck(
-      "7.4.refused", "If a server doesn't know the leader, the client tries another one."
+      "7.4.refused", "If a server doesn't know the leader, the client tries another server."
     ) { _ in .refused(leader: nil) }
     leaderSearchCheck(
       "7.4.unknown", "After an unknown outcome, the client retries, since the command may be lost."
@@ -31,7 +31,7 @@ extension ClientsChecks {
     ) { check in
       try forEachServer(inClustersOf: 4...5) { count, leader in
         let others = peers(of: leader, in: count)
-        let pairs = others.flatMap { one in others.filter { $0 != one }.map { (one, $0) } }
+        let pairs = others.flatMap { peer in others.filter { $0 != peer }.map { (peer, $0) } }
         for ((stale, crashed), hasRestarted) in pairs.flatMap({ [($0, false), ($0, true)] }) {
           try check.runOnce { simulation in
             let status = hasRestarted ? "restarted and doesn't know who the leader is" : "crashed"
@@ -57,7 +57,7 @@ extension ClientsChecks {
 
     Check(
       "7.4.asked-before",
-      "The client follows a hint even to a server it has tried, which may have become leader."
+      "The client follows a hint to a server it already tried, since that server may now lead."
     ) { check in
       try check.runOnce { simulation in
         let first = SharedVariable<ServerID?>(nil)
@@ -68,7 +68,7 @@ extension ClientsChecks {
         let result = await harness.outcome { await $0.ask(request) }
         try check.expect(
           result == .some(.done) && harness.servers.received.count <= 3,
-          "The first server rejected the request and then won, but the client ignored hints to it.",
+          "A server rejected the request and then became leader, but the client ignored the hints.",
           [Fact("sent to", harness.servers.contactOrder)],
           expected: "done after at most 3 requests",
           actual: result.description(afterRequests: harness.servers.received.count))
@@ -82,21 +82,21 @@ extension ClientsChecks {
       try forEachServer(inClustersOf: 2...5) { count, leader in
         try check.runOnce { simulation in
           let hasNewLeader = SharedVariable(false)
-          let first = peers(of: leader, in: count)[0]
+          let oldLeader = peers(of: leader, in: count)[0]
           let harness = ClientHarness<State>(simulation, servers: count) { received, _ in
-            if !hasNewLeader.value { return received.server == first ? .applied(.done) : nil }
+            if !hasNewLeader.value { return received.server == oldLeader ? .applied(.done) : nil }
             return received.server == leader ? .applied(.done) : .refused(leader: leader)
           }
           for _ in 1...2 { _ = await harness.outcome { await $0.ask(request) } }
           hasNewLeader.value = true
           let earlierCount = harness.servers.received.count
           let result = await harness.outcome { await $0.ask(request) }
-          let next = harness.servers.received.dropFirst(earlierCount).map(\.server.description)
+          let contacted = harness.servers.received.dropFirst(earlierCount).map(\.server.description)
           try check.expect(
-            result == .some(.done) && next.count <= 2,
+            result == .some(.done) && contacted.count <= 2,
             "The client ignored a hint to the new leader, \(leader), which had been unreachable.",
-            [Fact("sent to", next.commaSeparated)], expected: "done after at most 2 requests",
-            actual: result.description(afterRequests: next.count))
+            [Fact("sent to", contacted.commaSeparated)], expected: "done after at most 2 requests",
+            actual: result.description(afterRequests: contacted.count))
         }
       }
     }
@@ -117,7 +117,7 @@ extension ClientsChecks {
             let result = await harness.outcome { await $0.ask(request) }
             try check.expect(
               result == .some(.done) && simulation.now < .seconds(10),
-              "A server would respond to the last allowed attempt, but no result came in time.",
+              "The last allowed attempt would have succeeded, but the call didn't return in time.",
               [Fact("cluster size", "\(servers)"), Fact("attempts", "\(attempts)")],
               expected: "done on request \(attempts), within 10 s",
               actual: result.description(afterRequests: harness.servers.received.count)
@@ -163,7 +163,7 @@ extension ClientsChecks {
       }
     }
 
-    Check("7.4.remembers", "A request goes first to the server that handled the previous one.") {
+    Check("7.4.remembers", "A request goes first to the server that handled the last request.") {
       check in
       try forEachServer(inClustersOf: 3...5) { count, leader in
         try check.runOnce { simulation in
@@ -171,17 +171,17 @@ extension ClientsChecks {
           for _ in 1...2 { _ = await harness.outcome { await $0.ask(request) } }
           let earlierCount = harness.servers.received.count
           _ = await harness.outcome { await $0.ask(request) }
-          let next = harness.servers.received.dropFirst(earlierCount).map(\.server)
+          let contacted = harness.servers.received.dropFirst(earlierCount).map(\.server)
           try check.expect(
-            next == [leader],
+            contacted == [leader],
             "\(leader) handled two requests, but the client didn't send the third straight to it.",
             expected: "sent to \(leader)",
-            actual: "sent to \(next.map(\.description).commaSeparated)")
+            actual: "sent to \(contacted.map(\.description).commaSeparated)")
         }
       }
     }
 
-    Check("7.4.together", "Requests can be concurrent, and each of them finds the leader.") {
+    Check("7.4.together", "Requests can be concurrent, and each request reaches the leader.") {
       check in
       try forEachServer(inClustersOf: 2...5) { count, leader in
         try check.runOnce { simulation in
@@ -232,23 +232,23 @@ extension ClientsChecks {
     }
   }
 
-  /// Creates a check that makes each server the leader in turn, while the rest use `otherResponse`.
+  /// Creates a check in which each server leads in turn. The others reply with `otherResponse`.
   private static func leaderSearchCheck(
     _ id: String, _ statement: String, maxRequests limit: Int? = nil,
     _ otherResponse: @escaping @Sendable (_ leader: ServerID) -> Contracts.Outcome?
   ) -> Check {
     Check(id, statement) { check in
-      // Also try S4 to S8, so that the client has to take the server IDs from its list.
-      for first in [1, 4] {
-        try forEachServer(inClustersOf: first == 1 ? 1...5 : 5...5) { count, position in
-          let leader = ServerID(position.number + first - 1)
+      // Also try S4 through S8, so that the client has to take the server IDs from its list.
+      for firstID in [1, 4] {
+        try forEachServer(inClustersOf: firstID == 1 ? 1...5 : 5...5) { count, position in
+          let leader = ServerID(position.number + firstID - 1)
           try check.runOnce { simulation in
-            let harness = ClientHarness<State>(simulation, servers: count, from: first) {
+            let harness = ClientHarness<State>(simulation, servers: count, from: firstID) {
               received, _ in
               received.server == leader ? .applied(.swapped(false)) : otherResponse(leader)
             }
             let result = await harness.outcome { await $0.ask(request) }
-            let servers = (0..<count).map { ServerID(first + $0) }
+            let servers = (0..<count).map { ServerID(firstID + $0) }
             try check.expect(
               result == .some(.swapped(false)) && harness.servers.received.count <= limit ?? .max,
               "The client didn't \(limit == nil ? "find" : "go straight to") leader \(leader).",

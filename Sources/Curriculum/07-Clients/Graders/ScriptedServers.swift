@@ -36,13 +36,13 @@ final class ScriptedServers: ClientNetwork {
 
   func send(_ request: ClientRequest, to server: ServerID) async throws -> Contracts.Outcome {
     try Task.checkCancellation()
-    let next = ReceivedRequest(request: request, server: server, time: simulation.now)
+    let incoming = ReceivedRequest(request: request, server: server, time: simulation.now)
     let earlier = log.withLock { log in
-      log.append(next)
+      log.append(incoming)
       return Array(log.dropLast())
     }
     simulation.record("client", "sends to \(server): \(request.command.text)")
-    guard let outcome = script(next, earlier) else {
+    guard let outcome = script(incoming, earlier) else {
       try await wait(.milliseconds(100))
       simulation.record("client", "times out waiting for \(server)")
       throw Unreachable(server)

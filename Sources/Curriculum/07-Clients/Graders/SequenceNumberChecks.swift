@@ -45,7 +45,7 @@ extension ClientsChecks {
         for number in 1...3 { _ = await harness.outcome { await $0.call(put(number)) } }
         let commands = harness.servers.commands
         try check.expect(
-          "Three operations timed out, and the client didn't use exactly one number for each.",
+          "Three operations timed out, but they didn't each get exactly one sequence number.",
           [Fact("attempts", "3"), harness.servers.requestsFact],
           equal: ComparedValue(
             "distinct numbers", expected: 3, actual: Set(commands.map(\.id)).count),
@@ -53,7 +53,7 @@ extension ClientsChecks {
       }
     }
 
-    Check("7.5.its-own", "Calls can be concurrent, and each one gets its own response.") { check in
+    Check("7.5.its-own", "Calls can be concurrent, and each call gets its own response.") { check in
       let swap = KeyValue.Operation.compareAndSet(key: "x", expected: nil, value: "1")
       for operation in [.get(key: "x"), swap] {
         try check.runSeeds(10) { simulation in
@@ -91,7 +91,7 @@ extension ClientsChecks {
         for number in 1...2 { simulation.spawn { _ = await harness.client.call(put(number)) } }
         await harness.wait(atMost: .milliseconds(10))
         for number in 10...300 { _ = await harness.client.call(put(number)) }
-        // Wait long enough for the client to retry the first two.
+        // Wait long enough for the client to retry the first two commands.
         await harness.wait(atMost: .milliseconds(250))
         guard let problem = harness.servers.firstAwaitedProblem else { return }
         throw problem.violation(check)
@@ -107,13 +107,14 @@ extension ClientsChecks {
             getsResponses || command.operation == put(4) ? .applied(.done) : nil
           }
           for number in 1...4 { _ = await harness.outcome { await $0.call(put(number)) } }
-          guard let last = harness.servers.commands.last else { return }
+          guard let latest = harness.servers.commands.last else { return }
           try check.expect(
-            last.firstAwaited >= last.number,
-            "The client still awaits an earlier call, although all three "
+            latest.firstAwaited >= latest.number,
+            "The client still awaits an earlier call, although all three earlier calls "
               + (getsResponses ? "got responses." : "gave up."),
-            [Fact("sequence number", "\(last.number)")],
-            expected: "firstAwaited \(last.number)", actual: "firstAwaited \(last.firstAwaited)")
+            [Fact("sequence number", "\(latest.number)")],
+            expected: "firstAwaited \(latest.number)", actual: "firstAwaited \(latest.firstAwaited)"
+          )
         }
       }
       try check.runOnce { simulation in
@@ -124,14 +125,14 @@ extension ClientsChecks {
           simulation.spawn { _ = await harness.client.call(put(number)) }
           await harness.wait(atMost: .milliseconds(60))
         }
-        guard let last = harness.servers.commands.last(where: { $0.operation == put(30) }),
-          last.firstAwaited < last.number - 10
+        guard let latest = harness.servers.commands.last(where: { $0.operation == put(30) }),
+          latest.firstAwaited < latest.number - 10
         else { return }
         throw check.violation(
           "firstAwaited fell far behind during 30 short, overlapping calls.",
-          [Fact("sequence number", "\(last.number)")],
-          expected: "firstAwaited at least \(last.number - 10)",
-          actual: "firstAwaited \(last.firstAwaited)")
+          [Fact("sequence number", "\(latest.number)")],
+          expected: "firstAwaited at least \(latest.number - 10)",
+          actual: "firstAwaited \(latest.firstAwaited)")
       }
     }
 
@@ -152,11 +153,11 @@ extension ClientsChecks {
           "The client mishandled a retry that failed because its session had expired.",
           [harness.servers.requestsFact], equal: expectedNil(result),
           ComparedValue("numbers used", expected: 1, actual: numberCount))
-        let next = await harness.outcome { await $0.call(put(2)) }
+        let nextResult = await harness.outcome { await $0.call(put(2)) }
         try check.expect(
-          next == .some(.done),
+          nextResult == .some(.done),
           "The client didn't register again and complete its next call after its session expired.",
-          [harness.servers.requestsFact], expected: "done", actual: next.resultDescription)
+          [harness.servers.requestsFact], expected: "done", actual: nextResult.resultDescription)
       }
     }
 
@@ -168,9 +169,9 @@ extension ClientsChecks {
       try check.runSeeds(40) { simulation in
         guard let problem = await ClientStressRun<State>(simulation).problem else { return }
         var violation = problem.violation(check, history: "many overlapping calls during faults")
-        let shown = Set(problem.commands.map { ClientRequest.command($0).command.text })
+        let shownCommands = Set(problem.commands.map { ClientRequest.command($0).command.text })
         violation.trace = simulation.trace.filter { event in
-          shown.contains { event.text.hasSuffix(": \($0)") }
+          shownCommands.contains { event.text.hasSuffix(": \($0)") }
         }
         throw violation
       }
@@ -185,7 +186,7 @@ extension ClientsChecks {
     .put(key: "k\(number)", value: "\(number)")
   }
 
-  /// Returns a harness whose servers assign client IDs from 5 and answer commands using `script`.
+  /// Returns a harness whose servers assign client IDs starting at 5 and respond using `script`.
   private static func makeHarness(
     _ simulation: Simulation, attempts: Int = 30,
     _ script:

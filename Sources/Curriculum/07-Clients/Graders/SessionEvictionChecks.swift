@@ -63,10 +63,10 @@ extension ClientsChecks {
     }
   }
 
-  /// Plays an access pattern and verifies that the right sessions are evicted.
+  /// Replays an access pattern and verifies that the right sessions are evicted.
   ///
   /// - Parameters:
-  ///   - isReordered: Whether each client starts with a get and swaps each pair of commands.
+  ///   - isReordered: Whether each client starts with a get and reorders each pair of commands.
   ///   - repeats: Whether each client keeps retrying its first command.
   private static func verifyEviction(
     _ pattern: AccessPattern, isReordered: Bool, repeats: Bool = false, _ check: CheckContext
@@ -144,12 +144,12 @@ private struct AccessPattern {
   /// Returns, for each access, whether its client has a session at that point.
   func liveSessionFlags() -> [Bool] {
     var sessions: [Int] = []
-    var clients = 0
+    var clientCount = 0
     return accesses.map { access in
       if let access, !sessions.contains(access) { return false }
-      let client = access ?? clients
+      let client = access ?? clientCount
       if access == nil {
-        clients += 1
+        clientCount += 1
         if sessions.count == capacity { sessions.removeFirst() }
       }
       sessions.removeAll { $0 == client }

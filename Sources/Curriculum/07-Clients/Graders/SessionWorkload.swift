@@ -11,8 +11,8 @@ struct SessionWorkload {
   /// Whether clients advance `firstAwaited` as they receive responses.
   var acknowledgesResponses = false
 
-  /// Logs of two to ten commands, shortest first, alternating between one client and two. Longer
-  /// logs follow if commands can overlap.
+  /// Logs of two to ten commands from one or two clients, shortest first. Longer logs follow if
+  /// commands can overlap.
   var logs: [[NumberedCommand]] {
     (0..<3_000).map { seed in
       var rng = SeededGenerator(seed: UInt64(seed))
@@ -20,8 +20,8 @@ struct SessionWorkload {
     } + (maxInFlight > 1 ? longLogs : [])
   }
 
-  /// A log in which 200 clients await all their responses, and each retries its first command after
-  /// more than 1,000 other commands.
+  /// A log in which 200 clients never acknowledge a response. Each client retries its first command
+  /// after more than 1,000 other commands.
   static var longAwaited: [NumberedCommand] {
     (Array(1...6) + [1]).flatMap { number in
       (1...200).map { client in
@@ -32,7 +32,7 @@ struct SessionWorkload {
     }
   }
 
-  /// Logs with many clients and many commands in flight, whose sequence numbers have gaps.
+  /// Logs with many clients, many commands in flight, and gaps in the sequence numbers.
   private var longLogs: [[NumberedCommand]] {
     (0..<60).map { seed in
       var rng = SeededGenerator(seed: UInt64(seed))
@@ -41,14 +41,14 @@ struct SessionWorkload {
   }
 
   private func log(
-    length: Int, of clients: Int, increments: [Int] = [1], using rng: inout SeededGenerator
+    length: Int, of clientCount: Int, increments: [Int] = [1], using rng: inout SeededGenerator
   ) -> [NumberedCommand] {
     let limit = increments.count > 1 ? maxInFlight * 10 : maxInFlight
     var log: [NumberedCommand] = []
     var sent: [Int: [NumberedCommand]] = [:]
     var answered: Set<String> = []
     while log.count < length {
-      let client = rng.pick(from: clients) + 1
+      let client = rng.pick(from: clientCount) + 1
       let commands = sent[client, default: []]
       let awaited = commands.filter { !answered.contains($0.id) }
       if awaited.count < limit, rng.pick(from: 2) == 0 || commands.isEmpty {

@@ -26,7 +26,7 @@ extension ReadsChecks {
       "8.6.index", "The leader returns the same read index that it would use for its own read.",
       calling: call
     ) { check in
-      // S1 has either just won and knows of no commits, or has been leader for a while.
+      // Test both an established leader and a new leader that doesn't know what's committed.
       for (rejections, time) in [(5, 10), (0, 150)] {
         try check.runOnce { simulation in
           let harness = await makeNewLeader(
@@ -38,12 +38,12 @@ extension ReadsChecks {
             await $0.receive(ReadIndex(term: 2, readerID: 3)).index
           }
           await harness.run(until: .seconds(1))
-          let last = await harness.log.lastIndex
-          if let index = reply.result ?? nil, (minimum...last).contains(index) { return }
+          let lastIndex = await harness.log.lastIndex
+          if let index = reply.result ?? nil, (minimum...lastIndex).contains(index) { return }
           throw check.violation(
             "S1, whose term began at index 41, didn't give S3 a valid read index.",
             [Fact("S1", await harness.server.report.shortDescription)],
-            expected: "index \((minimum...last).shortDescription)",
+            expected: "index \((minimum...lastIndex).shortDescription)",
             actual: reply.result.map { "index \($0.shortDescription)" } ?? reply.resultDescription)
         }
       }
@@ -65,14 +65,14 @@ extension ReadsChecks {
             ReadIndex.Reply(term: $0.term, index: index)
           }
         }
-        var sent = 0
+        var lastSentIndex = 0
         var reads: [TimedRead] = []
         for step in 1...30 {
           // S1 lags behind the leader until the last step.
           let lag = step == 30 ? 0 : simulation.randomInt(below: 6)
           let last = leaderCommitIndex(at: simulation.now) - lag
           if step == 30 { finalCommitIndex[1] = last }
-          sent = await harness.follow(from: sent, to: max(last, sent))
+          lastSentIndex = await harness.follow(from: lastSentIndex, to: max(last, lastSentIndex))
           if step < 30 {
             reads.append((leaderCommitIndex(at: simulation.now), harness.readAsFollower()))
             await harness.run(for: .milliseconds(1 + simulation.randomInt(below: 20)))
@@ -86,7 +86,7 @@ extension ReadsChecks {
 
     Check(
       "8.6.applied",
-      "A follower reads only after applying the leader's entry, because its own may conflict."
+      "A follower reads only after applying the leader's entry, because its own entry may conflict."
     ) { check in
       try check.withServer(State.self) { _, _ in
         .init(to: ReadIndex.self, after: .milliseconds(5)) { .init(term: $0.term, index: 2) }
@@ -119,11 +119,11 @@ extension ReadsChecks {
             .init(term: $0.term, index: index)
           }
         }
-        var sent = await harness.follow(from: 0, to: 1)
+        var lastSentIndex = await harness.follow(from: 0, to: 1)
         var read: PendingCall<Contracts.Outcome>?
         for _ in 1...80 {
-          sent = await harness.follow(from: sent, to: sent + 1)
-          if sent == 5 { read = harness.readAsFollower() }
+          lastSentIndex = await harness.follow(from: lastSentIndex, to: lastSentIndex + 1)
+          if lastSentIndex == 5 { read = harness.readAsFollower() }
           await harness.run(for: .milliseconds(5))
         }
         if case .applied = read?.result { return }
@@ -205,7 +205,7 @@ extension ReadsChecks {
     electionDuringReadChecks
   }
 
-  /// Returns the commit index of a leader that commits an entry every 7 ms. Entry n sets a to n.
+  /// Returns the commit index of a leader that commits an entry every 7 ms. Entry n is `put a n`.
   private static func leaderCommitIndex(at time: Duration) -> Int {
     1 + Int(time / .milliseconds(7))
   }

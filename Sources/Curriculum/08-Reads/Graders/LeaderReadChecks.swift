@@ -8,7 +8,7 @@ extension Contracts.Outcome: Describable {}
 
 /// Step 8.4: a read appends nothing to the log, and sees everything committed before it started.
 extension ReadsChecks {
-  /// A read, and the highest value whose write had finished when it started.
+  /// A read, and the highest value that had been written when the read started.
   typealias TimedRead = (minimum: Int, read: PendingCall<Contracts.Outcome>)
 
   @Checks static var leaderReadChecks: [Check] {
@@ -42,7 +42,7 @@ extension ReadsChecks {
     freshQuorumCheck("8.4.since-the-call", "read(key)") { $0.readProbe }
 
     Check("8.4.applied", "A read waits until its read index has been applied.") { check in
-      // With the later start, a quorum has already replied, but S1 still knows of no commits.
+      // If the read starts at 30 ms, a quorum has replied, but S1's commit index is still 0.
       for (servers, start) in (1...5).flatMap({ [($0, 0), ($0, 30)] }) {
         try check.runOnce { simulation in
           let harness = await makeNewLeader(simulation, servers: servers, rejections: 3)
@@ -55,11 +55,11 @@ extension ReadsChecks {
             history: "the previous leader set a to 40; S1's peers reject its entries at first")
         }
       }
-      for (last, value) in [
+      for (lastOperation, value) in [
         (.delete(key: "a"), nil), (.compareAndSet(key: "a", expected: "1", value: "2"), "2"),
       ] as [(KeyValue.Operation, String?)] {
         try check.runOnce { simulation in
-          let commands = Array(repeating: "put a 1", count: 9) + [last.command]
+          let commands = Array(repeating: "put a 1", count: 9) + [lastOperation.command]
           let harness = await makeNewLeader(
             simulation, servers: 3, rejections: 3, commands: commands, committed: 9)
           let read = harness.read()
@@ -67,12 +67,12 @@ extension ReadsChecks {
           try check.expect(
             read, returned: .applied(.value(value)),
             "S1 has just won, and its read missed a command that may already be committed.",
-            history: "S1 has applied “put a 1” but not yet “\(last.command)”")
+            history: "S1 has applied “put a 1” but not yet “\(lastOperation.command)”")
         }
       }
     }
 
-    Check("8.4.present", "A read returns the value from when it started, or a newer one.") {
+    Check("8.4.present", "A read returns the value at the time it started, or a newer value.") {
       check in
       try runMixedWorkload(check) { _, reads in try expectCurrent(reads, on: "the leader", check) }
     }
@@ -87,7 +87,7 @@ extension ReadsChecks {
         if case .refused(let hint) = read.result, hint != 1 { return }
         try check.expect(
           read.result == .unknown,
-          "S1 stepped down during a read, but hadn't rejected it correctly 600 ms later.",
+          "S1 stepped down during a read, but didn't correctly reject the read within 600 ms.",
           [Fact("history", "S1's peers kept rejecting its entries; then S3 started term 5")],
           expected: "refused, without naming S1 as leader", actual: read.resultDescription)
       }
@@ -136,11 +136,11 @@ extension ReadsChecks {
     }
   }
 
-  /// Returns a harness in which S1 has just won with entries from an earlier term.
+  /// Returns a harness in which S1 is a new leader with entries from an earlier term.
   ///
   /// - Parameters:
   ///   - rejections: The number of requests that each peer rejects before it accepts entries.
-  ///   - laggingPeer: A peer that never accepts any.
+  ///   - laggingPeer: A peer that never accepts entries.
   static func makeNewLeader(
     _ simulation: Simulation, servers: Int, rejections: Int, laggingPeer: ServerID? = nil,
     commands: [Command] = (1...40).map { Command("put a \($0)") }, committed: LogIndex = 0
@@ -168,7 +168,7 @@ extension ServerHarness where State: ReadsChapter {
     PendingCall(self, "read(\"a\")") { await $0.read("a") }
   }
 
-  /// Starts a read alongside another client's write. The result is whether it returns a value.
+  /// Starts a read alongside another client's write. The result is true if the read succeeds.
   fileprivate var readProbe: PendingCall<Bool> {
     simulation.spawn { [server] in _ = await server.submit("put a 1") }
     return PendingCall(self, "read(\"a\")", describe: { $0 ? "read served" : "read rejected" }) {

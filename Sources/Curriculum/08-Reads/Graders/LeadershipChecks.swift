@@ -22,7 +22,7 @@ extension ReadsChecks {
 
     Check("8.3.yes", "If a quorum replies, the leader promptly confirms its leadership.") { check in
       // All times are in milliseconds. The deadline allows waiting for the next regular heartbeat,
-      // although the reference solution doesn't.
+      // although the reference solution doesn't wait.
       for (delay, lostUntil, starts, deadline) in [
         (5, 0, [0, 75, 200], 120), (130, 0, [310], 300), (5, 120, [210], 120),
       ] {
@@ -65,7 +65,7 @@ extension ReadsChecks {
     Check(
       "8.3.every-answer",
       "A peer that rejects entries still acknowledges the leader, and a delayed reply doesn't "
-        + "replace a newer one."
+        + "replace a newer reply."
     ) { check in
       func expectConfirmation(
         _ history: String, servers: Int,
@@ -108,7 +108,7 @@ extension ReadsChecks {
     starvationCheck("8.3.busy", "isStillLeader()") { $0.leadershipProbe }
 
     Check(
-      "8.3.own-term", "A server sends heartbeats only in terms in which it's the leader.",
+      "8.3.own-term", "A server sends heartbeats only for a term that it won.",
       section: "§5.2", calling: "heartbeatIntervalElapsed()"
     ) { check in
       try check.runSeeds(100) { simulation in

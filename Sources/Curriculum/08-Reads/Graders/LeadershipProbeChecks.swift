@@ -4,7 +4,7 @@ internal import Raft
 internal import RaftTesting
 internal import Simulator
 
-/// A way for S1 not to be the leader. The raw value appears in failures.
+/// A role other than leader that S1 can be in. The raw value appears in failure messages.
 private enum NonLeaderRole: String, CaseIterable {
   case follower = "a follower of S2"
   case candidate = "a candidate"
@@ -12,7 +12,7 @@ private enum NonLeaderRole: String, CaseIterable {
   case unelected = "a single server that hasn't held an election yet"
 }
 
-/// A way for S1 to lose its leadership during a call. The raw value appears in failures.
+/// An event that ends S1's leadership during a call. The raw value appears in failure messages.
 private enum LeadershipLoss: String, CaseIterable {
   case higherTermReply = "a peer replied with term 5"
   case newElection = "S2 started an election in term 5"
@@ -122,7 +122,7 @@ extension ReadsChecks {
             if loss == .newElection { await harness.deliver(RequestVote(term: 5, candidateID: 2)) }
             if loss == .reelection {
               await harness.stepDownAndWinAgain()
-              // A call made in the new term must not affect the earlier one.
+              // A call made in the new term must not affect the earlier call.
               _ = startProbe(harness)
             }
             // An unanswered request times out after 500 ms.
@@ -138,12 +138,11 @@ extension ReadsChecks {
 }
 
 extension ServerHarness where State: ReadsChapter {
-  /// Starts an `isStillLeader()` call.
   var leadershipProbe: PendingCall<Bool> {
     PendingCall(self, "isStillLeader()") { await $0.isStillLeader() }
   }
 
-  /// Has S1 see a higher term and win the next one before any other task can run.
+  /// Makes S1 see a higher term and win the next election before any other task can run.
   func stepDownAndWinAgain() async {
     let peers = peers
     await invoke(handler: "a higher term, then its peers' votes") { server in

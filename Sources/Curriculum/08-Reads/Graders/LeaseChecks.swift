@@ -11,7 +11,7 @@ extension ReadsChecks {
     Checks.defaults(calling: "isStillLeader()", section: "dissertation, §6.4.1")
 
     // A server without leases passes the first two checks. They run first so that a broken lease
-    // isn't reported as a missing one.
+    // isn't reported as unimplemented.
     Check("8.9.no-lead", "A leader loses its lease when it steps down.") { check in
       try check.runOnce { simulation in
         let harness = await makeLeader(in: simulation, lease: lease, replyDelay: 10, until: 90)

@@ -29,7 +29,6 @@ struct PendingCall<Answer: Describable & Sendable>: Sendable {
 }
 
 extension CheckContext {
-  /// Throws a violation unless `call` has returned `answer`.
   func expect<Answer: Equatable>(
     _ call: PendingCall<Answer>, returned answer: Answer, _ summary: String, history: String? = nil
   ) throws {

@@ -5,13 +5,13 @@ internal import RaftTesting
 
 /// Steps 8.5 and 8.6: reads must not interfere with elections.
 extension ReadsChecks {
-  /// Creates a check that a read leaves the election timer alone on an isolated leader or follower.
+  /// Creates a check that a read doesn't change an isolated leader's or follower's election timer.
   static func electionTimerCheck(
     _ id: String, _ call: String,
     _ startProbe: @escaping @Sendable (ServerHarness<State>) async -> Void
   ) -> Check {
     Check(
-      id, "A read doesn't restart the election timer, or steady reads would keep it from firing.",
+      id, "A read must not restart the election timer. Under steady reads, it would never fire.",
       section: "dissertation, §6.2", calling: call
     ) { check in
       for isLeader in [true, false] {
@@ -21,11 +21,11 @@ extension ReadsChecks {
           _ = harness.timers.election.takeEffect()
           await startProbe(harness)
           await harness.run(until: .milliseconds(100))
-          let timer = harness.timers.election.takeEffect()
+          let timerEffect = harness.timers.election.takeEffect()
           try check.expect(
-            timer != .restarted && timer != .stopped,
+            timerEffect != .restarted && timerEffect != .stopped,
             "A read changed the election timer of an isolated \(isLeader ? "leader" : "follower").",
-            expected: "timer unchanged", actual: "timer \(timer.shortDescription)")
+            expected: "timer unchanged", actual: "timer \(timerEffect.shortDescription)")
         }
       }
     }
@@ -101,7 +101,7 @@ extension ReadsChecks {
   }
 }
 
-/// A way for S1 to move to a higher term during a read. The raw value appears in failures.
+/// An event that raises S1's term during a read. The raw value appears in failure messages.
 private enum TermChange: String, CaseIterable {
   case won = "won the next term"
   case startedElection = "started an election"

@@ -23,17 +23,17 @@ extension ReadsChecks {
   private typealias Problem = (summary: String, expected: String, actual: String)
 
   @Checks static var noOpChecks: [Check] {
-    leaderCheck("8.1.own-entry", "A new leader's term begins with an entry of that term.") {
+    leaderCheck("8.1.own-entry", "A new leader begins its term by appending an entry.") {
       observation in
-      let (before, report) = (observation.logAtElection, observation.report)
-      let isKept = report.log.lastCommonIndex(with: before) >= before.lastIndex
+      let (logAtElection, report) = (observation.logAtElection, observation.report)
+      let isKept = report.log.lastCommonIndex(with: logAtElection) >= logAtElection.lastIndex
       // A single server may already have compacted the entry into a snapshot.
-      let first = max(before.lastIndex.next, report.log.baseIndex)
-      let hasNewEntry = report.log.term(at: first) == report.currentTerm
+      let firstNewIndex = max(logAtElection.lastIndex.next, report.log.baseIndex)
+      let hasNewEntry = report.log.term(at: firstNewIndex) == report.currentTerm
       if isKept && hasNewEntry { return nil }
       return (
         isKept ? "S1 didn't append an entry from its new term." : "S1 lost entries when it won.",
-        "log \(before.fullDescription), then an entry from term \(report.currentTerm)",
+        "log \(logAtElection.fullDescription), then an entry from term \(report.currentTerm)",
         "log \(report.log.fullDescription)"
       )
     }
@@ -42,10 +42,10 @@ extension ReadsChecks {
       observation in
       var store = KeyValue.Store()
       for key in ["", "a", "x"] { _ = store.apply(.put(key: key, value: "1")) }
-      let before = store
+      let originalStore = store
       let entries = observation.report.log.suffix(from: observation.logAtElection.lastIndex.next)
       for entry in entries { _ = store.apply(entry.command) }
-      if store == before { return nil }
+      if store == originalStore { return nil }
       return (
         "S1 began its term with a command that modifies the store.",
         "a command with no effect, such as “no-op”",
@@ -53,13 +53,12 @@ extension ReadsChecks {
       )
     }
 
-    leaderCheck("8.1.alone", "A single server immediately commits its entry and all earlier ones.")
-    {
-      let (last, commitIndex) = ($0.report.log.lastIndex, $0.report.commitIndex)
+    leaderCheck("8.1.alone", "A single server immediately commits its entire log.") {
+      let (lastIndex, commitIndex) = ($0.report.log.lastIndex, $0.report.commitIndex)
       // Step 8.1 observes a leader only at the moment it wins.
-      guard $0.clusterSize == 1, commitIndex != last else { return nil }
+      guard $0.clusterSize == 1, commitIndex != lastIndex else { return nil }
       return (
-        "S1 is a quorum by itself, but it didn't commit its log.", "commitIndex \(last)",
+        "S1 is a quorum by itself, but it didn't commit its log.", "commitIndex \(lastIndex)",
         "commitIndex \(commitIndex)"
       )
     }
@@ -92,7 +91,7 @@ extension ReadsChecks {
 
     leaderCheck(
       "8.2.in-the-log",
-      "A read waits only for entries in the leader's log, because others may never exist."
+      "A read waits only for entries in the leader's log, because later entries may never exist."
     ) {
       guard $0.readIndex > $0.report.log.lastIndex else { return nil }
       return $0.problem(
@@ -140,7 +139,7 @@ extension ReadsChecks {
     ) { _, _ in .unreachable() }
     var observations: [LeaderObservation] = []
     func observe(
-      _ situation: String, _ before: Log,
+      _ situation: String, _ logAtElection: Log,
       after action: @Sendable (isolated State) -> Void = { _ in }
     ) async {
       let (report, index) = await harness.invoke(handler: situation) { server in
@@ -149,22 +148,22 @@ extension ReadsChecks {
       }
       observations.append(
         LeaderObservation(
-          situation: situation, clusterSize: servers, logAtElection: before, report: report,
+          situation: situation, clusterSize: servers, logAtElection: logAtElection, report: report,
           readIndex: index))
     }
     for _ in 1...(servers == 1 ? 1 : 2) {
-      let before = await harness.log
-      // Observe synchronously with the win, because appending the entry in a task is too late.
-      await observe("S1 has just won", before) { $0.win(with: harness.peers) }
+      let logAtElection = await harness.log
+      // Observe S1 as soon as it wins, because appending the entry in a task would be too late.
+      await observe("S1 has just won", logAtElection) { $0.win(with: harness.peers) }
       await harness.commitAll()
       if includesReadIndex {
-        await observe("S1's no-op entry is committed", before)
+        await observe("S1's no-op entry is committed", logAtElection)
         for text in ["put a 3", "put a 4"] { _ = await harness.server.propose(Command(text)) }
-        await observe("two commands are in flight", before)
+        await observe("two commands are in flight", logAtElection)
         await harness.commitAll()
-        await observe("all entries are committed", before)
+        await observe("all entries are committed", logAtElection)
         _ = await harness.server.propose("put a 5")
-        await observe("one more command is in flight", before)
+        await observe("one more command is in flight", logAtElection)
       }
       await harness.deliver(RequestVote(term: 8, candidateID: 2))
     }
@@ -173,7 +172,7 @@ extension ReadsChecks {
 }
 
 extension ServerHarness where State: ReadsChapter {
-  /// Has every peer acknowledge S1's entire log, by calling its handlers directly.
+  /// Makes every peer acknowledge S1's entire log by calling S1's handlers directly.
   fileprivate func commitAll() async {
     let peers = peers
     await invoke(handler: "all replies") { server in

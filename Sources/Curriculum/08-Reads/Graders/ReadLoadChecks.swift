@@ -18,21 +18,21 @@ extension ReadsChecks {
     return harness
   }
 
-  /// Creates a check that later calls don't starve an earlier one.
+  /// Creates a check that later calls don't starve an earlier call.
   static func starvationCheck(
     _ id: String, _ call: String, _ startProbe: @escaping LeadershipProbe
   ) -> Check {
-    Check(id, "A steady stream of reads doesn't starve earlier ones.", section: "§8", calling: call)
+    Check(id, "New reads don't starve a read that's already waiting.", section: "§8", calling: call)
     { check in
       try check.runOnce { simulation in
         let harness = await makeLeader(in: simulation)
-        let first = startProbe(harness)
+        let firstProbe = startProbe(harness)
         for _ in 1...100 {
           _ = startProbe(harness)
           await harness.run(for: .milliseconds(4))
         }
         try check.expect(
-          first, returned: true, "The first \(call) call hadn't succeeded after 400 ms.",
+          firstProbe, returned: true, "The first \(call) call hadn't succeeded after 400 ms.",
           history: "S1's peers reply in 20 ms, and a new read arrives every 4 ms")
       }
     }
@@ -60,7 +60,7 @@ extension ReadsChecks {
         let confirmedCount = probes.count { $0.result == true }
         try check.expect(
           confirmedCount == 200,
-          "Some leadership checks hadn't succeeded 120 ms after the last one started.",
+          "Some leadership checks still hadn't succeeded 120 ms after the last check started.",
           [Fact("history", "two calls per millisecond for 100 ms; peers reply in 20 ms")],
           expected: "200 confirmed", actual: "\(confirmedCount) confirmed")
         // Not batching is correct, so report the step as not implemented instead of failing it.

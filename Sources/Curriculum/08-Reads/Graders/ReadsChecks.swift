@@ -31,7 +31,7 @@ enum ReadsChecks<State: ReadsChapter>: ClusterGrader {
 }
 
 extension ReadsChapter {
-  /// Starts an election and immediately receives votes until it wins.
+  /// Starts an election and delivers votes from `peers` until this server wins.
   func win(with peers: [ServerID]) {
     let request = becomeCandidate()
     for peer in peers where report.role == .candidate {

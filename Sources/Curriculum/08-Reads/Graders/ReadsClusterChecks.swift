@@ -98,7 +98,7 @@ extension ClusterHarness {
     let oldLeader = try await write("1")
     let others = others(than: oldLeader)
     for id in others.dropFirst(servers.count / 2 - 1) { cluster.apply(.isolate(id)) }
-    // With two servers, the other one can't win the next election, because it lacks this entry.
+    // In a two-server cluster, the follower can't win the next election without this entry.
     await cluster.propose("doomed", at: oldLeader)
     async let pendingResult = perform(
       seed == 1 ? .put(key: "x", value: "2") : .get(key: "x"), at: oldLeader)

@@ -5,17 +5,17 @@ internal import Simulator
 
 /// Requests from peers and clients for step 8.6.
 extension ServerHarness where State: ReadsChapter {
-  /// Starts a ReadIndex request from S3. The result is whether S1 returns an index.
+  /// Starts a ReadIndex request from S3. The result is true if S1 returns an index.
   var readIndexProbe: PendingCall<Bool> {
     PendingCall(self, "receive(ReadIndex(…))", describe: { $0 ? "an index" : "no index" }) {
       await $0.requestReadIndexAsS3() != nil
     }
   }
 
-  /// Starts a ReadIndex request from S3. The result is whether S1 returns a possibly stale index.
+  /// Starts a ReadIndex request from S3. The result is true if S1's index may be stale.
   ///
-  /// An index from S1's new term as leader is valid, because S1 may have reconfirmed its
-  /// leadership.
+  /// If S1 has been reelected, an index from its new term is valid, because S1 may have reconfirmed
+  /// its leadership.
   var staleReadIndexProbe: PendingCall<Bool> {
     PendingCall(
       self, "receive(ReadIndex(…))", describe: { $0 ? "a stale index" : "no stale index" }
@@ -27,7 +27,7 @@ extension ServerHarness where State: ReadsChapter {
     }
   }
 
-  /// Starts an `isStillLeader()` call, during which a possibly much older request from S2 arrives.
+  /// Starts an `isStillLeader()` call, then delivers a request from S2 that may be long delayed.
   var leadershipProbeWithDelayedRequest: PendingCall<Bool> {
     simulation.spawn {
       await wait(for: .milliseconds(2))
@@ -40,7 +40,7 @@ extension ServerHarness where State: ReadsChapter {
     PendingCall(self, "readAsFollower(\"a\")") { await $0.readAsFollower("a") }
   }
 
-  /// Delivers committed entries after index `first` from S2, the leader of term 1. Returns `last`.
+  /// Delivers committed entries `first + 1` through `last` from leader S2, and returns `last`.
   func follow(from first: Int, to last: Int) async -> Int {
     let entries = (first..<last).map { LogEntry(term: 1, command: Command("put a \($0 + 1)")) }
     await deliver(

@@ -22,7 +22,7 @@ extension ReadsChecks {
           let report = await harness.server.report
           try check.expect(
             report.currentTerm > 2 || report.role != .candidate,
-            "S1 stepped down to candidate in the term it had won, so a late vote could reelect it.",
+            "S1 became a candidate in a term it had already won, so a late vote could reelect it.",
             expected: "follower, term \(report.currentTerm)",
             actual: "candidate, term \(report.currentTerm)")
           try check.expect(
@@ -58,7 +58,7 @@ extension ReadsChecks {
       }
     }
 
-    Check("8.5.late-answers", "Replies from before an election don't count after it.") { check in
+    Check("8.5.late-answers", "Replies from an earlier term don't count.") { check in
       try check.runOnce { simulation in
         let harness = ServerHarness<State>(simulation, servers: 3) { message, _ in
           if simulation.now < .milliseconds(400) { return .heartbeat(success: true) }

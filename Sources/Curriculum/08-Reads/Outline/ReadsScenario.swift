@@ -3,7 +3,7 @@ public enum ReadsScenario: String, Hashable, Sendable, CaseIterable {
   /// Reads and writes with no faults.
   case none
   /// The chapter's opening example: the leader is isolated, a new leader accepts a write, and a
-  /// client reads from the old one.
+  /// client reads from the old leader.
   case oldLeader = "old-leader"
   /// The leader can't reach a quorum.
   case noMajority = "no-majority"
