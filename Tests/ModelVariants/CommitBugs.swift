@@ -7,7 +7,7 @@ import Simulator
 
 // MARK: - Leaders
 
-/// Commits any entry that's on a quorum, even one from an earlier term (Figure 8).
+/// Commits any entry that a quorum has, even if it's from an earlier term (Figure 8).
 struct CommitsOldTerms: ModelVariant {
   func afterHandler(on server: inout ModelServer, since before: ServerReport) {
     guard server.report.role == .leader else { return }
@@ -15,7 +15,7 @@ struct CommitsOldTerms: ModelVariant {
   }
 }
 
-/// Commits an entry that's on only half of the servers.
+/// Commits an entry that's stored on only half of the servers.
 struct CommitsWithHalf: ModelVariant {
   func afterHandler(on server: inout ModelServer, since before: ServerReport) {
     let index = server.highestIndex(replicatedOn: (server.quorum.servers + 1) / 2)

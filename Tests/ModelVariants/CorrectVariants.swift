@@ -15,8 +15,7 @@ struct RestartsTimerOnHigherTerm: ModelVariant {
   }
 }
 
-/// Keeps its election timer running as leader, so it doesn't need to restart it after stepping
-/// down.
+/// Keeps its election timer running as leader, so the timer needs no restart after stepping down.
 struct LetsTimersRun: ModelVariant {
   func observe(_ term: Term, on server: inout ModelServer) {
     server.observe(term)
@@ -65,7 +64,7 @@ struct AppendsNoOpWhenElected: ModelVariant {
   }
 }
 
-/// Assumes that its followers have nothing, and sends its entire log.
+/// Assumes that its followers' logs are empty, and sends its entire log.
 struct SendsFromTheFirstEntry: ModelVariant {
   func afterHandler(on server: inout ModelServer, since before: ServerReport) {
     guard server.hasWon(since: before) else { return }
@@ -97,7 +96,7 @@ struct SendsOneEntry: ModelVariant {
   }
 }
 
-/// Tells a follower about a commit only if it's known to have the entry.
+/// Tells a follower about a commit only if the follower is known to have the entry.
 struct CapsLeaderCommitAtMatchIndex: ModelVariant {
   func entries(for peer: ServerID, of server: ModelServer) -> AppendEntries {
     let match = server.report.matchIndex[peer] ?? 0
@@ -132,7 +131,7 @@ struct TruncatesOnMismatch: ModelVariant {
   }
 }
 
-/// Applies committed entries at the next message. A single server gets none, so it doesn't wait.
+/// Delays applying entries until the next message arrives, except in a single-server cluster.
 struct AppliesLater: ModelVariant {
   func afterHandler(on server: inout ModelServer, since before: ServerReport) {
     if !server.peers.isEmpty { server.report.lastApplied = before.commitIndex }

@@ -82,7 +82,7 @@ struct CountsOwnVoteAsS1: ModelVariant {
   }
 }
 
-/// Requests votes for the term after its own.
+/// Requests votes for a term one higher than its current term.
 struct RequestsVotesInHigherTerm: ModelVariant {
   func becomeCandidate(on server: inout ModelServer) -> RequestVote {
     let request = server.becomeCandidate()

@@ -55,13 +55,13 @@ struct IgnoresPrevLogTerm: ModelVariant {
 /// Keeps its own entries when they conflict with the leader's.
 struct KeepsConflict: ModelVariant {
   func receive(_ request: AppendEntries, on server: inout ModelServer) -> AppendEntries.Reply {
-    let own = server.log.suffix(from: request.prevLogIndex.next).prefix(request.entries.count)
-    let missing = request.entries.suffix(request.entries.count - own.count)
-    return server.receive(request.with(entries: Array(own + missing)))
+    let existing = server.log.suffix(from: request.prevLogIndex.next).prefix(request.entries.count)
+    let missing = request.entries.suffix(request.entries.count - existing.count)
+    return server.receive(request.with(entries: Array(existing + missing)))
   }
 }
 
-/// Replaces conflicting entries, but keeps the ones after them.
+/// Replaces conflicting entries, but keeps the entries that follow them.
 struct KeepsTail: ModelVariant {
   func receive(_ request: AppendEntries, on server: inout ModelServer) -> AppendEntries.Reply {
     let before = server.log
@@ -101,7 +101,7 @@ struct ChangesItsOwnLog: ModelVariant {
   }
 }
 
-/// Gives new entries the next term instead of the current one.
+/// Gives new entries the next term instead of the current term.
 struct AppendsWithHigherTerm: ModelVariant {
   func propose(_ command: Command, on server: inout ModelServer) -> Proposal {
     let proposal = server.propose(command)
@@ -138,14 +138,14 @@ struct AssumesFollowersMatch: ModelVariant {
   }
 }
 
-/// Treats a success as covering its entire log, including entries appended after the request.
+/// Assumes that a successful reply covers its whole log, including entries added since.
 struct SetsMatchIndexToLogEnd: ModelVariant {
   func receive(
     _ reply: AppendEntries.Reply, from peer: ServerID, to request: AppendEntries,
     on server: inout ModelServer
   ) {
-    let whole = request.with(prevLogIndex: server.log.lastIndex, entries: [])
-    server.receive(reply, from: peer, to: reply.success ? whole : request)
+    let wholeLogRequest = request.with(prevLogIndex: server.log.lastIndex, entries: [])
+    server.receive(reply, from: peer, to: reply.success ? wholeLogRequest : request)
   }
 }
 

@@ -41,7 +41,6 @@ public final class ClientPool: @unchecked Sendable {
   private var tasks: [Task<Void, Never>] = []
   private var finished: [ClientOperation] = []
 
-  /// Starts the clients.
   public init(of cluster: Cluster, _ workload: ClientWorkload = ClientWorkload(), seed: UInt64) {
     self.cluster = cluster
     self.workload = workload
@@ -83,15 +82,14 @@ public final class ClientPool: @unchecked Sendable {
 
 /// A client that finds the leader and submits one command at a time.
 ///
-/// It retries a rejected operation on another server, since that can't have taken effect. It never
-/// retries after an unknown outcome, which could apply the command twice (§8). Confined to the
-/// simulation's thread.
+/// It retries a rejected operation on another server, since a rejected operation has no effect. It
+/// never retries after an unknown outcome, which could apply the command twice (§8). Confined to
+/// the simulation's thread.
 final class SimulatedClient: @unchecked Sendable {
   private let number: Int
   private let cluster: Cluster
   private let workload: ClientWorkload
   private var rng: SeededGenerator
-  /// The presumed leader.
   private var server: ServerID
   private var writeCount = 0
   private(set) var hasEnded = false

@@ -49,7 +49,7 @@ extension Cluster {
 extension SimulatedHost {
   func propose(_ command: Command) async -> Proposal? {
     guard let commands else { return nil }
-    // A server that manages its own persistence does so in `submit`, which this call bypasses.
+    // This call bypasses `submit`, so tell a server that manages its own persistence to save.
     defer { if let storage { cluster.spawn { [server] in try? await storage.save(server) } } }
     return await server.visit { server in
       guard !incarnation.hasEnded, !machine.isPaused else { return nil }
@@ -71,7 +71,7 @@ extension SimulatedHost {
     return true
   }
 
-  /// Returns whether the server can take the command now. Runs in the same step as its `submit`.
+  /// Returns whether the server can accept the command now. Runs atomically with its `submit`.
   fileprivate func beginSubmission(
     _ command: Command, requestID: Int, at server: isolated Server
   ) -> Bool {
@@ -88,10 +88,12 @@ extension SimulatedHost {
   }
 
   /// Persists the server's state, and then responds to the client.
-  fileprivate func finishSubmission(_ outcome: Outcome, to id: Int, at server: isolated Server) {
+  fileprivate func finishSubmission(
+    _ outcome: Outcome, to requestID: Int, at server: isolated Server
+  ) {
     guard !incarnation.hasEnded else { return }
     machine.save(observe(server, recordsChange: true))
-    incarnation.respond(.answered(outcome), to: id)
+    incarnation.respond(.answered(outcome), to: requestID)
   }
 }
 

@@ -5,18 +5,17 @@ public import Tracing
 
 /// A simulated cluster of one to five servers on a faulty network, in virtual time.
 ///
-/// All randomness comes from `seed` and the simulation's schedule, so those two values replay a
+/// All randomness comes from `seed` and the simulation's schedule, so they're enough to replay a
 /// run. Confined to the simulation's thread.
 ///
-/// For an incoming request, the host calls the handler, persists and sends the reply in a single
-/// hop to the server's actor. An outgoing RPC takes one more hop inside `send`, to persist before
-/// the message leaves. Other tasks can therefore run between deciding to send and sending, as they
-/// could with a real disk. Handlers are never interrupted, and the only extra suspension points are
-/// inside `send`.
+/// For an incoming request, the host calls the handler, persists the state and sends the reply in
+/// one hop to the server's actor. An outgoing RPC takes an extra hop inside `send`, to persist the
+/// state first. Other tasks can therefore run between the decision to send and the send itself, as
+/// they could with a real disk. Handlers are never interrupted, and the only extra suspension
+/// points are inside `send`.
 public final class Cluster: @unchecked Sendable {
   public let options: ClusterOptions
   let seed: UInt64
-  /// The server IDs in order, starting with S1.
   public let servers: [ServerID]
   let initialMembers: [ServerID]
   public let quorum: Quorum
@@ -70,15 +69,14 @@ public final class Cluster: @unchecked Sendable {
   /// Returns a server's last observed state, or nil if it's down.
   public func state(of id: ServerID) -> ServerState? { machine(id)?.incarnation?.state }
 
-  /// Returns a server's durable state.
   public func disk(of id: ServerID) -> PersistentState? { machine(id)?.disk }
 
-  /// Returns the last index consumed from a server since it started, or nil if it's down.
+  /// Returns the last index that a server has applied since it started, or nil if it's down.
   public func lastApplied(by id: ServerID) -> LogIndex? {
     machine(id)?.incarnation?.consumer.lastApplied
   }
 
-  /// The highest index that's actually committed, whether or not any server knows it yet. Only
+  /// The highest index that's actually committed, whether or not any server knows that yet. Only
   /// tracked when invariants are checked.
   public var commitIndex: LogIndex { invariants.commits.index }
 
@@ -178,7 +176,7 @@ extension Cluster {
     wakeWaiters()
   }
 
-  /// Runs an invariant check, and traces any new violations.
+  /// Runs an invariant check, and adds any new violations to the trace.
   func checkInvariants(_ body: (inout InvariantChecker) -> Void) {
     guard options.checksInvariants else { return }
     let previousCount = invariants.violations.count

@@ -8,19 +8,19 @@ public import Tracing
 ///
 /// The output depends only on the run's events, so it's as deterministic as the run.
 public struct ClusterNarrator {
-  /// Simultaneous blocked links share a line, as do simultaneous commands.
+  /// Links that are blocked at the same time share a line of output. So do simultaneous commands.
   private var blockedLinks: [(from: ServerID, to: ServerID)] = []
   private var acceptedIndices: [LogIndex] = []
   private var startedServers: Set<ServerID> = []
   private var messages: [Int: Trace.Message] = [:]
-  /// The leader and peer of each snapshot transfer in progress, so that retries don't get a line.
+  /// The leader and peer of each snapshot transfer in progress, so that retries can be omitted.
   private var snapshotTransfers: Set<[ServerID]> = []
   private var received = ReceivedSnapshots()
 
   /// Returns a timestamped description of each notable event, wrapped to `width` columns.
   public static func lines(_ events: [Trace.Event], width: Int = 100) -> [String] {
     var (narrator, events) = (ClusterNarrator(), events)
-    // Show a server stepping down before the vote or append that caused it to.
+    // If a request made a server step down, show the role change before the vote or append.
     for index in events.indices.dropFirst()
     where events[index].kind == .role && events[index - 1].kind == .called {
       events.swapAt(index - 1, index)
@@ -35,21 +35,22 @@ public struct ClusterNarrator {
     }
   }
 
-  /// Returns nil for an event that's omitted or merged with a later one.
+  /// Returns nil for an event that's omitted or merged with a later event.
   private mutating func describe(
-    _ event: Trace.Event, before later: ArraySlice<Trace.Event>
+    _ event: Trace.Event, before laterEvents: ArraySlice<Trace.Event>
   ) -> String? {
     let installed = received.process(event)
-    let simultaneous = later.lazy.prefix { $0.time == event.time }
+    let simultaneous = laterEvents.lazy.prefix { $0.time == event.time }
     let isPartitionNext = simultaneous.first?.kind == .cut
     guard let id = event.server else {
-      // A partition starts by healing every link, which isn't worth a line.
+      // A new partition first heals every link, which isn't worth reporting.
       return event.kind == .healed && !isPartitionNext ? "the network heals" : event.sentence
     }
-    let isFirst = [.started, .crashed].contains(event.kind) && startedServers.insert(id).inserted
+    let isFirstStart =
+      [.started, .crashed].contains(event.kind) && startedServers.insert(id).inserted
     switch event.kind {
     case .started:
-      return isFirst ? nil : event.after.map { "\(id) restarts, \($0.recoveryDescription)" }
+      return isFirstStart ? nil : event.after.map { "\(id) restarts, \($0.recoveryDescription)" }
     case .crashed: return event.detail == nil ? "\(id) crashes" : "\(id) loses power"
     case .paused: return "\(id) pauses"
     case .resumed: return "\(id) resumes"
@@ -62,12 +63,13 @@ public struct ClusterNarrator {
       return Self.describeBlockedLinks(blockedLinks)
     case .sent, .delivered: return describeSnapshotTransfer(event, id)
     case .submitted:
-      // A rejection gets its own line, which is enough.
+      // A rejection is reported separately, so don't mention the command twice.
       let isRejected = simultaneous.contains { $0.detail == "refused" && $0.number == event.number }
       return isRejected ? nil : "\(id) receives “\(event.command ?? "")”"
     case .called where event.command != nil:
-      let silent: [Trace.Kind] = [.saved, .timerSet, .timerFired, .timerElapsed, .sent]
-      return describeProposal(event, id, next: simultaneous.first { !silent.contains($0.kind) })
+      let ignoredKinds: [Trace.Kind] = [.saved, .timerSet, .timerFired, .timerElapsed, .sent]
+      return describeProposal(
+        event, id, next: simultaneous.first { !ignoredKinds.contains($0.kind) })
     case .called, .changed:
       guard (event.message?.base as? RequestVote.Reply)?.voteGranted == true, let peer = event.peer,
         let term = event.message?.term
@@ -168,8 +170,9 @@ public struct ClusterNarrator {
 
   /// Formats a virtual time to the millisecond, as in " 1.204 s".
   static func timestamp(_ time: Duration) -> String {
-    let (seconds, rest) = (time.nanoseconds / 1_000_000).quotientAndRemainder(dividingBy: 1_000)
-    return "\(seconds).\(String(1_000 + rest).dropFirst()) s".rightAligned(to: 8)
+    let (seconds, milliseconds) = (time.nanoseconds / 1_000_000).quotientAndRemainder(
+      dividingBy: 1_000)
+    return "\(seconds).\(String(1_000 + milliseconds).dropFirst()) s".rightAligned(to: 8)
   }
 }
 

@@ -2,24 +2,24 @@ public import Raft
 
 /// Settings for a cluster's hosts and network.
 public struct ClusterOptions: Hashable, Sendable {
-  /// The range of election timeouts, in milliseconds. Each restart picks a new one (§5.2).
+  /// The range of election timeouts, in milliseconds. Each timer restart picks a new value (§5.2).
   public var electionTimeout = 150...300
   public var heartbeatInterval = Duration.milliseconds(50)
-  /// How long `send` waits for a reply: longer than an election timeout, to allow stale replies.
+  /// How long `send` waits for a reply. It exceeds the election timeout, so replies can be stale.
   public var rpcTimeout = Duration.milliseconds(500)
   public var conditions = NetworkConditions.reliable
-  /// The messages to drop, by number. They still draw random numbers, so the rest are unaffected.
+  /// The numbers of the messages to drop. Dropping them doesn't change other random choices.
   public var droppedMessages: Set<Int> = []
-  /// Whether hosts persist state before sending. Only tests of why that matters turn it off.
+  /// Whether hosts persist state before sending. Only tests of data loss turn this off.
   public var persistsBeforeSending = true
   /// Whether servers that manage their own persistence rewrite their files at each start.
   public var rewritesFiles = false
-  /// How many applied entries make a host request a snapshot, or nil to leave that to the server.
+  /// The number of applied entries between host-requested snapshots, or nil if the server decides.
   public var snapshotInterval: Int?
   public var checksInvariants = true
   /// Whether leader leases are enabled: a server that hears from its leader won't vote for another.
   public var usesLeases = false
-  /// The size of the initial configuration, or nil for all servers. The rest can be added later.
+  /// The size of the initial configuration, or nil for all servers. Other servers can join later.
   public var initialMemberCount: Int?
   /// The initial disks, starting with S1's. The remaining disks are empty.
   public var disks: [PersistentState] = []
@@ -29,12 +29,12 @@ public struct ClusterOptions: Hashable, Sendable {
   public var stopsAtFirstFailure = true
   /// How long a commit consumer takes to process each entry (chapter 4).
   public var consumerDelay = Duration.zero
-  /// The most messages and timeouts that one server may produce in a virtual second.
+  /// The maximum number of messages and timeouts per server in one virtual second.
   public var floodLimit = 2_000
 
   public init() {}
 
-  /// Also the lease duration: how long a server withholds its vote after hearing from its leader.
+  /// Also used as the lease: after hearing from its leader, a server won't vote for this long.
   var minElectionTimeout: Duration { .milliseconds(electionTimeout.lowerBound) }
 
   public var maxElectionTimeout: Duration { .milliseconds(electionTimeout.upperBound) }
@@ -47,7 +47,7 @@ public struct ClusterOptions: Hashable, Sendable {
 public struct NetworkConditions: Hashable, Sendable {
   /// The range of normal one-way delays, in milliseconds.
   public var delay = 1...10
-  /// The percentage of messages that take `slowDelay` instead.
+  /// The percentage of messages that are delayed by `slowDelay` instead of `delay`.
   public var slowPercent = 0
   public var slowDelay = 100...600
   public var dropPercent = 0

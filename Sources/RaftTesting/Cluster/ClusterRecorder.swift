@@ -2,12 +2,12 @@ internal import Contracts
 internal import Raft
 internal import Tracing
 
-/// Records a run's events, and links each one to its cause.
+/// Records a run's events, and links each event to its cause.
 final class ClusterRecorder {
   private(set) var events: [Trace.Event] = []
   /// The timestamp for subsequent events.
   var time: Int64 = 0
-  /// The number of the last message delivered to each server. A timer or command clears it.
+  /// The number of the last message delivered to each server. Cleared by a timeout or command.
   private var lastDelivered: [ServerID: Int] = [:]
   private var received = ReceivedSnapshots()
 
@@ -26,13 +26,13 @@ final class ClusterRecorder {
     if event.kind == .called { insert(event) } else { events.append(event) }
   }
 
-  /// Inserts a call before its effects, which are recorded first because the host records a call
-  /// only after it returns.
+  /// Inserts a call before the events that it caused. Those events are already in the trace,
+  /// because the host records a call only after it returns.
   private func insert(_ call: Trace.Event) {
-    let earlier = events.lastIndex {
+    let lastUnrelatedIndex = events.lastIndex {
       $0.time != call.time || $0.server != call.server || ($0.kind != .role && $0.kind != .broken)
     }
-    let index = (earlier ?? -1) + 1
+    let index = (lastUnrelatedIndex ?? -1) + 1
     for later in events.indices[index...] { events[later].number = call.number }
     events.insert(call, at: index)
   }
@@ -43,10 +43,10 @@ final class ClusterRecorder {
       $0.kind != .broken && $0.server.map(violation.servers.contains) == true
     }
     let id = last?.server ?? violation.servers.first
-    let before = events.last { $0.kind != .broken }
-    let isSending = before?.kind == .sent && before?.server == id
+    let previousEvent = events.last { $0.kind != .broken }
+    let isSending = previousEvent?.kind == .sent && previousEvent?.server == id
     return Trace.Event(.broken, id, peer: violation.servers.first { $0 != id }) {
-      $0.number = isSending ? before?.number : id.flatMap { lastDelivered[$0] }
+      $0.number = isSending ? previousEvent?.number : id.flatMap { lastDelivered[$0] }
       ($0.detail, $0.sentence) = (violation.name, violation.summary)
     }
   }

@@ -26,10 +26,10 @@ public struct ClusterRun: Sendable {
     self.limits = limits
   }
 
-  /// Runs the plan for the whole duration, or until the first failure.
+  /// Runs the cluster for the whole duration, or until the first failure.
   public func outcome() throws -> ClusterOutcome { try outcome { await $0.run(for: duration) } }
 
-  /// Runs the plan until `body` returns. The body advances time, and may inject more faults.
+  /// Runs the cluster until `body` returns. The body advances time, and may inject more faults.
   public func outcome(
     _ body: @escaping @Sendable (Cluster) async throws -> Void
   ) throws -> ClusterOutcome {
@@ -44,7 +44,6 @@ public struct ClusterRun: Sendable {
   }
 }
 
-/// The results of a cluster run.
 public struct ClusterOutcome: Hashable, Sendable {
   public let events: [Trace.Event]
   public let violations: [InvariantViolation]
@@ -53,7 +52,6 @@ public struct ClusterOutcome: Hashable, Sendable {
   public let clientHistory: ClientHistory
   /// Attempts to escape the simulation, such as real sleeps and threads.
   public let leaks: [SimulationLeak]
-  /// The servers' final logs.
   public let logs: LogTable
   public let time: Duration
   public let powerFailureCount: Int

@@ -5,8 +5,8 @@ internal import Tracing
 
 /// Reads one incarnation's commit stream, as an application would.
 ///
-/// It runs in its own task and at its own pace, so blocking it reveals whether a handler or a reply
-/// waits for it. Confined to the simulation's thread.
+/// The consumer runs in its own task and at its own pace. Blocking it reveals whether any handler
+/// or reply depends on the application. Confined to the simulation's thread.
 final class CommitConsumer: @unchecked Sendable {
   private var lastConsumed: LogIndex = 0
   /// The last index of each snapshot that replaced unread commits.
@@ -18,7 +18,7 @@ final class CommitConsumer: @unchecked Sendable {
   /// The highest index received, either as a commit or in a snapshot.
   var lastApplied: LogIndex { max(lastConsumed, snapshotIndices.max() ?? 0) }
 
-  /// Records the snapshot if it skips past `applied`, so that the gap in commits is allowed.
+  /// Records a snapshot that extends past `applied`, which explains a gap in the commit stream.
   func recordSnapshot(_ snapshot: Snapshot?, since applied: LogIndex) {
     guard let index = snapshot?.lastIncludedIndex, index > applied else { return }
     snapshotIndices.insert(index)
@@ -62,9 +62,9 @@ final class CommitConsumer: @unchecked Sendable {
 
   private func process(_ commit: Commit, of incarnation: Incarnation) {
     let isRestored = commit.index > lastConsumed && snapshotIndices.contains(commit.index.previous)
-    let before = isRestored ? commit.index.previous : lastConsumed
+    let previousIndex = isRestored ? commit.index.previous : lastConsumed
     lastConsumed = commit.index
-    incarnation.cluster.recordCommit(commit, by: incarnation.id, after: before)
+    incarnation.cluster.recordCommit(commit, by: incarnation.id, after: previousIndex)
   }
 }
 
@@ -76,7 +76,7 @@ extension SimulatedHost {
 }
 
 extension Cluster {
-  /// Returns whether the invariant checker has yet to see that this entry is committed.
+  /// Returns true if the invariant checker doesn't know yet that this entry is committed.
   fileprivate func hasNotObserved(_ commit: Commit) -> Bool {
     options.checksInvariants && commit.index > invariants.commits.index
   }

@@ -10,9 +10,9 @@ final class Incarnation: @unchecked Sendable {
   var host: (any AnySimulatedHost)?
   private(set) var electionTimer: SimulatedTimer!
   private(set) var heartbeatTimer: SimulatedTimer!
-  /// The server's files, or nil if its host persists state for it.
+  /// The server's files, or nil if the host persists its state.
   var folder: SimulatedFolder?
-  /// Whether the server has recovered its state. Nothing is delivered until it has.
+  /// Whether the server has recovered its state. No messages are delivered before then.
   var isOpen = false
   let consumer = CommitConsumer()
   /// The waiting clients, keyed by submission number.
@@ -151,7 +151,7 @@ final class CrashedTasks: @unchecked Sendable {
   private var folders: [SimulatedFolder] = []
   private var hasEnded = false
 
-  /// Takes over suspended RPCs. Those that start after shutdown are never resumed.
+  /// Takes ownership of suspended RPCs. RPCs that start after shutdown are never resumed.
   func adopt(_ continuations: [UnsafeContinuation<AnyMessage, any Error>]) {
     if !hasEnded { waiting.append(contentsOf: continuations) }
   }
@@ -172,8 +172,8 @@ final class CrashedTasks: @unchecked Sendable {
 
 /// A timer that belongs to one incarnation. Confined to the simulation's thread.
 ///
-/// Restarting, stopping or firing it starts a new generation. A timeout is delivered only if its
-/// generation is still current when it reaches the server's actor.
+/// Restarting, stopping or firing the timer starts a new generation. A timeout is delivered only if
+/// its generation is still current when it reaches the server's actor.
 final class SimulatedTimer: RestartableTimer, @unchecked Sendable {
   private let kind: TimerKind
   private let incarnation: Incarnation

@@ -5,12 +5,11 @@ public import Raft
 /// term in each cell.
 ///
 /// A vertical bar marks each server's commit index, and compacted entries are shaded. If the logs
-/// are too long to fit, only their ends are shown.
+/// are too long to fit, only the last entries are shown.
 public struct LogTable: Hashable, Sendable {
-  /// One server's log.
   public struct Row: Hashable, Sendable {
     public let server: ServerID
-    /// Nil if the server is down, in which case the row shows its disk.
+    /// Nil if the server is down, in which case the row shows the log on its disk.
     public let role: Role?
     public let term: Term
     public let log: Log
@@ -41,22 +40,23 @@ public struct LogTable: Hashable, Sendable {
     let cellWidth = max(last.description.count, termWidth) + 2
     let columnCount = max(1, (width - labelWidth - 2) / cellWidth)
     let first = LogIndex(max(1, last.number - columnCount + 1))
-    let shown = (first.number...last.number).map { LogIndex($0) }
+    let visibleIndices = (first.number...last.number).map { LogIndex($0) }
     let start = first > 1 ? "… " : "  "
-    let header = shown.map { $0.description.rightAligned(to: cellWidth - 1) + " " }.joined()
+    let header = visibleIndices.map { $0.description.rightAligned(to: cellWidth - 1) + " " }
+      .joined()
     return [("index".padded(to: labelWidth) + start + header).trimmedEnd]
       + zip(rows, labels).map { row, label in
-        (label.padded(to: labelWidth) + start + row.cells(shown, cellWidth)).trimmedEnd
+        (label.padded(to: labelWidth) + start + row.cells(visibleIndices, cellWidth)).trimmedEnd
       }
   }
 }
 
 extension LogTable.Row {
-  fileprivate func cells(_ shown: [LogIndex], _ width: Int) -> String {
-    if let first = shown.first, log.lastIndex < first {
+  fileprivate func cells(_ visibleIndices: [LogIndex], _ width: Int) -> String {
+    if let first = visibleIndices.first, log.lastIndex < first {
       return log.lastIndex == 0 ? "  empty" : "  ends at \(log.lastIndex)"
     }
-    return shown.map { index in
+    return visibleIndices.map { index in
       let term = index <= log.baseIndex ? "░" : log.term(at: index)?.description ?? ""
       let bar = index == commitIndex && role != nil ? "│" : " "
       return term.rightAligned(to: width - 1) + bar

@@ -85,7 +85,7 @@ public struct InvariantViolation: Hashable, Sendable {
   /// The number by which graders and tests refer to the invariant.
   public let number: Int
   public let name: String
-  /// One sentence about what happened.
+  /// A one-sentence description of what happened.
   public let summary: String
   public let expected, actual: String
   public let servers: [ServerID]

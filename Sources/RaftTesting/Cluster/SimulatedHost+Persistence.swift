@@ -4,9 +4,9 @@ internal import Simulator
 
 // Support for servers that manage their own persistence or handle requests asynchronously.
 extension SimulatedHost {
-  func open(then begin: @escaping @Sendable () -> Void) {
-    guard let storage else { return begin() }
-    cluster.spawn { [self] in await server.open(for: self, storage, then: begin) }
+  func open(then onReady: @escaping @Sendable () -> Void) {
+    guard let storage else { return onReady() }
+    cluster.spawn { [self] in await server.open(for: self, storage, then: onReady) }
   }
 
   /// Tells the server to take a snapshot if enough entries have been applied.
@@ -20,7 +20,7 @@ extension SimulatedHost {
       else { return }
       // Observe the compacted log while the server is still persisting the snapshot.
       incarnation.observeSoon()
-      // A disk failure is handled by the machine, which stops the server.
+      // Ignore the error, because the machine stops a server whose disk fails.
       try? await takeSnapshot(server)
     }
   }
@@ -34,12 +34,12 @@ extension SimulatedHost {
     }
   }
 
-  /// Continues with a delivered request that has no synchronous handler.
-  func handleAsync(_ envelope: Envelope, from before: ServerState) {
-    cluster.spawn { [self] in await server.handleAsync(envelope, for: self) { _ in before } }
+  /// Finishes handling a request that was already delivered but has no synchronous handler.
+  func handleAsync(_ envelope: Envelope, from stateBefore: ServerState) {
+    cluster.spawn { [self] in await server.handleAsync(envelope, for: self) { _ in stateBefore } }
   }
 
-  /// Returns the server's state just before it handles the request, or nil if it can't do so now.
+  /// Returns the server's state before it handles the request, or nil if it's down or paused.
   fileprivate func beginHandling(_ envelope: Envelope, to server: isolated Server) -> ServerState? {
     guard !incarnation.hasEnded else {
       machine.drop(envelope)
@@ -59,7 +59,7 @@ extension SimulatedHost {
     _ reply: AnyMessage, to envelope: Envelope, before: ServerState, at server: isolated Server
   ) {
     guard !incarnation.hasEnded else { return }
-    // Changes may have been traced while the server was persisting, so continue from those.
+    // The state may have changed while the server was saving, so start from the last traced state.
     let lastRecorded = incarnation.state ?? before
     let after = observe(server, recordsChange: false)
     send(reply, to: envelope, before: before, after: after, lastRecorded: lastRecorded)
@@ -68,7 +68,7 @@ extension SimulatedHost {
 
 extension RaftServer {
   fileprivate func open(
-    for host: SimulatedHost<Self>, _ storage: Saving<Self>, then begin: @Sendable () -> Void
+    for host: SimulatedHost<Self>, _ storage: Saving<Self>, then onReady: @Sendable () -> Void
   ) async {
     do {
       try await storage.open(self)
@@ -82,14 +82,14 @@ extension RaftServer {
     }
     guard !host.incarnation.hasEnded else { return }
     host.initialState = ServerState(report)
-    begin()
+    onReady()
   }
 
   fileprivate func handleAsync(
     _ envelope: Envelope, for host: SimulatedHost<Self>,
-    from begin: @Sendable (isolated Self) -> ServerState?
+    from onBegin: @Sendable (isolated Self) -> ServerState?
   ) async {
-    guard let before = begin(self) else { return }
+    guard let before = onBegin(self) else { return }
     // If persisting fails, no reply is sent and the machine stops the server.
     guard let reply = try? await route(envelope.message) else { return }
     host.send(reply, to: envelope, before: before, at: self)

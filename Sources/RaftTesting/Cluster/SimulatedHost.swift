@@ -6,14 +6,14 @@ internal import Tracing
 protocol AnySimulatedHost: AnyObject, Sendable {
   var anyServer: any RaftServer { get }
   var initialState: ServerState { get }
-  /// Calls `begin` once the server has recovered, which is immediately unless it has its own files.
-  func open(then begin: @escaping @Sendable () -> Void)
+  /// Calls `onReady` after the server recovers its state, or immediately if it has no files.
+  func open(then onReady: @escaping @Sendable () -> Void)
   /// Delivers a request, or two copies of it back to back.
   func deliver(_ envelope: Envelope, twice: Bool)
   func fireTimer(_ kind: TimerKind, generation: Int)
   /// Starts a task that observes changes made by the server's own tasks.
   func scheduleObservation()
-  /// Observes the server, and returns when that's done.
+  /// Observes the server's state before returning.
   func observeNow() async
   /// Starts reading the server's commit stream, if it has one.
   func startConsumer()
@@ -21,7 +21,7 @@ protocol AnySimulatedHost: AnyObject, Sendable {
   func propose(_ command: Command) async -> Proposal?
   /// Starts `submit` for a waiting client. Returns false if the server doesn't accept commands.
   func submit(_ command: Command, requestID: Int) -> Bool
-  /// Persists, and then sends the request. Returns its number, or nil if the server has crashed.
+  /// Persists the state and sends a request. Returns the message number, or nil after a crash.
   func dispatch(_ request: AnyMessage, to peer: ServerID) async -> Int?
 }
 
@@ -114,14 +114,14 @@ extension SimulatedHost {
     guard report != before.report else { return before }
     let state = ServerState(report)
     incarnation.state = state
-    // A single server commits as soon as it appends, without sending a message to trigger a save.
+    // A single-server cluster commits entries without sending a message, so save them here.
     if machine.peers.isEmpty { machine.save(state) }
     cluster.stateDidChange(of: incarnation, from: before, to: state, recordsChange: recordsChange)
     if let storage, report.lastApplied > before.lastApplied { takeSnapshot(using: storage) }
     return state
   }
 
-  /// Returns whether a timeout is still current. Runs in the same step as the timeout's handler.
+  /// Returns whether a timeout is still current. Runs atomically with the timeout's handler.
   private func isDue(_ kind: TimerKind, _ generation: Int, at server: isolated Server) -> Bool {
     guard !incarnation.hasEnded, incarnation.timer(kind).generation == generation else {
       return false
@@ -138,7 +138,7 @@ extension SimulatedHost {
     return true
   }
 
-  /// Calls the handler, persists, and sends the reply, all in one step.
+  /// Calls the handler, persists the state and sends the reply, all without suspending.
   private func receive(_ envelope: Envelope, twice: Bool, at server: isolated Server) {
     guard !incarnation.hasEnded else { return machine.drop(envelope) }
     if machine.isPaused {
@@ -167,7 +167,7 @@ extension SimulatedHost {
     return after
   }
 
-  /// Traces and checks the call that handled a request, and then sends its reply.
+  /// Records the handler call, checks invariants, and then sends the reply.
   func send(
     _ reply: AnyMessage, to envelope: Envelope, before: ServerState, after: ServerState,
     lastRecorded: ServerState? = nil

@@ -8,16 +8,15 @@ final class SimulatedMachine: @unchecked Sendable {
   let id: ServerID
   let peers: [ServerID]
   private let serverType: any RaftServer.Type
-  /// The server's type if it manages its own persistence, or nil if its host does.
+  /// The server's type if it manages its own persistence, or nil if the host persists its state.
   private let persistentServerType: (any DisksChapter.Type)?
   /// Cleared by `shutDown()` to break the reference cycle.
   private(set) var cluster: Cluster!
 
   /// The state that survives a crash.
   private(set) var disk: PersistentState
-  /// The files between incarnations, for a server that manages its own persistence.
+  /// The files that the last incarnation left, if the server manages its own persistence.
   private var contents = DiskContents()
-  /// The disk faults scheduled for the next incarnation.
   private var pendingDiskFaults: [Int: SimulatedFolder.OperationFault] = [:]
   private var survivingWrites = DiskContents.SurvivingWrites.nothing
   private(set) var incarnation: Incarnation?
@@ -48,12 +47,12 @@ final class SimulatedMachine: @unchecked Sendable {
   func start() {
     guard incarnation == nil, cluster != nil else { return }
     incarnationCount += 1
-    let started = Incarnation(self)
-    incarnation = started
-    if persistentServerType != nil { started.folder = makeFolder(for: started) }
-    let host = started.makeHost(of: serverType, restoring: disk)
-    started.host = host
-    host.open { [self] in begin(started, host) }
+    let newIncarnation = Incarnation(self)
+    incarnation = newIncarnation
+    if persistentServerType != nil { newIncarnation.folder = makeFolder(for: newIncarnation) }
+    let host = newIncarnation.makeHost(of: serverType, restoring: disk)
+    newIncarnation.host = host
+    host.open { [self] in begin(newIncarnation, host) }
   }
 
   /// Brings the server into the cluster once it has recovered its state.
@@ -70,22 +69,20 @@ final class SimulatedMachine: @unchecked Sendable {
     host.startConsumer()
   }
 
-  /// Ends the current incarnation.
   func stop() {
-    guard let stopped = incarnation else { return }
+    guard let oldIncarnation = incarnation else { return }
     incarnation = nil
     isPaused = false
     deferredDeliveries = []
     messagesUntilCrash = nil
     // Unsynced writes are in the page cache, which outlives the process. After an I/O error the
     // cache may have data that will never reach the disk, so the machine reboots as well.
-    if let folder = stopped.folder {
+    if let folder = oldIncarnation.folder {
       contents = folder.hasFailed ? folder.contents.afterPowerFailure() : folder.contents
     }
-    stopped.end()
+    oldIncarnation.end()
   }
 
-  /// Stops the server permanently.
   func shutDown() {
     stop()
     cluster = nil
@@ -107,9 +104,9 @@ final class SimulatedMachine: @unchecked Sendable {
     guard isUp, isPaused else { return }
     isPaused = false
     cluster.record(Trace.Event(.resumed, id))
-    let arrived = deferredDeliveries
+    let deliveries = deferredDeliveries
     deferredDeliveries = []
-    for deliver in arrived { deliver() }
+    for deliver in deliveries { deliver() }
     incarnation?.consumer.resume()
   }
 
@@ -128,7 +125,7 @@ final class SimulatedMachine: @unchecked Sendable {
 
   func deferUntilResumed(_ delivery: @escaping () -> Void) { deferredDeliveries.append(delivery) }
 
-  /// Traces a message that arrived for an incarnation that has ended.
+  /// Records the loss of a message that arrived after its recipient crashed.
   func drop(_ envelope: Envelope) { cluster?.record(.lost(envelope, .down)) }
 
   /// Persists the server's state, unless it manages its own persistence.
@@ -141,12 +138,12 @@ final class SimulatedMachine: @unchecked Sendable {
     cluster.checkInvariants { $0.recordSave(id, disk) }
   }
 
-  /// A command may legitimately cause a timeout and a message to each peer.
+  /// Allows for the timeout and the message to each peer that a command may legitimately cause.
   func raiseFloodLimitForCommand() {
     activity.exclude(events: 1 + peers.count, at: cluster.simulation.nanoseconds)
   }
 
-  /// Counts a message or timeout. Stops the server and returns false if there are too many.
+  /// Counts a message or timeout. Stops the server and returns false if it's over the limit.
   func checkFloodLimit() -> Bool {
     let count = activity.count(at: cluster.simulation.nanoseconds)
     guard count > cluster.options.floodLimit else { return true }
@@ -216,11 +213,12 @@ extension SimulatedMachine {
     incarnation?.folder?.faults = [:]
   }
 
-  /// Schedules a fault for an upcoming disk operation, where 1 is the next one.
+  /// Schedules a fault for a future disk operation. The next operation is number 1.
   func scheduleDiskFault(
-    _ fault: SimulatedFolder.OperationFault, at number: Int, leaving: DiskContents.SurvivingWrites
+    _ fault: SimulatedFolder.OperationFault, at number: Int,
+    leaving writes: DiskContents.SurvivingWrites
   ) {
-    survivingWrites = leaving
+    survivingWrites = writes
     if let folder = incarnation?.folder {
       folder.faults[folder.operationCount + number] = fault
     } else {

@@ -5,7 +5,7 @@ public struct DiskContents: Sendable {
   /// The unsynced writes that survive a power failure.
   public enum SurvivingWrites: Hashable, Sendable {
     case nothing, everything
-    /// A random prefix of each file's writes, possibly torn, with either the old or new directory.
+    /// A random prefix of each file's writes survives, possibly torn. Renames may be undone.
     case partial(UInt64)
   }
 
@@ -23,7 +23,7 @@ public struct DiskContents: Sendable {
     var cached: [UInt8] = []
   }
 
-  /// A file's position in its sequence of edits when a sync began.
+  /// The number of edits that a file had when a sync began.
   struct Mark {
     fileprivate let file: Int
     fileprivate let edits: Int
@@ -34,7 +34,7 @@ public struct DiskContents: Sendable {
   private(set) var names: [String: Int] = [:]
   private var syncedNames: [String: Int] = [:]
 
-  /// Creates a disk on which the given files are synced.
+  /// Creates a disk that holds the given files, all fully synced.
   public init(_ files: [String: [UInt8]] = [:]) {
     for (name, bytes) in files.sorted(by: { $0.key < $1.key }) {
       names[name] = stored.count
@@ -81,29 +81,30 @@ public struct DiskContents: Sendable {
 
   // MARK: - Syncing
 
-  /// Returns the file's current position, or nil if it doesn't exist.
+  /// Returns a checkpoint after the file's latest edit, or nil if the file doesn't exist.
   func mark(_ name: String) -> Mark? {
     names[name].map { Mark(file: $0, edits: stored[$0].syncedEditCount + stored[$0].edits.count) }
   }
 
-  /// Makes the file's edits up to the mark durable.
-  mutating func sync(upTo mark: Mark) {
-    stored[mark.file].sync(first: max(0, mark.edits - stored[mark.file].syncedEditCount))
+  /// Makes the file's edits up to the checkpoint durable.
+  mutating func sync(upTo checkpoint: Mark) {
+    stored[checkpoint.file].sync(
+      first: max(0, checkpoint.edits - stored[checkpoint.file].syncedEditCount))
   }
 
-  /// Simulates a failed fsync: appends up to the mark reach the disk as zeros, although reads still
-  /// see the data. Later writes keep their offsets.
-  mutating func lose(upTo mark: Mark) {
-    let count = max(0, mark.edits - stored[mark.file].syncedEditCount)
+  /// Simulates a failed fsync: appends up to the checkpoint reach the disk as zeros, although reads
+  /// still see the data. Later writes keep their offsets.
+  mutating func lose(upTo checkpoint: Mark) {
+    let count = max(0, checkpoint.edits - stored[checkpoint.file].syncedEditCount)
     for index in 0..<count {
-      guard case .append(let bytes) = stored[mark.file].edits[index] else { continue }
-      stored[mark.file].edits[index] = .append([UInt8](repeating: 0, count: bytes.count))
+      guard case .append(let bytes) = stored[checkpoint.file].edits[index] else { continue }
+      stored[checkpoint.file].edits[index] = .append([UInt8](repeating: 0, count: bytes.count))
     }
   }
 
   mutating func syncNames(_ names: [String: Int]) { syncedNames = names }
 
-  /// The same disk after syncing its directory.
+  /// A copy of this disk with its directory synced.
   public var withSyncedDirectory: DiskContents {
     var contents = self
     contents.syncedNames = names

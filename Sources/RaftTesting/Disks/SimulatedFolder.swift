@@ -3,7 +3,6 @@ public import Simulator
 
 /// A data folder that simulates I/O errors and power failures. Confined to the simulation's thread.
 public final class SimulatedFolder: DataFolder, @unchecked Sendable {
-  /// A fault in one disk operation.
   public enum OperationFault: Hashable, Sendable {
     /// The operation throws. A write is partly applied, and a sync loses its unsynced data.
     case ioError
@@ -11,7 +10,6 @@ public final class SimulatedFolder: DataFolder, @unchecked Sendable {
     case powerFailure
   }
 
-  /// The error that a failed operation throws.
   public struct Failure: Error, Hashable, CustomStringConvertible {
     public let operation: String
     public var description: String { "the disk failed while \(operation)" }
@@ -22,7 +20,7 @@ public final class SimulatedFolder: DataFolder, @unchecked Sendable {
   public private(set) var contents: DiskContents
   /// The number of writes and syncs that have started.
   public private(set) var operationCount = 0
-  /// The number of file syncs.
+  /// The number of file syncs, not counting directory syncs.
   public private(set) var syncCount = 0
   public private(set) var hasFailed = false
   /// The faults to inject, keyed by operation number starting at 1.
@@ -52,7 +50,7 @@ public final class SimulatedFolder: DataFolder, @unchecked Sendable {
   /// Suspends every current and future operation, because the server has crashed.
   public func halt() { isHalted = true }
 
-  /// Cancels the suspended operations so that their tasks can finish. Any later ones never return.
+  /// Cancels the suspended operations so that their tasks can end. Later operations never return.
   public func release() {
     (isHalted, isReleased) = (true, true)
     for operation in abandoned { operation.resume() }
@@ -85,11 +83,11 @@ public final class SimulatedFolder: DataFolder, @unchecked Sendable {
   nonisolated(nonsending) public func sync(_ file: String) async throws {
     syncCount += 1
     let fault = begin()
-    let mark = contents.mark(file)
-    if fault == .ioError, let mark { contents.lose(upTo: mark) }
+    let checkpoint = contents.mark(file)
+    if fault == .ioError, let checkpoint { contents.lose(upTo: checkpoint) }
     try await finish("syncing \(file)", syncLatency) {
-      guard let mark, fault == nil else { return }
-      self.contents.sync(upTo: mark)
+      guard let checkpoint, fault == nil else { return }
+      self.contents.sync(upTo: checkpoint)
       self.onSync()
     }
   }
@@ -114,7 +112,7 @@ public final class SimulatedFolder: DataFolder, @unchecked Sendable {
 
   private var currentFault: OperationFault?
 
-  /// Counts an operation, and returns its fault, if any.
+  /// Increments the operation count, and returns the fault to inject, if any.
   private func begin() -> OperationFault? {
     operationCount += 1
     currentFault = isHalted ? .powerFailure : faults[operationCount]

@@ -10,7 +10,7 @@ extension Cluster {
     }
   }
 
-  /// Injects a fault now. One that doesn't apply, such as crashing a crashed server, does nothing.
+  /// Injects a fault now. Inapplicable faults, like crashing a server that's down, are ignored.
   public func apply(_ fault: Fault) {
     switch fault {
     case .crash(let id): machine(id)?.crash()
@@ -53,9 +53,11 @@ extension Cluster {
   /// Submits a command to the leader with the highest term, without waiting for the result.
   private func submit(_ command: Command) {
     let leaders = servers.filter { state(of: $0)?.role == .leader }
-    let latest = leaders.max { state(of: $0)?.currentTerm ?? 0 < state(of: $1)?.currentTerm ?? 0 }
-    guard let latest else { return }
-    spawn { [self] in _ = await submit(command, at: latest) }
+    let newestLeader = leaders.max {
+      state(of: $0)?.currentTerm ?? 0 < state(of: $1)?.currentTerm ?? 0
+    }
+    guard let newestLeader else { return }
+    spawn { [self] in _ = await submit(command, at: newestLeader) }
   }
 
   private func slow(_ id: ServerID, by delay: Int64) {
@@ -75,7 +77,7 @@ extension Cluster {
     record(Trace.Event(.cut, from, peer: to))
   }
 
-  /// Opens the links within each group, and blocks all others.
+  /// Allows traffic within each group, and blocks every other link.
   private func partition(_ groups: [[ServerID]]) {
     heal()
     for from in servers {

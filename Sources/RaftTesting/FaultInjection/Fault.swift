@@ -1,6 +1,6 @@
 public import Raft
 
-/// A fault to inject into a cluster, or the repair of one.
+/// A fault to inject into a cluster, or an action that repairs a fault.
 public enum Fault: Hashable, Sendable {
   /// The server loses its volatile state and keeps its persistent state.
   case crash(ServerID)
@@ -8,7 +8,7 @@ public enum Fault: Hashable, Sendable {
   case crashAfterSending(ServerID, messages: Int)
   /// The machine loses power, along with some or all of its unsynced writes (chapter 5).
   case powerFailure(ServerID, leaving: DiskContents.SurvivingWrites = .nothing)
-  /// The machine loses power at an upcoming disk operation, where 1 is the next one.
+  /// The machine loses power at a future disk operation. The next operation is number 1.
   case powerFailureAt(ServerID, operation: Int, leaving: DiskContents.SurvivingWrites = .nothing)
   /// An upcoming disk operation fails with an I/O error (chapter 5).
   case failDisk(ServerID, operation: Int = 1)
@@ -26,7 +26,7 @@ public enum Fault: Hashable, Sendable {
   case isolate(ServerID)
   /// Only servers in the same group can communicate. A server in no group is isolated.
   case partition([[ServerID]])
-  /// The server's outgoing messages take this much longer. Zero removes the delay.
+  /// The server's outgoing messages are delayed by this additional amount. Zero removes the delay.
   case slow(ServerID, by: Duration)
   /// The server's election timer fires immediately, if it's running.
   case forceElection(ServerID)
@@ -53,7 +53,7 @@ public struct FaultPlan: Hashable, Sendable {
 
   public init(_ faults: [ScheduledFault] = []) { self.faults = faults }
 
-  /// Creates a plan from pairs, as in `[(.seconds(1), .crash(2))]`.
+  /// Creates a plan from (time, fault) pairs, as in `[(.seconds(1), .crash(2))]`.
   public init(_ script: [(Duration, Fault)]) { faults = script.map { ScheduledFault($0.0, $0.1) } }
 
   public static let none = FaultPlan()

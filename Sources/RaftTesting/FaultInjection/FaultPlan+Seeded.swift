@@ -50,9 +50,9 @@ extension FaultPlan {
     }
 
     mutating func addFaults(_ kinds: Kinds) {
-      let possible: [Kinds] = [.crashes, .pauses, .partitions, .conditions, .consumers]
+      let enabledKinds: [Kinds] = [.crashes, .pauses, .partitions, .conditions, .consumers]
         .filter(kinds.contains)
-      guard !possible.isEmpty else { return }
+      guard !enabledKinds.isEmpty else { return }
       time = Int64(rng.pick(in: 0...400))
       while time < end {
         let kind = possible[rng.pick(from: possible.count)]
@@ -71,14 +71,14 @@ extension FaultPlan {
       }
     }
 
-    /// Adds a crash and a later restart, usually of one server and occasionally of all.
+    /// Crashes one server, or occasionally every server, and schedules the restarts.
     private mutating func addCrash() {
       for id in rng.pick(in: 0...9) == 0 ? servers : [randomServer()] {
         add(.crash(id), repairedBy: .restart(id), after: 1...1_000)
       }
     }
 
-    /// Adds a fault now, and its repair after a random delay.
+    /// Adds a fault at the current time, and schedules its repair after a random delay.
     private mutating func add(
       _ fault: Fault, repairedBy repair: Fault, after delay: ClosedRange<Int>
     ) {

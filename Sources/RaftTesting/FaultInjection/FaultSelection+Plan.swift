@@ -1,7 +1,7 @@
 internal import Grading
 
 extension FaultSelection {
-  /// Narrows a selection, or the whole plan if it's nil, to the faults that occur by `time`.
+  /// Selects the faults that occur by `time`. If `selection` isn't nil, only its faults qualify.
   init(_ selection: FaultSelection?, of plan: FaultPlan, seed: UInt64, until time: Duration) {
     let occurred = plan.faults.indices
       .filter { plan.faults[$0].time <= time && plan.faults[$0].time < plan.end }

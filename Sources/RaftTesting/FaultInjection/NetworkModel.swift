@@ -60,7 +60,7 @@ extension NetworkModel {
 
   mutating func blockLink(from: ServerID, to: ServerID) { isBlocked[linkIndex(from, to)] = true }
 
-  /// Opens every link, and returns whether any was blocked.
+  /// Unblocks every link, and returns whether any link was blocked.
   mutating func heal() -> Bool {
     defer { isBlocked = Array(repeating: false, count: isBlocked.count) }
     return isBlocked.contains(true)
@@ -68,7 +68,7 @@ extension NetworkModel {
 }
 
 extension Incarnation {
-  /// Persists the server's state and sends a message in one step. Returns the message's number.
+  /// Atomically persists the server's state and sends a message. Returns the message number.
   func send(
     _ message: AnyMessage, to peer: ServerID, senderState state: ServerState,
     answering request: Envelope?

@@ -2,9 +2,9 @@ package import Raft
 
 /// Something that can happen to the server under test.
 ///
-/// An event describes what happens in the cluster rather than an exact call. That way it also works
-/// for a correct server that differs from the model, such as one that appends a no-op when elected
-/// or sends smaller batches. Peers are identified by zero-based index.
+/// An event describes what happens in the cluster rather than an exact call. It therefore also
+/// works for a correct server that differs from the model, for example by appending a no-op when
+/// elected or by sending smaller batches. Peers are identified by zero-based index.
 package enum HandlerEvent: Hashable, Codable, Sendable {
   case observe(Term)
   case electionTimeout
@@ -16,15 +16,15 @@ package enum HandlerEvent: Hashable, Codable, Sendable {
   case voteReply(Int, in: Term, ReplyKind)
   /// A peer replies to a heartbeat from the given term. Used in chapters without a log.
   case heartbeatReply(Int, in: Term, ReplyKind)
-  /// A client sends a new command, or repeats the previous one.
+  /// A client sends a new command, or repeats the previous command.
   case propose(again: Bool = false)
   /// The server builds a request for a peer, which receives it either immediately or later.
   case send(Int, isDelivered: Bool = true)
-  /// A leader appends `newCommands` entries, and then sends the `count` that follow `previous`.
+  /// A leader appends `newCommands` entries and then sends `count` entries after index `previous`.
   case appendEntries(
     leader: Int, term: Term, newCommands: Int = 0, previous: LogIndex = 0, count: Int = 0,
     commit: LeaderCommit = .known)
-  /// A peer replies to the server's latest request, or to the one sent `requestsAgo` before it.
+  /// A peer replies to one of the server's requests. `requestsAgo` is 0 for the latest request.
   case appendReply(Int, requestsAgo: Int = 0, ReplyVariant = .plain)
   case advanceCommit
 
@@ -34,7 +34,7 @@ package enum HandlerEvent: Hashable, Codable, Sendable {
     case rejected(Term)
   }
 
-  /// How much the leader claims is committed.
+  /// How much of its log the leader claims is committed.
   package enum LeaderCommit: Hashable, Codable, Sendable { case nothing, known, all }
 
   package enum ReplyVariant: Hashable, Codable, Sendable {
@@ -42,7 +42,7 @@ package enum HandlerEvent: Hashable, Codable, Sendable {
   }
 }
 
-/// What the calls so far imply about the cluster, which determines the events that can follow.
+/// What the calls so far imply about the cluster. This determines which events can happen next.
 package struct ClusterHistory: Sendable {
   /// A request that the server sent as leader, and its reply.
   struct Exchange: Hashable, Sendable {
@@ -59,7 +59,7 @@ package struct ClusterHistory: Sendable {
   package var cluster: ModelCluster
   package var elections: [Term: Election] = [:]
   var sent: [ServerID: [Exchange]] = [:]
-  /// For each term, the highest index known to match that term's leader.
+  /// For each term, the highest index at which the log is known to match the leader's log.
   package var matchedIndices: [Term: LogIndex] = [:]
   package var highestLeaderCommit: LogIndex = 0
   /// The leaders that the server has heard from.
@@ -71,7 +71,6 @@ package struct ClusterHistory: Sendable {
 
   var serverID: ServerID { cluster.serverID }
   package var peers: [ServerID] { cluster.peers }
-  /// The size of the cluster.
   package var servers: Int { peers.count + 1 }
 }
 
@@ -98,9 +97,9 @@ extension ClusterHistory {
     case .send(let index, let isDelivered):
       return server.role == .leader
         ? peer(index).map { EntriesCall(peer: $0, isDelivered: isDelivered) } : nil
-    case .appendEntries(let index, let term, let added, let previous, let count, let commit):
+    case .appendEntries(let index, let term, let newCommands, let previous, let count, let commit):
       guard let leader = peer(index), cluster.elect(leader, in: term, asking: peers),
-        cluster.propose(added, in: term)
+        cluster.propose(newCommands, in: term)
       else { return nil }
       return makeRequest(in: term, after: previous, count: count, commit)
     case .appendReply(let index, let requestsAgo, let variant):
@@ -113,7 +112,7 @@ extension ClusterHistory {
     peers.indices.contains(index) ? peers[index] : nil
   }
 
-  /// Moves a peer to `term` by starting an election, so that it has already voted for itself.
+  /// Moves a peer to `term` by having it start an election, which uses up its vote in that term.
   private mutating func advance(_ peer: ServerID, to term: Term) {
     if cluster[peer].term < term { _ = cluster.startElection(peer, in: term) }
   }

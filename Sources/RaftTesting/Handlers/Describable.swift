@@ -100,7 +100,7 @@ extension Log: Describable {
   package var shortDescription: String { entries.shortDescription }
   package var fullDescription: String { entries.fullDescription }
 
-  /// Returns `fullDescription`, adding the first entry that differs from `other` if it's hidden.
+  /// Returns `fullDescription`. If it omits the first mismatch with `other`, appends that entry.
   package func description(comparedWith other: Log) -> String {
     guard fullDescription == other.fullDescription,
       let offset = Array(zip(entries, other.entries)).firstIndex(where: { $0 != $1 })
@@ -110,7 +110,7 @@ extension Log: Describable {
   }
 }
 
-/// An array describes a list of acceptable alternatives.
+/// An array is shown as a list of acceptable alternatives.
 extension Array: Describable where Element: Describable {
   package var shortDescription: String {
     var seen: Set<String> = []
@@ -123,7 +123,7 @@ extension LogEntry {
 }
 
 extension [LogEntry] {
-  /// The terms. The limit is high enough to show the logs of Figure 7 in full.
+  /// The entries' terms. The limit is high enough to show the logs of Figure 7 in full.
   var shortDescription: String { describe(maxCount: 24) { "\($0.term)" } }
   /// The terms and commands, as in `[1:a 2:b]`.
   var fullDescription: String { describe(maxCount: 6, \.termAndCommand) }
@@ -144,8 +144,8 @@ extension AnyMessage {
 
 extension RequestVote: Describable {
   package var shortDescription: String {
-    let isBare = lastLogIndex == 0 && lastLogTerm == 0
-    let log = isBare ? "" : ", lastLogIndex \(lastLogIndex), lastLogTerm \(lastLogTerm)"
+    let omitsLogFields = lastLogIndex == 0 && lastLogTerm == 0
+    let log = omitsLogFields ? "" : ", lastLogIndex \(lastLogIndex), lastLogTerm \(lastLogTerm)"
     return "RequestVote(term \(term), candidate \(candidateID)\(log))"
   }
 }
@@ -170,7 +170,7 @@ extension AppendEntries: Describable {
   package var fullDescription: String { describe(with: entries.fullDescription) }
 
   private func describe(with entries: String) -> String {
-    let isBare = prevLogIndex == 0 && self.entries.isEmpty && leaderCommit == 0
+    let omitsLogFields = prevLogIndex == 0 && self.entries.isEmpty && leaderCommit == 0
     let log =
       ", prevLogIndex \(prevLogIndex), prevLogTerm \(prevLogTerm), entries \(entries), "
       + "leaderCommit \(leaderCommit)"

@@ -40,7 +40,7 @@ struct Divergence: Sendable {
     }
   }
 
-  /// The cluster, and any calls before the one that failed.
+  /// Facts that describe the cluster and the calls leading up to the failure.
   private var historyFacts: [Fact] {
     var facts = [Fact("cluster", path.start.shortDescription)]
     guard transitions.count > 1 else { return facts }

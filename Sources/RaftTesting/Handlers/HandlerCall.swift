@@ -13,7 +13,7 @@ package protocol HandlerCall: Hashable, Sendable, Describable {
   /// Updates the history with what the call and its result reveal about the cluster.
   func record(_ output: Output, of server: ServerReport, in history: inout ClusterHistory)
 
-  /// The situation, to follow "when" in a failure summary, as in "it started an election".
+  /// The clause that follows "when" in a failure summary, such as "it started an election".
   var narration: String { get }
 }
 

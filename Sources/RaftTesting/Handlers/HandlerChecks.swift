@@ -13,7 +13,7 @@ package protocol HandlerChapter: Sendable {
   /// The last step that's graded this way.
   static var lastStep: Int { get }
 
-  /// Returns a random next event for one of the handlers up to and including `step`.
+  /// Returns a random next event for a handler that's implemented in `step` or earlier.
   static func randomEvent(
     after prefix: ExecutionPrefix, upTo step: Int, using rng: inout SeededGenerator
   ) -> HandlerEvent?
@@ -29,7 +29,7 @@ package protocol HandlerChapter: Sendable {
 package final class HandlerChecks<Chapter: HandlerChapter>: Sendable {
   private typealias Case = HandlerTestCase
 
-  /// The most test cases that a check samples from those available.
+  /// The maximum number of generated test cases that a check samples.
   private static var maxCaseCount: Int { 120 }
 
   private let runner: HandlerRunner<Chapter.Server>
@@ -43,45 +43,45 @@ package final class HandlerChecks<Chapter: HandlerChapter>: Sendable {
 
   /// Returns the checks for a step.
   ///
-  /// Test cases that need only the steps so far come first. The rest depend on a later step's
-  /// handler, and run once the learner has implemented it.
+  /// Test cases that need only this step and earlier steps come first. Others depend on a later
+  /// step's handler, and run once the learner has implemented it.
   package static func checks(forStep step: Int, calling call: String) -> [Check] {
     let builder = HandlerChecks(of: step)
     let rules = builder.runner.specification.rules[step] ?? []
-    return (step...Chapter.lastStep).flatMap { needed -> [Check] in
+    return (step...Chapter.lastStep).flatMap { requiredStep -> [Check] in
       func check(
         _ rule: Rule, preparing: @escaping @Sendable (CheckContext) throws -> Void,
         grading: @escaping @Sendable (CheckContext) throws -> Void
       ) -> Check {
         Check(
           rule.id, rule.statement, section: rule.section, calling: call,
-          preparing: needed > step ? preparing : nil, grading)
+          preparing: requiredStep > step ? preparing : nil, grading)
       }
       // Later handlers make the server a candidate or leader. The cases that depend on the most
       // steps go last.
-      let checks = (needed == step ? rules : rules.reversed()).unique.map { rule in
+      let checks = (requiredStep == step ? rules : rules.reversed()).unique.map { rule in
         check(rule) { _ in
-          let cases = builder.cases(rule, needed)
+          let cases = builder.cases(rule, requiredStep)
           try runInOrder { await builder.runPrefixes(cases) }
         } grading: { _ in
-          let cases = builder.cases(rule, needed)
+          let cases = builder.cases(rule, requiredStep)
           try runInOrder { try await builder.grade(cases) }
         }
       }
-      guard needed == step || needed == Chapter.lastStep else { return checks }
+      guard requiredStep == step || requiredStep == Chapter.lastStep else { return checks }
       let walks = check(rules[0]) { _ in
-        try runInOrder { try await builder.runRandomWalks(upTo: needed, isGraded: false) }
+        try runInOrder { try await builder.runRandomWalks(upTo: requiredStep, isGraded: false) }
       } grading: { _ in
-        try runInOrder { try await builder.runRandomWalks(upTo: needed, isGraded: true) }
+        try runInOrder { try await builder.runRandomWalks(upTo: requiredStep, isGraded: true) }
       }
       return checks + [walks]
     }
   }
 
-  /// Runs only the prefixes, so that a crash or unimplemented code there isn't blamed on this step.
+  /// Runs only each case's setup, so that a crash or missing code there isn't blamed on this step.
   ///
-  /// A prefix stops where this step's handler would be called after a later step's, because a crash
-  /// in that call is this step's fault.
+  /// The setup stops early if it would call this step's handler after a later step's handler. A
+  /// crash in that call would be this step's fault.
   private func runPrefixes(_ cases: [Case]) async {
     var paths: Set<EventPath> = []
     for testCase in cases {
@@ -113,14 +113,14 @@ package final class HandlerChecks<Chapter: HandlerChapter>: Sendable {
     }
   }
 
-  /// Runs long random paths, which expose bugs in state that the server doesn't report.
+  /// Runs long random event sequences, which expose bugs in state that the server doesn't report.
   private func runRandomWalks(upTo last: Int, isGraded: Bool) async throws {
     for (index, start) in Chapter.randomWalkStarts.enumerated() {
       for round in 0..<3 {
         let seed = UInt64(index * 3 + round)
         // Make one walk per cluster much longer, since some bugs take many elections to appear.
         let length = round == 0 && start.pastTerms.isEmpty ? 200 : 24
-        // Vary the server's ID, to catch code that assumes a particular one.
+        // Vary the server's ID, to catch code that assumes a particular ID.
         let path = EventPath(start: start).relocated(
           to: ServerID((index + round) % start.servers + 1))
         let execution = await runner.execute(path.start) { prefix in
@@ -141,17 +141,17 @@ package final class HandlerChecks<Chapter: HandlerChapter>: Sendable {
     }
   }
 
-  /// Returns the rule's test cases that need the handlers up to step `needed`, shortest first.
+  /// Returns the rule's test cases that need the handlers up to `requiredStep`, shortest first.
   ///
   /// Call this outside a simulation, or the watchdog will mistake generation for an infinite loop.
-  private func cases(_ rule: Rule, _ needed: Int) -> [Case] {
+  private func cases(_ rule: Rule, _ requiredStep: Int) -> [Case] {
     cachedCases.withLock { cached in
       if cached == nil {
         // Generation takes most of a step's time, and doesn't depend on the learner's code.
         let name = "cases-\(runner.specification.chapter).\(step).json"
         cached = GraderCache.value(named: name) { HandlerTestCaseTable(generateCases()) }.cases
       }
-      return cached?[rule]?[needed] ?? []
+      return cached?[rule]?[requiredStep] ?? []
     }
   }
 
@@ -166,7 +166,7 @@ package final class HandlerChecks<Chapter: HandlerChapter>: Sendable {
     }
   }
 
-  /// Repeats the shortest cases on each server after S1, to catch code that assumes one ID.
+  /// Repeats the shortest cases with the other server IDs, to catch code that assumes it's S1.
   private func relocated(_ cases: [Case]) -> [Case] {
     (2...5).flatMap { servers in
       let shortest = cases.lazy.filter { $0.path.start.servers == servers }.prefix(4)

@@ -31,11 +31,11 @@ struct HandlerRunner<Server: RaftServer>: Sendable {
     return await confirmedDivergence(execution, after: prefix.transitions.count)
   }
 
-  /// Runs `path`, and returns nil if the server legitimately can't follow it or violates a rule
-  /// along the way. A shorter test case reports such a violation.
+  /// Runs `path`. Returns nil if the server legitimately takes a different path, or if it violates
+  /// a rule along the way. A shorter test case reports that violation.
   func validPrefix(for path: EventPath) async -> ExecutionPrefix? {
     let execution = await execute(path)
-    // This step's own rules have their own checks, so don't enforce them on the prefix.
+    // Separate checks cover this step's rules, so don't enforce them on the prefix.
     let previousStep = Self(specification: specification, step: step - 1)
     guard execution.transitions.count == path.events.count else { return nil }
     return await previousStep.confirmedDivergence(execution) == nil ? execution : nil
@@ -49,7 +49,7 @@ struct HandlerRunner<Server: RaftServer>: Sendable {
     await execute(path.start) { path.events.dropFirst($0.transitions.count).first }
   }
 
-  /// Runs the events that `next` supplies on a new server, in a single hop to its actor.
+  /// Creates a server and runs the events from `next`, all in a single hop to the server's actor.
   func execute(_ start: InitialState, _ next: @Sendable (ExecutionPrefix) -> HandlerEvent?) async
     -> ExecutionPrefix
   {
@@ -91,11 +91,11 @@ struct HandlerRunner<Server: RaftServer>: Sendable {
 
   private func firstDivergence(in execution: ExecutionPrefix, after count: Int) -> Divergence? {
     for index in execution.transitions.indices.dropFirst(count) {
-      guard let breach = execution.transitions[index].breach(step) else { continue }
+      guard let failure = execution.transitions[index].breach(step) else { continue }
       let path = EventPath(
         start: execution.path.start, events: Array(execution.path.events[...index]))
       return Divergence(
-        path: path, transitions: Array(execution.transitions[...index]), breach: breach)
+        path: path, transitions: Array(execution.transitions[...index]), breach: failure)
     }
     return nil
   }
@@ -121,7 +121,7 @@ extension HandlerRunner {
   /// Returns the first divergence, provided that it persists after the handlers' tasks have run.
   ///
   /// A server may use a task to apply committed entries or send its first heartbeats. Waiting for
-  /// tasks is slow, so the path is rerun that way only if it appears to fail.
+  /// tasks is slow, so it's done only in a rerun of a path that appears to fail.
   func confirmedDivergence(_ execution: ExecutionPrefix, after count: Int = 0) async -> Divergence?
   {
     guard let divergence = firstDivergence(in: execution, after: count) else { return nil }
@@ -166,7 +166,6 @@ extension HandlerRunner {
 private final class SilentNetwork: Network {
   private let recipients = Mutex<Set<ServerID>>([])
 
-  /// Returns the recipients so far and clears them.
   func take() -> Set<ServerID> {
     recipients.withLock { recipients in
       defer { recipients = [] }

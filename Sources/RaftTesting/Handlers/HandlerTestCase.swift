@@ -7,12 +7,12 @@ struct HandlerTestCase: Hashable, Sendable {
   let steps: [Int]
 }
 
-/// A step's test cases in a form that decodes quickly. Each start and event is stored only once.
+/// A step's test cases in a form that decodes quickly. Initial states and events are deduplicated.
 struct HandlerTestCaseTable: Codable {
   private struct Group: Codable {
     let rule: Rule
     let neededStep: Int
-    /// For each case: the index of its start, the indices of its events, and then its steps.
+    /// One row per case: its initial state's index, its events' indices, and then its steps.
     let rows: [[Int]]
   }
 

@@ -17,7 +17,6 @@ public final class RecordedTimer: RestartableTimer {
 
   public var isRunning: Bool { running.withLock { $0 } }
 
-  /// Returns the last call and clears it.
   public func takeEffect() -> Effect? { lastEffect.withLock { $0.take() } }
 
   /// Marks the timer as no longer running, like a one-shot timer that has fired.
@@ -33,7 +32,6 @@ public final class RecordedTimer: RestartableTimer {
   }
 }
 
-/// A server's two timers.
 package struct RecordedTimers: Sendable {
   package let election = RecordedTimer()
   package let heartbeat = RecordedTimer()

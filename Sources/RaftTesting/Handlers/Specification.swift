@@ -6,9 +6,9 @@ internal import Raft
 package struct Specification<Server: RaftServer>: Sendable {
   struct Handler<Call: HandlerCall>: Sendable {
     let transitionRules: [TransitionRule<Call>]
-    /// The step that implements the handler, or 0 if it's written before the chapter starts.
+    /// The step that implements the handler, or 0 if the chapter starts with it implemented.
     let step: @Sendable (Transition<Call>) -> Int
-    /// The functions to point to on failure. If empty, the step's first function is used.
+    /// The functions to name in a failure report. If empty, the step's first function is used.
     let functions: [String]
     let invoke: @Sendable (Call, isolated Server) -> Call.Output
   }
@@ -24,8 +24,8 @@ package struct Specification<Server: RaftServer>: Sendable {
   ///
   /// - Parameters:
   ///   - step: The step of this chapter that implements the handler.
-  ///   - functions: The functions to point to on failure, instead of the step's first function.
-  ///     Each step uses only those that belong to it.
+  ///   - functions: The functions to name in a failure report, instead of the step's first
+  ///     function. A step reports only the functions that it implements.
   package func with<Call: HandlerCall>(
     _ transitionRules: [TransitionRule<Call>], step: @escaping @Sendable (Transition<Call>) -> Int,
     in functions: [String] = [],
@@ -35,9 +35,9 @@ package struct Specification<Server: RaftServer>: Sendable {
     var copy = self
     copy.handlers[ObjectIdentifier(Call.self)] = Handler(
       transitionRules: transitionRules, step: step, functions: functions, invoke: invoke)
-    for added in transitionRules
-    where !rules[added.step, default: []].contains(where: { $0.id == added.rule.id }) {
-      copy.rules[added.step, default: []].append(added.rule)
+    for newRule in transitionRules
+    where !rules[newRule.step, default: []].contains(where: { $0.id == newRule.rule.id }) {
+      copy.rules[newRule.step, default: []].append(newRule.rule)
     }
     return copy
   }
@@ -55,7 +55,7 @@ package struct Specification<Server: RaftServer>: Sendable {
   }
 }
 
-/// A type-erased transition and its rules. It's a class because many paths share each one.
+/// A type-erased transition and its rules. It's a class so that paths can share transitions.
 final class AnyTransition: Sendable {
   let call: any HandlerCall
   let before, after: ServerReport
@@ -76,11 +76,11 @@ final class AnyTransition: Sendable {
     (before, after) = (transition.before, transition.after)
     (step, functions) = (handlerStep, handler.functions)
     breach = { step in
-      // If the handler could be called, it's implemented, so its own step's rules apply as well.
-      var breach = handler.transitionRules.breach(by: transition, upTo: max(step, handlerStep))
+      // The handler ran, so it must be implemented. Check the rules for its step too.
+      var failure = handler.transitionRules.breach(by: transition, upTo: max(step, handlerStep))
       // Attribute an earlier chapter's rule to the step that last changed the handler.
-      if breach?.step == 0 { breach?.step = handlerStep }
-      return breach
+      if failure?.step == 0 { failure?.step = handlerStep }
+      return failure
     }
     rules = { [all = handler.transitionRules] step in
       all.indices.filter { all[$0].step == step && all[$0].applies(transition) }.map {
@@ -132,7 +132,7 @@ package struct TestCaseGenerator<Server: RaftServer>: Sendable {
     return next
   }
 
-  /// The test cases, shortest first, each assigned to whichever of its rules has the fewest cases.
+  /// The test cases, shortest first. A case that covers several rules goes to the rarest rule.
   var cases: [Rule: [HandlerTestCase]] {
     var counts: [String: Int] = [:]
     for candidate in candidates {

@@ -15,7 +15,6 @@ package struct Transition<Call: HandlerCall>: Sendable {
 extension Transition {
   package var serverID: ServerID { history.serverID }
   package var peers: [ServerID] { history.peers }
-  /// The size of the cluster.
   package var servers: Int { history.servers }
   package var isSingleServer: Bool { servers == 1 }
 
@@ -27,7 +26,7 @@ extension Transition {
     }
   }
 
-  /// Whether the election timer keeps running without a restart or, on a leader, doesn't fire.
+  /// Whether the election timer kept running without a restart or, for a leader, wasn't fired.
   var leavesElectionTimerAlone: Bool {
     after.role == .leader ? electionTimer != .fired : electionTimer == nil && isElectionTimerRunning
   }
@@ -42,7 +41,7 @@ extension Transition {
     after.role == .leader ? heartbeatTimer == nil : heartbeatTimer != .fired
   }
 
-  /// The leaders that the server may report for its previous term: any it knows of, or none.
+  /// The valid values for `leader` in an unchanged term: a leader that the server knows of, or nil.
   var acceptableLeaders: [ServerID?] { [before.leader, history.leaders[before.currentTerm], nil] }
 
   /// Whether the state listed in Figure 2 is unchanged.
@@ -57,7 +56,7 @@ extension Transition {
 extension ServerReport {
   typealias FieldChange = (name: String, old: any Describable, new: any Describable)
 
-  /// Returns the first field that has changed, ignoring those that the current role doesn't use.
+  /// Returns the first field that has changed, ignoring fields that the current role doesn't use.
   func firstChange(since earlier: Self) -> FieldChange? {
     func change<Value: Equatable & Describable>(
       _ name: String, _ field: (Self) -> Value, if isRelevant: Bool = true
@@ -78,10 +77,9 @@ package struct TransitionField<Call: HandlerCall, Value: Sendable>: Sendable {
   let name: String
   let source: RuleBreach.Source
   let value: @Sendable (Transition<Call>) -> Value
-  /// The value before the call. Only state fields have one.
+  /// The value before the call. Nil unless this is a field of the server's state.
   var previousValue: (@Sendable (Transition<Call>) -> Value)?
 
-  /// Creates a field of the server's state.
   package init(_ name: String, _ field: @escaping @Sendable (ServerReport) -> Value) {
     self.init(name) { report, _ in field(report) }
   }

@@ -3,7 +3,7 @@ package import Raft
 
 /// A Raft rule that can be checked against a single handler call.
 ///
-/// Rules are checked in order, and the first one that applies and fails is reported. Behavior that
+/// Rules are checked in order, and the first rule that applies and fails is reported. Behavior that
 /// Raft leaves open either has no rule or is explicitly permitted with `allow`.
 package struct TransitionRule<Call: HandlerCall>: Sendable {
   package typealias Condition = @Sendable (Transition<Call>) -> Bool
@@ -41,8 +41,8 @@ package struct TransitionRule<Call: HandlerCall>: Sendable {
     return copy
   }
 
-  /// Restricts the rule to certain outcomes, so that it can name one specific bug before a later
-  /// rule checks the general case.
+  /// Restricts the rule to certain outcomes. This lets the rule identify a specific bug before a
+  /// later rule checks the general case.
   package func whenOutcome(_ outcome: @escaping Condition) -> Self {
     var copy = self
     copy.outcomeFilter = outcome
@@ -57,10 +57,11 @@ package struct TransitionRule<Call: HandlerCall>: Sendable {
   }
 
   /// Adds requirements that apply only when `condition` is true.
-  package func then(where condition: @escaping Condition, _ more: (Self) -> Self) -> Self {
+  package func then(where condition: @escaping Condition, _ addRequirements: (Self) -> Self) -> Self
+  {
     var rest = self
     rest.requirements = []
-    return more(rest).requirements.reduce(self) { copy, requirement in
+    return addRequirements(rest).requirements.reduce(self) { copy, requirement in
       copy.adding { condition($0) ? requirement($0) : nil }
     }
   }
@@ -74,10 +75,10 @@ package struct TransitionRule<Call: HandlerCall>: Sendable {
 
   fileprivate func breach(by transition: Transition<Call>) -> RuleBreach? {
     for requirement in requirements {
-      guard var breach = requirement(transition) else { continue }
-      (breach.rule, breach.step) = (rule, step)
-      breach.summary = makeSummary?(transition) ?? breach.summary
-      return breach
+      guard var failure = requirement(transition) else { continue }
+      (failure.rule, failure.step) = (rule, step)
+      failure.summary = makeSummary?(transition) ?? failure.summary
+      return failure
     }
     return nil
   }
@@ -122,7 +123,8 @@ extension TransitionRule {
 
   /// Requires a condition that isn't about a single field.
   ///
-  /// A failure compares `description` with the return value, or with the state if there is none.
+  /// On failure, `description` is the expected value. The actual value is the handler's result, or
+  /// the server's state if the handler returns nothing.
   package func then(expecting description: String, _ condition: @escaping Condition) -> Self {
     adding { transition in
       if condition(transition) { return nil }
@@ -157,7 +159,7 @@ extension TransitionRule {
     }
   }
 
-  /// Requires the server not to report a leader that it hasn't heard from.
+  /// Requires that the server report only a leader that it has heard from.
   package func keepsLeader() -> Self { then(.leader, isOneOf: \.acceptableLeaders) }
 
   /// Requires the election timer to be running, unless the server is the leader.
@@ -174,7 +176,7 @@ extension TransitionRule {
     }
   }
 
-  /// Requires the handler neither to trigger nor to postpone a heartbeat.
+  /// Requires that the handler neither trigger nor postpone a heartbeat.
   package func leavesHeartbeatTimerAlone() -> Self {
     adding {
       $0.leavesHeartbeatTimerAlone
@@ -239,13 +241,13 @@ extension Array {
   /// Returns the first failure among the rules up to and including `step`.
   func breach<Call>(by transition: Transition<Call>, upTo step: Int) -> RuleBreach?
   where Element == TransitionRule<Call> {
-    // Most rules don't apply, so copy one out of the array only if it does.
+    // Most rules don't apply, so filter by index to avoid copying them.
     for index in indices where self[index].step <= step && self[index].applies(transition) {
       let candidate = self[index]
       if let filter = candidate.outcomeFilter, !filter(transition) { continue }
       // Only an `allow` has an empty ID.
       if candidate.rule.id.isEmpty { return nil }
-      if let breach = candidate.breach(by: transition) { return breach }
+      if let failure = candidate.breach(by: transition) { return failure }
     }
     return nil
   }

@@ -61,7 +61,7 @@ extension String {
 }
 
 extension Array {
-  /// Returns the elements on one line, omitting the middle if there are many.
+  /// Returns the elements on one line, omitting the middle of a long array.
   package func abbreviated(as describe: (Element) -> String) -> String {
     guard count > 6 else { return map(describe).joined(separator: " ") }
     let first = prefix(3).map(describe).joined(separator: " ")

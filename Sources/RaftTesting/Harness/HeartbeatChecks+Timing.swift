@@ -47,7 +47,7 @@ extension HeartbeatChecks {
     makeCheck(
       "slow-peer", "A slow peer doesn't delay heartbeats: every peer gets one in every interval."
     ) { check in
-      // S2 may have missed the unanswered heartbeat, so it needs the next one too.
+      // S2 may have missed the unanswered heartbeat, so the leader must keep sending.
       try expectSteadyHeartbeats(
         [2, 3], "while S2 was slow to reply", until: .milliseconds(300), check
       ) { $0 == 2 ? .unreachable(after: .seconds(30)) : reply }
@@ -92,7 +92,7 @@ extension HeartbeatChecks {
     }
   }
 
-  /// Checks that no peer is flooded, or risks an election timeout by waiting over two intervals.
+  /// Checks that no peer is flooded or waits over two intervals, which could trigger an election.
   private func checkHeartbeatGaps(
     _ peers: [ServerID], _ circumstance: String, _ harness: ServerHarness<State>,
     _ check: CheckContext
@@ -113,7 +113,7 @@ extension HeartbeatChecks {
       if await harness.steppedDownWithoutQuorum { return }
       let (from, to) = (ResultFormatter.describe(gap.0), ResultFormatter.describe(gap.1))
       throw check.violation(
-        "S1 left \(peer) without a heartbeat for too long \(circumstance).",
+        "S1 went too long without sending \(peer) a heartbeat \(circumstance).",
         expected: "a heartbeat every 50 ms", actual: "none from \(from) to \(to)")
     }
   }

@@ -5,11 +5,11 @@ internal import Simulator
 
 /// The heartbeat checks that chapters share: who sends heartbeats, to whom, and when.
 ///
-/// Each chapter runs them in its own step, because heartbeats carry entries from chapter 4 on.
+/// Each chapter reruns these checks, because heartbeats also carry entries starting in chapter 4.
 package struct HeartbeatChecks<State: RaftServer> {
   /// The step that the rule IDs belong to.
   package let step: String
-  /// The peers' reply in checks where its content doesn't matter.
+  /// The reply that peers send when a check doesn't need a particular reply.
   package let reply: ScriptedPeers.Reply
 
   package init(step: String, reply: ScriptedPeers.Reply) {
@@ -118,7 +118,7 @@ package struct HeartbeatChecks<State: RaftServer> {
     }
   }
 
-  /// A request that's built inside the sending task may be built after S1 has stepped down.
+  /// Catches requests built inside the sending task, which may run after S1 has stepped down.
   package var ownTerm: Check {
     makeCheck(
       "own-term",

@@ -39,7 +39,7 @@ package final class ModelFollowers: Sendable {
 
   package func log(of peer: ServerID) -> Log { servers.withLock { $0[peer]?.log ?? Log() } }
 
-  /// Returns the followers whose log differs from `log`, ignoring where each was compacted.
+  /// Returns the followers whose log differs from `log`, ignoring differences in compaction.
   package func peers(differingFrom log: Log) -> [ServerID] {
     servers.withLock { $0.keys.sorted() }.filter {
       let peerLog = self.log(of: $0)

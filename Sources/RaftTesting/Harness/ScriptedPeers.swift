@@ -18,9 +18,8 @@ package struct SentRPC<Message: Sendable>: Sendable {
   var cancellationTime: Duration?
 }
 
-/// A network whose peers reply according to a script, and that records every RPC.
+/// A network that records every RPC and replies according to a script.
 package final class ScriptedPeers: Network {
-  /// A scripted reply and its delay.
   package struct Reply: Sendable {
     fileprivate let delay: Duration
     /// Returns nil if the request or its reply is lost.
@@ -41,7 +40,7 @@ package final class ScriptedPeers: Network {
       }
     }
 
-    /// Returns a reply to AppendEntries. An InstallSnapshot sent instead is always accepted.
+    /// Returns a reply to AppendEntries. If the request is InstallSnapshot, the peer accepts it.
     package static func heartbeat(
       success: Bool, term: Term? = nil, conflict: AppendEntries.Conflict? = nil,
       after delay: Duration = .zero
@@ -132,7 +131,7 @@ package final class ScriptedPeers: Network {
     do {
       try await simulation.clock.sleep(for: delay)
     } catch {
-      // If the server didn't cancel this, the run is over. Never return, because a server that
+      // If the server didn't cancel the task, the run is over. Never return, because a server that
       // retries every failure would loop forever.
       guard Task.isCancelled else {
         return await withUnsafeContinuation { (_: UnsafeContinuation<Void, Never>) in }
@@ -152,7 +151,7 @@ extension ScriptedPeers {
     simulation.recordEvent(event)
   }
 
-  /// Traces a sent message, and returns its number.
+  /// Adds a sent message to the trace, and returns its number.
   func recordSent(
     _ message: AnyMessage, by sender: ServerID, to receiver: ServerID, answering: Int? = nil
   ) -> Int {

@@ -50,14 +50,14 @@ extension ServerHarness {
     if !entries.isEmpty { logFragments.value.append(Log(entries, after: index)) }
   }
 
-  /// Returns `log` with the entries that were compacted during this run restored.
+  /// Returns a copy of `log` that restores the entries compacted during this run.
   package func uncompacted(_ log: Log) -> Log {
     guard log.baseIndex > 0 else { return log }
     let sent = sentAppendEntries.map { Log($0.message.entries, after: $0.message.prevLogIndex) }
     let fragments = logFragments.value + sent
     var (index, term, earlier) = (log.baseIndex, log.baseTerm, [LogEntry]())
-    // A snapshot contains only committed entries. If several were seen at one index, the committed
-    // one has the highest term that doesn't exceed the next entry's.
+    // A snapshot contains only committed entries. If several entries were seen at one index, pick
+    // the entry with the highest term that doesn't exceed the next entry's term.
     while let entry = fragments.compactMap({ $0[index] }).filter({ $0.term <= term })
       .max(by: { $0.term < $1.term })
     {

@@ -8,8 +8,8 @@ extension CheckContext {
   /// Runs `body` with a harness for the learner's server.
   ///
   /// - Parameters:
-  ///   - disk: The server's own disk, or nil if its host persists state for it.
-  ///   - initialMembers: The initial configuration, or nil for all servers.
+  ///   - disk: The server's own disk, or nil if the host persists the server's state.
+  ///   - founders: The initial configuration, or nil for all servers.
   ///   - seeds: The number of random schedules to try, or nil to run once in order.
   ///   - script: How the peers reply. By default, they're unreachable.
   package func withServer<State: RaftServer>(
@@ -30,7 +30,7 @@ extension CheckContext {
   }
 
   /// Runs `body` under every schedule for a small cluster, and under random schedules for a large
-  /// one, where even the reference solution has too many to try.
+  /// cluster. Even with the reference solution, a large cluster has too many schedules to try.
   package func everySchedule(
     of small: Int, andSeedsOf large: Int,
     _ body: @escaping @Sendable (Simulation, _ servers: Int) async throws -> Void
@@ -55,7 +55,7 @@ package struct ServerHarness<State: RaftServer>: Sendable {
   /// The entries seen so far, for `uncompacted(_:)`.
   let logFragments: SharedVariable<[Log]>
   package let server: State
-  /// The server's own disk, or nil if its host persists state for it.
+  /// The server's own disk, or nil if the host persists the server's state.
   package let folder: SimulatedFolder?
 
   package init(
@@ -95,7 +95,7 @@ package struct ServerHarness<State: RaftServer>: Sendable {
     timers.clearEffects()
     heartbeatDue.value = simulation.now
     let report = await server.report
-    // A bug in the election handlers may have kept it from winning, so say that in the trace.
+    // A bug in the election handlers may have kept the server from winning, so trace the result.
     let outcome =
       report.role == .leader ? "becomes leader" : "has every vote, but is a \(report.role.rawValue)"
     simulation.record("\(id)", "\(outcome) in term \(report.currentTerm)")
@@ -174,7 +174,7 @@ package struct ServerHarness<State: RaftServer>: Sendable {
       case nil: break
       }
       if let due = heartbeatDue.value, due <= simulation.now { fireHeartbeatTimer() }
-      // Only a running task can touch the timer, so skip the polls before the next one runs.
+      // Only a running task can touch the timer, so don't poll again until a task runs.
       let idle = min(simulation.nextActivity, heartbeatDue.value ?? time, time) - simulation.now
       let polls = max(
         1, (idle.nanoseconds + pollInterval.nanoseconds - 1) / pollInterval.nanoseconds)
@@ -203,7 +203,7 @@ extension ServerHarness where State: SnapshotsChapter {
   package func takeSnapshot() async { await invoke(handler: "takeSnapshot") { $0.takeSnapshot() } }
 }
 
-/// Calls `body` for each server in a cluster of each size.
+/// Calls `body` for every combination of cluster size and server ID.
 package func forEachServer(
   inClustersOf sizes: ClosedRange<Int>, _ body: (_ servers: Int, _ id: ServerID) throws -> Void
 ) rethrows {

@@ -1,14 +1,15 @@
 internal import Contracts
 internal import Raft
 
-/// The entries that are actually committed, whether or not any server knows it yet.
+/// The entries that are actually committed, whether or not any server knows that yet.
 ///
-/// An entry is committed once a quorum has persisted it, or a later entry, from the term that those
-/// servers are in. From then on, every quorum that elects a leader includes a server with that
-/// entry. The leader finds out later, and followers later still.
+/// An entry is committed once a quorum of servers, all in the same term, have persisted an entry
+/// from that term at the same or a higher index. From then on, every quorum that elects a leader
+/// includes a server with the entry. The leader finds out later, and followers later still.
 struct CommitHistory {
   private var lastEntryPerTerm: [EntryID] = []
-  /// A log with every committed entry, except those already in a snapshot when the run began.
+  /// A log with every committed entry, except entries that were already compacted when the run
+  /// began.
   private var log = Log()
 
   var index: LogIndex { lastEntryPerTerm.last?.index ?? 0 }
@@ -16,10 +17,10 @@ struct CommitHistory {
   func last(before term: Term) -> EntryID? { lastEntryPerTerm.last { $0.term < term } }
 
   /// The committed entry at `index`, if it was ever observed. A server can append, apply and
-  /// compact an entry in a single step, so some never are.
+  /// compact an entry in a single step, so some entries are never observed.
   subscript(index: LogIndex) -> LogEntry? { index <= self.index ? log[index] : nil }
 
-  /// Returns whether an entry from `term` is committed at `index`, as far as is known.
+  /// Returns whether the entry committed at `index` is from `term`. Compacted entries always match.
   func contains(_ index: LogIndex, term: Term?) -> Bool {
     index <= self.index && (index < log.baseIndex || log.term(at: index) == term)
   }
@@ -55,15 +56,15 @@ extension InvariantChecker {
   private mutating func updateCommitted(by id: ServerID, in term: Term, of log: Log) {
     let stored = withTerm(term) { $0.stored }
     let configurations = logs.configurations(of: id)
-    guard let replicated = configurations.quorumIndex(of: stored) else { return }
+    guard let replicatedIndex = configurations.quorumIndex(of: stored) else { return }
     // Entries beyond this server's log might change the configuration.
-    var index = min(replicated, log.lastIndex)
-    // So might entries that are on its disk but haven't been observed in its log yet.
-    let seen = logs.log(of: id).lastIndex
-    let unseen = log.suffix(from: seen.next).firstIndex { $0.command.servers != nil }
-    if let unseen { index = min(index, LogIndex(seen.number + unseen)) }
-    // A configuration change can cap the index at an earlier term's entry, which doesn't count.
-    if unseen != nil || configurations.count > 1, log.term(at: index) != term { return }
+    var index = min(replicatedIndex, log.lastIndex)
+    // Entries that are on its disk but haven't been observed in its log yet might change it too.
+    let lastSeen = logs.log(of: id).lastIndex
+    let configOffset = log.suffix(from: lastSeen.next).firstIndex { $0.command.servers != nil }
+    if let configOffset { index = min(index, LogIndex(lastSeen.number + configOffset)) }
+    // A configuration change can cap the index at an older term's entry, which isn't yet committed.
+    if configOffset != nil || configurations.count > 1, log.term(at: index) != term { return }
     commits.recordCommit(index, in: term, from: log)
   }
 
@@ -114,11 +115,11 @@ extension InvariantChecker {
     }
     let quorum = Quorum(of: members.count)
     guard quorum.isReached(by: replicas) else {
-      let holders = durableLogs.isEmpty ? "servers" : "disks"
+      let replicaNoun = durableLogs.isEmpty ? "servers" : "disks"
       return report(
         .committedOnQuorum, "\(claim) before a quorum had stored it.", [id],
-        expected: "stored on at least \(quorum.size) of \(members.count) \(holders)",
-        actual: "stored on \(replicas) of \(members.count) \(holders)")
+        expected: "stored on at least \(quorum.size) of \(members.count) \(replicaNoun)",
+        actual: "stored on \(replicas) of \(members.count) \(replicaNoun)")
     }
     report(
       .committedOnQuorum,
@@ -138,7 +139,7 @@ extension InvariantChecker {
       actual: "a snapshot up to index \(log.baseIndex) (term \(log.baseTerm))")
   }
 
-  /// Checks a commit that follows `last`, the latest index applied or restored from a snapshot.
+  /// Checks an applied entry. `last` is the previous index applied or restored from a snapshot.
   mutating func checkApplied(_ commit: Commit, by id: ServerID, after last: LogIndex) {
     if commit.index != last.next {
       report(
@@ -169,7 +170,7 @@ extension InvariantChecker {
 extension [LogHistory.Configuration] {
   /// Returns the highest index stored on a quorum, given the highest index on each server.
   ///
-  /// A leader may count an entry under the configuration in effect at that entry, or any later one.
+  /// A leader may count replicas using the configuration at that entry or a later configuration.
   fileprivate func quorumIndex(of stored: [LogIndex]) -> LogIndex? {
     indices.map { position in
       let lastIndices = self[position].servers.map { stored[$0.number - 1] }

@@ -48,7 +48,7 @@ extension InvariantChecker {
       actual: "a log that \(state.log.describeEntry(at: last.index))")
   }
 
-  /// Checks a granted vote against the exact state that the server had before the call.
+  /// Checks a granted vote against the server's state immediately before the call.
   mutating func checkCall(_ call: HostCall, on id: ServerID, before: ServerState) {
     guard case .deliver(let message, from: _, let reply) = call,
       let request = message.base as? RequestVote,
@@ -61,7 +61,7 @@ extension InvariantChecker {
     } else if request.term == before.currentTerm, let other = before.votedFor, other != candidate {
       reason = "it had already voted for \(name(other, relativeTo: id))"
     } else if withTerm(request.term, { $0.votes[id.number - 1] }) == candidate {
-      // A repeated vote. The logs were compared the first time, and may have grown since.
+      // This repeats a vote. The logs were compared the first time, and may have grown since.
       return
     } else if (request.lastLogTerm, request.lastLogIndex)
       < (before.log.lastTerm, before.log.lastIndex)
@@ -75,21 +75,22 @@ extension InvariantChecker {
       [id, candidate], expected: "voteGranted false", actual: "voteGranted true")
   }
 
-  /// Checks an outgoing vote: either a granted reply, or a candidate's own RequestVote.
+  /// Checks an outgoing vote: either a reply that grants a vote, or a candidate's own RequestVote.
   mutating func checkVote(
     _ candidate: ServerID, in term: Term, by id: ServerID, disk: PersistentState
   ) {
-    let earlier = withTerm(term) { record in
-      let earlier = record.votes[id.number - 1]
-      record.votes[id.number - 1] = earlier ?? candidate
-      return earlier
+    let earlierVote = withTerm(term) { record in
+      let earlierVote = record.votes[id.number - 1]
+      record.votes[id.number - 1] = earlierVote ?? candidate
+      return earlierVote
     }
-    if let earlier, earlier != candidate {
+    if let earlierVote, earlierVote != candidate {
       report(
         .oneVotePerTerm,
-        "\(id) voted twice in term \(term): first for \(name(earlier, relativeTo: id)), "
-          + "then for \(name(candidate, relativeTo: id)).", [id, earlier, candidate],
-        expected: "one vote, for \(earlier)", actual: "votes for \(earlier) and \(candidate)")
+        "\(id) voted twice in term \(term): first for \(name(earlierVote, relativeTo: id)), "
+          + "then for \(name(candidate, relativeTo: id)).", [id, earlierVote, candidate],
+        expected: "one vote, for \(earlierVote)",
+        actual: "votes for \(earlierVote) and \(candidate)")
     }
     if disk.currentTerm == term, disk.votedFor != candidate {
       report(

@@ -16,22 +16,22 @@ extension InvariantChecker {
     var mismatches: [(LogIndex, LogEntry, LogHistory.Mismatch)] = []
     let change = logs.update(id, to: log) { mismatches.append(($0, $1, $2)) }
     for (index, entry, mismatch) in mismatches { reportMismatch(id, index, entry, mismatch) }
-    var last = change.appended.isEmpty ? 0 : log.term(at: change.kept) ?? 0
+    var lastTerm = change.appended.isEmpty ? 0 : log.term(at: change.kept) ?? 0
     for (offset, entry) in change.appended.enumerated() {
       let index = change.kept.number + offset + 1
-      if entry.term < last {
+      if entry.term < lastTerm {
         report(
           .logMatching, "The terms in \(id)'s log decrease at index \(index).", [id],
-          expected: "term \(last) or higher", actual: "term \(entry.term)")
+          expected: "term \(lastTerm) or higher", actual: "term \(entry.term)")
       }
-      last = entry.term
+      lastTerm = entry.term
     }
-    if last > state.currentTerm, !mayBeAhead {
+    if lastTerm > state.currentTerm, !mayBeAhead {
       report(
         .logMatching,
-        "\(id) has an entry from term \(last), but it's only in term \(state.currentTerm).",
+        "\(id) has an entry from term \(lastTerm), but it's only in term \(state.currentTerm).",
         [id], expected: "last entry's term at most \(state.currentTerm)",
-        actual: "last entry's term \(last)")
+        actual: "last entry's term \(lastTerm)")
     }
     return change
   }
@@ -73,7 +73,7 @@ extension InvariantChecker {
         actual: "index \(kept.next) removed or replaced")
     }
     if before.role == .leader, !staysLeader {
-      // It may have appended entries before stepping down, or had its log truncated afterward.
+      // The server may have appended entries before stepping down, or truncated its log afterward.
       withTerm(before.currentTerm) { record in
         if record.leader == id { record.leaderLog = isTruncated ? before.log : after.log }
       }
@@ -87,7 +87,7 @@ extension InvariantChecker {
     checkMatchIndex(id, after)
   }
 
-  /// Checks that each `matchIndex` was either acknowledged in this term or happens to be true.
+  /// Checks that each `matchIndex` was acknowledged in this term or agrees with the peer's log.
   private mutating func checkMatchIndex(_ id: ServerID, _ state: ServerState) {
     let acknowledged = withTerm(state.currentTerm) { $0.acknowledged }
     for offset in acknowledged.indices {

@@ -54,7 +54,7 @@ extension InvariantChecker {
 
   /// Checks that entries or a snapshot come from a leader.
   ///
-  /// A server with a quorum of votes counts, even if it stepped down before its host saw it lead.
+  /// A server that won a quorum of votes counts, even if it stepped down before it was observed.
   private mutating func checkSenderIsLeader(_ request: any RaftRequest, from id: ServerID) -> Bool {
     let (name, term) = (AnyMessage(request).kind, request.term)
     checkSender(of: request, "leaderID", id)
@@ -138,7 +138,7 @@ extension InvariantChecker {
     }
   }
 
-  /// Checks that an acknowledgment would still be true after a crash.
+  /// Checks that an acknowledgment is durable, so that it still holds after a crash.
   private mutating func checkAcknowledgment(
     _ match: LogIndex, term: Term, _ id: ServerID, to request: any RaftRequest,
     disk: PersistentState
@@ -155,7 +155,7 @@ extension InvariantChecker {
     }
   }
 
-  /// Checks that a duplicate changes nothing except `lastApplied`, which may lag behind commits.
+  /// Checks that a duplicate message changes nothing except `lastApplied`, which may lag.
   mutating func checkDuplicateDelivery(
     _ envelope: Envelope, afterFirst: ServerState, afterSecond: ServerState
   ) {

@@ -2,9 +2,9 @@ internal import Raft
 
 /// Checks Raft's safety invariants as a run unfolds.
 ///
-/// The checks are incremental: each compares what one step changed against the recorded history.
-/// `checkChange` sees every state change, `recordSave` every write to disk, `checkOutgoing` every
-/// message, and `checkApplied` every applied entry.
+/// The checks are incremental: each check compares the latest change with the recorded history.
+/// Call `checkChange` for every state change, `recordSave` for every write to disk, `checkOutgoing`
+/// for every message, and `checkApplied` for every applied entry.
 struct InvariantChecker {
   struct Invariant {
     /// The number by which graders and tests refer to the invariant.
@@ -43,9 +43,9 @@ struct InvariantChecker {
     var leaderLog: Log?
     /// The vote that each server has sent in a message.
     var votes: [ServerID?]
-    /// For each server, the last entry from this term that it persisted while in this term.
+    /// For each server, the highest index from this term that it persisted during this term.
     var stored: [LogIndex]
-    /// For each server, the highest index that it has truthfully acknowledged.
+    /// For each server, the highest index that it has both persisted and acknowledged.
     var acknowledged: [LogIndex]
 
     init(servers: Int) {
@@ -106,10 +106,10 @@ extension InvariantChecker {
   /// Checks the state that a server recovered when it started.
   ///
   /// - Parameter ownsDisk: Whether the server manages its own persistence. If so, it may send
-  ///   RequestVote or entries before they're durable, as long as it doesn't count itself yet.
+  ///   RequestVote or entries before saving, but can't count itself toward a quorum until it saves.
   mutating func checkStart(_ id: ServerID, _ state: ServerState, ownsDisk: Bool = false) {
     if ownsDisk { durableLogs[id] = state.log }
-    // A single server never shares its entries, so any that it hadn't persisted are simply gone.
+    // In a single-server cluster, entries that weren't persisted are lost, so forget them.
     if ownsDisk, highestSentTerms.count == 1 { logs = LogHistory(servers: 1, initialMembers: [id]) }
     let log = state.log
     // A snapshot that's present the first time a server starts was committed before the run.

@@ -13,13 +13,11 @@ public struct LeaderAgreement: Hashable, Sendable {
 /// The measurements used to grade a cluster's liveness.
 public struct Liveness: Hashable, Sendable {
   public internal(set) var agreements: [LeaderAgreement] = []
-  /// Each time at which the cluster's highest term increased.
   public internal(set) var termIncreaseTimes: [Duration] = []
   public internal(set) var highestTerm: Term = 0
   /// The number of messages sent in each second of virtual time.
   public internal(set) var messagesPerSecond: [Int] = []
 
-  /// The current agreement, if there is one.
   public var agreement: LeaderAgreement? { agreements.last.flatMap { $0.until == nil ? $0 : nil } }
 
   /// Returns how many times the highest term has increased since `time`.
@@ -52,7 +50,7 @@ public struct Liveness: Hashable, Sendable {
 }
 
 extension Cluster {
-  /// Traces and checks an observed change in a server's state.
+  /// Records an observed change in a server's state, and checks invariants.
   func stateDidChange(
     of incarnation: Incarnation, from before: ServerState, to after: ServerState,
     recordsChange: Bool
@@ -69,7 +67,7 @@ extension Cluster {
     }
   }
 
-  /// Traces and checks a handler call that the host made.
+  /// Records a handler call that the host made, and checks invariants.
   ///
   /// - Parameter lastRecorded: The server's latest state in the trace, if that isn't `before`.
   func recordCall(
@@ -104,7 +102,7 @@ extension Cluster {
     return best
   }
 
-  /// Returns whether every server that the leader can reach recognizes it, and they form a quorum.
+  /// Returns whether the servers that the leader can reach form a quorum and all recognize it.
   private func isRecognized(_ leader: SimulatedMachine, in term: Term) -> Bool {
     let members = invariants.logs.members(of: leader.id)
     var supporterCount = members.contains(leader.id) ? 1 : 0

@@ -16,7 +16,7 @@ struct LogHistory {
     let number: Int
     let server: ServerID
     /// The previous entry's number and this entry's command. Nil if the entry has only been
-    /// observed as the last one in a snapshot.
+    /// observed as a snapshot's last entry.
     var entry: (previous: Int, command: Command)?
   }
 
@@ -34,10 +34,9 @@ struct LogHistory {
   /// A server's most recently observed log, which survives restarts.
   private struct ObservedLog {
     var log = Log()
-    /// The prefix number of the log's base. `numbers` has one for each entry after it.
+    /// The prefix number of the log's base. `numbers` has the prefix numbers of later entries.
     var base = 0
     var numbers: [Int] = []
-    /// The configurations in this log.
     var members: [Configuration]
   }
 
@@ -53,14 +52,15 @@ struct LogHistory {
 
   func log(of id: ServerID) -> Log { observed[id.number - 1].log }
 
-  /// Returns the configurations in a server's log, in order. The server uses the last one.
+  /// Returns the configurations in a server's log, in order. The server uses the last
+  /// configuration.
   func configurations(of id: ServerID) -> [Configuration] { observed[id.number - 1].members }
 
   func members(of id: ServerID) -> [ServerID] {
     observed[id.number - 1].members.last?.servers ?? []
   }
 
-  /// Replaces the configurations that a snapshot covers with the snapshot's own.
+  /// Replaces the configurations that a snapshot covers with the snapshot's configuration.
   mutating func restore(_ id: ServerID, from snapshot: Snapshot) {
     let last = snapshot.lastIncludedIndex
     observed[id.number - 1].members.removeAll { $0.from <= last }
@@ -73,17 +73,17 @@ struct LogHistory {
   ) -> Log.Change {
     let offset = id.number - 1
     let change = log.changes(since: observed[offset].log)
-    let numbered = min(change.kept, rebase(offset, to: log))
+    let keptIndex = min(change.kept, rebase(offset, to: log))
     observed[offset].log = log
     observed[offset].numbers.removeLast(
-      observed[offset].numbers.count - (numbered.number - log.baseIndex.number))
-    while let last = observed[offset].members.last, last.from > numbered {
+      observed[offset].numbers.count - (keptIndex.number - log.baseIndex.number))
+    while let last = observed[offset].members.last, last.from > keptIndex {
       observed[offset].members.removeLast()
     }
     // The server crashed before persisting its first snapshot, so it has its whole log again.
     if observed[offset].members.isEmpty { observed[offset].members = [(0, initialMembers)] }
-    var index = numbered
-    for entry in numbered == change.kept ? change.appended : log.suffix(from: numbered.next) {
+    var index = keptIndex
+    for entry in keptIndex == change.kept ? change.appended : log.suffix(from: keptIndex.next) {
       index = index.next
       let previous = observed[offset].numbers.last ?? observed[offset].base
       let (number, mismatch) = register(entry, at: index, after: previous, by: id)
@@ -94,18 +94,18 @@ struct LogHistory {
     return change
   }
 
-  /// Realigns a log's prefix numbers with its new base, and returns the last index that has one.
+  /// Realigns a log's prefix numbers with its new base, and returns the last numbered index.
   private mutating func rebase(_ offset: Int, to log: Log) -> LogIndex {
     let old = observed[offset]
     if log.baseIndex > 0 || old.log.baseIndex > 0 {
       let base = number(ofBaseOf: log, by: ServerID(offset + 1))
-      let dropped = log.baseIndex.number - old.log.baseIndex.number
-      let isSame =
-        dropped == 0 && old.base == base
-        || old.numbers.indices.contains(dropped - 1) && old.numbers[dropped - 1] == base
+      let shift = log.baseIndex.number - old.log.baseIndex.number
+      let hasSamePrefix =
+        shift == 0 && old.base == base
+        || old.numbers.indices.contains(shift - 1) && old.numbers[shift - 1] == base
       observed[offset].base = base
-      if dropped != 0 || !isSame {
-        observed[offset].numbers = isSame ? Array(old.numbers.dropFirst(dropped)) : []
+      if shift != 0 || !hasSamePrefix {
+        observed[offset].numbers = hasSamePrefix ? Array(old.numbers.dropFirst(shift)) : []
       }
     }
     return LogIndex(log.baseIndex.number + observed[offset].numbers.count)
@@ -120,7 +120,7 @@ struct LogHistory {
     return count
   }
 
-  /// Returns the entry's prefix number, which is new if the entry conflicts with an earlier one.
+  /// Returns the entry's prefix number. If it conflicts with a known entry, it gets a new number.
   private mutating func register(
     _ entry: LogEntry, at index: LogIndex, after previous: Int, by id: ServerID
   ) -> (Int, Mismatch?) {

@@ -67,7 +67,7 @@ public struct HistoryGenerator: Sendable {
       })
   }
 
-  /// Returns mostly gets and puts. A `compareAndSet` expects nil, or a current or random value.
+  /// Usually returns a get or put. A `compareAndSet` expects a nil, current or random value.
   private func randomOperation(
     _ number: Int, from store: KeyValue.Store, using rng: inout SeededGenerator
   ) -> KeyValue.Operation {

@@ -9,7 +9,7 @@ struct KeyHistory {
       Subhistory(certain: Set(all.indices.filter { all[$0].hasResponse })), budget: budget)
   }
 
-  /// A weaker version of the history: if it isn't linearizable, neither is the whole.
+  /// A relaxed version of the history. If it isn't linearizable, neither is the full history.
   private struct Subhistory {
     /// The operations whose responses must be explained. Any other write may take effect at any
     /// time after its call, or never.
@@ -35,9 +35,10 @@ struct KeyHistory {
       let returned = isCertain ? operation.returned : nil
       operations.append(.init(effect: effect, called: operation.called, returned: returned))
     }
-    let isWhole = all.allSatisfy { $0.called >= subhistory.start }
+    let includesFirstCall = all.allSatisfy { $0.called >= subhistory.start }
     var search = LinearizationSearch(
-      operations, from: isWhole ? [LinearizationSearch.noValue] : values.all, budget: budget)
+      operations, from: includesFirstCall ? [LinearizationSearch.noValue] : values.all,
+      budget: budget)
     let result = search.run()
     return if case .stuck(let index) = result { .stuck(searched[index]) } else { result }
   }
@@ -50,12 +51,12 @@ struct KeyHistory {
 // MARK: - Minimal counterexamples
 
 extension KeyHistory {
-  /// Limits on minimization: the number of searches, and the steps in each.
+  /// Limits on minimization: the number of searches, and the number of steps per search.
   private static let maxSearchCount = 300
   private static let budget = 10_000
 
-  /// Returns a small set of operations that isn't linearizable regardless of the others. The last
-  /// one has the impossible response.
+  /// Returns a small set of operations that isn't linearizable, whatever the other operations do.
+  /// The last operation has the impossible response.
   ///
   /// Writes make a clearer explanation, so reads are included only if writes aren't enough. The
   /// window of recent operations doubles until it contains a violation, and is then minimized.
@@ -116,7 +117,7 @@ extension KeyHistory {
     return Set(core)
   }
 
-  /// Returns the operations in order, ending with the impossible one, plus the write it observed.
+  /// Sorts the operations, with the impossible operation last, and adds the write it observed.
   private func operations(in core: Set<Int>, _ last: Int) -> [ClientOperation] {
     let sorted = inCallOrder(core)
     let end = core.contains(last) ? last : sorted.max { all[$0].returned < all[$1].returned }
@@ -187,7 +188,6 @@ private struct ValueTable {
     }
   }
 
-  /// Every possible value's number.
   var all: [Int] { Array(0..<numbers.count + 2) }
 
   private mutating func register(_ value: String) {
@@ -207,8 +207,8 @@ private struct ValueTable {
       if case .ok(.deleted(false)) = operation.ending {
         return isCertain ? .read(LinearizationSearch.noValue) : nil
       }
-      // Requiring that some value existed would greatly enlarge the search. The checks of the
-      // key-value store cover that.
+      // Requiring a successful delete to find a value would greatly enlarge the search. The
+      // key-value store's own checks cover that requirement.
       return .write(LinearizationSearch.noValue)
     case .get:
       guard isCertain, case .ok(.value(let value)) = operation.ending else { return nil }

@@ -4,8 +4,10 @@ internal import Tracing
 
 extension LinearizabilityChecker {
   /// Returns one sentence about the impossible response and the operations that preceded it.
-  static func summary(_ core: [ClientOperation], among all: [ClientOperation]) -> String {
-    guard let last = core.last else { return "No ordering of the operations explains the results." }
+  static func summary(_ counterexample: [ClientOperation], among all: [ClientOperation]) -> String {
+    guard let last = counterexample.last else {
+      return "No ordering of the operations explains the results."
+    }
     if last.hasMismatchedResponse { return "\(describe(last)), which is the wrong kind of result." }
     let claim = "\(describe(last)) at key \(quoted(last.operation.key))"
     if let value = last.observedValue,
@@ -13,7 +15,9 @@ extension LinearizabilityChecker {
     {
       return "\(claim), but no client had written that value."
     }
-    let others = core.dropLast().sorted { ($0.returned, $0.called) < ($1.returned, $1.called) }
+    let others = counterexample.dropLast().sorted {
+      ($0.returned, $0.called) < ($1.returned, $1.called)
+    }
     guard !others.isEmpty else { return "\(claim), which is impossible." }
     let shown = others.suffix(maxListedOperations)
     let omitted = others.count - shown.count
@@ -30,7 +34,7 @@ extension LinearizabilityChecker {
     return "\(claim), even though \(reason)."
   }
 
-  /// The most operations that a summary lists besides the impossible one.
+  /// The maximum number of operations that a summary lists as context for the impossible response.
   private static let maxListedOperations = 5
 
   /// Returns `Client 2 put "x"`, or `client 2 had put "x"` if `isEarlier` is true.
@@ -41,7 +45,7 @@ extension LinearizabilityChecker {
       : "Client \(operation.client) \(simple)"
   }
 
-  /// Returns what an operation did in the past tense, and in the past perfect if that's irregular.
+  /// Describes an operation in the past tense. Also returns the past perfect if it's irregular.
   private static func verbPhrase(_ operation: ClientOperation) -> (String, String?) {
     switch (operation.operation, operation.ending) {
     case (.put(_, let value), .ok(.done)): ("put \(quoted(value))", nil)

@@ -14,7 +14,7 @@ public enum LinearizabilityChecker {
   public struct Violation: Hashable, Sendable {
     public let key: String
     /// A small set of operations that can't be ordered, whatever any concurrent operations
-    /// returned. The last one has the impossible response.
+    /// returned. The last operation has the impossible response.
     public let operations: [ClientOperation]
     public let summary: String
 
@@ -22,7 +22,7 @@ public enum LinearizabilityChecker {
     public var time: Duration { .nanoseconds(operations.last?.returned ?? 0) }
   }
 
-  /// Checks a history. Keys are independent, so each is checked separately.
+  /// Checks a history. Keys are independent, so each key is checked separately.
   ///
   /// - Parameter budget: The maximum number of search steps per key.
   public static func result(for history: ClientHistory, budget: Int = 1_000_000) -> Result {

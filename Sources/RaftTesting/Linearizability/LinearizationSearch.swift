@@ -5,9 +5,9 @@
 /// response depends on it. Four reductions keep the set small, even with many clients:
 ///
 /// - A read is linearized as soon as it matches the value, which never rules out a solution.
-/// - An unobserved write needs no state of its own: it can precede any write since its call.
+/// - An unobserved write needs no state of its own: it can go just before any later write.
 /// - Values that no operation observes are interchangeable.
-/// - A state dominates an otherwise equal one that has used more operations.
+/// - If two states are otherwise equal, only the state that has used fewer operations is kept.
 struct LinearizationSearch {
   /// What an operation does to the value, or requires of it. Values are represented as numbers.
   enum Effect: Hashable {
@@ -50,7 +50,7 @@ struct LinearizationSearch {
   private var slots: [Int?] = []
   private var slotOf: [Int: Int] = [:]
   private var callEvent: [Int: Int] = [:]
-  /// The distinct effects of indeterminate operations. `callCounts` has the number of each.
+  /// The distinct effects of indeterminate operations. `callCounts` counts each effect's calls.
   private var kinds: [Effect] = []
   private var kindOf: [Effect: Int] = [:]
   private var callCounts: [Int] = []
@@ -80,7 +80,7 @@ struct LinearizationSearch {
     return .linearizable
   }
 
-  /// Returns the calls and returns in time order. Calls win ties, so that the operations overlap.
+  /// Returns the calls and returns in time order. In a tie, calls go first so operations overlap.
   private func events() -> [Event] {
     var events: [Event] = []
     for (number, operation) in operations.enumerated() {
@@ -204,7 +204,7 @@ extension LinearizationSearch {
       switch operations[number].effect {
       case .write(let value):
         guard number == goal || needed.includes(value, replacing: state.value) else { continue }
-        // Among writes of the same value, prefer the one that returns first.
+        // Among writes of the same value, prefer the write that returns first.
         if let other = written[value], returnTime(other) <= returnTime(number) { continue }
         written[value] = number
       case .swap(let from, let to) where from == state.value:
@@ -218,8 +218,8 @@ extension LinearizationSearch {
     for kind in candidateKinds(needed, state) {
       switch kinds[kind] {
       case .write(let value) where written[value] == nil:
-        // Rewriting the current value helps in only one case: a pending write can go just before
-        // it, and a swap still finds the value that it expects.
+        // Rewriting the current value helps in only one case: it hides a pending write, so that
+        // a later swap still finds the value that it expects.
         let isUseful =
           value != state.value
           || needed.values.contains(value)
@@ -237,7 +237,7 @@ extension LinearizationSearch {
 
   private func returnTime(_ number: Int) -> Int64 { operations[number].returned ?? .max }
 
-  /// Returns the state after the operation in `slot`, or after an indeterminate one of `kind`.
+  /// Linearizes the operation in `slot`, or an indeterminate operation of `kind`, in a new state.
   private func after(
     _ state: LinearizationState, value: Int, slot: Int? = nil, kind: Int? = nil, event: Int?
   ) -> LinearizationState {
@@ -255,7 +255,7 @@ extension LinearizationSearch {
   /// The values that the remaining operations need to observe.
   private struct NeededValues {
     var values: Set<Int> = []
-    /// Whether some operation needs any value except the current one.
+    /// Whether some operation needs any value except the current value.
     var needsAnyOther = false
 
     func includes(_ value: Int, replacing current: Int) -> Bool {

@@ -3,7 +3,7 @@ public import Grading
 public import Tracing
 
 extension Timeline {
-  /// Creates a timeline of client operations, optionally marking one as impossible.
+  /// Creates a timeline of client operations, optionally marking one operation as impossible.
   public init(_ operations: some Sequence<ClientOperation>, impossible: ClientOperation? = nil) {
     self.init(
       operations.map {
@@ -28,7 +28,7 @@ extension LinearizabilityChecker.Violation {
     operations.last.map { "client \($0.client): \($0.summary)" } ?? "no such order"
   }
 
-  /// The operations, with the impossible one marked.
+  /// A timeline that marks the impossible operation.
   public var timeline: Timeline {
     Timeline(operations.suffix(Self.maxOperationCount), impossible: operations.last)
   }

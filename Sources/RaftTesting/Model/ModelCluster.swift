@@ -3,15 +3,15 @@ package import Raft
 /// A cluster of model servers that produces the messages for handler checks.
 ///
 /// Because every message comes from these servers, the learner's server sees only situations that a
-/// real cluster can reach. Each term has at most one leader, elected by a quorum whose logs are no
-/// more up to date than its own. All of that leader's messages come from one log, and every
-/// acknowledged entry is really stored.
+/// real cluster can reach. Each term has at most one leader, whose log is at least as up to date as
+/// its voters' logs. All of that leader's messages come from one log, and every acknowledged entry
+/// is really stored.
 package struct ModelCluster: Hashable, Sendable {
   /// A term's leader, and the log that all of its messages come from.
   package struct LeaderTerm: Hashable, Sendable {
     package let leader: ServerID
     package var log: Log
-    /// The commit indexes that the leader has had in this term, including 0 for after a restart.
+    /// The leader's commit indices during this term. Includes 0, the value after a restart.
     package var commitIndexes: [LogIndex]
     /// How much of the log each server is known to have, including the leader.
     package var matchIndex: [ServerID: LogIndex] = [:]
@@ -23,7 +23,7 @@ package struct ModelCluster: Hashable, Sendable {
   /// Every server, ordered by ID.
   private var members: [ModelServer]
   package private(set) var leaderTerms: [Term: LeaderTerm] = [:]
-  /// The request from every election that has started.
+  /// The RequestVote from each election so far.
   package private(set) var voteRequests: [RequestVote] = []
 
   package init(size: Int, around serverID: ServerID = 1) {
@@ -51,10 +51,10 @@ package struct ModelCluster: Hashable, Sendable {
 // MARK: - Elections
 
 extension ModelCluster {
-  /// Starts the candidate's election in `term`, if it hasn't already. Returns nil if it's too late.
+  /// Starts an election in `term`, unless already started. Returns nil if `term` is too low.
   mutating func startElection(_ candidate: ServerID, in term: Term) -> RequestVote? {
-    let earlier = voteRequests.first { $0.term == term && $0.candidateID == candidate }
-    if let earlier { return earlier }
+    let existingRequest = voteRequests.first { $0.term == term && $0.candidateID == candidate }
+    if let existingRequest { return existingRequest }
     guard self[candidate].term < term else { return nil }
     let request = self[candidate].becomeCandidate(in: term)
     voteRequests.append(request)
@@ -63,7 +63,7 @@ extension ModelCluster {
 
   /// Tries to elect `candidate` with as few votes as possible, and returns whether it won.
   ///
-  /// The candidate keeps any votes that it already has, and asks `voters` for the rest, in order.
+  /// The candidate keeps any votes that it already has, and asks `voters`, in order, for more.
   package mutating func elect(
     _ candidate: ServerID, in term: Term, asking voters: [ServerID]
   ) -> Bool {
@@ -131,7 +131,7 @@ extension ModelCluster {
     commit(term)
   }
 
-  /// Replicates the leader's log until all of it is committed, if the other servers allow that.
+  /// Replicates the leader's log until all of it is committed, if enough servers accept it.
   package mutating func commitAll(_ term: Term) {
     guard let leaderTerm = leaderTerms[term], leaderTerm.log.lastTerm == term else { return }
     for follower in peers {
@@ -140,7 +140,7 @@ extension ModelCluster {
     }
   }
 
-  /// Commits the highest index on a quorum, if that entry is from the leader's term (§5.4.2).
+  /// Commits the highest index that a quorum has, if that entry is from `term` (§5.4.2).
   private mutating func commit(_ term: Term) {
     guard let leaderTerm = leaderTerms[term] else { return }
     let replicated = quorum.quorumIndex(of: members.map { leaderTerm.matchIndex[$0.id] ?? 0 })
@@ -158,7 +158,7 @@ extension ModelCluster {
 /// Servers are identified by position: 1 is the server under test, and the others follow in order.
 /// The same history therefore works for any member of the cluster.
 package enum PastTerm: Hashable, Codable, Sendable {
-  /// A leader won the term, accepted some commands, and replicated its log up to the given indexes.
+  /// A leader won the term, accepted some commands, and replicated its log up to the given indices.
   case led(Term, of: Int, commands: Int, reaching: [Int: LogIndex])
   /// The server under test voted for the candidate, possibly itself. The outcome is unknown.
   case vote(Term, for: Int)
@@ -219,7 +219,7 @@ extension ModelCluster {
       guard let request = startElection(candidate, in: term) else { return false }
       return candidate == serverID || self[serverID].receive(request).voteGranted
     case .led(let term, let number, let commands, let matchIndices):
-      // Ask the servers that the leader reached first, and the server under test only if necessary.
+      // Ask the leader's replicas for votes first. Ask the server under test only if necessary.
       let positions = Array(1...peers.count + 1)
       let voters =
         positions.filter { matchIndices[$0] != nil }

@@ -3,8 +3,8 @@ public import Raft
 
 /// A correct server that can run in a simulated cluster.
 ///
-/// It serves as the learner's peers, and in tests of hosts and simulators. The solutions would work
-/// too, but they change along with the chapters.
+/// Graders use it as the learner's peers, and tests use it to exercise hosts and simulators. The
+/// solutions would work too, but they change along with the chapters.
 public typealias ModelNode = VariantNode<StandardModel>
 
 /// Connects a `ModelServer` and a variant to a host's network, timers and clients.
@@ -41,7 +41,7 @@ public actor VariantNode<Variant: ModelVariant>: ElectionsChapter, ReplicationCh
     variant.afterHandler(on: &model, since: before)
     update(setup.electionTimer, model.electionTimer)
     update(setup.heartbeatTimer, model.heartbeatTimer)
-    // Do this before applying, because a new leader's entry may have replaced a client's.
+    // Answer clients before applying entries: a new leader may have overwritten their commands.
     if before.role == .leader, report.role != .leader {
       let waiting = clients.sorted { $0.key < $1.key }
       clients = [:]

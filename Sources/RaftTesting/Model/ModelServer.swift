@@ -3,15 +3,15 @@ public import Raft
 
 /// A value-type implementation of Figure 2 of the Raft paper.
 ///
-/// Because it can be copied, compared and put into any state, graders use it to generate test cases
-/// and to play the learner's peers. Results are never graded by comparison with it.
+/// A model server can be copied, compared and put into any state, so graders use it to generate
+/// test cases and to simulate peers. The learner's results are never graded by comparison with it.
 public struct ModelServer: Hashable, Sendable {
   public let id: ServerID
   public var peers: [ServerID]
-  /// Whether the server is in the configuration. It may be waiting to join, or have been removed.
+  /// Whether the server is in the configuration. False before it joins and after it's removed.
   public var isMember = true
   public var report: ServerReport
-  /// What handlers have done to each timer since `clearTimerEffects()`.
+  /// The last call that a handler made on each timer since `clearTimerEffects()`.
   public var electionTimer: RecordedTimer.Effect?
   public var heartbeatTimer: RecordedTimer.Effect?
 
@@ -201,14 +201,14 @@ extension ModelServer {
     advanceCommitIndex()
   }
 
-  /// Commits the highest index on a quorum, if that entry is from the current term (§5.3, §5.4.2).
+  /// Commits the highest index that a quorum has, if it's from the current term (§5.3, §5.4.2).
   public mutating func advanceCommitIndex() {
     guard report.role == .leader else { return }
     let replicated = highestIndex(replicatedOn: quorum.size)
     if log.term(at: replicated) == term { commit(replicated) }
   }
 
-  /// Returns the highest index known to be on `count` servers, including the leader.
+  /// Returns the highest index known to be stored on `count` servers, including the leader.
   public func highestIndex(replicatedOn count: Int) -> LogIndex {
     let lastIndices = peers.map { report.matchIndex[$0] ?? 0 } + (isMember ? [log.lastIndex] : [])
     return lastIndices.sorted(by: >)[count - 1]
@@ -234,7 +234,7 @@ extension Quorum {
 }
 
 extension AppendEntries {
-  /// The index of the request's last entry, or `prevLogIndex` if it has none.
+  /// The index of the request's last entry, or `prevLogIndex` if it has no entries.
   public var lastIndex: LogIndex { LogIndex(prevLogIndex.number + entries.count) }
 }
 

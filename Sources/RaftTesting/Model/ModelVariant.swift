@@ -37,7 +37,6 @@ public protocol ModelVariant: Sendable {
   /// Returns the commits to publish for newly applied entries.
   func publish(_ commits: [Commit], of server: ModelServer, since before: ServerReport) -> [Commit]
   func sendsHeartbeats(_ server: ModelServer) -> Bool
-  /// Returns whether to take a snapshot after applying entries.
   func takesSnapshot(_ server: ModelServer) -> Bool
 }
 

@@ -54,7 +54,7 @@ final class ExecutionNode: @unchecked Sendable {
   let restarts: Int
   let state: ServerState
   let isElectionTimerRunning: Bool
-  /// A hash of everything observable that can affect what happens next.
+  /// A hash of all the observable state that can affect what happens next.
   let stateHash: Int
   /// An order-independent hash of the calls so far, since a server may have unreported state.
   fileprivate(set) var callsHash = 0
@@ -65,7 +65,6 @@ final class ExecutionNode: @unchecked Sendable {
   /// The move that led here from `parent`. Both are nil at a root.
   fileprivate var move: SearchMove?
   fileprivate unowned var parent: ExecutionNode?
-  /// The continuations that have been explored.
   fileprivate var children: [SearchMove: ExecutionNode] = [:]
 
   fileprivate init(
@@ -104,7 +103,7 @@ final class ExecutionTree<Server: RaftServer>: @unchecked Sendable {
 
   private let servers: Int
   private let handlers: SearchHandlers<Server>
-  /// Newly started servers, grouped by their disks.
+  /// The nodes for newly started servers, grouped by persistent state.
   private var roots: [PersistentState: [ExecutionNode]] = [:]
   private(set) var messages: [SentMessage] = []
   private var numbers: [SentMessage: Int] = [:]

@@ -33,7 +33,7 @@ extension ModelChecker {
 }
 
 extension ClusterGrader {
-  /// Returns a model-checking check, which is bounded by states so that it's deterministic.
+  /// Returns a check that runs the model checker. A state limit keeps the result deterministic.
   package static func modelCheck(
     _ setups: [SearchSetup], handlers: SearchHandlers<Server>, maxStates: Int
   ) -> Check {

@@ -8,11 +8,11 @@ internal import Tracing
 /// starting from the disks that a cluster could leave behind if every server crashed.
 package struct SearchSetup: Sendable {
   let name: String
-  /// At least two, because a single server has no messages to reorder.
+  /// The cluster size. It's at least two, because a single server has no messages to reorder.
   let servers: Int
   /// The initial disks, starting with S1's. The remaining disks are empty.
   let disks: [PersistentState]
-  /// Limits on the totals across the whole cluster.
+  /// These limits apply to the whole cluster, not to each server.
   let maxElections, maxCommands, maxRestarts: Int
 
   package init(
@@ -71,7 +71,7 @@ struct ModelChecker<Server: RaftServer>: Sendable {
     try runInOrder {
       let first = await initialState()
       var seen: Set<Int> = [first.fingerprint]
-      // Parent links, for reconstructing the path to a state.
+      // Each state's parent and move, for reconstructing the path to a state.
       var steps: [(parent: Int, move: SearchMove)] = []
       var frontier = [(index: -1, state: first)]
       var result = Result(stateCount: 1)
@@ -153,7 +153,7 @@ struct ModelChecker<Server: RaftServer>: Sendable {
     return moves
   }
 
-  /// Returns the state after a move, with its invariants checked, or nil if nothing changed.
+  /// Applies a move and checks invariants. Returns the new state, or nil if nothing changed.
   private func apply(
     _ move: SearchMove, in state: GlobalState, _ recorder: ClusterRecorder? = nil
   ) async -> GlobalState? {

@@ -12,7 +12,7 @@ extension ClusterGrader {
   /// Scenarios, each with the cluster sizes to run it on.
   package typealias ScenarioMatrix = [(Scenario, servers: ClosedRange<Int>)]
 
-  /// Returns a check that runs each scenario at each size. A run may violate a different rule.
+  /// Returns a check that runs each scenario at each size. A failure may cite another rule.
   package static func check(
     _ rule: Rule, _ scenarios: [Scenario], servers: ClosedRange<Int>, seeds: UInt64
   ) -> Check {
@@ -27,9 +27,9 @@ extension ClusterGrader {
     }
   }
 
-  /// Returns a check that cuts the power at each disk operation of each server in turn.
+  /// Returns a check that injects a power failure at every disk operation on every server.
   ///
-  /// The seed selects the server and the operation. The sweep ends when no run gets that far.
+  /// The seed selects the server and the operation. The sweep ends after the last operation.
   ///
   /// - Parameter maxOperations: The number of operations to cover on each server.
   package static func powerFailureSweep(
@@ -38,10 +38,10 @@ extension ClusterGrader {
     Check(rule, calling: "The cluster (faults: \(scenario.rawValue))") {
       var failureCount = 0
       for count in servers {
-        var misses = 0
-        for seed in 0..<maxOperations * UInt64(count) where misses < count {
+        var runsWithoutFailure = 0
+        for seed in 0..<maxOperations * UInt64(count) where runsWithoutFailure < count {
           let outcome = try gradeRun(scenario, servers: count, seed: seed)
-          misses = outcome.powerFailureCount == 0 ? misses + 1 : 0
+          runsWithoutFailure = outcome.powerFailureCount == 0 ? runsWithoutFailure + 1 : 0
           failureCount += outcome.powerFailureCount
         }
       }
@@ -66,8 +66,8 @@ extension ClusterGrader {
     }
   }
 
-  /// Returns the additional runs that a learner requested, which cycle through the scenarios and
-  /// sizes with a new seed each time.
+  /// Returns a check for the additional runs that a learner requested. The runs cycle through the
+  /// scenarios and cluster sizes, with a new seed each time.
   package static func extraRuns(_ runs: Int, of matrix: ScenarioMatrix) -> [Check] {
     guard runs > 0 else { return [] }
     let setups = matrix.flatMap { scenario, servers in servers.map { (scenario, $0) } }

@@ -32,7 +32,7 @@ extension ClusterHarness {
         await cluster.run(for: .milliseconds(10))
         continue
       }
-      // Retry only if a running server has a higher term. The only server in that term may be down.
+      // Retry only if a running server has a higher term. A crashed server's term doesn't matter.
       await cluster.wait(atMost: end - cluster.now) { cluster in
         servers.contains { cluster.state(of: $0)?.currentTerm ?? 0 > term }
           || cluster.serversMissing(index, term: term, among: servers).isEmpty

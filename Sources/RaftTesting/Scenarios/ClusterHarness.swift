@@ -30,13 +30,13 @@ package struct ClusterHarness: Sendable {
 
   package func others(than ids: ServerID...) -> [ServerID] { servers.filter { !ids.contains($0) } }
 
-  /// The time allowed for an election: five times what the reference solution needs without faults.
+  /// The time allowed for an election: five times the reference solution's time without faults.
   var electionTimeLimit: Duration { cluster.options.maxElectionTimeout * 10 }
 
   /// Returns the time allowed for every server to apply some commands.
   ///
-  /// That's three heartbeats and four network delays, plus a heartbeat for each additional command,
-  /// because a leader may send one entry at a time.
+  /// The limit is three heartbeat intervals and four network delays. Each additional command adds
+  /// an interval, because a leader may send one entry at a time.
   package func applyTimeLimit(commands: Int = 1) -> Duration {
     let options = cluster.options
     return options.heartbeatInterval * (2 + commands)
@@ -75,7 +75,7 @@ package struct ClusterHarness: Sendable {
 extension ClusterHarness {
   /// Waits for a leader that every reachable server recognizes.
   ///
-  /// - Parameter when: A phrase that follows a duration in the failure, such as "after the crash".
+  /// - Parameter when: A phrase that follows a duration in the message, such as "after the crash".
   @discardableResult
   package func waitForLeader(
     _ when: String, excluding oldLeader: ServerID? = nil, rule: Rule? = nil
@@ -98,11 +98,11 @@ extension ClusterHarness {
 
   /// Separates a leader from all but one server, and expects a new leader despite the partition.
   ///
-  /// The server that still hears the old leader is part of a connected quorum, and the remaining
-  /// servers can reach only that one. This needs at least four servers: with three, a leader and
-  /// one follower are a quorum.
+  /// One server, the bridge, can still reach the old leader and is part of a connected quorum.
+  /// Servers outside that quorum can reach only the bridge. This needs at least four servers,
+  /// because with three, the old leader and the bridge would be a quorum.
   ///
-  /// - Parameter isStar: Whether all the other servers can reach only that one server.
+  /// - Parameter isStar: Whether every other server can reach only the bridge.
   package func partitionPartially(_ oldLeader: ServerID, isStar: Bool = false) async throws {
     var rng = SeededGenerator(seed: seed)
     let others = others(than: oldLeader).shuffled(using: &rng)
@@ -143,7 +143,7 @@ extension ClusterHarness {
     return accepted
   }
 
-  /// Proposes commands and waits until `servers`, or all running servers, have applied them.
+  /// Proposes commands and waits until `servers` (by default, all running servers) apply them.
   package func replicate(_ commands: Command..., on servers: [ServerID]? = nil) async throws {
     try await replicate(commands, on: servers)
   }
@@ -210,7 +210,7 @@ extension SubmitResult {
 }
 
 extension Cluster {
-  /// Returns the servers that haven't applied an entry, which is all of them until it's committed.
+  /// Returns the servers that haven't applied an entry, or all of `servers` if it's uncommitted.
   ///
   /// This doesn't search the logs, because a committed entry may have been compacted.
   func serversMissing(_ index: LogIndex, term: Term, among servers: [ServerID]) -> [ServerID] {

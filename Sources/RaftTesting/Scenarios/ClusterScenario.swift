@@ -7,7 +7,6 @@ package protocol ClusterScenario: RawRepresentable, CaseIterable, Hashable, Send
 where RawValue == String {
   static var properties: ClusterProperties { get }
 
-  /// The cluster sizes that the scenario supports.
   var sizes: ClosedRange<Int> { get }
 
   /// The scenario with no faults.
@@ -49,12 +48,12 @@ package struct ClusterProperties: Sendable {
   let linearizability: Rule
   /// Every invariant holds.
   package let safety: Rule
-  /// A leader has a quorum of votes. Nil if `safety` covers this.
+  /// A leader has a quorum of votes. Nil if the `safety` rule covers this property.
   let quorum: Rule?
   /// Servers follow the contract with their host.
   let hostContract: Rule
 
-  /// Creates the properties of a cluster step. Each liveness rule defaults to the one before it.
+  /// Creates a cluster step's properties. Each liveness rule defaults to the preceding rule.
   package init(
     step: StepID, election: Rule, agreement: Rule? = nil, recovery: Rule? = nil,
     linearizability: Rule? = nil, safety: Rule, quorum: Rule? = nil
@@ -70,7 +69,7 @@ package struct ClusterProperties: Sendable {
 
   /// Returns a violation of the rule that covers the invariant.
   func violation(for invariant: InvariantViolation, facts: [Fact] = []) -> RuleViolation {
-    // An Election Safety violation names either two leaders, or one that lacked a quorum.
+    // An Election Safety violation that names only one server means that it lacked a quorum.
     let rule = invariant.number == 1 && invariant.servers.count == 1 ? quorum ?? safety : safety
     return rule.violation(
       invariant.summary, facts, expected: invariant.expected, actual: invariant.actual)

@@ -14,10 +14,10 @@ struct ScenarioRun<Scenario: ClusterScenario>: Sendable {
     /// The scenario's own failed expectation, if any.
     let scenarioViolation: RuleViolation?
 
-    /// Whether the run violated safety. Unlike a liveness failure, message loss can't excuse that.
+    /// Whether the run violated safety. Message loss can excuse only liveness failures.
     var isUnsafe: Bool { !outcome.misuses.isEmpty || !outcome.violations.isEmpty }
 
-    /// The failure to report. Misuses and invariant violations end the run, so they come first.
+    /// The failure to report. Misuses and invariant violations end the run, so they take priority.
     var violation: RuleViolation? {
       let properties = Scenario.properties
       return outcome.misuses.first.map {
@@ -62,7 +62,6 @@ struct ScenarioRun<Scenario: ClusterScenario>: Sendable {
     return description
   }
 
-  /// The command that replays this run.
   var command: String {
     "swift run workbook simulate \(Scenario.chapter) --servers \(members.count) --seed \(seed)"
       + (scenario == .none ? "" : " --faults \(scenario.rawValue)")
@@ -140,7 +139,7 @@ struct ScenarioRun<Scenario: ClusterScenario>: Sendable {
 // MARK: - Output
 
 extension ScenarioRun {
-  /// Returns the run as a narration or a diagram, followed by how it ended.
+  /// Returns the run as a narration or a diagram, followed by its outcome.
   func narration(of result: Result, asDiagram: Bool = false, width: Int) -> [String] {
     let outcome = result.outcome
     var lines = ["\(setupDescription), seed \(seed)", ""]
@@ -151,7 +150,7 @@ extension ScenarioRun {
     if !outcome.logs.rows.allSatisfy(\.log.isEmpty) {
       lines += outcome.logs.lines(width: width) + [""]
     }
-    let end =
+    let conclusion =
       if result.isUnsafe {
         "The run stopped here because of a safety violation."
       } else if let violation = result.scenarioViolation {
@@ -161,10 +160,10 @@ extension ScenarioRun {
       } else {
         "At the end, there is no leader."
       }
-    return lines + result.remarks + [end]
+    return lines + result.remarks + [conclusion]
   }
 
-  /// Returns the trace of a traced run, ending with its failure if it has one.
+  /// Returns the run's trace, ending at the failure, if any. The run must have had tracing on.
   func trace(of result: Result, learnerID: ServerID? = nil) -> Trace {
     var trace = Trace(
       header: Trace.Header(

@@ -15,12 +15,12 @@ struct Shrinker<Scenario: ClusterScenario> {
 
     /// The number of faults, including dropped messages.
     var faultCount: Int { (run.selection?.numbers.count ?? 0) + run.dropped.numbers.count }
-    /// How hard the run is to read. A fault takes more thought than a message.
+    /// An estimate of how hard the run is to follow. A fault counts more than a message.
     var size: Int { 5 * faultCount + messageCount }
   }
 
   private static var seeds: ClosedRange<UInt64> { 1...30 }
-  /// The seeds to try after removing faults, since that changes the timing of later messages.
+  /// The seeds to try after removing faults, which changes the timing of later messages.
   private static var retrySeeds: ClosedRange<UInt64> { 1...6 }
   /// How many consecutive messages to drop at once: up to about one round of RPCs.
   private static var dropBatchSizes: ClosedRange<Int> { 1...3 }
@@ -46,9 +46,9 @@ struct Shrinker<Scenario: ClusterScenario> {
     return withFewerMessages(withFewerFaults(best)).run
   }
 
-  private func smaller(of one: FailingRun?, _ other: FailingRun?) -> FailingRun? {
-    guard let one, let other else { return one ?? other }
-    return other.size < one.size ? other : one
+  private func smaller(of first: FailingRun?, _ second: FailingRun?) -> FailingRun? {
+    guard let first, let second else { return first ?? second }
+    return second.size < first.size ? second : first
   }
 
   /// Removes progressively smaller chunks of the plan, as long as the run still fails.
@@ -60,8 +60,8 @@ struct Shrinker<Scenario: ClusterScenario> {
       while let selection = best.run.selection, start < selection.numbers.count {
         var run = best.run
         run.selection = selection.removing(chunkSize, from: start)
-        if let fewer = reseeded(run, smallerThan: best.size) {
-          best = fewer
+        if let smallerRun = reseeded(run, smallerThan: best.size) {
+          best = smallerRun
         } else {
           start += chunkSize
         }
@@ -71,7 +71,7 @@ struct Shrinker<Scenario: ClusterScenario> {
     return best
   }
 
-  /// Returns a smaller failure from this run, or from the same run with another seed.
+  /// Tries the run with several seeds, and returns the first failing run that's small enough.
   private mutating func reseeded(_ run: Run, smallerThan size: Int) -> FailingRun? {
     for seed in [run.seed] + Self.retrySeeds {
       var run = run
