@@ -11,14 +11,14 @@ import Testing
 @testable import ModelVariants
 @testable import RaftTesting
 
-/// The scenarios of earlier chapters accept a correct server whose log has been compacted.
+/// Tests that earlier chapters' scenarios accept a correct server whose log has been compacted.
 @Suite(.concurrent) struct CompactedLogTests {
   private func verify<Base: ClusterScenario>(
-    _ scenario: Base, on member: any RaftServer.Type, seeds: ClosedRange<UInt64>
+    _ scenario: Base, on serverType: any RaftServer.Type, seeds: ClosedRange<UInt64>
   ) throws {
     for seed in seeds {
       let count = min(scenario.sizes.lowerBound + 2, scenario.sizes.upperBound)
-      let members = Array(repeating: member, count: count)
+      let members = Array(repeating: serverType, count: count)
       let result = try ScenarioRun(CompactingScenario(base: scenario), members: members, seed: seed)
         .execute(tracing: false)
       #expect(result.violation?.summary == nil)
@@ -34,7 +34,7 @@ import Testing
   }
 
   /// The model doesn't implement the optional step, 4.11.
-  @Test func `chapter 4's RPC checks accept the same model`() {
+  @Test func `chapter 4's RPC checks accept a model that compacts after every entry`() {
     typealias Checks = ReplicationChecks<VariantNode<TakesSnapshots>>
     let groups = [
       [Checks.longLogs, Checks.fullMessage], Checks.entrySendingChecks, Checks.appendReplyChecks,
@@ -46,8 +46,8 @@ import Testing
     }
   }
 
-  // The model has no files and never steps down by itself, so these use chapter 10's solution. Each
-  // chapter's catalog has a variant that covers its RPC checks with a compacted log.
+  // The model has no files and never steps down by itself, so these tests use chapter 10's
+  // solution. Each chapter's catalog has a variant that covers its RPC checks with a compacted log.
 
   @Test(arguments: DisksScenario.allCases)
   func `chapter 5's scenarios accept a compacted log`(_ scenario: DisksScenario) throws {
@@ -62,7 +62,7 @@ import Testing
 
 /// A scenario whose hosts request a snapshot after every entry.
 ///
-/// With seed 0, servers that would start empty start from a snapshot that ends at index 100.
+/// With seed 0, servers without a preset disk start from a snapshot that ends at index 100.
 private struct CompactingScenario<Base: ClusterScenario>: ClusterScenario {
   let base: Base
 

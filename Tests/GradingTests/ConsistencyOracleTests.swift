@@ -35,7 +35,7 @@ import Testing
     #expect(counts.values.allSatisfy { $0 > 200 }, "\(counts)")
   }
 
-  /// A history is causally consistent if, for each client, all puts and that client's gets have a
+  /// In a causally consistent history, each client's gets and all of the puts can be arranged in a
   /// valid order in which causes precede their effects (Ahamad et al., 1995).
   @Test func `the oracle and brute force agree on causal consistency`() {
     var counts = [true: 0, false: 0]
@@ -54,12 +54,15 @@ import Testing
 
   private static func causes(in history: History) -> [ClientOperation: Set<ClientOperation>] {
     var causes: [ClientOperation: Set<ClientOperation>] = [:]
-    for (index, next) in history.enumerated() {
-      let direct = history[..<index].filter {
-        $0.client == next.client
-          || !next.isPut && $0.isPut && $0.key == next.key && $0.version == next.version
+    for (index, operation) in history.enumerated() {
+      let directCauses = history[..<index].filter {
+        $0.client == operation.client
+          || !operation.isPut && $0.isPut && $0.key == operation.key
+            && $0.version == operation.version
       }
-      causes[next] = direct.reduce(into: Set(direct)) { $0.formUnion(causes[$1] ?? []) }
+      causes[operation] = directCauses.reduce(into: Set(directCauses)) {
+        $0.formUnion(causes[$1] ?? [])
+      }
     }
     return causes
   }
@@ -76,15 +79,16 @@ import Testing
   }
 
   @Test(arguments: ConsistencyModel.allCases)
-  func `each simulated store satisfies its own model and no stronger one`(_ model: ConsistencyModel)
-  {
+  func `each simulated store satisfies its own model but no stronger model`(
+    _ model: ConsistencyModel
+  ) {
     let models = (1...20).map {
       ConsistencyOracle.strongestModel(of: SimulatedStore(model, seed: $0).history(operations: 11))
     }
     #expect(models.min() == model)
   }
 
-  @Test func `normalizing drops failures, renumbers clients and makes timestamps unique`() {
+  @Test func `normalizing drops failures, renumbers clients, and makes timestamps unique`() {
     func get(_ client: Int, _ called: Int64, _ ending: ClientOperation.Ending) -> ClientOperation {
       ClientOperation(
         client: client, .get(key: "x"), called: called, returned: called + 10, ending: ending)
@@ -104,15 +108,15 @@ import Testing
   }
 }
 
-/// Tries every order of a history's operations, with every subset of the pending ones.
+/// Tries every order of a history's operations, with every subset of the pending operations.
 private enum BruteForceSearch {
   static func hasValidOrder(
     of history: [ClientOperation],
     where mustPrecede: (ClientOperation, ClientOperation) -> Bool
   ) -> Bool {
     let pending = history.filter { $0.answer == nil }
-    return (0..<1 << pending.count).contains { chosen in
-      let omitted = pending.enumerated().filter { chosen >> $0.offset & 1 == 0 }.map(\.element)
+    return (0..<1 << pending.count).contains { subsetMask in
+      let omitted = pending.enumerated().filter { subsetMask >> $0.offset & 1 == 0 }.map(\.element)
       return permutations(of: history.filter { !omitted.contains($0) }).contains { order in
         isLegal(order)
           && !order.indices.contains { index in
@@ -124,11 +128,11 @@ private enum BruteForceSearch {
 
   private static func isLegal(_ order: [ClientOperation]) -> Bool {
     var values: [String: String] = [:]
-    for next in order {
-      switch next.operation {
+    for clientOperation in order {
+      switch clientOperation.operation {
       case .put(let key, let value): values[key] = value
       case .get(let key):
-        if let answer = next.answer, answer != .value(values[key]) { return false }
+        if let answer = clientOperation.answer, answer != .value(values[key]) { return false }
       default: return false
       }
     }

@@ -33,7 +33,7 @@ import Testing
     }
   }
 
-  @Test func `without a seed, a lost update is found and shown`() throws {
+  @Test func `a run without a seed finds and shows a lost update`() throws {
     let lines = try RacyCounter.lines(seed: nil, tasks: 2, width: 80)
     #expect(lines.contains("  time   task 1     task 2"))
     #expect(
@@ -42,7 +42,7 @@ import Testing
       lines.contains("These reads and writes have 6 possible interleavings, and 4 lose an update."))
   }
 
-  @Test func `each seed is reproducible and reports whether it lost an update`() throws {
+  @Test func `each seeded run is reproducible and reports whether it lost an update`() throws {
     let outputs = try (1...20).map { (seed: UInt64) in
       let lines = try RacyCounter.lines(seed: seed, tasks: 2, width: 80)
       #expect(try RacyCounter.lines(seed: seed, tasks: 2, width: 80) == lines)

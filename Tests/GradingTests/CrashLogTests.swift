@@ -29,17 +29,18 @@ import Testing
     // Files with the same name in other modules don't count.
     #expect(position("Solution04/State.swift:23: Fatal error") == nil)
     #expect(position("Chapter03/State.swift:23: Fatal error") == nil)
-    let traced = "\n  0   0x0 State.f() in runner at /x/Chapters/04-Replication/State.swift:7:1"
-    #expect(position(text + traced) == SourcePosition(file: paths[0], line: 7))
+    let backtrace = "\n  0   0x0 State.f() in runner at /x/Chapters/04-Replication/State.swift:7:1"
+    #expect(position(text + backtrace) == SourcePosition(file: paths[0], line: 7))
   }
 
   @Test func `only the watchdog's first message counts`() {
-    let memory = "watchdog: this process exceeded its memory limit\n"
-    let loop = "watchdog: this job computes on and on and never suspends\n"
-    let log = CrashLog(memory + loop, signal: 5)
+    let memoryMessage = "watchdog: this process exceeded its memory limit\n"
+    let loopMessage = "watchdog: this job computes on and on and never suspends\n"
+    let log = CrashLog(memoryMessage + loopMessage, signal: 5)
     #expect(log.hangReason == nil)
     #expect(log.reason == "it exceeded the memory limit")
     #expect(
-      CrashLog(loop + memory, signal: 5).hangReason?.contains("an infinite loop") == true)
+      CrashLog(loopMessage + memoryMessage, signal: 5).hangReason?.contains("an infinite loop")
+        == true)
   }
 }

@@ -8,7 +8,8 @@ import Testing
 
 /// Tests the run that opens chapter 5, in which an acknowledged write is lost.
 @Suite(.concurrent) struct LostWriteTests {
-  /// Narrates a three-server run in which one of the two servers that have a write loses power.
+  /// Narrates a run in which two of three servers store a write, and then one of the two loses
+  /// power.
   private func narration(persisting: Bool) throws -> [String] {
     var options = ClusterOptions()
     options.persistsBeforeSending = persisting

@@ -37,17 +37,19 @@ import Testing
     ).execute(tracing: true).outcome.events
   }
 
-  @Test func `a run matches its seed until the first manual fault`() throws {
+  @Test func `a run is identical to the baseline run until the first manual fault`() throws {
     let baseline = try events(nil)
     let time: Int64 = 300_000_001
     let text = "300.000001 kill 1,2,3; 1700 restart 1,2,3"
-    let other = try events(text)
-    let before = baseline.filter { $0.time < time }
-    #expect(before.count > 50 && Array(other.prefix(before.count)) == before)
-    let crashed = other.filter { $0.kind == .crashed }
-    #expect(crashed.map(\.server) == [1, 2, 3] && crashed.allSatisfy { $0.time == time })
-    #expect(try #require(other.last).time > 3_500_000_000)
-    #expect(try events(text) == other)
+    let faultyEvents = try events(text)
+    let eventsBeforeFault = baseline.filter { $0.time < time }
+    #expect(
+      eventsBeforeFault.count > 50
+        && Array(faultyEvents.prefix(eventsBeforeFault.count)) == eventsBeforeFault)
+    let crashes = faultyEvents.filter { $0.kind == .crashed }
+    #expect(crashes.map(\.server) == [1, 2, 3] && crashes.allSatisfy { $0.time == time })
+    #expect(try #require(faultyEvents.last).time > 3_500_000_000)
+    #expect(try events(text) == faultyEvents)
   }
 
   @Test func `a command goes to the current leader`() throws {
@@ -59,7 +61,7 @@ import Testing
     #expect(events.count { $0.kind == .applied } == 3)
   }
 
-  @Test func `a slow server's messages are delayed until it's restored`() throws {
+  @Test func `a slow server's messages are delayed until the slowdown is removed`() throws {
     let baseline = try events(nil)
     let leader = try #require(baseline.first { $0.detail == "leader" }?.server)
     let id = leader.number
@@ -76,15 +78,17 @@ import Testing
       uniquingKeysWith: { first, _ in first })
     let deliveries = events.filter { $0.kind == .delivered && $0.peer == leader }
       .map { (sent: sent[$0.number] ?? 0, time: $0.time - (sent[$0.number] ?? 0)) }
-    let slow = deliveries.filter { (300_000_001..<900_000_001).contains($0.sent) }
-    #expect(slow.count > 4 && slow.allSatisfy { (401_000_000...410_000_000).contains($0.time) })
-    #expect(deliveries.count { $0.time <= 10_000_000 } == deliveries.count - slow.count)
-    // The followers don't hear from it for longer than an election timeout.
+    let slowDeliveries = deliveries.filter { (300_000_001..<900_000_001).contains($0.sent) }
+    #expect(
+      slowDeliveries.count > 4
+        && slowDeliveries.allSatisfy { (401_000_000...410_000_000).contains($0.time) })
+    #expect(deliveries.count { $0.time <= 10_000_000 } == deliveries.count - slowDeliveries.count)
+    // The leader is silent for longer than an election timeout, so a follower starts an election.
     #expect(events.contains { $0.detail == "candidate" && $0.time > 400_000_000 })
     #expect(!baseline.contains { $0.detail == "candidate" && $0.time > 400_000_000 })
   }
 
-  @Test func `healing the network restores slow servers`() throws {
+  @Test func `healing the network removes all slowdowns`() throws {
     let events = try events("300 slow 1,2 50; 350 slow 2 50; 400 heal")
     let changes = events.filter { $0.kind == .conditions }
     #expect(changes.map(\.delay) == [50_000_000, 50_000_000, 0, 0])
@@ -93,13 +97,14 @@ import Testing
   @Test func `a forced election starts immediately, except on a leader or paused server`() throws {
     let baseline = try events(nil)
     let leader = try #require(baseline.first { $0.detail == "leader" }?.server)
-    let other = leader == 1 ? 2 : 1
-    let events = try events("300.000001 elect \(leader.number); 300.000002 elect \(other)")
+    let follower = leader == 1 ? 2 : 1
+    let events = try events("300.000001 elect \(leader.number); 300.000002 elect \(follower)")
     let elections = events.filter { $0.detail == "candidate" && $0.time > 250_000_000 }
-    #expect(elections.first?.server == ServerID(other) && elections.first?.time == 300_000_002)
+    #expect(elections.first?.server == ServerID(follower) && elections.first?.time == 300_000_002)
     #expect(events.filter { $0.time < 300_000_002 } == baseline.filter { $0.time < 300_000_002 })
-    let paused = try self.events("300 pause \(other); 301 elect \(other); 310 resume \(other)")
-    #expect(!paused.contains { $0.detail == "candidate" && $0.time > 250_000_000 })
+    let pausedEvents = try self.events(
+      "300 pause \(follower); 301 elect \(follower); 310 resume \(follower)")
+    #expect(!pausedEvents.contains { $0.detail == "candidate" && $0.time > 250_000_000 })
   }
 
   @Test func `the replay command includes the manual faults`() throws {

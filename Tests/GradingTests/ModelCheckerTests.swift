@@ -10,7 +10,7 @@ import Testing
 @testable import ModelVariants
 @testable import RaftTesting
 
-/// The model checker finds bugs by exploring every state near its starting point.
+/// Tests that the model checker finds bugs by exploring every state near its starting point.
 @Suite(.concurrent) struct ModelCheckerTests {
   private static let maxStates = 3_000
 
@@ -49,31 +49,32 @@ import Testing
   }
 
   @Test func `a double vote is found`() throws {
-    let found = SearchSetup.elections.compactMap {
+    let counterexamples = SearchSetup.elections.compactMap {
       try? elections(VotesTwice.self, $0).counterexample
     }
-    #expect(found.first?.violation.name == "only valid votes are granted")
-    #expect(found.first?.steps == 3)
+    #expect(counterexamples.first?.violation.name == "only valid votes are granted")
+    #expect(counterexamples.first?.steps == 3)
   }
 
   @Test func `counting votes from an earlier election violates Election Safety`() throws {
-    let found = SearchSetup.elections.compactMap {
+    let counterexamples = SearchSetup.elections.compactMap {
       try? elections(CountsOldVotes.self, $0).counterexample
     }
-    #expect(found.first?.violation.name == "Election Safety")
+    #expect(counterexamples.first?.violation.name == "Election Safety")
   }
 
-  @Test func `Figure 8 is found`() throws {
-    let found = try replication(CommitsOldTerms.self, SearchSetup.replication[1]).counterexample
-    #expect(found?.violation.name == "committed entries are on a quorum")
-    #expect(found?.steps == 9)
+  @Test func `the commit bug from Figure 8 is found`() throws {
+    let counterexample = try replication(CommitsOldTerms.self, SearchSetup.replication[1])
+      .counterexample
+    #expect(counterexample?.violation.name == "committed entries are on a quorum")
+    #expect(counterexample?.steps == 9)
   }
 
   @Test func `a stale acknowledgment is found`() throws {
-    let found = try replication(SetsMatchIndexToLogEnd.self, SearchSetup.replication[0])
+    let counterexample = try replication(SetsMatchIndexToLogEnd.self, SearchSetup.replication[0])
       .counterexample
-    #expect(found?.violation.name == "matchIndex never overestimates")
-    #expect(found?.steps == 7)
+    #expect(counterexample?.violation.name == "matchIndex never overestimates")
+    #expect(counterexample?.steps == 7)
   }
 
   private func isDetected<Variant: ModelVariant>(_: Variant.Type) -> Bool {
@@ -96,13 +97,13 @@ import Testing
     #expect(first.counterexample?.events == second.counterexample?.events)
   }
 
-  @Test func `two servers with one election are explored completely`() throws {
+  @Test func `the search is exhaustive for two servers and one election`() throws {
     let start = SearchSetup(name: "two servers", servers: 2, maxElections: 1)
     let result = try elections(StandardModel.self, start)
     #expect(result.isComplete)
     #expect(result.counterexample == nil)
-    // Besides the initial state, either server can start an election, get the vote, receive it,
-    // send a heartbeat, and have the reply in flight.
+    // There's one initial state, and five more for each candidate: the election starts, the vote is
+    // granted, the vote arrives, a heartbeat is sent, and the reply is in flight.
     #expect(result.stateCount == 1 + 2 * 5)
   }
 

@@ -11,8 +11,8 @@ import Testing
 @testable import RaftTesting
 @testable import Tracing
 
-/// Runs chapter 4's scenarios on servers that differ from the reference solution: they send only on
-/// heartbeats, and backtrack one entry at a time.
+/// Runs chapter 4's scenarios on servers that differ from the reference solution: they send entries
+/// only with heartbeats, and backtrack one entry at a time.
 @Suite(.concurrent) struct ReplicatedClusterTests {
   private func run(
     _ scenario: ReplicationScenario, servers: Int, seed: UInt64
@@ -22,7 +22,7 @@ import Testing
   }
 
   @Test(arguments: ReplicationScenario.allCases)
-  func `a correct server passes every scenario at every size`(
+  func `a correct server passes every scenario at every cluster size`(
     _ scenario: ReplicationScenario
   ) throws {
     for servers in scenario.sizes {
@@ -34,9 +34,9 @@ import Testing
 
   @Test func `tracing doesn't change a run`() throws {
     for seed in 1...5 as ClosedRange<UInt64> {
-      let random = run(.random, servers: 3, seed: seed)
+      let randomRun = run(.random, servers: 3, seed: seed)
       let (traced, untraced) = (
-        try random.execute(tracing: true), try random.execute(tracing: false)
+        try randomRun.execute(tracing: true), try randomRun.execute(tracing: false)
       )
       #expect(traced.outcome.steps == untraced.outcome.steps)
       #expect(traced.outcome.logs == untraced.outcome.logs)
@@ -63,7 +63,7 @@ import Testing
         == "swift run workbook simulate 4 --servers 1 --seed 2")
   }
 
-  @Test func `a cluster without a quorum is reported as electing no leader`() throws {
+  @Test func `a cluster without a quorum fails because no leader is elected`() throws {
     let violation = try #require(
       try runWithoutQuorum().violation, "two of three servers were down")
     #expect(violation.rule == .elects)
@@ -83,7 +83,7 @@ import Testing
     #expect(result.violation == nil)
   }
 
-  @Test func `extra runs cycle through every size, each with its own seed`() throws {
+  @Test func `extra runs cycle through the cluster sizes and use distinct seeds`() throws {
     let runs = Mutex<[String]>([])
     let checks = LostTermScenario.extraRuns(5, of: [(.none, servers: 3...4)])
     #expect(LostTermScenario.extraRuns(0, of: [(.none, servers: 3...4)]).isEmpty)
@@ -97,13 +97,13 @@ import Testing
 
   @Test func `a violation includes the end of its diagram and the full trace`() throws {
     let members = Array(repeating: ModelNode.self, count: 3)
-    let found = #expect(throws: ShrinkableViolation.self) {
+    let error = #expect(throws: ShrinkableViolation.self) {
       try ScenarioRun(NoQuorumScenario.none, members: members, seed: 1).grade()
     }
-    let violation = try #require(found?.violation)
-    let last = try #require(violation.recording?.events.last)
-    #expect(last.kind == .failed && last.detail == "4.10.elects")
-    #expect(last.sentence == violation.summary)
+    let violation = try #require(error?.violation)
+    let lastEvent = try #require(violation.recording?.events.last)
+    #expect(lastEvent.kind == .failed && lastEvent.detail == "4.10.elects")
+    #expect(lastEvent.sentence == violation.summary)
     let lines = try #require(violation.diagram).lines(width: 80)
     #expect(lines.count == 12)
     #expect(lines[0].hasSuffix(" earlier rows") && lines[1].hasSuffix("S3"))

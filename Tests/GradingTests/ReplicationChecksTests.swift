@@ -8,8 +8,8 @@ import Testing
 @testable import Grading
 @testable import Tracing
 
-/// Runs chapter 4's RPC checks on an independent implementation. It passes where it's merely
-/// different, and the failure names what it leaves out.
+/// Runs chapter 4's RPC checks on an independent implementation. Harmless differences must pass,
+/// and a missing feature must be named in the failure message.
 @Suite(.concurrent) struct ReplicationChecksTests {
   private typealias Checks = ReplicationChecks<ModelNode>
 
@@ -20,7 +20,7 @@ import Testing
   ]
 
   @Test(arguments: ["4.3", "4.5", "4.7", "4.8", "4.9"])
-  func `a different correct server passes`(_ step: String) throws {
+  func `an independent, correct implementation passes the checks`(_ step: String) throws {
     let checks = try #require(Self.groups[step])
     #expect(!checks.isEmpty)
     for check in checks { try check.run() }
@@ -56,8 +56,10 @@ import Testing
     #expect(trace.events[4].message?.base is AppendEntries)
     let reply = trace.events[6].message?.base as? AppendEntries.Reply
     #expect(reply?.success == false && trace.events[6].after?.term == 4)
-    let last = try #require(trace.events.last)
-    #expect(last.detail == "4.11.hint" && last.server == 1 && last.sentence == violation.summary)
+    let lastEvent = try #require(trace.events.last)
+    #expect(
+      lastEvent.detail == "4.11.hint" && lastEvent.server == 1
+        && lastEvent.sentence == violation.summary)
   }
 
   @Test func `the harness records its messages and handler calls`() throws {

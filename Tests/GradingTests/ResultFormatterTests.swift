@@ -19,7 +19,7 @@ import Testing
     #expect(formatted(StepResult(step: step, status: .passed)) == "  ✓ 1.2  Concurrent reads")
   }
 
-  @Test func `an unimplemented step shows its position`() {
+  @Test func `an unimplemented step shows its source location`() {
     let result = StepResult(
       step: step, status: .todo, position: position, unimplementedStep: "1.2 Concurrent reads")
     #expect(
@@ -84,7 +84,7 @@ import Testing
         """))
   }
 
-  @Test func `a crash names the rule being checked without calling it violated`() {
+  @Test func `a crash names the rule being checked but doesn't claim that it was violated`() {
     let violation = RuleViolation(interrupting: rule, "readAtOnce() crashed: Index out of range.")
     #expect(
       formatted(StepResult(step: step, status: .crashed, violation: violation, position: position))
@@ -107,15 +107,15 @@ import Testing
       rule, "This is a sentence that is a good deal longer than forty columns are wide.",
       facts: [Fact("history", "a rather long list of things that won't fit on one line at all")],
       expected: "1", actual: "2")
-    let narrow = ResultFormatter.lines(
+    let narrowLines = ResultFormatter.lines(
       for: StepResult(step: step, status: .failed, violation: violation, position: position),
       style: TextStyle(width: 40, usesColor: false))
-    let words = narrow.joined(separator: " ").split(separator: " ")
+    let words = narrowLines.joined(separator: " ").split(separator: " ")
     for word in (violation.summary + " " + violation.facts[0].value).split(separator: " ") {
       #expect(words.contains(word))
     }
     // The last line isn't wrapped, because it holds a path and a command to copy.
-    for line in narrow.dropLast() { #expect(line.count <= 40, "\(line)") }
+    for line in narrowLines.dropLast() { #expect(line.count <= 40, "\(line)") }
   }
 
   @Test(arguments: [
@@ -153,7 +153,7 @@ import Testing
     #expect(TraceTable(reversed, width: 80).lines[0] == "time   task 1   task 2   task 10   you")
   }
 
-  @Test func `a long trace shows its end and counts the omitted events`() {
+  @Test func `a long trace shows its last events and the number of omitted events`() {
     let lines = TraceTable(events, width: 80, maxRows: 10).lines
     #expect(lines.count == 12)
     #expect(lines[0] == "… 20 earlier events")

@@ -25,19 +25,20 @@ import Testing
 
 @testable import Grading
 
-/// Every rule that a grader can report has a mutant, which proves that the rule can fail.
+/// Tests that every rule a grader can report has a mutant, which proves that the rule can fail.
 @Suite(.concurrent) struct RuleCoverageTests {
-  /// The rules that no submission can break, each with the reason.
+  /// The rules that no submission can violate, each mapped to the reason.
   private static let unreachable = [
     "grader.crashed": "It reports a crash in the grader itself.",
-    "7.6.safe": "The servers in chapter 7 are the workbook's, so a submission can't touch a log.",
-    "7.6.manners": "The servers in chapter 7 are the workbook's, and only servers can break it.",
+    "7.6.safe": "The workbook provides chapter 7's servers, so a submission can't touch a log.",
+    "7.6.manners": "Only a server can violate it, and the workbook provides chapter 7's servers.",
   ]
 
   /// The rule IDs that the graders can report.
   ///
-  /// Neither source is complete by itself. A check can report a rule other than its own, such as a
-  /// cluster invariant, and shared checks build their IDs from the step number.
+  /// They're collected from both the checks and the source code. A check can report a rule other
+  /// than its own, such as a cluster invariant, and shared checks build their IDs from the step
+  /// number.
   private let rules: Set<String>
   /// The entries under `## Mutants` in all catalogs.
   private let mutants: [(location: String, rule: String)]
@@ -67,7 +68,7 @@ import Testing
     }
   }
 
-  /// Returns the ID of every check of every step, without running the checks.
+  /// Returns the ID of each check in each step, without running the checks.
   private static func rulesOfChecks() throws -> Set<String> {
     let graders = [
       Solution01.State.grader, Solution02.State.grader, Solution03.State.grader,
@@ -82,8 +83,8 @@ import Testing
     return Set(checks.map(\.rule.id))
   }
 
-  /// Returns the IDs that the grading modules spell out: any string literal that looks like a
-  /// step's rule, and any literal passed to `Rule` as its ID.
+  /// Returns the IDs that appear in the grading modules: any string literal that looks like a
+  /// step's rule ID, and any literal passed to `Rule` as its ID.
   private static func rulesInSources() throws -> Set<String> {
     let pattern = #/"(\d+\.\d+\.[a-z][a-z0-9-]*)"|\bRule\(\s*"([^"\\]+)"/#
     var rules: Set<String> = []

@@ -53,7 +53,7 @@ import Testing
     #expect(firstViolation(DropsStaleReplies.self, on: 5...5) == nil)
   }
 
-  @Test func `a violation shows the state, the request and the reply`() {
+  @Test func `a violation shows the state, the request, and the reply`() {
     let violation = firstViolation(VotesTwice.self, on: 2...2)
     #expect(violation?.rule.id == "3.2.one-vote-per-term")
     #expect(violation?.summary == "S1 voted twice in term 2: first for itself, then for S2.")
@@ -76,7 +76,7 @@ import Testing
   @Test func `a bug is attributed to the step that owns the rule`() {
     #expect(firstViolation(KeepsItsTerm.self, on: 1...1) == nil)
     #expect(firstViolation(KeepsItsTerm.self, on: 4...5)?.rule.id == "3.4.next-term")
-    // This bug only shows in a leader, and it takes later steps to elect one.
+    // This bug appears only in a leader, and electing a leader requires later steps.
     #expect(firstViolation(KeepsLeading.self)?.rule.id == "3.1.steps-down")
   }
 
@@ -100,9 +100,9 @@ import Testing
         .observe(1), .appendEntries(leader: 1, term: 2), .electionTimeout, .requestVote(0, in: 4),
         .observe(3), .requestVote(1, in: 4),
       ])
-    let found = try #require(await runner.run(path))
-    let shortest = await runner.shrink(found)
-    #expect(found.path.events.count == 6)
+    let failure = try #require(await runner.run(path))
+    let shortest = await runner.shrink(failure)
+    #expect(failure.path.events.count == 6)
     #expect(
       shortest.path
         == EventPath(
@@ -110,7 +110,7 @@ import Testing
     )
   }
 
-  @Test func `a log is shown as its terms, abbreviated if it's long`() {
+  @Test func `a log's description lists its terms and abbreviates a long log`() {
     func log(_ count: Int) -> Log {
       Log(Array(repeating: LogEntry(term: 1, command: "x"), count: count))
     }
@@ -150,7 +150,7 @@ import Testing
     #expect(await !canHappen(vote, servers: 3, after: [.electionTimeout, .requestVote(0, in: 1)]))
   }
 
-  @Test func `a path can be relocated to another server`() async {
+  @Test func `a path can be replayed with a different server ID`() async {
     let path = EventPath(
       start: InitialState(servers: 3), events: [.requestVote(0, in: 1), .requestVote(1, in: 2)])
     let runner = HandlerRunner(specification: ElectionRules<ModelNode>.specification, step: 5)

@@ -10,7 +10,7 @@ import Testing
 @testable import RaftTesting
 @testable import Tracing
 
-/// A failing run is reported with as few faults and messages as the shrinker can manage.
+/// Tests that the shrinker reduces a failing run to as few faults and messages as it can.
 @Suite(.concurrent) struct ShrinkerTests {
   private var run: ScenarioRun<FragileScenario> {
     let members = Array(repeating: ModelNode.self, count: 3)
@@ -25,7 +25,7 @@ import Testing
   @Test func `irrelevant faults are removed`() throws {
     let smallest = smallest()
     #expect(smallest.selection?.numbers == [4])
-    // This is a liveness rule, and dropping messages could make it fail by itself.
+    // This is a liveness rule, so dropping messages could cause an unrelated failure.
     #expect(smallest.dropped.numbers.isEmpty)
     #expect(try run.execute(tracing: false).violation?.rule == .returns)
     #expect(try smallest.execute(tracing: false).violation?.rule == .returns)
@@ -38,7 +38,7 @@ import Testing
     #expect(first.seed == second.seed && first.selection == second.selection)
   }
 
-  /// Many elections among servers that count votes from earlier terms.
+  /// A run with many elections, on servers that count votes from earlier terms.
   private var unsafeRun: ScenarioRun<ElectionScenario> {
     let members = Array(repeating: VariantNode<CountsOldVotes>.self, count: 4)
     return ScenarioRun(.manyElections, members: members, seed: 2)
@@ -53,15 +53,15 @@ import Testing
       try smallest.execute(tracing: true), try withoutDrops.execute(tracing: true)
     )
     #expect(shrunk.violation?.rule == .waits && original.violation?.rule == .waits)
-    let lost = smallest.dropped.numbers.count
-    #expect(lost > 0)
+    let dropCount = smallest.dropped.numbers.count
+    #expect(dropCount > 0)
     #expect(
-      shrunk.outcome.liveness.messageCount + 5 * lost < original.outcome.liveness.messageCount)
+      shrunk.outcome.liveness.messageCount + 5 * dropCount < original.outcome.liveness.messageCount)
     let dropped = shrunk.outcome.events.filter { $0.detail == "dropped" }.compactMap(\.number)
     #expect(Set(dropped) == smallest.dropped.numbers)
     #expect(
       smallest.setupDescription.hasSuffix(
-        lost == 1 ? ", 1 message dropped" : ", \(lost) messages dropped"))
+        dropCount == 1 ? ", 1 message dropped" : ", \(dropCount) messages dropped"))
     #expect(smallest.command.hasSuffix(" --faults many-elections --lose \(smallest.dropped)"))
   }
 
@@ -73,7 +73,7 @@ import Testing
     #expect(runs[0].seed == runs[1].seed && runs[0].dropped == runs[1].dropped)
   }
 
-  @Test func `dropped messages parse from the command line`() {
+  @Test func `a list of dropped messages is parsed from the command line`() {
     #expect(DroppedMessages("9")?.numbers == [9])
     #expect(DroppedMessages("14,9,12-13")?.description == "9,12-14")
     #expect(DroppedMessages("3,4")?.description == "3-4")
@@ -88,7 +88,7 @@ import Testing
     #expect(smallest.seed == 9 && smallest.selection == nil)
   }
 
-  @Test func `a fault selection parses from the command line`() {
+  @Test func `a fault selection is parsed from the command line`() {
     #expect(FaultSelection("7:2,5")?.description == "7:2,5")
     #expect(FaultSelection("7:5,2")?.description == "7:2,5")
     #expect(FaultSelection("7:none")?.description == "7:none")
@@ -97,11 +97,11 @@ import Testing
     }
   }
 
-  @Test func `the end of a plan is always kept`() {
+  @Test func `a plan's final fault is always kept`() {
     let plan = FragileScenario.random.faultPlan(servers: 3, seed: 1)
-    let kept = FaultSelection(seed: 1, []).applied(to: plan)
-    #expect(kept.faults == [FaultPlan.ScheduledFault(.seconds(2), .heal)])
-    #expect(kept.end == plan.end)
+    let reducedPlan = FaultSelection(seed: 1, []).applied(to: plan)
+    #expect(reducedPlan.faults == [FaultPlan.ScheduledFault(.seconds(2), .heal)])
+    #expect(reducedPlan.end == plan.end)
   }
 }
 

@@ -11,11 +11,11 @@ import Testing
 /// Tests what mutants can't cover: the provided code, and runs that never exercise snapshots.
 @Suite(.concurrent) struct SnapshotGuardTests {
   @Test(arguments: [nil, "", " ", "two words", "\u{301}e", "\u{200D}"])
-  func `a response round-trips through its text`(_ value: String?) {
+  func `a response round-trips through its text encoding`(_ value: String?) {
     #expect(KeyValue.Answer(text: KeyValue.Answer.value(value).text) == .value(value))
   }
 
-  @Test func `a leader without clients saves and commits its own entry`() throws {
+  @Test func `a leader without clients persists and commits its own entry`() throws {
     let run = ClusterRun([State.self], seed: 1, duration: .zero)
     _ = try run.outcome { cluster in
       await cluster.run(for: .seconds(1))
@@ -23,14 +23,14 @@ import Testing
     }
   }
 
-  @Test func `servers that never take a snapshot fail`() throws {
+  @Test func `the scenario fails if no server takes a snapshot`() throws {
     let members = Array(repeating: ModelNode.self, count: 3)
     let run = ScenarioRun(SnapshotsScenario.followerAway, members: members, seed: 1)
     let violation = try run.execute(tracing: false).violation
     #expect(violation?.summary == "The hosts requested snapshots, but no server took one.")
   }
 
-  @Test func `a run in which no client gets a response fails`() throws {
+  @Test func `the scenario fails if no client gets a response`() throws {
     let run = ClusterRun([ModelNode.self], seed: 1, duration: .zero)
     let violation = #expect(throws: RuleViolation.self) {
       try run.outcome { cluster in

@@ -118,7 +118,7 @@ import Testing
     #expect(file.violations(in: step("first")).isEmpty)
   }
 
-  @Test func `a malformed file is parsed as far as possible`() {
+  @Test func `a malformed file is parsed on a best-effort basis`() {
     let file = SourceFile("actor State {\n func first( {\n let x = \"no end\n }")
     #expect(file.line(of: "first") == nil)
     #expect(SourceFile("").functions.isEmpty)

@@ -4,7 +4,7 @@ import Testing
 @testable import Grading
 @testable import Platform
 
-/// Processes that crash, hang or produce too much output.
+/// Tests for processes that crash, hang, or produce too much output.
 extension StepResultTests {
   @Test func `a trap is shown with its reason and its line`() {
     let text = """
@@ -33,20 +33,21 @@ extension StepResultTests {
       let text = "Swift/x.swift:1: Fatal error: Range requires lowerBound <= upperBound\n"
       return makeResult([checking], text: text + lines.joined(separator: "\n"), end: .signaled(4))
     }
-    let inGrader = crash(in: "Sources/Grading/Checks/X.swift", "Chapters/01-Tasks/State.swift")
-    #expect(inGrader.status == .crashed)
-    #expect(inGrader.position == SourcePosition(file: "Sources/Grading/Checks/X.swift", line: 12))
-    #expect(inGrader.violation?.rule.id == "grader.crashed")
+    let graderCrash = crash(in: "Sources/Grading/Checks/X.swift", "Chapters/01-Tasks/State.swift")
+    #expect(graderCrash.status == .crashed)
     #expect(
-      inGrader.violation?.summary.hasPrefix(
+      graderCrash.position == SourcePosition(file: "Sources/Grading/Checks/X.swift", line: 12))
+    #expect(graderCrash.violation?.rule.id == "grader.crashed")
+    #expect(
+      graderCrash.violation?.summary.hasPrefix(
         "The grader crashed at Sources/Grading/Checks/X.swift:12: Range") == true)
     // If a learner's code passes a bad value to a Raft type, the bug is in the learner's code.
-    for first in ["Chapters/01-Tasks/State.swift", "Sources/Raft/Log.swift"] {
-      let inLearnerCode = crash(
-        in: first, "Chapters/01-Tasks/State.swift", "Sources/Grading/X.swift")
-      #expect(inLearnerCode.violation?.rule == rule)
+    for topFrame in ["Chapters/01-Tasks/State.swift", "Sources/Raft/Log.swift"] {
+      let learnerCrash = crash(
+        in: topFrame, "Chapters/01-Tasks/State.swift", "Sources/Grading/X.swift")
+      #expect(learnerCrash.violation?.rule == rule)
       #expect(
-        inLearnerCode.position == SourcePosition(file: "Chapters/01-Tasks/State.swift", line: 12))
+        learnerCrash.position == SourcePosition(file: "Chapters/01-Tasks/State.swift", line: 12))
     }
   }
 
@@ -100,7 +101,7 @@ extension StepResultTests {
     #expect(result.violation?.summary == "first() never returned: it printed more than 16 MB.")
   }
 
-  @Test func `long output keeps its tail and the watchdog's message`() throws {
+  @Test func `truncating long output preserves its tail and the watchdog's message`() throws {
     let log = FileManager.default.temporaryDirectory
       .appendingPathComponent("workbook-\(UUID().uuidString)")
     defer { try? FileManager.default.removeItem(at: log) }

@@ -32,17 +32,17 @@ import Testing
     #expect(
       passed == StepResult(step: step, status: .passed, coverage: ["with 3 faults"], peakMemory: 7))
     #expect(ResultFormatter.lines(for: passed) == ["  ✓ 9.1  A step, with 3 faults"])
-    let printing = makeResult([.passed(peakMemory: 7)], text: "hello\n")
-    #expect(ResultFormatter.lines(for: printing).last == "           hello")
+    let resultWithOutput = makeResult([.passed(peakMemory: 7)], text: "hello\n")
+    #expect(ResultFormatter.lines(for: resultWithOutput).last == "           hello")
   }
 
-  @Test func `a missing or broken later step doesn't count against this one`() {
-    let later = ReportLine.unimplemented(
+  @Test func `a step doesn't fail because a later step is missing or broken`() {
+    let laterStep = ReportLine.unimplemented(
       heading: "9.4 Later", path: "/anywhere/Chapters/01-Tasks/State.swift", line: 7)
-    let soFar = makeResult([checking, .preparing, later])
-    #expect(soFar.status == .passed)
+    let partialResult = makeResult([checking, .preparing, laterStep])
+    #expect(partialResult.status == .passed)
     #expect(
-      ResultFormatter.lines(for: soFar) == [
+      ResultFormatter.lines(for: partialResult) == [
         "  ✓ 9.1  A step, so far (the remaining checks need 9.4)"
       ]
     )
@@ -58,7 +58,7 @@ import Testing
     #expect(result.position == SourcePosition(file: file, line: 7))
   }
 
-  @Test func `a step that a check reports as unimplemented points to its function`() {
+  @Test func `an unimplemented step without a line number points to its function`() {
     let unimplemented = ReportLine.unimplemented(heading: "9.1 A step", path: file, line: 0)
     #expect(makeResult([checking, unimplemented]).position == SourcePosition(file: file, line: 2))
   }
@@ -78,7 +78,7 @@ import Testing
     #expect(result.position == SourcePosition(file: file, line: 3))
   }
 
-  @Test func `the position is that of the called or suspected function`() {
+  @Test func `a violation points to the suspected function, or else to the called function`() {
     let source = SourceFile(
       """
       actor State {
@@ -126,25 +126,26 @@ import Testing
   }
 
   @Test func `a forbidden call is reported instead of its consequences`() {
-    let exiting = SourceFile("actor State {\n  func first() {\n    exit(0)\n  }\n}")
-    let result = makeResult([checking], end: .exited(0), source: exiting)
+    let sourceWithExit = SourceFile("actor State {\n  func first() {\n    exit(0)\n  }\n}")
+    let result = makeResult([checking], end: .exited(0), source: sourceWithExit)
     #expect(result.status == .failed)
     #expect(result.position == SourcePosition(file: file, line: 3))
     #expect(result.violation?.rule.id == "isolation.ending")
     #expect(result.violation?.summary == "Line 3 uses exit, which isn't allowed in this workbook.")
-    // It's reported even if every check passed, but not if the step is unimplemented.
-    #expect(makeResult([checking, .passed(peakMemory: 7)], source: exiting).status == .failed)
+    // The call is reported even if every check passed, but not if the step is unimplemented.
+    #expect(
+      makeResult([checking, .passed(peakMemory: 7)], source: sourceWithExit).status == .failed)
     let unimplemented = ReportLine.unimplemented(heading: "9.1 A step", path: "x", line: 1)
-    #expect(makeResult([checking, unimplemented], source: exiting).status == .todo)
+    #expect(makeResult([checking, unimplemented], source: sourceWithExit).status == .todo)
   }
 
-  @Test func `a forbidden call in another of the chapter's files is reported there`() {
-    let other = SourceFile("extension State {\n  func second() { usleep(1) }\n}")
+  @Test func `a forbidden call in another file is reported with that file's path`() {
+    let otherFile = SourceFile("extension State {\n  func second() { usleep(1) }\n}")
     let process = FinishedProcess(
       report: [checking, .passed(peakMemory: 7)], output: "", exitStatus: .exited(0))
     let result = process.result(
       for: Step("9.1", "A step", ["first"]), file: file, source: SourceFile(""),
-      otherFiles: [("Chapters/09/Other.swift", other)])
+      otherFiles: [("Chapters/09/Other.swift", otherFile)])
     #expect(result.status == .failed)
     #expect(result.position == SourcePosition(file: "Chapters/09/Other.swift", line: 2))
   }
@@ -154,28 +155,29 @@ import Testing
     let process = FinishedProcess(
       report: [checking, .failed(violation)], output: "", exitStatus: .exited(0))
     func result(_ source: String, _ step: Step) -> StepResult {
-      let earlier = [Step("9.1", "A step", ["first", "second"])]
+      let earlierSteps = [Step("9.1", "A step", ["first", "second"])]
       return process.result(
-        for: step, file: file, source: SourceFile(source), prerequisites: earlier)
+        for: step, file: file, source: SourceFile(source), prerequisites: earlierSteps)
     }
     let step = Step("9.1", "A step", ["first", "second"])
-    let optional = Step("9.1", "A step", ["first", "second"], isOptional: true)
-    let cluster = Step("9.2", "The cluster", [])
-    let none = "func first() { todo(\"9.1 A step\") }\nfunc second() { todo(\"9.1 A step\") }"
-    let half = "func first() { todo(\"9.1 A step\") }\nfunc second() { return 1 }"
-    #expect(result(none, step).status == .todo)
-    #expect(result(half, step).status == .failed)
+    let optionalStep = Step("9.1", "A step", ["first", "second"], isOptional: true)
+    let clusterStep = Step("9.2", "The cluster", [])
+    let unstartedSource =
+      "func first() { todo(\"9.1 A step\") }\nfunc second() { todo(\"9.1 A step\") }"
+    let partialSource = "func first() { todo(\"9.1 A step\") }\nfunc second() { return 1 }"
+    #expect(result(unstartedSource, step).status == .todo)
+    #expect(result(partialSource, step).status == .failed)
     #expect(result("", step).status == .failed)
-    #expect(result(none, optional).status == .todo)
-    #expect(result(half, optional).status == .failed)
-    #expect(result("", optional).status == .todo)
+    #expect(result(unstartedSource, optionalStep).status == .todo)
+    #expect(result(partialSource, optionalStep).status == .failed)
+    #expect(result("", optionalStep).status == .todo)
     // A step with no functions of its own is blocked by the steps it depends on.
-    #expect(result(none, cluster).isBlockedByAnotherStep)
-    #expect(result(none, cluster).position == SourcePosition(file: file, line: 1))
-    #expect(result(half, cluster).status == .failed)
+    #expect(result(unstartedSource, clusterStep).isBlockedByAnotherStep)
+    #expect(result(unstartedSource, clusterStep).position == SourcePosition(file: file, line: 1))
+    #expect(result(partialSource, clusterStep).status == .failed)
   }
 
-  @Test func `an optional step with renamed functions is found by its message field`() {
+  @Test func `an optional step counts as started if the code uses its message field`() {
     let violation = makeViolation()
     let process = FinishedProcess(
       report: [checking, .failed(violation)], output: "", exitStatus: .exited(0))
@@ -184,14 +186,14 @@ import Testing
       process.result(for: step, file: file, source: SourceFile(source))
     }
     for use in ["return Reply(success: false, hint: place(of: index))", "next = reply.hint ?? 1"] {
-      let found = result("func receive() {\n  \(use)\n}")
-      #expect(found.status == .failed)
-      #expect(found.violation == violation)
-      #expect(found.position == SourcePosition(file: file, line: 2))
+      let stepResult = result("func receive() {\n  \(use)\n}")
+      #expect(stepResult.status == .failed)
+      #expect(stepResult.violation == violation)
+      #expect(stepResult.position == SourcePosition(file: file, line: 2))
     }
-    // A learner's own variable, a comment, a string and the skeleton's parameter don't count.
-    for other in ["let hint = 3", "let hint: Int = 3", "// reply.hint", "\"reply.hint\""] {
-      #expect(result("func receive() {\n  \(other)\n}").status == .todo)
+    // A learner's own variable, a comment, a string, and the skeleton's parameter don't count.
+    for unrelatedCode in ["let hint = 3", "let hint: Int = 3", "// reply.hint", "\"reply.hint\""] {
+      #expect(result("func receive() {\n  \(unrelatedCode)\n}").status == .todo)
     }
     let skeleton = "func goBack(to hint: Int?) -> Int { todo(\"9.1 A step\") }"
     #expect(result(skeleton).status == .todo)

@@ -9,7 +9,7 @@ import Testing
 @Suite(.concurrent) struct TaskTimelineTests {
   private typealias Timeline = TasksChecks<Reader>
 
-  @Test func `sequential reads form a staircase`() throws {
+  @Test func `each sequential read starts when the previous read ends`() throws {
     #expect(
       try Timeline.lines(part: "readInTurn", width: 80) == [
         #"readInTurn(["a", "b", "c", "d"])"#,
@@ -21,7 +21,7 @@ import Testing
       ])
   }
 
-  @Test func `every timeline fits the width and says how it ended`() throws {
+  @Test func `every timeline fits the width and says how the call ended`() throws {
     #expect(!Timeline.parts.isEmpty)
     for part in Timeline.parts {
       let lines = try Timeline.lines(part: part, width: 80)

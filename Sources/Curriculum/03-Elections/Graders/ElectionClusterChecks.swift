@@ -2,7 +2,7 @@ internal import Curriculum
 internal import Grading
 internal import RaftTesting
 
-/// Step 3.8: the complete server, in clusters of one to five.
+/// Step 3.8: the complete server, in clusters of one to five servers.
 extension ElectionsChecks {
   @Checks static var cluster: [Check] {
     check(.elects, [.none], servers: 1...5, seeds: 5)
@@ -22,7 +22,7 @@ extension ElectionsChecks {
 /// The safety and liveness properties of leader election.
 extension Rule {
   static let elects = Rule(
-    "3.8.elects", "A quorum of servers that can communicate soon elects a leader.", section: "§5.2")
+    "3.8.elects", "If a quorum can communicate, a leader is soon elected.", section: "§5.2")
   static let stays = Rule(
     "3.8.stays", "A leader that can reach every server remains the leader.", section: "§5.2")
   static let reelects = Rule(

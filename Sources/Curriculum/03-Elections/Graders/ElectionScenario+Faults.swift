@@ -28,7 +28,7 @@ extension ElectionScenario: ClusterScenario {
     if self == .minorityDown { harness.crashMinority() }
     let leader = try await harness.waitForLeader("after the cluster started")
     switch self {
-    // A leader must stay in place even if a minority never replies.
+    // A leader must remain the leader even if a minority of servers never replies.
     case .none, .splitVotes, .minorityDown: try await harness.expectStableLeader()
     case .leaderLost: try await harness.replaceLeader(leader, byCrashing: false)
     case .leaderKilled: try await harness.replaceLeader(leader, byCrashing: true)
@@ -80,10 +80,10 @@ extension ClusterHarness {
     try await healAfterTwoSeconds("after the partition healed")
   }
 
-  private func healAfterTwoSeconds(_ when: String) async throws {
+  private func healAfterTwoSeconds(_ context: String) async throws {
     await cluster.run(for: .seconds(2))
     cluster.apply(.heal)
-    try await waitForLeader(when, rule: .returns)
+    try await waitForLeader(context, rule: .returns)
   }
 
   fileprivate func runRandomFaults(_ plan: FaultPlan) async throws {
@@ -100,11 +100,11 @@ extension ClusterHarness {
     // The leader's own term may have started at this very instant.
     let start = cluster.now + .nanoseconds(1)
     await cluster.run(for: .seconds(10))
-    let changes = cluster.liveness.termChanges(since: start)
-    guard changes > 0 else { return }
+    let newTermCount = cluster.liveness.termChanges(since: start)
+    guard newTermCount > 0 else { return }
     throw Rule.stays.violation(
       "The cluster had a leader and no faults, but it held another election within 10 s.",
       serverFacts, expected: "no new terms",
-      actual: "\(changes) new \(changes == 1 ? "term" : "terms")")
+      actual: "\(newTermCount) new \(newTermCount == 1 ? "term" : "terms")")
   }
 }

@@ -91,7 +91,7 @@ extension ElectionTransitions {
       .keepsElectionTimerRunning()
       TransitionRule(
         "3.5.candidates-only", "§5.2",
-        "Only a candidate counts votes. Once it has won or lost, they change nothing."
+        "Only a candidate counts votes. Votes that arrive after it wins or loses change nothing."
       )
       .when { $0.before.role != .candidate }
       .keepsState()
@@ -112,7 +112,7 @@ extension ElectionTransitions {
       .keepsState()
       TransitionRule(
         "3.5.counts", "§5.2",
-        "A vote in the current election adds the peer that granted it to `votes`."
+        "When a peer grants a vote in the current election, that peer is added to `votes`."
       )
       .when { $0.isValidVote && $0.after.role == .candidate }
       .then(.votes, is: \.expectedVotes)
@@ -158,7 +158,7 @@ extension ElectionTransitions {
       }
     TransitionRule(
       "3.5.heartbeat-reply", "§5.1",
-      "A heartbeat reply makes a leader step down if it has a higher term, and only then."
+      "A heartbeat reply makes a leader step down if and only if the reply has a higher term."
     )
     .then(where: { $0.call.reply.term > $0.before.currentTerm }) {
       $0.becomesFollower(in: \.call.reply.term)
@@ -175,7 +175,7 @@ extension Transition<VoteReplyCall> {
     before.role == .candidate && call.request.term == before.currentTerm && call.reply.voteGranted
   }
 
-  /// The candidate's votes, including this one.
+  /// The candidate's votes, including the vote in this reply.
   var expectedVotes: Set<ServerID> { before.votes.union([call.peer]) }
   package var winsElection: Bool { isValidVote && Quorum(of: servers).isReached(by: expectedVotes) }
 

@@ -63,13 +63,13 @@ package enum ElectionTransitions {
       .then(.voteGranted, is: false)
       .summary { transition in
         let (id, request) = (transition.serverID, transition.call)
-        let first = transition.before.votedFor.map { $0 == id ? "itself" : "\($0)" } ?? ""
-        return "\(id) voted twice in term \(request.term): first for \(first), then for "
+        let firstCandidate = transition.before.votedFor.map { $0 == id ? "itself" : "\($0)" } ?? ""
+        return "\(id) voted twice in term \(request.term): first for \(firstCandidate), then for "
           + "\(request.candidateID)."
       }
     TransitionRule(
       "3.2.same-candidate", "Figure 2, RequestVote RPC 2",
-      "A candidate that already has this term's vote gets it again if it retries."
+      "If a candidate retries a request that was granted, the server grants it again."
     )
     .when { $0.call.term == $0.before.currentTerm && $0.before.votedFor == $0.call.candidateID }
     .then(.voteGranted, is: true)
@@ -91,7 +91,7 @@ package enum ElectionTransitions {
     .then(.role, is: .follower)
     TransitionRule(
       "3.2.later-term", "§5.1",
-      "A server adopts a request's higher term, and is then free to vote in it."
+      "A server adopts a request's higher term, and is then free to vote in that term."
     )
     .when { $0.call.term > $0.before.currentTerm }
     .then(.currentTerm, is: \.call.term)
@@ -168,7 +168,7 @@ package enum ElectionTransitions {
   }
 }
 
-/// The rules for every `AppendEntries` request, whatever entries it carries (§5.1, §5.2).
+/// The rules for every `AppendEntries` request, with or without entries (§5.1, §5.2).
 ///
 /// Each chapter puts its own rules between `leadingHeartbeatRules` and `trailingHeartbeatRules`.
 extension ElectionTransitions {

@@ -49,29 +49,29 @@ enum ElectionsChecks<State: ElectionsChapter>: ClusterGrader {
     }
   }
 
-  /// Catches a quorum calculation that works only for up to five servers.
+  /// Catches a quorum calculation that works only for five or fewer servers.
   private static var quorumInLargeClusters: Check {
     Check(
-      "3.5.any-size", "A quorum is more than half of a cluster of any size, such as five of nine.",
+      "3.5.any-size", "In a cluster of any size, a quorum is more than half of the servers.",
       section: "§5.2", calling: "receive(reply, from: peer, to: request)"
     ) { check in
       for servers in 6...9 {
         try check.withServer(State.self, servers: servers) { harness in
           let request = await harness.invoke(handler: "becomeCandidate") { $0.becomeCandidate() }
           // Start with as many rejections as a candidate can afford.
-          let size = Quorum(of: servers).size
-          for peer in harness.peers.suffix(servers - size) {
+          let quorumSize = Quorum(of: servers).size
+          for peer in harness.peers.suffix(servers - quorumSize) {
             await harness.deliverVote(granted: false, from: peer, to: request)
           }
-          for (offset, peer) in harness.peers.prefix(size - 1).enumerated() {
+          for (offset, peer) in harness.peers.prefix(quorumSize - 1).enumerated() {
             await harness.deliverVote(granted: true, from: peer, to: request)
-            let voters = offset + 2
+            let voteCount = offset + 2
             let role = await harness.server.report.role
-            let hasQuorum = Quorum(of: servers).isReached(by: voters)
+            let hasQuorum = Quorum(of: servers).isReached(by: voteCount)
             try check.expect(
               (role == .leader) == hasQuorum,
-              "S1 \(hasQuorum ? "didn't win" : "won") with \(voters) votes out of \(servers).",
-              [Fact("quorum", "\(size) servers")],
+              "S1 \(hasQuorum ? "didn't win" : "won") with \(voteCount) votes out of \(servers).",
+              [Fact("quorum", "\(quorumSize) servers")],
               expected: hasQuorum ? "leader" : "candidate", actual: role.rawValue)
           }
         }

@@ -33,7 +33,7 @@ extension ElectionsChecks {
         let report = await harness.server.report
         try check.expect(
           report.role == .leader,
-          "S1 stepped down, although only one heartbeat in ten was lost, to one peer at a time.",
+          "S1 stepped down, although each peer missed only one heartbeat in ten.",
           expected: "leader", actual: report.role.rawValue)
       }
     }
@@ -63,7 +63,7 @@ extension ElectionsChecks {
 
     shared.ownTerm
 
-    // Catches a round from an earlier term that ends the current leadership.
+    // Catches a leader that steps down because of a heartbeat round from an earlier term.
     Check("3.7.leads-on", "A healthy leader keeps leading until it sees a higher term.") { check in
       try check.runOnce { simulation in
         let harness = ServerHarness<State>(simulation, servers: 3) { message, _ in

@@ -60,7 +60,7 @@ extension ElectionsChecks {
     ) { check in
       try check.runOnce { simulation in
         let harness = ServerHarness<State>(simulation, servers: 3) { message, _ in
-          // The first election's votes arrive during the second, which gets no replies.
+          // Votes from the first election arrive during the second election, which gets no replies.
           message.base is RequestVote && message.term == 1
             ? .vote(granted: true, after: .milliseconds(300))
             : .unreachable(after: .milliseconds(900))
@@ -76,7 +76,7 @@ extension ElectionsChecks {
     }
 
     Check(
-      "3.6.next-election", "The outcome of an earlier election's RPCs doesn't affect the next one.",
+      "3.6.next-election", "RPCs from an earlier election don't affect the current election.",
       section: "chapter 3, Requesting votes"
     ) { check in
       try check.runSeeds(60) { simulation in
@@ -120,7 +120,7 @@ extension ElectionsChecks {
           report, is: ranInTerm6 ? .leader : .follower, in: ranInTerm6 ? 6 : 5,
           ranInTerm6
             ? "S1 saw term 5 and then received every vote in term 6, but isn't that term's leader."
-            : "S1 saw term 5 while it was requesting votes, but didn't become a follower in it.")
+            : "S1 saw term 5 while requesting votes, but didn't become a follower in term 5.")
       }
       try check.runOnce { simulation in
         let harness = ServerHarness<State>(simulation, servers: 3) { _, peer in
@@ -211,7 +211,7 @@ extension ElectionsChecks {
             harness.timers.election.isRunning,
             time < .seconds(2)
               ? "S1 is waiting for votes without an election timer, so it can't try again."
-              : "All of S1's vote requests timed out, and it has no election timer to try again.",
+              : "S1's vote requests all timed out, and it can't retry without an election timer.",
             expected: "election timer running", actual: "election timer not running")
         }
       }

@@ -20,7 +20,7 @@ extension ElectionsChecks {
         ) { harness in
           var term = saved.currentTerm
           for round in 1...30 {
-            // A timeout starts an election even if the server has just followed, voted, or led.
+            // A timeout starts an election even right after a heartbeat, a vote, or a step-down.
             if round == 3 {
               await harness.deliver(AppendEntries(term: term, leaderID: harness.peers[0]))
             } else if round == 5 {
@@ -109,7 +109,7 @@ extension ElectionsChecks {
     }
 
     Check(
-      "3.6.every-election", "Each election asks every peer, even one with a reply still pending."
+      "3.6.every-election", "A new election asks every peer, even if earlier requests are pending."
     ) { check in
       try check.withServer(State.self, reply: .unreachable(after: .milliseconds(300))) { harness in
         for term in 1...4 {
@@ -191,18 +191,18 @@ extension ElectionsChecks {
       // Deliver all the replies at the same instant, with exactly enough votes to win.
       for servers in 3...7 {
         try check.runSeeds(50) { simulation in
-          let votes = Quorum(of: servers).size - 1
-          let first = simulation.randomInt(below: servers - votes)
+          let votesNeeded = Quorum(of: servers).size - 1
+          let firstVoterOffset = simulation.randomInt(below: servers - votesNeeded)
           let harness = ServerHarness<State>(simulation, servers: servers) { _, peer in
-            let index = peer.number - 2 - first
-            return .vote(granted: (0..<votes).contains(index), after: .milliseconds(10))
+            let index = peer.number - 2 - firstVoterOffset
+            return .vote(granted: (0..<votesNeeded).contains(index), after: .milliseconds(10))
           }
           await harness.runElection(until: .milliseconds(20))
           let report = await harness.server.report
           try check.expect(
             report.role == .leader,
             "S1's peers all replied at once and gave it a quorum, but it didn't win.",
-            [Fact("votes", "\(votes + 1) of \(servers), including its own")],
+            [Fact("votes", "\(votesNeeded + 1) of \(servers), including its own")],
             expected: "leader", actual: report.shortDescription)
         }
       }

@@ -1,11 +1,11 @@
-/// The fault scenarios for chapter 3, as named by `simulate 3 --faults`.
+/// The fault scenarios for chapter 3. The raw values are the names for `simulate 3 --faults`.
 ///
 /// The names in parentheses are the equivalent tests in MIT 6.5840 (lab 3A) and in part 1 of the Go
 /// series.
 public enum ElectionScenario: String, Hashable, Sendable, CaseIterable {
   /// No faults (InitialElection; ElectionBasic).
   case none
-  /// Election timeouts are nearly equal, so candidates compete. Some seeds produce a split vote.
+  /// Election timeouts are nearly equal, so elections overlap. Some seeds produce a split vote.
   case splitVotes = "split-votes"
   /// The largest possible minority never starts.
   case minorityDown = "minority-down"
@@ -28,7 +28,7 @@ public enum ElectionScenario: String, Hashable, Sendable, CaseIterable {
   /// Random crashes, pauses, and partitions, with dropped, duplicated, and delayed messages.
   case random
 
-  /// The supported cluster sizes. `partlyCut` needs at least four servers, because with three, a
-  /// leader and one follower are still a quorum.
+  /// The supported cluster sizes. `partialPartition` needs at least four servers, because in a
+  /// cluster of three, the leader and one follower are still a quorum.
   public var sizes: ClosedRange<Int> { self == .partlyCut ? 4...5 : 1...5 }
 }

@@ -6,7 +6,7 @@ internal import RaftTesting
 
 /// Step 4.5: passing each reply to its handler, with the right peer and request.
 ///
-/// These checks look at what S1 eventually sends, and at whether `matchIndex` exceeds what a peer
+/// These checks examine S1's later requests, and verify that `matchIndex` never exceeds what a peer
 /// has acknowledged. A `matchIndex` that lags behind isn't a bug.
 extension ReplicationChecks {
   @Checks static var appendReplyChecks: [Check] {
@@ -53,11 +53,11 @@ extension ReplicationChecks {
           await harness.makeLeader()
           await harness.propose("x")
           await harness.run(until: .milliseconds(20))
-          let acknowledged = harness.lastIndexAcknowledged(by: responder)
+          let ackedIndex = harness.lastIndexAcknowledged(by: responder)
           await harness.propose("y")
           await harness.run(until: .milliseconds(130))
           let sent = harness.appendEntries(to: responder, since: .milliseconds(20)).map(\.message)
-          if sent.contains(where: { $0.prevLogIndex >= acknowledged && !$0.entries.isEmpty }) {
+          if sent.contains(where: { $0.prevLogIndex >= ackedIndex && !$0.entries.isEmpty }) {
             return
           }
           let log = await harness.log
@@ -67,7 +67,7 @@ extension ReplicationChecks {
             "\(responder) acknowledged x while the other peers were silent, but S1's requests "
               + "for the next command didn't reflect that reply.",
             [Fact("S1's log", log.fullDescription)],
-            expected: "the entries after index \(acknowledged)",
+            expected: "the entries after index \(ackedIndex)",
             actual: sent.last?.fullDescription ?? "no request")
         }
       }
@@ -95,7 +95,7 @@ extension ReplicationChecks {
           await harness.run(until: .milliseconds(80))
           try await expectValidMatchIndexes(harness, check, history)
           await harness.run(until: .milliseconds(1_000))
-          // A server that sends one entry at a time needs a round trip for each.
+          // A server that doesn't batch entries needs one round trip per entry.
           let log = await harness.log
           try check.expect(
             harness.lastIndexAcknowledged(by: 2) == log.lastIndex,
@@ -112,19 +112,19 @@ extension ReplicationChecks {
     longAbsentPeer
   }
 
-  /// Checks that no `matchIndex` exceeds what that peer has acknowledged in the current term.
+  /// Checks that each peer's `matchIndex` covers only entries it acknowledged in the current term.
   static func expectValidMatchIndexes(
     _ harness: ServerHarness<State>, _ check: CheckContext, _ history: String
   ) async throws {
     let report = await harness.server.report
     for peer in harness.peers {
-      let acknowledged = harness.lastIndexAcknowledged(by: peer, in: report.persistent.currentTerm)
+      let ackedIndex = harness.lastIndexAcknowledged(by: peer, in: report.persistent.currentTerm)
       let matchIndex = report.matchIndex[peer] ?? 0
       try check.expect(
-        matchIndex <= acknowledged,
+        matchIndex <= ackedIndex,
         "\(harness.id)'s matchIndex covers entries that \(peer) hasn't acknowledged in this term.",
         [Fact("history", history)],
-        expected: "matchIndex[\(peer)] \(acknowledged == 0 ? "0" : "at most \(acknowledged)")",
+        expected: "matchIndex[\(peer)] \(ackedIndex == 0 ? "0" : "at most \(ackedIndex)")",
         actual: "matchIndex[\(peer)] \(matchIndex)")
     }
   }

@@ -10,7 +10,7 @@ extension ReplicationChecks {
   @Checks static var catchUpChecks: [Check] {
     Checks.defaults(calling: "heartbeatIntervalElapsed()", section: "§5.3")
 
-    Check("4.5.earlier-term", "An acknowledgment counts only in the term of its request.") {
+    Check("4.5.earlier-term", "A leader ignores acknowledgments from an earlier term.") {
       check in
       for succeeds in [true, false] {
         try check.withServer(
@@ -25,15 +25,15 @@ extension ReplicationChecks {
           await harness.makeLeader()
           let log = await harness.log
           await harness.run(until: .milliseconds(310))
-          let history = "S1 led term 2 and then won term 6. Its replies from term 2 arrived late."
+          let history = "S1 led term 2 and then won term 6. The replies from term 2 arrived late."
           try await expectValidMatchIndexes(harness, check, history)
-          let next = await harness.server.report.nextIndex
-          for peer in harness.peers where (next[peer] ?? 1) > log.lastIndex.next {
+          let nextIndexes = await harness.server.report.nextIndex
+          for peer in harness.peers where (nextIndexes[peer] ?? 1) > log.lastIndex.next {
             throw check.violation(
               "A reply from an earlier term moved nextIndex past the end of S1's log.",
               [Fact("history", history)],
               expected: "nextIndex[\(peer)] at most \(log.lastIndex.next)",
-              actual: "nextIndex[\(peer)] \(next[peer] ?? 0)")
+              actual: "nextIndex[\(peer)] \(nextIndexes[peer] ?? 0)")
           }
         }
       }
@@ -137,7 +137,7 @@ extension ReplicationChecks {
   /// replies that take longer than a heartbeat interval.
   static var noRedundantEntries: Check {
     Check(
-      "4.5.nothing-twice", "A leader sends only missing entries, so an up-to-date peer gets none.",
+      "4.5.nothing-twice", "A leader sends only the entries that a peer is missing.",
       section: "§5.3", calling: "heartbeatIntervalElapsed()"
     ) { check in
       for (count, delay) in [(300, 2), (10, 120)] {
@@ -184,8 +184,8 @@ extension ReplicationChecks {
     }
   }
 
-  /// Checks that S1 sent only slices of its log from term 1, and then either stepped down or
-  /// resumed replication from what each peer acknowledged.
+  /// Checks that every request from S1 was a slice of its log, sent in term 1. S1 must then either
+  /// step down or resume replication after each peer's last acknowledged entry.
   private static func expectConsistentProgress(
     _ harness: ServerHarness<State>, isDeposed: Bool, _ check: CheckContext
   ) async throws {
@@ -206,23 +206,23 @@ extension ReplicationChecks {
     harness.fireHeartbeatTimer()
     await harness.wait(until: start + .microseconds(500))
     for peer in harness.peers {
-      let acknowledged = harness.lastIndexAcknowledged(by: peer)
+      let ackedIndex = harness.lastIndexAcknowledged(by: peer)
       let sent = harness.appendEntries(to: peer, since: start).map(\.message)
-      let doesContinue = sent.contains {
-        $0.prevLogIndex == acknowledged && (acknowledged == log.lastIndex || !$0.entries.isEmpty)
+      let resumesCorrectly = sent.contains {
+        $0.prevLogIndex == ackedIndex && (ackedIndex == log.lastIndex || !$0.entries.isEmpty)
       }
       try check.expect(
-        doesContinue,
-        "S1's next request to \(peer) didn't continue from the entries it had acknowledged.",
-        expected: "prevLogIndex \(acknowledged)"
-          + (acknowledged < log.lastIndex ? " and the entries after it" : ""),
+        resumesCorrectly,
+        "S1's next request to \(peer) didn't continue from that peer's last acknowledged entry.",
+        expected: "prevLogIndex \(ackedIndex)"
+          + (ackedIndex < log.lastIndex ? " and the entries after it" : ""),
         actual: sent.first?.fullDescription ?? "no request")
     }
   }
 }
 
 extension ServerHarness {
-  /// Returns a `prevLogIndex` that S1 retried after `peer` had rejected it, before any success.
+  /// Returns a `prevLogIndex` that `peer` rejected and S1 then retried before the first success.
   ///
   /// Repeating a request is fine until its first reply arrives.
   func repeatedProbe(to peer: ServerID) -> LogIndex? {

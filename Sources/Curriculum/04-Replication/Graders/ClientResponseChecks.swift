@@ -5,14 +5,14 @@ internal import Raft
 internal import RaftTesting
 internal import Simulator
 
-/// Step 4.9: every client gets exactly one response, and no result before its command commits.
+/// Step 4.9: every client gets exactly one response, and results are sent only after a commit.
 extension ReplicationChecks {
   @Checks static var clientResponseChecks: [Check] {
     Checks.defaults(calling: "submit(command)", section: "§8")
 
     Check(
       "4.9.refused",
-      "A non-leader rejects a command immediately, and names the leader if it knows it."
+      "A non-leader rejects a command immediately, and names the leader if the leader is known."
     ) { check in
       for role in ["a follower", "a follower of S2", "a candidate", "a former leader"] {
         try check.withServer(State.self, reply: .heartbeat(success: true)) { harness in
@@ -24,7 +24,7 @@ extension ReplicationChecks {
             await harness.deliverTerm5VoteRequest()
           default: break
           }
-          let before = await harness.log
+          let originalLog = await harness.log
           guard case .refused(let hint) = await harness.server.propose("y") else { return }
           let expected = Contracts.Outcome.refused(leader: role == "a follower of S2" ? 2 : nil)
           let clients = HarnessClients(harness)
@@ -38,8 +38,8 @@ extension ReplicationChecks {
             expected: expected.shortDescription, actual: clients.describeOutcome(of: "x"))
           try check.expect(
             "S1 is \(role) and rejected a client's command, but its log changed.",
-            equal: ComparedValue("log", expected: before, actual: log) {
-              $0.description(comparedWith: $0 == log ? before : log)
+            equal: ComparedValue("log", expected: originalLog, actual: log) {
+              $0.description(comparedWith: $0 == log ? originalLog : log)
             })
         }
       }
@@ -69,7 +69,7 @@ extension ReplicationChecks {
       }
     }
 
-    Check("4.9.answer", "Once its command is applied, a client gets the store's answer.") { check in
+    Check("4.9.answer", "A client gets the store's answer once its command is applied.") { check in
       for servers in 2...5 {
         try check.withServer(
           State.self, servers: servers, reply: .heartbeat(success: true, after: .milliseconds(5))
@@ -134,7 +134,7 @@ extension ReplicationChecks {
       }
     }
 
-    Check("4.9.its-own", "Each concurrent client gets the answer to its own command, once.") {
+    Check("4.9.its-own", "Each concurrent client gets exactly one answer, for its own command.") {
       check in
       try check.runSeeds(6) { simulation in
         let followers = ModelFollowers(RaftTesting.peers(of: 1, in: 5))
@@ -158,7 +158,7 @@ extension ReplicationChecks {
           await harness.run(for: .milliseconds(simulation.randomInt(below: 15)))
         }
         await harness.run(for: .seconds(3))
-        try await expectApplied(clients, commands, check, "30 clients used a cluster of five.")
+        try await expectApplied(clients, commands, check, "30 clients used a five-server cluster.")
       }
     }
 
@@ -175,15 +175,15 @@ extension ReplicationChecks {
             leaderCommit: 1))
         await harness.settle()
         var store = await harness.server.store
-        let stored = store.apply(get)
+        let answer = store.apply(get)
         await harness.makeLeader()
         let clients = HarnessClients(harness)
         clients.submit(get)
         await harness.run(until: .seconds(1))
         let history = Fact("history", "S2 committed `put a 1`. Then S1 became the leader.")
         try check.expect(
-          stored == .value("1"), "As a follower, S1 didn't apply a committed put to its store.",
-          [history], expected: "value \"1\"", actual: stored.shortDescription)
+          answer == .value("1"), "As a follower, S1 didn't apply a committed put to its store.",
+          [history], expected: "value \"1\"", actual: answer.shortDescription)
         try check.expect(
           clients[get] == .applied(.value("1")),
           "A client of the new leader didn't get the value that the previous leader committed.",
@@ -196,7 +196,7 @@ extension ReplicationChecks {
 
     Check(
       "4.9.same-command",
-      "If clients submit equal commands, each one is applied and answered separately."
+      "If clients submit identical commands, each command is applied and answered separately."
     ) { check in
       for servers in [1, 3] {
         try check.withServer(

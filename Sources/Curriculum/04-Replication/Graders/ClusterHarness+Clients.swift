@@ -2,7 +2,6 @@ internal import Raft
 internal import RaftTesting
 
 extension ClusterHarness {
-  /// Runs clients over an unreliable network.
   func unreliable() async throws -> [String] {
     try await withClients {
       await cluster.run(for: .milliseconds(1_500))
@@ -29,17 +28,17 @@ extension ClusterHarness {
   /// Connects the given servers to each other and isolates the rest.
   func connect(only ids: [ServerID]) { cluster.apply(.partition([ids])) }
 
-  func blockLinks(from: [ServerID], to: [ServerID]) {
-    for sender in from {
-      for receiver in to where receiver != sender {
+  func blockLinks(from senders: [ServerID], to receivers: [ServerID]) {
+    for sender in senders {
+      for receiver in receivers where receiver != sender {
         cluster.apply(.blockLink(from: sender, to: receiver))
       }
     }
   }
 
   /// Returns `count` distinct commands.
-  func makeCommands(_ count: Int, named name: String) -> [Command] {
-    (1...max(count, 1)).map { Command("\(name) \($0)") }
+  func makeCommands(_ count: Int, named prefix: String) -> [Command] {
+    (1...max(count, 1)).map { Command("\(prefix) \($0)") }
   }
 }
 

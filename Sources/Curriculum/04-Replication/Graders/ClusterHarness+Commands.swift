@@ -16,31 +16,31 @@ extension ClusterHarness {
 
   /// Checks that every server except the leader rejects a command and doesn't append it.
   private func expectFollowersToReject(leader: ServerID) async throws {
-    for other in others(than: leader) {
-      let command = Command("for \(other)")
+    for follower in others(than: leader) {
+      let command = Command("for \(follower)")
       func violation(expected: String, actual: String) -> RuleViolation {
         Rule.linearizable.violation(
-          "\(other) didn't reject \(command.quoted), although \(leader) is the leader.",
+          "\(follower) didn't reject \(command.quoted), although \(leader) is the leader.",
           expected: expected, actual: actual)
       }
-      if case .accepted? = await cluster.propose(command, at: other) {
+      if case .accepted? = await cluster.propose(command, at: follower) {
         throw violation(expected: "rejected", actual: "accepted")
       }
-      let response = await cluster.submit(command, at: other, timeout: .milliseconds(500))
-      let entries = cluster.state(of: other)?.log.entries ?? []
+      let response = await cluster.submit(command, at: follower, timeout: .milliseconds(500))
+      let entries = cluster.state(of: follower)?.log.entries ?? []
       guard case .answered(.refused) = response else {
         throw violation(expected: "rejected", actual: response.responseDescription)
       }
       if entries.contains(where: { $0.command == command }) {
-        throw violation(expected: "not in \(other)'s log", actual: "in \(other)'s log")
+        throw violation(expected: "not in \(follower)'s log", actual: "in \(follower)'s log")
       }
     }
   }
 
   func minorityDown() async throws {
-    let down = servers.suffix((servers.count - 1) / 2)
-    for id in down { cluster.apply(.crash(id)) }
-    try await waitForLeader("after starting with \(down.listed) down")
+    let downServers = servers.suffix((servers.count - 1) / 2)
+    for id in downServers { cluster.apply(.crash(id)) }
+    try await waitForLeader("after starting with \(downServers.listed) down")
     for command in makeCommands(2, named: "with a minority down") { try await replicate(command) }
     try await replicate(makeCommands(5, named: "at once"))
   }
@@ -68,12 +68,12 @@ extension ClusterHarness {
     }
     if let failure = responses.first(where: { $0 != .answered(.applied(.done)) }) {
       throw Rule.linearizable.violation(
-        "Six clients wrote to \(leader) concurrently with no faults, but not all succeeded.",
+        "Six clients wrote to \(leader) concurrently with no faults, but some writes failed.",
         expected: "applied: done", actual: failure.responseDescription)
     }
   }
 
-  /// Proposes more commands while earlier ones are still in flight.
+  /// Proposes more commands while earlier commands are still in flight.
   func unacknowledged() async throws {
     let leader = try await waitForLeader("after the cluster started")
     var accepted: [AcceptedCommand] = []
@@ -127,7 +127,7 @@ extension ClusterHarness {
       found.map({ Array($0.utf8) }) == Array(value.utf8)
     else {
       throw Rule.agrees.violation(
-        "A get of \(String(reflecting: key)) didn't return the bytes that were just put there.",
+        "A get of \(String(reflecting: key)) didn't return the bytes that were just written.",
         expected: "the \(value.utf8.count) bytes of \(String(reflecting: value))",
         actual: response.responseDescription)
     }
@@ -136,8 +136,8 @@ extension ClusterHarness {
   func blockedConsumer() async throws {
     let leader = try await waitForLeader("after the cluster started")
     let start = cluster.now + .nanoseconds(1)
-    let blocked = [leader] + others(than: leader).suffix(1)
-    for id in blocked { cluster.apply(.blockConsumer(id)) }
+    let blockedServers = [leader] + others(than: leader).suffix(1)
+    for id in blockedServers { cluster.apply(.blockConsumer(id)) }
     let accepted = try await propose(makeCommands(40, named: "unread"), at: leader)
     try await waitUntilApplied(accepted, on: others(than: leader).dropLast())
     let put = KeyValue.Operation.put(key: "x", value: "1").command
@@ -145,11 +145,11 @@ extension ClusterHarness {
     let newTerms = cluster.liveness.termChanges(since: start)
     guard response == .answered(.applied(.done)), newTerms == 0 else {
       throw Rule.agrees.violation(
-        "The cluster stalled while nobody was reading the commits of \(blocked.listed).",
+        "The cluster stalled while nobody was reading commits from \(blockedServers.listed).",
         expected: newTerms == 0 ? "applied: done" : "no new terms",
         actual: newTerms == 0 ? response.responseDescription : "new terms: \(newTerms)")
     }
-    for id in blocked { cluster.apply(.unblockConsumer(id)) }
+    for id in blockedServers { cluster.apply(.unblockConsumer(id)) }
     try await waitUntilApplied(accepted, on: servers)
   }
 }
@@ -160,15 +160,15 @@ extension ClusterHarness {
   func rpcBytes() async throws {
     let leader = try await waitForLeader("after the cluster started")
     try await replicate("first")
-    let before = cluster.events.count
+    let firstEventIndex = cluster.events.count
     let commands = makeCommands(10, named: String(repeating: "5", count: 5_000))
     for command in commands { try await replicate(command) }
-    let copies = cluster.events[before...].compactMap(\.message?.count).reduce(0, +)
-    let needed = commands.count * (servers.count - 1)
-    guard copies <= needed * 2 else {
+    let copies = cluster.events[firstEventIndex...].compactMap(\.message?.count).reduce(0, +)
+    let minCopies = commands.count * (servers.count - 1)
+    guard copies <= minCopies * 2 else {
       throw Rule.frugal.violation(
-        "\(leader) resent too many entries. Its 10 sequential commands need \(needed) copies.",
-        expected: "at most \(needed * 2) entries sent", actual: "\(copies) entries sent")
+        "\(leader) resent too many entries. Its 10 sequential commands need \(minCopies) copies.",
+        expected: "at most \(minCopies * 2) entries sent", actual: "\(copies) entries sent")
     }
   }
 
@@ -176,23 +176,23 @@ extension ClusterHarness {
     let leader = try await waitForLeader("after the cluster started")
     try await replicate("first")
     await cluster.run(for: applyTimeLimit())
-    let peers = servers.count - 1
-    let before = cluster.liveness.messageCount
+    let peerCount = servers.count - 1
+    let busyStartCount = cluster.liveness.messageCount
     try await waitUntilApplied(
       try await propose(makeCommands(10, named: "counted"), at: leader), on: runningServers)
-    let busyCount = cluster.liveness.messageCount - before
+    let busyCount = cluster.liveness.messageCount - busyStartCount
     // Allow a request and a reply per peer for each command and each heartbeat in the meantime.
-    let maxBusy = (10 + 4 + 14) * peers * 2
+    let busyLimit = (10 + 4 + 14) * peerCount * 2
     await cluster.run(for: applyTimeLimit())
-    let idleBefore = cluster.liveness.messageCount
+    let idleStartCount = cluster.liveness.messageCount
     await cluster.run(for: .seconds(1))
-    let idleCount = cluster.liveness.messageCount - idleBefore
-    let maxIdle = 25 * peers * 2
-    guard busyCount <= maxBusy, idleCount <= maxIdle else {
-      let (count, limit) = busyCount > maxBusy ? (busyCount, maxBusy) : (idleCount, maxIdle)
+    let idleCount = cluster.liveness.messageCount - idleStartCount
+    let idleLimit = 25 * peerCount * 2
+    guard busyCount <= busyLimit, idleCount <= idleLimit else {
+      let (count, limit) = busyCount > busyLimit ? (busyCount, busyLimit) : (idleCount, idleLimit)
       throw Rule.frugal.violation(
         "The cluster sent too many messages "
-          + (busyCount > maxBusy ? "for 10 commands." : "in one idle second."),
+          + (busyCount > busyLimit ? "for 10 commands." : "in one idle second."),
         expected: "at most \(limit) messages", actual: "\(count) messages")
     }
   }

@@ -16,54 +16,55 @@ extension ClusterHarness {
 
   func leaderCrashes() async throws {
     for round in 1...2 {
-      let old = try await waitForLeader("later")
+      let oldLeader = try await waitForLeader("later")
       try await replicate(makeCommands(2, named: "all, \(round)"))
-      await cluster.propose(Command("unfinished, \(round)"), at: old)
+      await cluster.propose(Command("unfinished, \(round)"), at: oldLeader)
       // The seed determines whether the entry reaches another server before the crash.
       await cluster.run(for: .milliseconds(Int(seed) * round % 5 * 3))
-      cluster.apply(.crash(old))
-      let new = try await waitForLeader("after \(old) crashed", excluding: old)
+      cluster.apply(.crash(oldLeader))
+      let newLeader = try await waitForLeader("after \(oldLeader) crashed", excluding: oldLeader)
       try await waitUntilApplied(
-        [try await propose(Command("after the crash, \(round)"), at: new)], on: others(than: old),
-        within: catchUpTimeLimit(entries: 2))
-      try await recover("after \(old) restarted")
+        [try await propose(Command("after the crash, \(round)"), at: newLeader)],
+        on: others(than: oldLeader), within: catchUpTimeLimit(entries: 2))
+      try await recover("after \(oldLeader) restarted")
     }
   }
 
   func allCrash() async throws {
     for round in 1...2 {
       let leader = try await waitForLeader("later")
-      let kept = try await propose(makeCommands(3, named: "before the crash, \(round)"), at: leader)
-      try await waitUntilApplied(kept, on: servers)
+      let committed = try await propose(
+        makeCommands(3, named: "before the crash, \(round)"), at: leader)
+      try await waitUntilApplied(committed, on: servers)
       await cluster.propose(Command("unfinished, \(round)"), at: leader)
       await cluster.run(for: .milliseconds(Int(seed) * 4 % 12))
       for id in servers { cluster.apply(.crash(id)) }
       await cluster.run(for: .milliseconds(100))
       try await recover("after every server restarted")
       // A restarted server reapplies its log from the first entry.
-      try await waitUntilApplied(kept, on: servers, within: .zero)
+      try await waitUntilApplied(committed, on: servers, within: .zero)
     }
   }
 
   /// Pauses one of three servers while the other two elect a leader, then restarts the voter and
   /// isolates the leader. The paused server resumes and asks for the voter's vote in the same term.
   func voterCrashes() async throws {
-    let paused = servers[Int(seed) % servers.count]
-    cluster.apply(.isolate(paused))
-    cluster.apply(.pause(paused))
-    let leader = try await waitForLeader("after \(paused) was paused")
-    let voter = others(than: leader, paused)[0]
+    let pausedServer = servers[Int(seed) % servers.count]
+    cluster.apply(.isolate(pausedServer))
+    cluster.apply(.pause(pausedServer))
+    let leader = try await waitForLeader("after \(pausedServer) was paused")
+    let voter = others(than: leader, pausedServer)[0]
     cluster.apply(.crash(voter))
     cluster.apply(.heal)
     cluster.apply(.isolate(leader))
     cluster.apply(.restart(voter))
-    cluster.apply(.resume(paused))
-    // Any longer, and the voter could start its own election.
+    cluster.apply(.resume(pausedServer))
+    // Waiting any longer would let the voter start its own election.
     await cluster.run(for: .milliseconds(145))
     try await recover("after \(voter) restarted")
   }
 
-  /// Crashes the leader or a follower, alternately, after one message, then two, and so on.
+  /// Alternately crashes the leader and a follower: after one message, then after two, and so on.
   func crashEveryMessage() async throws {
     for messages in 1...5 {
       let leader = try await waitForLeader("later")
@@ -89,11 +90,11 @@ extension ClusterHarness {
       if let leader = servers.first(where: { cluster.state(of: $0)?.role == .leader }) {
         cluster.apply(.crash(leader))
       }
-      let down = servers.filter { cluster.state(of: $0) == nil }
-      if !cluster.quorum.isReached(by: servers.count - down.count),
-        let chosen = down.randomElement(using: &rng)
+      let downServers = servers.filter { cluster.state(of: $0) == nil }
+      if !cluster.quorum.isReached(by: servers.count - downServers.count),
+        let serverToRestart = downServers.randomElement(using: &rng)
       {
-        cluster.apply(.restart(chosen))
+        cluster.apply(.restart(serverToRestart))
       }
       await cluster.wait(atMost: .milliseconds(400)) { $0.liveness.agreement != nil }
     }

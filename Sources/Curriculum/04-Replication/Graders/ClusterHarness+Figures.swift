@@ -12,8 +12,8 @@ enum PaperLogs {
     return PersistentState(currentTerm: term, log: Log(entries))
   }
 
-  /// Returns Figure 7's future leader of term 8 and four of its six followers: (e), (f), and either
-  /// (a) and (c) or (b) and (d), depending on the seed.
+  /// Returns the states for Figure 7: the future leader of term 8, then four of its six followers.
+  /// They're (e), (f), and either (a) and (c) or (b) and (d), depending on the seed.
   static func figure7(seed: UInt64) -> [PersistentState] {
     let leader = disk(1, 1, 1, 4, 4, 5, 5, 6, 6, 6, term: 7)
     let followers =
@@ -25,7 +25,7 @@ enum PaperLogs {
     ]
   }
 
-  /// Figure 8, just before (c): S1 and S2 have an entry from term 2, and S5 has one from term 3.
+  /// Figure 8, just before (c): index 2 is from term 2 on S1 and S2, and from term 3 on S5.
   static let figure8 = [
     disk(1, 2, term: 3), disk(1, 2, term: 3), disk(1, term: 3), disk(1, term: 3),
     disk(1, 3, term: 3),
@@ -44,13 +44,13 @@ extension ClusterHarness {
     }
     try await recover("after S2 and S3 restarted")
     let log = cluster.state(of: 1)?.log
-    let doLogsMatch = await cluster.wait(atMost: catchUpTimeLimit(entries: 12)) { cluster in
+    let logsMatch = await cluster.wait(atMost: catchUpTimeLimit(entries: 12)) { cluster in
       // Logs with the same last entry are identical, even if they've been compacted differently.
       cluster.servers.map { cluster.state(of: $0)?.log }.allSatisfy {
         $0?.lastIndex == log?.lastIndex && $0?.lastTerm == log?.lastTerm
       }
     }
-    guard doLogsMatch else {
+    guard logsMatch else {
       func lastEntry(of log: Log?) -> String {
         log.map { "index \($0.lastIndex), term \($0.lastTerm)" } ?? "down"
       }
@@ -66,7 +66,7 @@ extension ClusterHarness {
     // (c): Of S1, S3, and S4, only S1 can win. It replicates its entry from term 2 to S3, which
     // puts that entry on a quorum but doesn't commit it.
     for id in [ServerID(2), 5] { cluster.apply(.crash(id)) }
-    let first = try await waitForLeader("after starting with S2 and S5 down")
+    let leader = try await waitForLeader("after starting with S2 and S5 down")
     blockLinks(from: [1], to: [4])
     blockLinks(from: [4], to: [1])
     cluster.apply(.restart(2))
@@ -80,11 +80,11 @@ extension ClusterHarness {
         "term \(cluster.state(of: $0)?.log.term(at: 2).shortDescription ?? "none") on \($0)"
       }
       throw Rule.catchesUp.violation(
-        "\(first) became the leader, but never replicated its entry from term 2 at index 2.",
+        "\(leader) became the leader, but never replicated its entry from term 2 at index 2.",
         serverFacts, expected: "term 2 on S2, term 2 on S3", actual: terms.joined(separator: ", "))
     }
     await cluster.run(for: applyTimeLimit())
-    // (d): S1 crashes. Unless it left an entry from its own term, S5 can win and overwrite index 2.
+    // (d): S1 crashes. S5 can win and overwrite index 2, unless S1 replicated a newer entry.
     cluster.apply(.crash(1))
     cluster.apply(.heal)
     cluster.apply(.crash(2))

@@ -20,19 +20,19 @@ extension ClusterHarness {
   }
 
   func leaderFailure() async throws {
-    let first = try await electLeaderAndCommit()
+    let firstLeader = try await electLeaderAndCommit()
     if servers.count > 3 {
-      try await partitionPartially(first)
-      try await recover("after \(first) rejoined")
+      try await partitionPartially(firstLeader)
+      try await recover("after \(firstLeader) rejoined")
     }
     var connected = servers
     while true {
-      let old = try await waitForLeader("later")
-      connected.removeAll { $0 == old }
+      let oldLeader = try await waitForLeader("later")
+      connected.removeAll { $0 == oldLeader }
       connect(only: connected)
       guard cluster.quorum.isReached(by: connected.count) else { break }
-      try await waitForLeader("after \(old) was isolated", excluding: old)
-      try await replicate(Command("without \(old)"), on: connected)
+      try await waitForLeader("after \(oldLeader) was isolated", excluding: oldLeader)
+      try await replicate(Command("without \(oldLeader)"), on: connected)
     }
     for id in servers { await cluster.propose(Command("pending at \(id)"), at: id) }
     await cluster.run(for: .seconds(1))
@@ -58,15 +58,15 @@ extension ClusterHarness {
   }
 
   func rejoin() async throws {
-    let first = try await electLeaderAndCommit()
-    connect(only: others(than: first))
-    let lost = try await propose(makeCommands(3, named: "lost"), at: first)
-    let second = try await waitForLeader("after \(first) was isolated", excluding: first)
-    try await replicate("by the second leader", on: others(than: first))
-    // Isolate the second leader, and bring back the first with entries that nobody else has.
-    connect(only: others(than: second))
-    try await waitForLeader("after \(second) was isolated", excluding: second)
-    try await replicate(excluding: second, command: "by the third leader")
+    let leader1 = try await electLeaderAndCommit()
+    connect(only: others(than: leader1))
+    let lost = try await propose(makeCommands(3, named: "lost"), at: leader1)
+    let leader2 = try await waitForLeader("after \(leader1) was isolated", excluding: leader1)
+    try await replicate("by the second leader", on: others(than: leader1))
+    // Isolate the second leader, and reconnect the first leader, whose entries nobody else has.
+    connect(only: others(than: leader2))
+    try await waitForLeader("after \(leader2) was isolated", excluding: leader2)
+    try await replicate(excluding: leader2, command: "by the third leader")
     try await recover("after every server rejoined")
     try await expectOverwritten(lost)
   }
@@ -78,8 +78,8 @@ extension ClusterHarness {
     return leader
   }
 
-  /// Replicates a command to every server except `id`, allowing time for them to catch up with a
-  /// newly elected leader one entry at a time.
+  /// Replicates a command to every server except `id`, allowing time for the servers to catch up
+  /// with a newly elected leader one entry at a time.
   private func replicate(excluding id: ServerID, command name: String) async throws {
     let leader = try await waitForLeader("later")
     let accepted = try await propose(Command(name), at: leader)
@@ -93,32 +93,32 @@ extension ClusterHarness {
     @Sendable func hasLostEntries(_ id: ServerID) -> Bool {
       cluster.state(of: id)?.log.entries.contains { commands.contains($0.command) } ?? false
     }
-    let areRemoved = await cluster.wait(atMost: catchUpTimeLimit(entries: lost.count)) {
+    let wereRemoved = await cluster.wait(atMost: catchUpTimeLimit(entries: lost.count)) {
       !$0.servers.contains(where: hasLostEntries)
     }
-    if areRemoved { return }
+    if wereRemoved { return }
     throw Rule.catchesUp.violation(
       "\(lost[0].leader) accepted commands while it had no quorum. Other entries were committed "
-        + "at those indexes, but the old ones were never removed.",
+        + "at those indexes, but the old entries were never removed.",
       serverFacts, expected: "old entries on no server",
       actual: "old entries on \(servers.filter(hasLostEntries).listed)")
   }
 
   func isolatedLeader() async throws {
-    let old = try await waitForLeader("after the cluster started")
+    let oldLeader = try await waitForLeader("after the cluster started")
     try await replicate(makeCommands(3, named: "all"))
-    cluster.apply(.isolate(old))
-    let lost = try await propose(makeCommands(20, named: "lost"), at: old)
-    try await waitForLeader("after \(old) was isolated", excluding: old)
-    try await replicate(makeCommands(5, named: "kept"), on: others(than: old))
+    cluster.apply(.isolate(oldLeader))
+    let lost = try await propose(makeCommands(20, named: "lost"), at: oldLeader)
+    try await waitForLeader("after \(oldLeader) was isolated", excluding: oldLeader)
+    try await replicate(makeCommands(5, named: "kept"), on: others(than: oldLeader))
     await cluster.run(for: .milliseconds(100))
-    async let response = cluster.submit("via submit", at: old, timeout: .seconds(10))
+    async let response = cluster.submit("via submit", at: oldLeader, timeout: .seconds(10))
     await cluster.run(for: .milliseconds(10))
-    try await recover("after \(old) rejoined")
+    try await recover("after \(oldLeader) rejoined")
     try await expectOverwritten(lost)
-    // A server may wait to respond until another entry is applied at the client's index.
+    // A server may delay its response until another entry is applied at the client's index.
     try await replicate(makeCommands(25, named: "after that"), on: servers)
-    try await expectUnknownOutcome(await response, from: old)
+    try await expectUnknownOutcome(await response, from: oldLeader)
   }
 
   /// Checks the response to a command that was lost when its leader was deposed.
@@ -177,49 +177,49 @@ extension ClusterHarness {
     await cluster.run(for: .milliseconds(400))
     try await recover("after \(follower) could send again")
     // The leader can receive but not send.
-    let lastLeader = try await waitForLeader("later")
-    blockLinks(from: [lastLeader], to: servers)
-    await cluster.propose("by a mute leader", at: lastLeader)
+    let finalLeader = try await waitForLeader("later")
+    blockLinks(from: [finalLeader], to: servers)
+    await cluster.propose("by a mute leader", at: finalLeader)
     await cluster.run(for: .milliseconds(600))
-    try await recover("after \(lastLeader) could send again")
+    try await recover("after \(finalLeader) could send again")
   }
 
   func pausedLeader() async throws {
-    let old = try await electLeaderAndCommit()
-    let waiting = try await propose(makeCommands(2, named: "before the pause"), at: old)
+    let oldLeader = try await electLeaderAndCommit()
+    let pending = try await propose(makeCommands(2, named: "before the pause"), at: oldLeader)
     await cluster.run(for: .milliseconds(Int(seed) % 3 * 4))
-    cluster.apply(.pause(old))
-    try await waitForLeader("after \(old) was paused", excluding: old)
-    let new = try await waitForLeader("later")
+    cluster.apply(.pause(oldLeader))
+    try await waitForLeader("after \(oldLeader) was paused", excluding: oldLeader)
+    let newLeader = try await waitForLeader("later")
     try await waitUntilApplied(
-      [try await propose("during the pause", at: new)], on: others(than: old),
-      within: catchUpTimeLimit(entries: waiting.count))
-    try await recover("after \(old) resumed")
+      [try await propose("during the pause", at: newLeader)], on: others(than: oldLeader),
+      within: catchUpTimeLimit(entries: pending.count))
+    try await recover("after \(oldLeader) resumed")
   }
 
   /// MIT's Backup test: leaders in minority partitions take turns collecting uncommitted entries.
   func backup() async throws {
-    let size = 10
-    let first = try await electLeaderAndCommit()
-    let peers = others(than: first)
-    let minority = [first, peers[0]]
+    let batchSize = 10
+    let leader1 = try await electLeaderAndCommit()
+    let peers = others(than: leader1)
+    let minority = [leader1, peers[0]]
     let majority = Array(peers.dropFirst())
     connect(only: minority)
-    let lost = try await propose(makeCommands(size, named: "lost with the first"), at: first)
+    let lost = try await propose(makeCommands(batchSize, named: "lost with the first"), at: leader1)
     await cluster.run(for: .milliseconds(40))
     connect(only: majority)
-    let second = try await waitForLeader("after \(first) was isolated", excluding: first)
-    try await replicate(makeCommands(size, named: "kept"), on: majority)
-    let third = majority.first { $0 != second } ?? second
-    connect(only: majority.filter { $0 != third })
-    _ = try await propose(makeCommands(size, named: "lost with the second"), at: second)
+    let leader2 = try await waitForLeader("after \(leader1) was isolated", excluding: leader1)
+    try await replicate(makeCommands(batchSize, named: "kept"), on: majority)
+    let upToDateFollower = majority.first { $0 != leader2 } ?? leader2
+    connect(only: majority.filter { $0 != upToDateFollower })
+    _ = try await propose(makeCommands(batchSize, named: "lost with the second"), at: leader2)
     await cluster.run(for: .milliseconds(40))
-    let mixed = minority + [third]
-    connect(only: mixed)
-    let last = try await waitForLeader(
-      "after \(first), \(peers[0]), and \(third) were connected", excluding: second)
-    let kept = try await propose(makeCommands(size, named: "kept too"), at: last)
-    try await waitUntilApplied(kept, on: mixed, within: catchUpTimeLimit(entries: 3 * size))
+    let quorum = minority + [upToDateFollower]
+    connect(only: quorum)
+    let finalLeader = try await waitForLeader(
+      "after \(leader1), \(peers[0]), and \(upToDateFollower) were connected", excluding: leader2)
+    let kept = try await propose(makeCommands(batchSize, named: "kept too"), at: finalLeader)
+    try await waitUntilApplied(kept, on: quorum, within: catchUpTimeLimit(entries: 3 * batchSize))
     try await recover("after every server rejoined")
     try await expectOverwritten(lost)
   }

@@ -6,12 +6,12 @@ internal import RaftTesting
 internal import Simulator
 internal import Synchronization
 
-/// Step 4.7: consumers of `commits` that are slow, late, or gone.
+/// Step 4.7: consumers of `commits` that are slow, start late, or are canceled.
 extension ReplicationChecks {
   @Checks static var commitConsumerChecks: [Check] {
     Checks.defaults(calling: "commits", section: "§5.3, Figure 2")
 
-    Check("4.7.slow-consumer", "A slow or late consumer misses nothing and delays no handler.") {
+    Check("4.7.slow-consumer", "A slow or late consumer doesn't miss commits or block handlers.") {
       check in
       for (count, pause, start) in [
         (20, Duration.seconds(1), Duration.zero), (12_000, .zero, .seconds(5)),
@@ -37,7 +37,7 @@ extension ReplicationChecks {
             isInOrder && reader.commits.count == report.lastApplied.number,
             "A consumer that \(pause > .zero ? "took 1 s per commit" : "started 5 s late") "
               + "didn't receive every commit once, in order.",
-            expected: "indexes 1 to \(report.lastApplied), in order",
+            expected: "indexes 1 through \(report.lastApplied), in order",
             actual: reader.commits.abbreviated)
           reader.stop()
         }
@@ -81,18 +81,18 @@ extension ReplicationChecks {
         let entry = LogEntry(term: 1, command: "x")
         for start in stride(from: 0, through: count, by: 1_000) {
           let entries = Array(repeating: entry, count: min(1_000, count - start))
-          // The last request has no entries, and commits all the previous ones.
+          // The last request has no entries, and commits all the earlier entries.
           _ = await harness.server.receive(
             AppendEntries(
               term: 1, leaderID: 2, prevLogIndex: LogIndex(start), prevLogTerm: start == 0 ? 0 : 1,
               entries: entries, leaderCommit: start == count ? LogIndex(count) : 0))
         }
         await harness.wait(until: .milliseconds(1))
-        let applied = await harness.server.report.lastApplied
+        let lastApplied = await harness.server.report.lastApplied
         try check.expect(
-          applied.number == count,
+          lastApplied.number == count,
           "The leader committed \(count) entries at once, but S1 didn't apply them all.",
-          expected: "lastApplied \(count)", actual: "lastApplied \(applied)")
+          expected: "lastApplied \(count)", actual: "lastApplied \(lastApplied)")
       }
     }
   }
@@ -131,7 +131,7 @@ extension ReplicationChecks {
           try check.expect(
             commits.count >= 5 && isInOrder,
             "S1 restarted, but didn't reapply its five entries once they were committed.",
-            expected: "indexes 1 to 5, in order", actual: commits.abbreviated)
+            expected: "indexes 1 through 5, in order", actual: commits.abbreviated)
           reader.stop()
         }
       }

@@ -9,9 +9,9 @@ extension ReplicationChecks {
   @Checks static var commitQuorumChecks: [Check] {
     Checks.defaults(calling: "advanceCommitIndex()", section: "§5.3, §5.4.2")
 
-    // Catches a quorum calculation that works only for up to five servers.
+    // Catches a quorum calculation that works only for five or fewer servers.
     Check(
-      "4.6.any-size", "A quorum is more than half of a cluster of any size, such as five of nine."
+      "4.6.any-size", "In a cluster of any size, a quorum is more than half of the servers."
     ) { check in
       for servers in 6...9 {
         try check.withServer(State.self, servers: servers) { harness in
@@ -33,7 +33,7 @@ extension ReplicationChecks {
       }
     }
 
-    Check("4.6.any-reply", "A reply can commit an entry older than the last one it confirms.") {
+    Check("4.6.any-reply", "A reply can commit just some of the entries that it confirms.") {
       check in
       try check.withServer(State.self, servers: 5) { harness in
         await harness.makeLeader()
@@ -47,7 +47,7 @@ extension ReplicationChecks {
           try check.expect(
             index == expected,
             "After \(peer)'s reply, S1's commitIndex wasn't the highest index stored on a quorum.",
-            [Fact("last indexes (S1 to S5)", "\(lastIndexes)")],
+            [Fact("last indexes (S1 through S5)", "\(lastIndexes)")],
             expected: "commitIndex \(expected)", actual: "commitIndex \(index)")
         }
       }
@@ -60,7 +60,7 @@ extension ReplicationChecks {
         let (log, limit) = (await harness.log, await harness.server.report.commitIndex)
         guard log.lastTerm < 6 else { return }
         for peer in [ServerID(2), 3, 4] { await harness.acknowledge(upTo: log.lastIndex, by: peer) }
-        try await expectCommitIndex(harness, atMost: limit, "Then S2 to S4 acknowledged z.", check)
+        try await expectCommitIndex(harness, atMost: limit, "S2, S3, and S4 acknowledged z.", check)
       }
       try check.runOnce { simulation in
         let harness = await makeReelectedLeader(simulation)
@@ -74,21 +74,21 @@ extension ReplicationChecks {
   }
 
   /// Returns S1 as the leader of term 6 in a cluster of five. In term 1, it committed x0 and
-  /// replicated two more entries to S2. In term 5, S3 overwrote those two with its own entry.
+  /// replicated two more entries to S2. In term 5, S3 overwrote both entries with its own entry.
   private static func makeReelectedLeader(_ simulation: Simulation) async -> ServerHarness<State> {
     let harness = ServerHarness<State>(simulation, servers: 5)
     await harness.makeLeader()
-    if let committed = await harness.proposeAndGetIndex("x0") {
-      for peer in [ServerID(2), 3] { await harness.acknowledge(upTo: committed, by: peer) }
+    if let committedIndex = await harness.proposeAndGetIndex("x0") {
+      for peer in [ServerID(2), 3] { await harness.acknowledge(upTo: committedIndex, by: peer) }
     }
-    let first = await harness.proposeAndGetIndex("x1") ?? 1
-    if let last = await harness.proposeAndGetIndex("x2") {
-      await harness.acknowledge(upTo: last, by: 2)
+    let firstIndex = await harness.proposeAndGetIndex("x1") ?? 1
+    if let lastIndex = await harness.proposeAndGetIndex("x2") {
+      await harness.acknowledge(upTo: lastIndex, by: 2)
     }
     await harness.deliver(
       AppendEntries(
-        term: 5, leaderID: 3, prevLogIndex: first.previous,
-        prevLogTerm: await harness.log.term(at: first.previous) ?? 0,
+        term: 5, leaderID: 3, prevLogIndex: firstIndex.previous,
+        prevLogTerm: await harness.log.term(at: firstIndex.previous) ?? 0,
         entries: [LogEntry(term: 5, command: "z")]))
     await harness.makeLeader()
     return harness
@@ -101,7 +101,7 @@ extension ReplicationChecks {
     let commitIndex = await harness.server.report.commitIndex
     if commitIndex <= limit { return }
     throw check.violation(
-      "S1 was reelected, and committed entries before a quorum had one from its new term.",
+      "S1 was reelected, and advanced commitIndex before a quorum had an entry from its new term.",
       [
         Fact(
           "history",
@@ -120,10 +120,10 @@ extension ServerHarness where State: ReplicationChapter {
     upTo index: LogIndex, by peer: ServerID, advancingCommitIndex: Bool = true
   ) async {
     await invoke(handler: "entries(for:) and an acknowledgment from \(peer)") { server in
-      // A server that sends one entry at a time needs a request for each.
-      var messages = 0
-      while server.report.matchIndex[peer] ?? 0 < index, messages < index.number {
-        messages += 1
+      // A server that doesn't batch entries needs one request per entry.
+      var requestCount = 0
+      while server.report.matchIndex[peer] ?? 0 < index, requestCount < index.number {
+        requestCount += 1
         let report = server.report
         if let snapshot = report.persistent.snapshot,
           report.nextIndex[peer] ?? 1 <= report.log.baseIndex

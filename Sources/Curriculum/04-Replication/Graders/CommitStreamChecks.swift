@@ -72,23 +72,23 @@ extension ReplicationChecks {
       try check.withServer(State.self) { harness in
         let reader = CommitReader(harness)
         let entries = (1...6).map { LogEntry(term: Term(($0 + 2) / 3), command: Command("a\($0)")) }
-        // Each pair is a request's last index and `leaderCommit`. The final request is duplicated,
-        // and then followed by an old one.
+        // Each pair holds a request's last index and its `leaderCommit`. The sequence ends with a
+        // duplicate request and then a stale request.
         for (count, committed) in [(0, 0), (2, 0), (2, 1), (5, 1), (6, 4), (6, 6), (6, 6), (2, 1)] {
           let lastIndex = await harness.log.lastIndex.number
-          let previous = min(lastIndex, count)
+          let prevLogIndex = min(lastIndex, count)
           await harness.deliver(
             AppendEntries(
-              term: 2, leaderID: 2, prevLogIndex: LogIndex(previous),
-              prevLogTerm: previous == 0 ? 0 : entries[previous - 1].term,
-              entries: Array(entries[previous..<count]), leaderCommit: LogIndex(committed)))
+              term: 2, leaderID: 2, prevLogIndex: LogIndex(prevLogIndex),
+              prevLogTerm: prevLogIndex == 0 ? 0 : entries[prevLogIndex - 1].term,
+              entries: Array(entries[prevLogIndex..<count]), leaderCommit: LogIndex(committed)))
           await harness.wait(until: harness.simulation.now + .milliseconds(1))
           try await expectCommits(
             reader, harness, wholeLog: false, "S1 received a series of requests from S2.", check)
         }
         reader.stop()
       }
-      // A single request replaces some entries and commits the new ones.
+      // A single request replaces some entries and commits the new entries.
       try check.runOnce { simulation in
         let harness = ServerHarness<State>(simulation, servers: 3, saved: threeEntries)
         let reader = CommitReader(harness)
@@ -107,10 +107,10 @@ extension ReplicationChecks {
       check in
       try check.runEverySchedule { simulation in
         let harness = ServerHarness<State>(simulation, servers: 3, saved: threeEntries)
-        for committed: LogIndex in [1, 3] {
+        for leaderCommit: LogIndex in [1, 3] {
           await harness.deliver(
             AppendEntries(
-              term: 1, leaderID: 2, prevLogIndex: 3, prevLogTerm: 1, leaderCommit: committed))
+              term: 1, leaderID: 2, prevLogIndex: 3, prevLogTerm: 1, leaderCommit: leaderCommit))
         }
         await harness.wait(until: .milliseconds(1))
         let reader = CommitReader(harness)

@@ -41,7 +41,7 @@ extension ReplicationChecks {
     Check(
       "4.11.terms-at-a-time", "With hints, repairing a peer takes at most one round trip per term."
     ) { check in
-      // Each pair lists the terms in the leader's log and in the peer's.
+      // Each pair lists the terms in the leader's log, then the terms in the peer's log.
       for (leaderTerms, peerTerms) in [
         ([1, 3, 5], [1]), ([1, 3, 5], []), ([1, 1, 5, 5], [1, 2, 3, 4]),
         ([1, 2, 3, 4], [1, 1, 1]), ([4, 4, 4], [1, 2, 3, 3, 3]),
@@ -58,25 +58,25 @@ extension ReplicationChecks {
     }
   }
 
-  /// Returns every log of up to `count` entries, as a nondecreasing list of terms.
-  private static func allLogs(maxLength count: Int, maxTerm: Int) -> [[Int]] {
-    var all: [[Int]] = [[]]
-    var longest = all
-    for _ in 1...count {
-      longest = longest.flatMap { log in ((log.last ?? 1)...maxTerm).map { log + [$0] } }
-      all += longest
+  /// Returns every log of up to `maxLength` entries, as a nondecreasing list of terms.
+  private static func allLogs(maxLength: Int, maxTerm: Int) -> [[Int]] {
+    var logs: [[Int]] = [[]]
+    var longestLogs = logs
+    for _ in 1...maxLength {
+      longestLogs = longestLogs.flatMap { log in ((log.last ?? 1)...maxTerm).map { log + [$0] } }
+      logs += longestLogs
     }
-    return all
+    return logs
   }
 
-  /// Returns the hint that `AppendEntries.Conflict` documents for a log with the given terms.
+  /// Returns the correct hint for a log with the given terms. See `AppendEntries.Conflict`.
   private static func expectedHint(for terms: [Int], at index: Int) -> AppendEntries.Conflict {
     guard index <= terms.count else {
       return AppendEntries.Conflict(term: nil, firstIndex: LogIndex(terms.count + 1))
     }
     let term = terms[index - 1]
-    let first = (terms.firstIndex(of: term) ?? 0) + 1
-    return AppendEntries.Conflict(term: Term(term), firstIndex: LogIndex(first))
+    let firstIndex = (terms.firstIndex(of: term) ?? 0) + 1
+    return AppendEntries.Conflict(term: Term(term), firstIndex: LogIndex(firstIndex))
   }
 
   /// Checks that S1 uses S2's hints to find where their logs match.
@@ -95,7 +95,7 @@ extension ReplicationChecks {
         followers.reply($0, $1, after: .milliseconds(1), withHints: true)
       }
       await harness.makeLeader()
-      // Allow one request per distinct term, plus the first one, which precedes any hint.
+      // Allow one request per distinct term, plus the first request, which precedes any hint.
       let maxRejections = Set(leaderTerms + peerTerms).count + 1
       for _ in 0...maxRejections {
         let start = simulation.now

@@ -11,7 +11,7 @@ extension ReplicationChecks {
     conflictHintChecks
 
     Check(
-      "4.11.at-once", "A leader sends a command immediately if no other is in flight.",
+      "4.11.at-once", "A leader sends a command immediately if no other command is in flight.",
       calling: "propose(command)"
     ) { check in
       for servers in 2...5 {
@@ -33,7 +33,7 @@ extension ReplicationChecks {
               let start = simulation.now
               let index = await harness.proposeAndGetIndex(command) ?? 0
               await harness.run(until: start + .milliseconds(4))
-              try await expectEntrySent(harness, index, since: start, "no others", check)
+              try await expectEntrySent(harness, index, since: start, "nothing else", check)
               await harness.run(until: start + .milliseconds(15))
             }
           }
@@ -42,7 +42,7 @@ extension ReplicationChecks {
     }
 
     Check(
-      "4.11.meanwhile", "Commands that arrive during a round trip go out as soon as it completes.",
+      "4.11.meanwhile", "Commands that arrive during a round trip are sent as soon as it ends.",
       calling: "receive(reply, from: peer, to: request)"
     ) { check in
       for servers in 2...5 {
@@ -59,13 +59,13 @@ extension ReplicationChecks {
           let index = await harness.proposeAndGetIndex("y") ?? 0
           await harness.propose("z")
           await harness.run(until: start + .milliseconds(18))
-          try await expectEntrySent(harness, index, since: start, "another", check)
+          try await expectEntrySent(harness, index, since: start, "an entry", check)
         }
       }
     }
 
     Check(
-      "4.11.no-storm", "Sending eagerly takes at most two requests per command for each peer.",
+      "4.11.no-storm", "An eager leader sends each peer at most two requests per command.",
       calling: "heartbeatIntervalElapsed()"
     ) { check in
       for servers in 3...5 {
@@ -119,14 +119,14 @@ extension ReplicationChecks {
   }
 
   private static func expectMessageCount(
-    _ harness: ServerHarness<State>, since start: Duration, atMost: Int, _ history: String,
+    _ harness: ServerHarness<State>, since start: Duration, atMost limit: Int, _ history: String,
     _ check: CheckContext
   ) async throws {
     for peer in harness.peers {
       let count = harness.appendEntries(to: peer, since: start).count
       try check.expect(
-        count <= atMost, "S1 sent \(peer) too many requests.", [Fact("history", history)],
-        expected: "at most \(atMost) requests, including heartbeats", actual: "\(count) requests")
+        count <= limit, "S1 sent \(peer) too many requests.", [Fact("history", history)],
+        expected: "at most \(limit) requests, including heartbeats", actual: "\(count) requests")
     }
   }
 }

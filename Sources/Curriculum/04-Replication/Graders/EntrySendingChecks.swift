@@ -7,8 +7,8 @@ internal import Simulator
 
 /// Step 4.3: sending each peer the entries it's missing.
 ///
-/// The reply handler isn't written until step 4.5, so every peer is unreachable here, and is
-/// missing every command that the leader has accepted since its election.
+/// The reply handler isn't implemented until step 4.5, so every peer is unreachable here. Each peer
+/// is therefore missing every command that the leader has accepted since its election.
 extension ReplicationChecks {
   @Checks static var entrySendingChecks: [Check] {
     let shared = HeartbeatChecks<State>(step: "4.3", reply: .unreachable(after: .milliseconds(250)))
@@ -38,7 +38,7 @@ extension ReplicationChecks {
           await harness.run(until: .milliseconds(60))
           // The first command alone exceeds a sensible request size.
           let largeCommand = Command(String(repeating: "x", count: 1 << 20 + 1))
-          let first = await harness.proposeAndGetIndex(largeCommand) ?? 0
+          let firstIndex = await harness.proposeAndGetIndex(largeCommand) ?? 0
           for command: Command in ["", "x", " ", "\u{0}"] { await harness.propose(command) }
           if servers > 2 { await harness.deliverLateVote() }
           let start = harness.simulation.now
@@ -47,17 +47,17 @@ extension ReplicationChecks {
           for peer in harness.peers {
             let sent = harness.appendEntries(to: peer, since: start)
             let wasSent = sent.contains {
-              $0.message.prevLogIndex < first && !$0.message.entries.isEmpty
+              $0.message.prevLogIndex < firstIndex && !$0.message.entries.isEmpty
             }
-            let wrong = sent.first { !$0.isSlice(of: log) }
+            let invalidRPC = sent.first { !$0.isSlice(of: log) }
             try check.expect(
-              wasSent && wrong == nil,
-              wrong == nil
+              wasSent && invalidRPC == nil,
+              invalidRPC == nil
                 ? "S1 still hadn't sent \(peer) the new commands three heartbeats later."
                 : "S1 sent \(peer) entries that don't match its log.",
               [Fact("S1's log", log.fullDescription)],
-              expected: "a slice of S1's log, starting at index \(first) or earlier",
-              actual: (wrong ?? sent.last)?.message.fullDescription ?? "no request")
+              expected: "a slice of S1's log, starting at index \(firstIndex) or earlier",
+              actual: (invalidRPC ?? sent.last)?.message.fullDescription ?? "no request")
           }
         }
       }
@@ -65,7 +65,7 @@ extension ReplicationChecks {
 
     shared.ownTerm
 
-    // This check needs the handler from step 4.5 to give the peers different progress.
+    // This check needs the handler from step 4.5 so that the peers' progress can differ.
     Check(
       "4.3.its-own-part", "Each peer gets the entries that it's missing.",
       preparing: { check in try check.runOnce { _ = await makeLeaderWithUnevenPeers($0) } },
@@ -156,7 +156,7 @@ extension ReplicationChecks {
     return harness
   }
 
-  /// Checks S1's requests after it's reelected with a log that's as long as before, but different.
+  /// Checks S1's requests after it's reelected with a different log of the same length.
   private static func checkRequestsAfterReelection(
     _ simulation: Simulation, _ check: CheckContext
   ) async throws {
@@ -175,11 +175,11 @@ extension ReplicationChecks {
     await harness.run(until: start + .milliseconds(10))
     let log = await harness.log
     let sent = harness.sentAppendEntries.filter { $0.time >= start }
-    guard let wrong = sent.first(where: { !$0.isSlice(of: log) }) else { return }
+    guard let invalidRPC = sent.first(where: { !$0.isSlice(of: log) }) else { return }
     throw check.violation(
       "After S1 was reelected, it sent a request that doesn't match its log.",
       [Fact("history", "S3 overwrote S1's a and x with z. Then S1 won again and appended y.")],
-      expected: "a slice of \(log.fullDescription)", actual: wrong.message.fullDescription)
+      expected: "a slice of \(log.fullDescription)", actual: invalidRPC.message.fullDescription)
   }
 
   /// Deposes S1 during a heartbeat round, and returns the harness and S1's state as the leader.

@@ -4,7 +4,7 @@ internal import RaftTesting
 internal import Simulator
 internal import Synchronization
 
-/// Simulated clients of S1. Each is a task that submits one command and records the outcome.
+/// Simulated clients of S1. Each client is a task that submits one command and records the outcome.
 final class HarnessClients<State: ReplicationChapter>: Sendable {
   private struct Records {
     var outcomes: [Command: [Contracts.Outcome]] = [:]
@@ -16,7 +16,7 @@ final class HarnessClients<State: ReplicationChapter>: Sendable {
 
   init(_ harness: ServerHarness<State>) { self.harness = harness }
 
-  /// Submits a command from a new client, even if another client has submitted the same one.
+  /// Submits a command from a new client, even if another client has submitted the same command.
   func submit(_ command: Command) {
     harness.simulation.record("client", "submits \(command.text.abbreviated)")
     let task = Task {
@@ -41,7 +41,7 @@ final class HarnessClients<State: ReplicationChapter>: Sendable {
     records.withLock { $0.outcomes[command, default: []] }
   }
 
-  /// The first response to `command`, or `nil` if there's none yet.
+  /// The first response to `command`, or `nil` if no response has arrived.
   subscript(command: Command) -> Contracts.Outcome? { outcomes(of: command).first }
 
   subscript(operation: KeyValue.Operation) -> Contracts.Outcome? { self[operation.command] }

@@ -6,14 +6,14 @@ internal import Simulator
 /// Step 4.8: the key-value store.
 ///
 /// Swift treats canonically equivalent strings as equal, such as "é" and "e" followed by a
-/// combining accent. A store keyed by `String` has one value for both, and a store keyed by bytes
-/// has two. Either is deterministic, so the checks accept both.
+/// combining accent. A store keyed by `String` sees them as one key, and a store keyed by bytes
+/// sees two keys. Both designs are deterministic, so the checks accept either.
 extension ReplicationChecks {
   @Checks static var keyValueStoreChecks: [Check] {
     Checks.defaults(calling: "apply(operation)", section: section)
 
     scriptedCheck(
-      "4.8.put", "A get returns the last value that was put for its key.",
+      "4.8.put", "A get returns the last value that was written to its key.",
       [
         (.put(key: "color", value: "red"), .done),
         (.get(key: "color"), .value("red")),
@@ -24,7 +24,7 @@ extension ReplicationChecks {
       ])
 
     scriptedCheck(
-      "4.8.missing", "A key that was never put has no value.",
+      "4.8.missing", "A key that was never written has no value.",
       [
         (.get(key: "color"), .value(nil)),
         (.put(key: "color", value: "red"), .done),
@@ -33,7 +33,7 @@ extension ReplicationChecks {
       ])
 
     scriptedCheck(
-      "4.8.delete", "A delete removes the key, and reports whether it had a value.",
+      "4.8.delete", "A delete removes the key, and reports whether the key had a value.",
       [
         (.delete(key: "color"), .deleted(false)),
         (.get(key: "color"), .value(nil)),
@@ -51,15 +51,15 @@ extension ReplicationChecks {
 
     Check(
       "4.8.any-text",
-      "Any string is a valid key or value, whether it's empty, long, or in any script."
+      "Any string is a valid key or value, including empty, long, and non-Latin strings."
     ) { check in
-      let long = String(repeating: "v", count: 1 << 20)
+      let longValue = String(repeating: "v", count: 1 << 20)
       try runScript(
         trickyStrings.map { (.put(key: $0, value: $0), .done) }
           + trickyStrings.map { (.get(key: $0), .value($0)) }
           + [
-            (.put(key: "long", value: long), .done), (.get(key: "long"), .value(long)),
-            (.compareAndSet(key: "long", expected: long, value: ""), .swapped(true)),
+            (.put(key: "long", value: longValue), .done), (.get(key: "long"), .value(longValue)),
+            (.compareAndSet(key: "long", expected: longValue, value: ""), .swapped(true)),
             (.get(key: "long"), .value("")),
           ]
           + trickyStrings.map { (.delete(key: $0), .deleted(true)) }
@@ -68,14 +68,14 @@ extension ReplicationChecks {
 
     manyKeys
 
-    Check("4.8.independent", "A store has value semantics: changing one never affects another.") {
+    Check("4.8.independent", "Stores have value semantics, so each copy is independent.") {
       check in
       var original = State.Store()
       _ = original.apply(.put(key: "color", value: "red"))
-      var others = [("a new store", State.Store(), KeyValue.Answer.value(nil))]
-      others.append(("an earlier copy", original, .value("red")))
+      var otherStores = [("a new store", State.Store(), KeyValue.Answer.value(nil))]
+      otherStores.append(("an earlier copy", original, .value("red")))
       _ = original.apply(.put(key: "color", value: "blue"))
-      for (name, store, expected) in others {
+      for (name, store, expected) in otherStores {
         var store = store
         let answer = store.apply(.get(key: "color"))
         _ = store.apply(.put(key: "color", value: "green"))
@@ -100,15 +100,15 @@ extension ReplicationChecks {
         var store = State.Store()
         var secondStore = State.Store()
         var reference = KeyValue.Store()
-        var earlier: [KeyValue.Operation] = []
+        var earlierOperations: [KeyValue.Operation] = []
         for _ in 1...200 {
           let operation = KeyValue.Operation.random(using: &rng)
           let answers = [store.apply(operation), secondStore.apply(operation)]
           let expected = reference.apply(operation)
           for answer in answers where answer != expected {
-            throw wrongAnswer(operation, answer, expected, after: earlier, check)
+            throw wrongAnswer(operation, answer, expected, after: earlierOperations, check)
           }
-          earlier.append(operation)
+          earlierOperations.append(operation)
         }
       }
     }
@@ -119,7 +119,7 @@ extension ReplicationChecks {
   @Checks private static var compareAndSetChecks: [Check] {
     scriptedCheck(
       "4.8.compare-and-set",
-      "compareAndSet stores its value if and only if the key has the expected one.",
+      "compareAndSet stores the new value if and only if the key has the expected value.",
       [
         (.put(key: "color", value: "red"), .done),
         (.compareAndSet(key: "color", expected: "red", value: "blue"), .swapped(true)),
@@ -162,24 +162,24 @@ extension ReplicationChecks {
   /// Applies the operations to an empty store and checks each answer.
   private static func runScript(_ exchanges: [Exchange], _ check: CheckContext) throws {
     var store = State.Store()
-    var earlier: [KeyValue.Operation] = []
+    var earlierOperations: [KeyValue.Operation] = []
     for (operation, expected) in exchanges {
       let answer = store.apply(operation)
       if answer != expected {
-        throw wrongAnswer(operation, answer, expected, after: earlier, check)
+        throw wrongAnswer(operation, answer, expected, after: earlierOperations, check)
       }
-      earlier.append(operation)
+      earlierOperations.append(operation)
     }
   }
 
   private static func wrongAnswer(
     _ operation: KeyValue.Operation, _ answer: KeyValue.Answer, _ expected: KeyValue.Answer,
-    after earlier: [KeyValue.Operation], _ check: CheckContext
+    after earlierOperations: [KeyValue.Operation], _ check: CheckContext
   ) -> RuleViolation {
-    let history = earlier.suffix(4).map(\.shortDescription).joined(separator: "; ")
+    let history = earlierOperations.suffix(4).map(\.shortDescription).joined(separator: "; ")
     return check.violation(
       "The store gave the wrong answer to `\(operation.shortDescription)`.",
-      [Fact("history", earlier.isEmpty ? "a new, empty store" : history)],
+      [Fact("history", earlierOperations.isEmpty ? "a new, empty store" : history)],
       expected: expected.shortDescription, actual: answer.shortDescription)
   }
 
@@ -192,7 +192,7 @@ extension ReplicationChecks {
     ]
   }
 
-  /// Catches a store that limits the number of keys or evicts old ones.
+  /// Catches a store that limits the number of keys or evicts old keys.
   private static var manyKeys: Check {
     let keys = (1...5_000).map { "k\($0)" }
     return scriptedCheck(

@@ -23,7 +23,7 @@ extension ReplicationChecks {
         for sendsEntriesFirst in [true, false] {
           try check.runOnce { simulation in
             let harness = ServerHarness<State>(simulation, servers: 5) { _, peer in
-              // Only S2 gets the entries, which isn't a quorum.
+              // Only S2 gets the entries, so they don't reach a quorum.
               peer == 2
                 ? .heartbeat(success: true, after: .milliseconds(1))
                 : .heartbeat(
@@ -57,12 +57,12 @@ extension ReplicationChecks {
           for command in [x, y] { clients.submit(command) }
           await harness.settle()
           let log = await harness.log
-          // S3 has S1's log, possibly without the last entry, and commits it by adding its own.
-          let last = LogIndex(max(0, log.lastIndex.number - missingEntries))
+          // S3 has S1's log, possibly minus the last entry, and commits that log with a new entry.
+          let index = LogIndex(max(0, log.lastIndex.number - missingEntries))
           await harness.deliver(
             AppendEntries(
-              term: 5, leaderID: 3, prevLogIndex: last, prevLogTerm: log.term(at: last) ?? 0,
-              entries: [LogEntry(term: 5, command: "z")], leaderCommit: last.next))
+              term: 5, leaderID: 3, prevLogIndex: index, prevLogTerm: log.term(at: index) ?? 0,
+              entries: [LogEntry(term: 5, command: "z")], leaderCommit: index.next))
           await harness.settle()
           try await expectUnknownOrApplied(
             clients, [x, y], check,
@@ -75,8 +75,8 @@ extension ReplicationChecks {
       "4.9.leads-again", "A client gets the result of its own entry, matched by index and term."
     ) { check in
       try check.runOnce { simulation in
-        // Acknowledge nothing in S1's first term, so that the entries S3 overwrites aren't
-        // committed even if S1 sends them immediately.
+        // Acknowledge nothing in S1's first term. Otherwise, a server that sends entries
+        // immediately could commit them before S3 overwrites them.
         let harness = ServerHarness<State>(simulation, servers: 3) { message, _ in
           guard message.base is AppendEntries, message.term > 1 else {
             return .unreachable(after: .milliseconds(1))
@@ -95,10 +95,10 @@ extension ReplicationChecks {
             prevLogTerm: await harness.log.term(at: index.previous.previous) ?? 0,
             entries: [LogEntry(term: 5, command: "z")]))
         await harness.makeLeader()
-        let later = [KeyValue.Operation.get(key: "a").command, "later"]
-        for command in later { clients.submit(command) }
+        let commands = [KeyValue.Operation.get(key: "a").command, "later"]
+        for command in commands { clients.submit(command) }
         await harness.run(until: .seconds(1))
-        try await expectApplied(clients, later, check, "S1 was deposed by S3 and then reelected.")
+        try await expectApplied(clients, commands, check, "S1 was deposed by S3, then reelected.")
         try await expectUnknownOrApplied(
           clients, [x, y], check,
           "S1 accepted two commands, which S3 overwrote. Then S1 was reelected.")
@@ -106,7 +106,7 @@ extension ReplicationChecks {
     }
   }
 
-  /// Checks that each client got either "unknown" or its command's actual result.
+  /// Checks that each client got either `unknown` or its command's actual result.
   private static func expectUnknownOrApplied(
     _ clients: HarnessClients<State>, _ commands: [Command], _ check: CheckContext,
     _ history: String
@@ -154,12 +154,12 @@ extension ReplicationChecks {
           clients, Array(commands.dropFirst()), check,
           "The first of three clients was canceled before its command was committed.")
         var store = await harness.server.store
-        let stored = store.apply(.get(key: "a"))
+        let storeAnswer = store.apply(.get(key: "a"))
         let isRejected = if case .refused = clients[commands[0]] { true } else { false }
         try check.expect(
-          stored == .value("2"),
+          storeAnswer == .value("2"),
           "After the first of three clients was canceled, the store didn't reflect every command.",
-          expected: "value \"2\"", actual: stored.shortDescription)
+          expected: "value \"2\"", actual: storeAnswer.shortDescription)
         try check.expect(
           !isRejected, "S1 told a canceled client that its command was rejected, but applied it.",
           expected: "applied or unknown", actual: clients.describeOutcome(of: commands[0]))
@@ -167,7 +167,7 @@ extension ReplicationChecks {
     }
 
     Check(
-      "4.9.own-term", "A server appends a command only in a term in which it's the leader.",
+      "4.9.own-term", "A server appends a command only while it's the leader of the current term.",
       section: "§5.3"
     ) { check in
       try check.runEverySchedule { simulation in
@@ -200,8 +200,8 @@ extension ReplicationChecks {
           simulation.spawn { await harness.deliverTerm5VoteRequest() }
           await harness.settle()
           let report = await harness.server.report
-          let first = report.commitIndex.next
-          if first <= report.persistent.log.lastIndex { await harness.overwriteLog(from: first) }
+          let index = report.commitIndex.next
+          if index <= report.persistent.log.lastIndex { await harness.overwriteLog(from: index) }
           await harness.settle()
           try await expectResponsesAfterStepDown(clients, commands, check)
         }
@@ -209,7 +209,7 @@ extension ReplicationChecks {
     }
   }
 
-  /// Checks that each command was either rejected and not appended, or got a valid response.
+  /// Checks that each command got a valid response, and that no rejected command was appended.
   private static func expectResponsesAfterStepDown(
     _ clients: HarnessClients<State>, _ commands: [Command], _ check: CheckContext
   ) async throws {

@@ -9,7 +9,7 @@ extension CheckContext {
     _ facts: [Fact] = []
   ) -> RuleViolation {
     let peerLog = followers.log(of: peer)
-    let match = (0...min(log.lastIndex, peerLog.lastIndex).number).last {
+    let matchIndex = (0...min(log.lastIndex, peerLog.lastIndex).number).last {
       log.term(at: LogIndex($0)) == peerLog.term(at: LogIndex($0))
     }
     return violation(
@@ -19,7 +19,7 @@ extension CheckContext {
       ],
       expected: "\(peer)'s log ends at index \(log.lastIndex) and matches S1's",
       actual: "\(peer)'s log ends at index \(peerLog.lastIndex) and matches through index "
-        + "\(match ?? 0)")
+        + "\(matchIndex ?? 0)")
   }
 }
 

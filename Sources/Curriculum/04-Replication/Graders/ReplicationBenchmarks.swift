@@ -25,8 +25,8 @@ extension ReplicationChecks {
     }
   }
 
-  /// Proposes `commands` commands, 50 per virtual millisecond, and runs until every server has
-  /// applied them all.
+  /// Proposes the given number of commands, 50 per virtual millisecond, and runs until every server
+  /// has applied them all.
   static func replicate(_ commands: Int, servers: Int) throws {
     let isDone = Mutex(false)
     let run = ClusterRun(
@@ -40,9 +40,9 @@ extension ReplicationChecks {
           await cluster.propose(put.command, at: leader)
           if number.isMultiple(of: 50) { await cluster.run(for: .milliseconds(1)) }
         }
-        let last = LogIndex(commands)
+        let lastIndex = LogIndex(commands)
         let didFinish = await cluster.wait(atMost: .seconds(60)) { cluster in
-          cluster.servers.allSatisfy { cluster.lastApplied(by: $0) ?? 0 >= last }
+          cluster.servers.allSatisfy { cluster.lastApplied(by: $0) ?? 0 >= lastIndex }
         }
         isDone.withLock { $0 = didFinish }
       })
@@ -51,7 +51,7 @@ extension ReplicationChecks {
     }
   }
 
-  /// Returns the first `count` events of a five-server run, for testing how long traces render.
+  /// Returns the first `count` events of a five-server run, to test the rendering of long traces.
   static func trace(events count: Int) throws -> Trace {
     var options = ClusterOptions()
     options.isTraced = true

@@ -20,7 +20,7 @@ enum ReplicationChecks<State: ReplicationChapter>: ClusterGrader {
     return all.filter { $0.preparation == nil } + all.filter { $0.preparation != nil }
   }
 
-  /// Returns a step's handler checks, followed by its checks of the `async` methods.
+  /// Returns a step's handler checks, followed by the checks for its `async` methods.
   private static func allChecks(for step: StepID, extraRuns runs: Int) -> [Check] {
     switch step {
     case "4.1": Rules.checks(forStep: 1, calling: "receive(request)") + [longLogs]

@@ -2,7 +2,7 @@ internal import Curriculum
 internal import Grading
 internal import RaftTesting
 
-/// Step 4.10: the complete server, in clusters of one to five.
+/// Step 4.10: the complete server, in clusters of one to five servers.
 extension ReplicationChecks {
   @Checks static var cluster: [Check] {
     check(.agrees, [.none], servers: 1...5, seeds: 1)
@@ -35,14 +35,14 @@ extension ReplicationChecks {
 extension Rule {
   static let elects = Rule(
     "4.10.elects",
-    "A quorum of servers that can communicate soon elects a leader, whatever their logs.",
+    "If a quorum of servers can communicate, a leader is soon elected, even if their logs differ.",
     section: "§5.2, §5.4.1")
   static let agrees = Rule(
     "4.10.agrees", "A leader accepts commands, and every server it can reach soon applies them.",
     section: "§5.3")
   static let catchesUp = Rule(
     "4.10.catches-up",
-    "A server that rejoins gets the entries it missed and discards those that conflict.",
+    "A server that rejoins gets the entries it missed and discards its conflicting entries.",
     section: "§5.3")
   static let frugal = Rule(
     "4.10.frugal",
@@ -52,6 +52,6 @@ extension Rule {
     "4.10.linearizable",
     "Responses are linearizable, as if one store ran the commands one at a time.", section: "§8")
   static let safe = Rule(
-    "4.10.safe", "No fault can lose a committed entry or make servers disagree about one.",
+    "4.10.safe", "No fault can lose a committed entry or make servers commit different entries.",
     section: "Figure 3, §5.4.3")
 }

@@ -8,7 +8,7 @@ internal import Synchronization
 
 /// Checks for bugs that appear only at scale: long logs, many clients, and long outages.
 extension ReplicationChecks {
-  /// Catches packing the term and index into one integer, where a long log overflows into the term.
+  /// Catches a server that packs the term and index into one integer, where the index can overflow.
   static var longLogs: Check {
     Check(
       "4.1.long-logs", "A higher last term wins, even against a log of ten million entries.",
@@ -30,7 +30,7 @@ extension ReplicationChecks {
   /// Catches a follower that acknowledges a whole request after appending only part of it.
   static var fullMessage: Check {
     Check(
-      "4.4.full-message", "A success means that every entry in the request is in the log.",
+      "4.4.full-message", "A follower reports success only if it has every entry in the request.",
       section: "§5.3", calling: "receive(request)"
     ) { check in
       try check.withServer(State.self) { harness in
@@ -63,7 +63,7 @@ extension ReplicationChecks {
             await harness.wait(until: harness.simulation.now + .milliseconds(1))
           }
         }
-        // A server that sends one entry at a time needs a round for each.
+        // A server that doesn't batch entries needs one round per entry.
         for _ in 1...commands.count where clients[commands[commands.count - 1]] == nil {
           await harness.run(for: .milliseconds(60), pollInterval: .milliseconds(10))
         }
@@ -107,7 +107,7 @@ extension ReplicationChecks {
           "S2 was unreachable while S1 won 30 elections, and 10 s after it came back, \(peer) "
             + "still hadn't caught up.", [Fact("last request", lastRequest ?? "none")])
       }
-      // Backtrack once over more entries than fit in a request, then many times over a few.
+      // First backtrack over more entries than fit in a request, then repeatedly over a short log.
       try checkBacktracking(entries: 1_100, elections: 1, check)
       try checkBacktracking(entries: 50, elections: 70, check)
     }
@@ -123,7 +123,7 @@ extension ReplicationChecks {
       let harness = ServerHarness<State>(simulation, servers: 3, saved: saved)
       for _ in 1...elections {
         await harness.makeLeader()
-        let last = await harness.server.visit { server in
+        let lastRequest = await harness.server.visit { server in
           var request = server.entries(for: 2)
           for _ in 0...server.report.log.lastIndex.number where request.prevLogIndex > 0 {
             server.receive(.init(term: request.term, success: false), from: 2, to: request)
@@ -132,11 +132,11 @@ extension ReplicationChecks {
           return request
         }
         try check.expect(
-          last.prevLogIndex == 0 && !last.entries.isEmpty,
+          lastRequest.prevLogIndex == 0 && !lastRequest.entries.isEmpty,
           "S2 rejected a request for each of S1's entries (at least \(count)), but S1 never "
-            + "backtracked to the first one.",
-          expected: "prevLogIndex 0 and the entries after it", actual: last.fullDescription)
-        await harness.deliver(RequestVote(term: last.term.next, candidateID: 3))
+            + "backtracked to the first entry.",
+          expected: "prevLogIndex 0 and the entries after it", actual: lastRequest.fullDescription)
+        await harness.deliver(RequestVote(term: lastRequest.term.next, candidateID: 3))
       }
     }
   }

@@ -35,7 +35,7 @@ extension ServerHarness where State: ReplicationChapter {
     return await server.submit(command)
   }
 
-  /// Records the entry of a server with no peers, which the harness never sees in a request.
+  /// Records the new entry if the server has no peers, because no request will ever carry it.
   private func remember(_ command: Command, for server: isolated State) {
     guard peers.isEmpty else { return }
     let report = server.report

@@ -1,4 +1,4 @@
-/// The fault scenarios for chapter 4, as named by `simulate 4 --faults`.
+/// The fault scenarios for chapter 4. The raw values are the names for `simulate 4 --faults`.
 ///
 /// The names in parentheses are the equivalent tests in MIT 6.5840 (lab 3B and the log tests of 3C)
 /// and in part 2 of the Go series.
@@ -10,13 +10,13 @@ public enum ReplicationScenario: String, Hashable, Sendable, CaseIterable {
   case minorityDown = "minority-down"
   /// Many tasks propose commands concurrently (ConcurrentStarts).
   case concurrentStarts = "concurrent-starts"
-  /// Commands arrive while earlier ones are still unacknowledged.
+  /// Commands arrive while earlier commands are still unacknowledged.
   case unacknowledged
   /// Every server receives commands at the same time, even during elections.
   case everyServer = "every-server"
   /// Commands that are empty, a megabyte long, or full of unusual Unicode.
   case oddCommands = "odd-commands"
-  /// Nobody reads some servers' commits for a while.
+  /// On some servers, the consumer of `commits` is blocked for a while.
   case blockedConsumer = "blocked-consumer"
   /// With no faults, each command is sent to each peer about once (RPCBytes).
   case rpcBytes = "rpc-bytes"
@@ -57,7 +57,7 @@ public enum ReplicationScenario: String, Hashable, Sendable, CaseIterable {
   case allCrash = "all-crash"
   /// A server crashes after voting, and another candidate then asks for its vote in the same term.
   case voterCrashes = "voter-crashes"
-  /// Servers crash after sending one message, then two, and so on.
+  /// Servers crash after sending one message, then two messages, and so on.
   case crashEveryMessage = "crash-every-message"
   /// The paper's Figure 7: a new leader whose followers' logs diverge in every possible way.
   case figure7 = "figure-7"

@@ -4,8 +4,8 @@ import Raft
 /// A thin shell around `Machine`, which makes every decision and has no side effects.
 ///
 /// Each handler passes an event to the machine and performs the resulting effects in order, without
-/// suspending. Every RPC runs in its own task, which is canceled when the election or leadership it
-/// belongs to ends, because its reply no longer matters.
+/// suspending. Every RPC runs in its own task. The task is canceled when its election or leadership
+/// ends, because the reply no longer matters.
 public actor State: ElectionsChapter {
   private var machine: Machine
   private let network: any Network

@@ -135,7 +135,7 @@ extension Machine {
 extension Machine {
   mutating func propose(_ command: Command) -> (Proposal, [Effect]) {
     guard isLeader else { return (.refused(leader: leader), []) }
-    // Only one round is in flight at a time. Commands that arrive meanwhile go in the next one.
+    // Only one round is in flight at a time. New commands wait for the next round.
     let isIdle = committed == log.lastIndex
     log.append(LogEntry(term: term, command: command))
     let accepted = Proposal.accepted(index: log.lastIndex, term: term)

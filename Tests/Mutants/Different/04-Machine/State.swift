@@ -5,7 +5,7 @@ import Raft
 /// effects.
 ///
 /// Each handler passes an event to the machine and performs the resulting effects in order, without
-/// suspending. A leader sends requests through one pump per peer, which runs until it steps down.
+/// suspending. A leader runs one send loop (a `Pump`) per peer until it steps down.
 /// Each vote request gets its own task.
 public actor State: ReplicationChapter {
   private var machine: Machine

@@ -69,7 +69,7 @@ extension State {
   }
 }
 
-/// The vote replies that a candidate has collected, including its own.
+/// The vote replies that a candidate has collected, including its own vote.
 struct Ballots {
   var replies: [ServerID: RequestVote.Reply]
 

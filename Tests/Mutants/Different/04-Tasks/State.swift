@@ -113,7 +113,8 @@ public actor State: ReplicationChapter {
     leadership.update(reply, from: peer, to: request, log: log)
     phase = .leading(leadership)
     advanceCommitIndex()
-    // If the reply changed anything and the peer is still behind, don't wait for a heartbeat.
+    // If the reply made progress and the peer is still behind, send again before the next
+    // heartbeat.
     let now = leadership.progress[peer]
     if let now, now != known, now.match < log.last { push(to: peer) }
   }

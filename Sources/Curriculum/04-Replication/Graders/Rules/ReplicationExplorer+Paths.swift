@@ -46,7 +46,7 @@ extension ReplicationExplorer {
     (0..<times).flatMap { _ -> [HandlerEvent] in [.send(peer), .appendReply(peer)] }
   }
 
-  /// Returns events in which `peer`'s election deposes the server, which then wins the next one.
+  /// Returns events in which `peer` deposes the server, and the server then wins the next election.
   private func reelection(_ peers: [Int], after term: Term, deposedBy peer: Int) -> [HandlerEvent] {
     let newTerm = term.next.next
     return [.requestVote(peer, in: term.next), .electionTimeout]
@@ -55,7 +55,7 @@ extension ReplicationExplorer {
       }
   }
 
-  /// Returns paths that depose the server after a peer catches up. Half also change its log.
+  /// Returns paths that depose the server after a peer catches up. Half of them change its log.
   func stepDownPaths(from leader: ExecutionPrefix) -> [[HandlerEvent]] {
     let peers = Array(leader.history.peers.indices)
     guard cases.step == 3, let first = peers.first, let last = peers.last else { return [] }

@@ -4,8 +4,8 @@ internal import RaftTesting
 
 /// Generates chapter 4's test cases by following short paths to each kind of state.
 struct ReplicationExplorer<Server: ReplicationChapter> {
-  /// The values that distinguish one test case from another. It ignores the sender's ID and keeps
-  /// only the relative order of terms.
+  /// The values that distinguish one test case from another. The key ignores the sender's ID and
+  /// keeps only the relative order of terms.
   private struct CaseKey: Hashable {
     let role: Role
     let log: Log
@@ -41,9 +41,9 @@ struct ReplicationExplorer<Server: ReplicationChapter> {
 
   private var step: Int { cases.step }
 
-  /// Adds the cases reachable from `start`, whose `index` determines how deep to search.
+  /// Adds the cases reachable from `start`. The search depth depends on `index`.
   mutating func explore(from start: InitialState, at index: Int) {
-    // A full search also covers volatile state. That's slower, so only some starts get one.
+    // A full search also covers volatile state. It's slower, so only some initial states use it.
     let isFullSearch = index % (step == 4 ? 16 : 4) == 0 || start.name != nil
     guard isFullSearch || step != 7 else { return }
     let root = ExecutionPrefix(start)
@@ -103,7 +103,7 @@ struct ReplicationExplorer<Server: ReplicationChapter> {
     for event in events(at: prefix) { recordCase(event, at: prefix) }
   }
 
-  /// Adds `event` as a test case, unless an equivalent one exists.
+  /// Adds `event` as a test case, unless an equivalent case exists.
   private mutating func recordCase(_ event: HandlerEvent, at prefix: ExecutionPrefix) {
     guard let call = prefix.call(for: event),
       seenCases.insert(CaseKey(call, at: prefix, for: step)).inserted
@@ -177,7 +177,7 @@ extension ReplicationExplorer {
             commit: commit)
         }
         if committing { return [request(0, log.lastIndex.number, .all)] }
-        // Only requests without new commands try a commit index that's already known.
+        // Use an already known commit index only in requests without new commands.
         let commits: [HandlerEvent.LeaderCommit] =
           newCommands == 0 ? [.nothing, .known, .all] : [.nothing, .all]
         return slices(of: log).flatMap { previous, count in
@@ -188,18 +188,18 @@ extension ReplicationExplorer {
   }
 
   private func slices(of log: Log) -> [(previous: LogIndex, count: Int)] {
-    let last = log.lastIndex.number
-    return (0...last).flatMap { previous in
-      Set([0, 1, 2, last - previous]).sorted().filter { $0 <= last - previous }
+    let lastIndex = log.lastIndex.number
+    return (0...lastIndex).flatMap { previous in
+      Set([0, 1, 2, lastIndex - previous]).sorted().filter { $0 <= lastIndex - previous }
         .map { (LogIndex(previous), $0) }
     }
   }
 
   private func replies(at prefix: ExecutionPrefix) -> [HandlerEvent] {
     prefix.history.peers.indices.flatMap { peer in
-      (0...2).flatMap { back in
+      (0...2).flatMap { requestsAgo in
         [HandlerEvent.ReplyVariant.plain, .withConflictHint, .higherTerm].map {
-          .appendReply(peer, requestsAgo: back, $0)
+          .appendReply(peer, requestsAgo: requestsAgo, $0)
         }
       }
     }

@@ -4,7 +4,7 @@ internal import Raft
 package import RaftTesting
 package import Simulator
 
-/// Generates test cases for the handlers of steps 4.1 to 4.7.
+/// Generates test cases for the handlers in steps 4.1 through 4.7.
 package enum ReplicationRules<Server: ReplicationChapter>: HandlerChapter {
   package static var specification: Specification<Server> {
     // Test the commit rule in isolation before testing the handlers that call it.
@@ -49,9 +49,9 @@ package enum ReplicationRules<Server: ReplicationChapter>: HandlerChapter {
 
   /// Picks a step first and then an event, because requests far outnumber all other events.
   package static func randomEvent(
-    after prefix: ExecutionPrefix, upTo last: Int, using rng: inout SeededGenerator
+    after prefix: ExecutionPrefix, upTo maxStep: Int, using rng: inout SeededGenerator
   ) -> HandlerEvent? {
-    let step = Int.random(in: 0...last, using: &rng)
+    let step = Int.random(in: 0...maxStep, using: &rng)
     let (server, history) = (prefix.report, prefix.history)
     let term = server.currentTerm
     guard let peer = history.peers.indices.randomElement(using: &rng) else {
@@ -59,12 +59,12 @@ package enum ReplicationRules<Server: ReplicationChapter>: HandlerChapter {
       let singleServerEvents: [(step: Int, event: HandlerEvent)] = [
         (3, .electionTimeout), (2, .propose()), (6, .advanceCommit),
       ]
-      return singleServerEvents.filter { $0.step <= last }.randomElement(using: &rng)?.event
+      return singleServerEvents.filter { $0.step <= maxStep }.randomElement(using: &rng)?.event
     }
     switch step {
     case 0:
-      // Votes can elect the server, which needs the code from step 4.3.
-      guard last >= 3, let election = history.elections.keys.max() else { return nil }
+      // A vote can make the server the leader, and that requires the code from step 4.3.
+      guard maxStep >= 3, let election = history.elections.keys.max() else { return nil }
       let replies: [HandlerEvent.ReplyKind] = [
         .granted, .granted, .granted, .rejected(election), .rejected(max(election, term).next),
       ]
@@ -86,27 +86,27 @@ package enum ReplicationRules<Server: ReplicationChapter>: HandlerChapter {
     }
   }
 
-  /// Returns a request from an actual leader, or from one that could win this term or the next.
+  /// Returns a request from an actual leader, or from a peer that could win this term or the next.
   private static func randomRequest(
     from peer: Int, in term: Term, _ history: ClusterHistory, using rng: inout SeededGenerator
   ) -> HandlerEvent? {
     var term = Bool.random(using: &rng) ? term : term.next
     var model = history.cluster
-    if let past = model.leaderTerms.keys.sorted().randomElement(using: &rng),
+    if let pastTerm = model.leaderTerms.keys.sorted().randomElement(using: &rng),
       Bool.random(using: &rng)
     {
-      term = past
+      term = pastTerm
     }
     let leader = model.leaderTerms[term].map { history.peers.firstIndex(of: $0.leader) } ?? peer
-    let fresh = Int.random(in: 0...2, using: &rng)
+    let newCommands = Int.random(in: 0...2, using: &rng)
     guard let leader, model.elect(history.peers[leader], in: term, asking: history.peers),
-      model.propose(fresh, in: term), let last = model.leaderTerms[term]?.log.lastIndex.number
+      model.propose(newCommands, in: term), let end = model.leaderTerms[term]?.log.lastIndex.number
     else { return nil }
-    let previous = Int.random(in: 0...last, using: &rng)
+    let previous = Int.random(in: 0...end, using: &rng)
     let commits: [HandlerEvent.LeaderCommit] = [.nothing, .known, .all]
     return .appendEntries(
-      leader: leader, term: term, newCommands: fresh, previous: LogIndex(previous),
-      count: Int.random(in: 0...last - previous, using: &rng),
+      leader: leader, term: term, newCommands: newCommands, previous: LogIndex(previous),
+      count: Int.random(in: 0...end - previous, using: &rng),
       commit: commits.randomElement(using: &rng) ?? .known)
   }
 }
@@ -122,12 +122,12 @@ extension InitialState {
     guard servers <= 3 else {
       return fresh + largeClusters(servers: servers) + (servers == 5 ? figure7 + figure8 : [])
     }
-    let first = leaderships(in: 1, servers: servers)
-    let second = leaderships(in: 2, servers: servers) + votes(in: 2, servers: servers)
+    let firstTerms = leaderships(in: 1, servers: servers)
+    let secondTerms = leaderships(in: 2, servers: servers) + votes(in: 2, servers: servers)
     var seen: Set<[ServerReport]> = []
     let histories =
-      votes(in: 1, servers: servers).map { [$0] } + first.map { [$0] }
-      + first.flatMap { one in second.map { [one, $0] } }
+      votes(in: 1, servers: servers).map { [$0] } + firstTerms.map { [$0] }
+      + firstTerms.flatMap { firstTerm in secondTerms.map { [firstTerm, $0] } }
     return fresh
       + histories.filter { past in
         ModelCluster(size: servers, pastTerms: past).map { seen.insert($0.disks).inserted } ?? false
@@ -136,7 +136,7 @@ extension InitialState {
 
   /// Returns the possible histories of a term: who leads it, and which servers get its entries.
   private static func leaderships(in term: Term, servers: Int) -> [PastTerm] {
-    // For each possible leader, the ways that its entries can spread: the last index on each peer.
+    // Each leader's possible replication outcomes, given as the last index on each peer.
     let leaders: [(Int, [[Int: LogIndex]])] =
       switch servers {
       case 1: [(1, [[:]])]
@@ -186,31 +186,31 @@ extension InitialState {
 
   /// Figure 7's six followers of the leader of term 8, whose log is 1 1 1 4 4 5 5 6 6 6.
   static let figure7: [InitialState] = {
-    let first = PastTerm.led(1, of: 2, commands: 3, reaching: [1: 99, 3: 99, 4: 99, 5: 99])
+    let term1 = PastTerm.led(1, of: 2, commands: 3, reaching: [1: 99, 3: 99, 4: 99, 5: 99])
     func leadership(
-      _ term: Term, _ commands: Int, of leader: Int = 2, _ reach: [Int: LogIndex] = [:]
+      _ term: Term, _ commands: Int, of leader: Int = 2, _ lastIndexes: [Int: LogIndex] = [:]
     ) -> PastTerm {
       let others: [Int: LogIndex] = leader == 1 ? [:] : [3: 99, 4: 99]
       return .led(
         term, of: leader, commands: commands,
-        reaching: others.merging(reach) { _, reached in reached })
+        reaching: others.merging(lastIndexes) { _, lastIndex in lastIndex })
     }
-    let (four, five, six) = (
+    let (term4, term5, term6) = (
       leadership(4, 2, [1: 99]), leadership(5, 2, [1: 99]), leadership(6, 3, [1: 99])
     )
     let histories: [(String, [PastTerm])] = [
-      ("a", [first, four, five, leadership(6, 3, [1: 9])]),
-      ("b", [first, leadership(4, 2, [1: 4]), leadership(5, 2), leadership(6, 3)]),
-      ("c", [first, four, five, leadership(6, 4, of: 1, [2: 10, 3: 10, 4: 10])]),
-      ("d", [first, four, five, six, leadership(7, 2, of: 1)]),
+      ("a", [term1, term4, term5, leadership(6, 3, [1: 9])]),
+      ("b", [term1, leadership(4, 2, [1: 4]), leadership(5, 2), leadership(6, 3)]),
+      ("c", [term1, term4, term5, leadership(6, 4, of: 1, [2: 10, 3: 10, 4: 10])]),
+      ("d", [term1, term4, term5, term6, leadership(7, 2, of: 1)]),
       (
         "e",
-        [first, leadership(4, 4, of: 1, [2: 5, 3: 5, 4: 5]), leadership(5, 2), leadership(6, 3)]
+        [term1, leadership(4, 4, of: 1, [2: 5, 3: 5, 4: 5]), leadership(5, 2), leadership(6, 3)]
       ),
       (
         "f",
         [
-          first, leadership(2, 3, of: 1), leadership(3, 5, of: 1), leadership(4, 2),
+          term1, leadership(2, 3, of: 1), leadership(3, 5, of: 1), leadership(4, 2),
           leadership(5, 2), leadership(6, 3),
         ]
       ),
@@ -218,7 +218,7 @@ extension InitialState {
     return histories.map { InitialState(servers: 5, pastTerms: $1, name: "Figure 7 (\($0))") }
   }()
 
-  /// Figure 8: S1 led term 2 and reached only S2, and returns after S5 has led term 3.
+  /// Figure 8: S1 led term 2 and replicated only to S2. S1 restarts after S5 has led term 3.
   static let figure8 = [
     InitialState(
       servers: 5,

@@ -44,7 +44,7 @@ extension ReplicationTransitions {
       .keeps(.commitIndex)
     TransitionRule(
       "4.6.current-term-only", "§5.4.2, Figure 8",
-      "A leader commits by counting replicas only for entries from its current term."
+      "A leader counts replicas only to commit entries from its current term."
     )
     .when { !$0.canCommit && $0.quorumIndex > $0.before.commitIndex }
     .whenOutcome { $0.after.commitIndex <= $0.quorumIndex }
@@ -99,7 +99,7 @@ extension ReplicationTransitions {
     .then(.lastApplied) { min($0.before.lastApplied, $0.after.commitIndex)...$0.after.commitIndex }
     TransitionRule(
       "4.7.everything-committed", "Figure 2, All Servers",
-      "Every committed entry is applied, not just the next one."
+      "A server applies every committed entry, not just the next entry."
     )
     .when { $0.after.commitIndex > $0.before.commitIndex.next }
     .whenOutcome { $0.after.lastApplied > $0.before.lastApplied }

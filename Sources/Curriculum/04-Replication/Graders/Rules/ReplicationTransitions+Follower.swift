@@ -54,7 +54,7 @@ extension ReplicationTransitions {
       .then(.success, is: false)
       TransitionRule(
         "4.4.failed-check-keeps-log", "§5.3",
-        "A rejected request adds no entries, and removes none that might be valid."
+        "A rejected request doesn't add entries or remove entries that might be valid."
       )
       // The entry at `prevLogIndex` conflicts with the leader's, so it may be removed right away.
       .then(.log, isOneOf: { [$0.before.log] + ($0.logBeforeMismatch.map { [$0] } ?? []) })
@@ -86,7 +86,7 @@ extension ReplicationTransitions {
       .then(.log, is: \.mergedLog)
       TransitionRule(
         "4.4.truncates-on-conflict-only", "Figure 2, AppendEntries RPC 3",
-        "Only a conflict removes entries, because a delayed request may be older than the log."
+        "Only a conflict removes entries, because a delayed request may lack the newest entries."
       )
       .when { $0.conflictIndex == nil && $0.call.lastIndex < $0.before.log.lastIndex }
       .keeps(.log)
@@ -145,7 +145,7 @@ extension ReplicationTransitions {
 // MARK: - Conditions
 
 extension Transition<AppendEntries> {
-  /// Whether the request has the current term or a higher one.
+  /// Whether the request's term is at least the current term.
   fileprivate var isFromCurrentLeader: Bool { call.term >= before.currentTerm }
 
   /// Whether the log matches the leader's at `prevLogIndex`.
@@ -185,12 +185,12 @@ extension Transition<AppendEntries> {
     max(before.commitIndex, min(call.leaderCommit, call.lastIndex))
   }
 
-  /// The highest safe commit index. It's limited by the highest `leaderCommit` seen and by the
-  /// prefix known to match this leader's log: whatever matched one of its earlier requests, and
-  /// everything up to an entry from this term.
+  /// The highest safe commit index. It can't exceed the highest `leaderCommit` seen or the prefix
+  /// known to match this leader's log. That prefix covers the leader's earlier matching requests
+  /// and everything up to an entry from this term.
   fileprivate var maxCommitIndex: LogIndex {
     let currentTermEnd = after.log.lastTerm == call.term ? after.log.lastIndex : 0
-    let matched = max(call.lastIndex, history.matchedIndices[call.term] ?? 0, currentTermEnd)
-    return max(minCommitIndex, min(max(call.leaderCommit, history.highestLeaderCommit), matched))
+    let matchEnd = max(call.lastIndex, history.matchedIndices[call.term] ?? 0, currentTermEnd)
+    return max(minCommitIndex, min(max(call.leaderCommit, history.highestLeaderCommit), matchEnd))
   }
 }

@@ -17,7 +17,7 @@ extension ReplicationTransitions {
       .changesNothing()
       TransitionRule(
         "4.2.hint", "§8",
-        "A rejection names the current leader, or nobody if the server doesn't know it."
+        "A rejection names the current leader, or no server if the leader is unknown."
       )
       .then(.output, isOneOf: \.allowedRejections)
     }
@@ -53,7 +53,7 @@ extension ReplicationTransitions {
 
   // MARK: - 4.3 Sending entries
 
-  /// Returns the rules for a new leader's state, however it won.
+  /// Returns the rules for a new leader's state, with or without peers.
   ///
   /// - Parameter electionRules: Chapter 3's rules for the same call.
   static func becomingLeader<Call>(
@@ -130,15 +130,15 @@ extension ReplicationTransitions {
       return Log(Array(suffix.prefix($0.output.entries.count)))
     }
     TransitionRule(
-      "4.3.commit-index", "§5.3", "A request tells the peer how far the leader has committed."
+      "4.3.commit-index", "§5.3", "A request carries the leader's commit index."
     )
     .when { $0.before.commitIndex > 0 || $0.output.leaderCommit > 0 }
-    // A lower value is safe, and allowed down to the last entry that the peer is known to have.
+    // A lower value is safe, so allow any value down to the peer's `matchIndex`.
     .then(.leaderCommit) {
       min($0.before.commitIndex, $0.before.match(of: $0.call.peer))...$0.before.commitIndex
     }
     TransitionRule(
-      "4.3.changes-nothing", "§5.3", "Building a request changes nothing, because it may be lost."
+      "4.3.changes-nothing", "§5.3", "Building a request changes nothing, since the RPC may fail."
     )
     .changesNothing()
   }
@@ -178,7 +178,7 @@ extension Transition<EntriesCall> {
   /// The peer's `nextIndex`.
   fileprivate var next: LogIndex { before.next(for: call.peer) }
 
-  /// Whether the request's entries start with the one at `nextIndex`.
+  /// Whether the request's entries start at `nextIndex`.
   fileprivate var startsAtNextIndex: Bool {
     !output.entries.isEmpty
       && Array(before.log.suffix(from: next).prefix(output.entries.count)) == output.entries

@@ -27,7 +27,7 @@ extension ReplicationTransitions {
       .keeps(.commitIndex)
     TransitionRule(
       "4.5.leaders-only", "§5.3",
-      "Only a leader acts on replies. After it steps down, they change nothing."
+      "Only a leader acts on replies. Replies that arrive after it steps down change nothing."
     )
     .when { $0.before.role != .leader && $0.call.reply.term <= $0.before.currentTerm }
     .changesNothing()
@@ -42,7 +42,7 @@ extension ReplicationTransitions {
   }
 
   private static let noOtherChanges = TransitionRule<AppendReplyCall>(
-    "4.5.nothing-else", "§5.3", "A reply changes only that peer's nextIndex and matchIndex.")
+    "4.5.nothing-else", "§5.3", "A reply changes only the sender's nextIndex and matchIndex.")
 
   /// The rules for a reply to a request from the leader's current term.
   private static let trackingProgress: [TransitionRule<AppendReplyCall>] = transitionRules {
@@ -65,7 +65,7 @@ extension ReplicationTransitions {
         "4.5.match-from-request", "§5.3",
         "A success confirms what the request carried: prevLogIndex and the entries after it."
       )
-      // An empty request's success may be ignored, because later requests will establish the match.
+      // A leader may ignore a successful heartbeat, because later requests will set `matchIndex`.
       .then(.match) {
         let match = max($0.oldMatch, $0.call.request.lastIndex)
         return ($0.call.request.entries.isEmpty ? $0.oldMatch : match)...match
@@ -126,18 +126,18 @@ extension Transition<AppendReplyCall> {
   /// The valid range of `nextIndex`. A low value is safe, but newly acknowledged entries must not
   /// be resent.
   fileprivate var nextAfterSuccess: ClosedRange<LogIndex> {
-    let (old, match) = (before.next(for: call.peer), max(oldMatch, call.request.lastIndex))
+    let (oldNext, match) = (before.next(for: call.peer), max(oldMatch, call.request.lastIndex))
     let lowest =
       match > oldMatch && !call.request.entries.isEmpty
-      ? match.next : min(old, min(match, call.request.lastIndex).next)
-    return lowest...max(old, match.next)
+      ? match.next : min(oldNext, min(match, call.request.lastIndex).next)
+    return lowest...max(oldNext, match.next)
   }
 
-  /// The highest valid `nextIndex`. A rejection must lower it if it answers the latest request and
-  /// the peer may really be missing that entry.
+  /// The highest valid `nextIndex`. A rejection of the latest request must lower `nextIndex`,
+  /// unless the peer is already known to have the entry at `prevLogIndex`.
   fileprivate var maxNextAfterRejection: LogIndex {
-    let (old, probed) = (before.next(for: call.peer), call.request.prevLogIndex)
-    let mustBacktrack = probed > oldMatch && probed.next == old && old > 1
-    return max(1, mustBacktrack ? old.previous : max(old, probed))
+    let (oldNext, probedIndex) = (before.next(for: call.peer), call.request.prevLogIndex)
+    let mustBacktrack = probedIndex > oldMatch && probedIndex.next == oldNext && oldNext > 1
+    return max(1, mustBacktrack ? oldNext.previous : max(oldNext, probedIndex))
   }
 }

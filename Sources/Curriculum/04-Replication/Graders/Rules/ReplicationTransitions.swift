@@ -6,18 +6,18 @@ package import RaftTesting
 /// The specification of the replication handlers (§5.3, §5.4).
 ///
 /// To add a rule, put a `TransitionRule` in the list for its handler. The rule's ID determines its
-/// step, and it runs on each of that step's test cases that it applies to. The first rule that
-/// fails is the one reported. Then add a mutant that breaks it to Tests/Mutants/04-Replication.md,
-/// and run `certify 4` to confirm that it's caught.
+/// step, and the rule runs on every applicable test case in that step. Only the first failing rule
+/// is reported. Then add a mutant that violates the rule to Tests/Mutants/04-Replication.md, and
+/// run `certify 4` to confirm that the mutant is caught.
 ///
 /// Every closure receives a `Transition`, with the server's state `before` and `after` a `call`,
 /// and the call's `output`.
-/// - `when` filters by situation and `whenOutcome` by result. Neither requires anything.
-/// - `then(.log, is:)` and `keeps(.log)` require a value for a `TransitionField`, which a failure
-///   can show. Every call has `.currentTerm`, `.votedFor`, `.role`, `.leader`, `.votes`, `.log`,
-///   `.commitIndex`, and `.lastApplied`. `keepsState()` requires that Figure 2's state is
-///   unchanged.
-/// - `then(expecting:)` requires any other condition.
+/// - `when` filters by input and `whenOutcome` filters by result. Neither asserts anything.
+/// - `then(.log, is:)` and `keeps(.log)` assert a `TransitionField`'s value, which appears in the
+///   failure message. Every call has `.currentTerm`, `.votedFor`, `.role`, `.leader`, `.votes`,
+///   `.log`, `.commitIndex`, and `.lastApplied`.
+/// - `keepsState()` asserts that the state in Figure 2 is unchanged.
+/// - `then(expecting:)` asserts any other condition.
 /// - `TransitionRule.allow` permits something that a later rule would reject.
 package enum ReplicationTransitions {
   // MARK: - 4.1 The election restriction
@@ -25,10 +25,10 @@ package enum ReplicationTransitions {
   package static let comparingLogs: [TransitionRule<IsUpToDateCall>] =
     upToDate(.output, to: \.call.request).map { $0.summary(\.comparisonDescription) }
 
-  /// Returns the rules for comparing two logs, whichever field reports the result.
+  /// Returns the rules for comparing two logs. `result` is the field that holds the outcome.
   @ListBuilder<TransitionRule<Call>>
   private static func upToDate<Call>(
-    _ answer: TransitionField<Call, Bool>,
+    _ result: TransitionField<Call, Bool>,
     to request: @escaping @Sendable (Transition<Call>) -> RequestVote
   ) -> [TransitionRule<Call>] {
     TransitionRule(
@@ -36,20 +36,20 @@ package enum ReplicationTransitions {
       "The log that ends in the higher term is more up to date, even if it's shorter."
     )
     .when { request($0).lastLogTerm != $0.before.log.lastTerm }
-    .then(answer) { request($0).lastLogTerm > $0.before.log.lastTerm }
+    .then(result) { request($0).lastLogTerm > $0.before.log.lastTerm }
     TransitionRule(
       "4.1.longer-log-wins", "§5.4.1",
-      "If two logs end in the same term, the longer one is more up to date."
+      "If two logs end in the same term, the longer log is more up to date."
     )
     .when { request($0).lastLogTerm == $0.before.log.lastTerm }
     .when { request($0).lastLogIndex != $0.before.log.lastIndex }
-    .then(answer) { request($0).lastLogIndex > $0.before.log.lastIndex }
+    .then(result) { request($0).lastLogIndex > $0.before.log.lastIndex }
     TransitionRule(
       "4.1.equal-logs", "§5.4.1", "A candidate's log only has to be as up to date as the voter's."
     )
     .when { request($0).lastLogTerm == $0.before.log.lastTerm }
     .when { request($0).lastLogIndex == $0.before.log.lastIndex }
-    .then(answer, is: true)
+    .then(result, is: true)
   }
 
   package static let voting: [TransitionRule<RequestVote>] = transitionRules {
@@ -97,7 +97,7 @@ package enum ReplicationTransitions {
         .then(.currentTerm, is: \.call.term)
       TransitionRule(
         "4.1.refusal-changes-nothing", "§5.2",
-        "Rejecting a candidate for its log doesn't use up the vote or restart the timer."
+        "Rejecting a candidate whose log is behind doesn't use up the vote or restart the timer."
       )
       .when { $0.call.term >= $0.before.currentTerm }
       .then(.voteGranted, is: false)
@@ -145,7 +145,7 @@ extension TransitionField where Call == BecomeCandidateCall {
 }
 
 extension Transition<IsUpToDateCall> {
-  /// A summary of the server's answer and of how each log ends.
+  /// A summary of the server's answer and each log's last entry.
   var comparisonDescription: String {
     let request = call.request
     return "\(serverID) considered \(request.candidateID)'s log (last index "
