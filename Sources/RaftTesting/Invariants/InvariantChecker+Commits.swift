@@ -8,8 +8,7 @@ internal import Raft
 /// includes a server with the entry. The leader finds out later, and followers later still.
 struct CommitHistory {
   private var lastEntryPerTerm: [EntryID] = []
-  /// A log with every committed entry, except entries that were already compacted when the run
-  /// began.
+  /// A log with every committed entry, except entries compacted before the run began.
   private var log = Log()
 
   var index: LogIndex { lastEntryPerTerm.last?.index ?? 0 }

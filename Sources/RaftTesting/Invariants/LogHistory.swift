@@ -52,8 +52,7 @@ struct LogHistory {
 
   func log(of id: ServerID) -> Log { observed[id.number - 1].log }
 
-  /// Returns the configurations in a server's log, in order. The server uses the last
-  /// configuration.
+  /// Returns the configurations in a server's log, ending with the current configuration.
   func configurations(of id: ServerID) -> [Configuration] { observed[id.number - 1].members }
 
   func members(of id: ServerID) -> [ServerID] {
